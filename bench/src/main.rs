@@ -161,7 +161,7 @@ enum Part {
 
 #[tokio::main]
 async fn main() -> anyhow::Result<()> {
-    parlor_dialect::llm::install_tls();
+    parlor_llm::install_tls();
     let options = Options::parse();
     match options.part {
         Some(Part::Stub(options)) => return stub::run(options).await,

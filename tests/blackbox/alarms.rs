@@ -4,7 +4,7 @@ use crate::rooms::{Guest, ask};
 use crate::visitors::bundled;
 use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Api, Setting, Signed, until};
-use parlor_dialect::testkit::{Fault, RecordedRequest};
+use parlor_llm::testkit::{Fault, RecordedRequest};
 use parlor_model::CrisisHelp;
 use reqwest::Method;
 use serde_json::{Value, json};

@@ -1,8 +1,8 @@
 //! The operator connects a language model to a running server.
 
 use parlor_blackbox::{Answer, Api, Scratch, Server, Setting, Signed, Socket, command, until};
-use parlor_dialect::llm::Provider;
-use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, Fault, Script};
+use parlor_llm::Provider;
+use parlor_llm::testkit::{FAKE_KEY, FakeProvider, Fault, Script};
 use reqwest::Method;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -467,7 +467,7 @@ fn list_with_private_authority(directory: &Path) -> u16 {
     assert!(made.unwrap().status.success());
     let own = CertificateDer::from_pem_file(directory.join("own.pem")).unwrap();
     let key = PrivateKeyDer::from_pem_file(directory.join("own.key")).unwrap();
-    parlor_dialect::llm::install_tls();
+    parlor_llm::install_tls();
     let config = rustls::ServerConfig::builder().with_no_client_auth();
     let config = Arc::new(config.with_single_cert(vec![own], key).unwrap());
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();

@@ -4,7 +4,7 @@ use crate::doors::Shape;
 use crate::rooms::{Guest, ask, send};
 use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Setting, Socket, until};
-use parlor_dialect::testkit::Fault;
+use parlor_llm::testkit::Fault;
 use serde_json::{Value, json};
 use std::time::Duration;
 use uuid::Uuid;

@@ -4,8 +4,8 @@
 use parlor_blackbox::{
     Database, Ended, Scratch, Server, Setting, Signed, Socket, amqp_url, command, ended, until,
 };
-use parlor_dialect::llm::Provider;
-use parlor_dialect::testkit::{FAKE_KEY, FakeProvider};
+use parlor_llm::Provider;
+use parlor_llm::testkit::{FAKE_KEY, FakeProvider};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -462,6 +462,7 @@ fn the_troubleshooting_page_matches_the_doctors_checks() {
         include_str!("../../crates/parlor/src/commands/doctor/roles.rs"),
         include_str!("../../crates/parlor/src/commands/doctor/storage.rs"),
         include_str!("../../crates/parlor/src/commands/doctor/webhooks.rs"),
+        include_str!("../../crates/parlor/src/commands/doctor/world_files.rs"),
     );
     assert!(table.len() > 10, "{table:?}");
     for name in &table {

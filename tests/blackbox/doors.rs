@@ -360,3 +360,21 @@ async fn a_line_over_http_gets_all_its_answers_in_a_room_or_none() {
     let to_nobody = say(json!({ "content": "Hello?", "to": "Zed" })).await;
     assert_eq!(to_nobody.expect(404)["code"], "unknown_member");
 }
+
+#[tokio::test]
+async fn a_line_with_the_id_of_an_answer_is_refused() {
+    let chat = ModelChat::start(Setting::Embedded, "", with_rooms).await;
+    for shape in Shape::ALL {
+        let door = Door::open(&chat, shape, Way::Whole).await;
+        let first = json!({ "content": "Are you there?" });
+        let said = door.ask(Method::POST, "/messages", first).await.expect(200);
+
+        let second = json!({ "content": "My own new line", "id": said["answer"]["id"] });
+        let refused = door
+            .ask(Method::POST, "/messages", second)
+            .await
+            .expect(422);
+        assert_eq!(refused["code"], "impossible", "{shape:?}");
+        assert_eq!(door.lines_of(&door.talk).await.len(), 2, "{shape:?}");
+    }
+}

@@ -1,8 +1,8 @@
 //! A model drafts a world on the command line and through the routes, and `parlor check` proves a mystery.
 
 use parlor_blackbox::{Answer, Api, Ended, SOON, Server, Signed, command, ended, until, within};
-use parlor_dialect::llm::Provider;
-use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, Fault};
+use parlor_llm::Provider;
+use parlor_llm::testkit::{FAKE_KEY, FakeProvider, Fault};
 use reqwest::Method;
 use serde_json::{Map, Value, json};
 use std::fs;

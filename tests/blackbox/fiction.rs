@@ -5,7 +5,7 @@ use crate::rooms::Guest;
 use crate::visitors::bundled;
 use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Api, Setting};
-use parlor_dialect::testkit::Fault;
+use parlor_llm::testkit::Fault;
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -47,6 +47,7 @@ mod figures;
 mod grudges;
 mod headlines;
 mod home;
+mod identity;
 mod impostors;
 mod invited;
 mod journeys;

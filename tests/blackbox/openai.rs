@@ -2,8 +2,8 @@
 
 use crate::with_model::is_question;
 use parlor_blackbox::{Answer, Api, SOON, Scratch, Setting, until, within};
-use parlor_dialect::llm::{ModelSpec, Provider};
-use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, Fault, Script};
+use parlor_llm::testkit::{FAKE_KEY, FakeProvider, Fault, Script};
+use parlor_llm::{ModelSpec, Provider};
 use reqwest::Method;
 use serde_json::{Value, json};
 

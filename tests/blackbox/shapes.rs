@@ -2,7 +2,7 @@
 
 use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Setting, Signed, Socket};
-use parlor_dialect::testkit::Fault;
+use parlor_llm::testkit::Fault;
 use reqwest::Method;
 use serde_json::{Value, json};
 

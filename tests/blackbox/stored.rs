@@ -21,6 +21,7 @@
 //! From format 19 on xenia has made her chat a story, and a model has noticed a danger in the second of her two lines.
 //! From format 20 on yara has imported a chat of two lines without summaries.
 //! From format 21 on zelda's companions remember the lines that they said, and Hogwarts is in the middle of a match.
+//! From format 22 on abel has a chat with Odda in a world `inn`, whose outline has a uid and a character who has left.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -141,6 +142,14 @@ async fn the_storylines_of_a_stored_world_are_there() {
     let third = json!({ "title": title, "part": 3, "parts": 5 });
     let mut moves = journey["items"].as_array().unwrap().iter();
     assert!(moves.any(|made| made["storyline"] == third), "{journey}");
+}
+
+#[tokio::test]
+async fn the_outline_of_a_stored_world_is_there() {
+    let dir = unpacked("format-22");
+    let _ = ended(parlor(&dir, "new inn")).await.well();
+    let checked = ended(parlor(&dir, "check inn.toml")).await;
+    assert!(checked.err.contains("1 talk is with Odda"), "{checked:?}");
 }
 
 /// Format 8 copies the pending deliveries of webhooks. With this many, that takes long enough to be killed in it.

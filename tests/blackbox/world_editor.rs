@@ -470,7 +470,7 @@ async fn a_world_downloads_with_its_pictures_and_cards_and_uploads_on_another_se
     )
     .await
     .expect(200);
-    save(&api, &file, text(&draft)).await.expect(200);
+    let saved = save(&api, &file, text(&draft)).await.expect(200);
     upload(&api, "/api/characters/import?world=shed", card("Dora"))
         .await
         .expect(201);
@@ -487,7 +487,7 @@ async fn a_world_downloads_with_its_pictures_and_cards_and_uploads_on_another_se
         .expect(201);
     assert_eq!(
         (&uploaded["text"], &uploaded["notes"]),
-        (&draft["text"], &json!([]))
+        (&saved["text"], &json!([]))
     );
     assert_eq!(
         names(&api, "/api/worlds/shed/characters").await,

@@ -2,7 +2,7 @@
 //! stemming.
 
 use super::past::PastTalks;
-use parlor_dialect::llm::tokens::estimate;
+use parlor_llm::tokens::estimate;
 use std::collections::HashMap;
 
 const K1: f64 = 1.2;

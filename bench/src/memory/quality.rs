@@ -8,7 +8,7 @@ use super::plain_search::PlainSearch;
 use super::planted::PlantedFacts;
 use crate::report::{Figure, Report, Target, spread};
 use crate::setting::Setting;
-use parlor_dialect::llm::tokens::estimate;
+use parlor_llm::tokens::estimate;
 
 /// One row of the table: the pasts that are asked about, and what counts as success.
 struct Trial {

@@ -6,7 +6,7 @@
 //! - [`template`]: opinions by stance and mood;
 //! - [`replay`]: replies taken from a chat; [`parlor_import`] reads messenger exports;
 //! - `answers`: what a world's file answers to a person's questions, in front of each scripted dialect;
-//! - [`llm`]: language models;
+//! - `voice`: a language model ([`parlor_llm`]) with its fallback;
 //! - [`registry`]: the kinds of dialect, and a world's dialects by name.
 //!
 //! # Adding a dialect
@@ -23,13 +23,10 @@
 mod answers;
 pub mod gibberish;
 pub mod grammar;
-pub mod llm;
 pub mod markov;
 mod phrases;
 pub mod registry;
 pub mod replay;
 mod scripted;
 pub mod template;
-#[cfg(feature = "testkit")]
-pub mod testkit;
 mod voice;

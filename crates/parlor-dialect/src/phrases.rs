@@ -44,8 +44,3 @@ pub(crate) fn in_a_sentence(text: &str) -> Cow<'_, str> {
         Cow::Owned(shorten(bare, QUOTE_CHARS_MAX))
     }
 }
-
-/// The last `bytes_max` bytes of `text`, cut at a character boundary.
-pub(crate) fn tail(text: &str, bytes_max: usize) -> &str {
-    &text[text.ceil_char_boundary(text.len().saturating_sub(bytes_max))..]
-}

@@ -3,13 +3,13 @@
 use crate::answers::{AnswerBook, AnsweringDialect};
 use crate::gibberish::Gibberish;
 use crate::grammar::{Grammar, InvalidGrammar};
-use crate::llm::dialect::LlmDialect;
-use crate::llm::{ModelSpec, Models};
 use crate::scripted;
 use crate::template::Phrasebook;
 use crate::voice::{DialectWithFallback, FirstChoice};
+use parlor_llm::dialect::LlmDialect;
+use parlor_llm::{ModelSpec, Models};
 use parlor_model::World;
-use parlor_model::world::check::DialectEntry;
+use parlor_model::world::vocabulary::DialectEntry;
 use parlor_model::world::{DialectKind, DialectSpec};
 use parlor_ports::decision::DecisionModel;
 use parlor_ports::dialect::{Dialect, Phrasing};

@@ -1,9 +1,9 @@
 //! Wraps a dialect with its fallback, and enforces the format of a line.
 
 use crate::gibberish::Gibberish;
-use crate::llm::dialect::LlmDialect;
-use crate::llm::tools::is_for_client;
 use async_trait::async_trait;
+use parlor_llm::dialect::LlmDialect;
+use parlor_llm::is_for_client;
 use parlor_model::nameless::said_to;
 use parlor_model::text::tidy;
 use parlor_model::{AnswerState, Character, ConversationId, Name, Prompt, Purpose};

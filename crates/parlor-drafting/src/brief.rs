@@ -3,7 +3,7 @@
 use crate::language;
 use crate::phrasebook::DraftPhrases;
 use crate::story::{self, PASSAGES_MAX};
-use parlor_dialect::llm::prompt::data;
+use parlor_llm::prompt::data;
 use parlor_model::text::grouped;
 use parlor_model::{Slug, words};
 use parlor_ports::world_drafter::DraftWish;

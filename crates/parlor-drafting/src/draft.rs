@@ -5,6 +5,7 @@ use crate::field::{FormField, likeness_key};
 use crate::form::{FieldValues, PartForm};
 use crate::part::DraftPart;
 use crate::phrasebook::DraftPhrases;
+use parlor_model::Slug;
 use parlor_model::hex::hex;
 use parlor_model::spelling::{shorten, suggest};
 use parlor_ports::world_drafter::DraftCost;
@@ -23,6 +24,10 @@ pub struct DraftedWorld {
     pub brief: DraftBrief,
     /// By the parts' names.
     parts: BTreeMap<String, SavedPart>,
+    /// The characters' slugs, by their numbers, once a text has them. They stay when the names are redone, because
+    /// people's talks are stored under them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    slugs: Vec<String>,
     pub spent: DraftCost,
     /// How many parts were asked for a second time since the draft began, or since parts were last redone.
     pub(crate) second_tries: usize,
@@ -52,6 +57,7 @@ impl DraftedWorld {
             format: FORMAT,
             brief,
             parts: BTreeMap::new(),
+            slugs: Vec::new(),
             spent: DraftCost::default(),
             second_tries: 0,
             texts: Vec::new(),
@@ -63,14 +69,20 @@ impl DraftedWorld {
     /// # Errors
     /// Returns why the text is not a draft that this version can continue.
     pub fn from_json(json: &str) -> Result<Self, String> {
-        let draft: Self =
+        let mut draft: Self =
             serde_json::from_str(json).map_err(|error| format!("it is not a draft: {error}"))?;
         if draft.format != FORMAT {
             return Err(
                 "it was begun by a newer version of Parlor: continue it with that one".to_owned(),
             );
         }
-        draft.brief.check().map(|()| draft)
+        draft.brief.check()?;
+
+        // Earlier releases didn't save the slugs.
+        if draft.is_written && draft.done(DraftPart::Cast).is_some() {
+            draft.pin_slugs();
+        }
+        Ok(draft)
     }
 
     pub fn to_json(&self) -> String {
@@ -108,6 +120,25 @@ impl DraftedWorld {
     /// The name of the character with this number.
     pub(crate) fn name(&self, number: usize) -> &str {
         self.value(DraftPart::Cast, &numbered("name", number))
+    }
+
+    /// The characters' slugs, by their numbers. Until they are pinned, they follow from the names.
+    pub(crate) fn slugs(&self) -> Vec<String> {
+        if self.slugs.len() == self.brief.cast_size {
+            return self.slugs.clone();
+        }
+
+        let mut slugs = Vec::new();
+        for number in 0..self.brief.cast_size {
+            let mut candidates = Slug::candidates(self.name(number)).map(String::from);
+            let free = candidates.find(|slug| !slugs.contains(slug));
+            slugs.push(free.unwrap_or_default());
+        }
+        slugs
+    }
+
+    pub(crate) fn pin_slugs(&mut self) {
+        self.slugs = self.slugs();
     }
 
     pub(crate) fn has_fallback(&self, part: DraftPart, key: &str) -> bool {

@@ -1,8 +1,8 @@
 //! The request for one part of a draft, and the reading of its reply.
 
 use crate::field::{FieldKind, FormField};
-use parlor_dialect::llm::model::{CallKind, ModelRequest, PromptTurn, Schema, TurnRole};
-use parlor_dialect::llm::tokens::{estimate, head};
+use parlor_llm::model::{CallKind, ModelRequest, PromptTurn, Schema, TurnRole};
+use parlor_llm::tokens::{estimate, head};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 

@@ -1,6 +1,6 @@
 //! Cuts a long story into passages that fit into a call, and finds what it says about a person.
 
-use parlor_dialect::llm::tokens::{estimate, head};
+use parlor_llm::tokens::{estimate, head};
 
 /// A text up to this size is given to the model as it is. A longer one is summarised first.
 const IDEA_TOKENS_MAX: usize = 300;

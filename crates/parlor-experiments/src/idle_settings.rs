@@ -2,8 +2,8 @@
 
 use crate::file::GraphKind;
 use crate::plan::{Experiment, InterventionAction, Study};
+use parlor_check::LocatedFile;
 use parlor_engine::settings::feed::By;
-use parlor_model::world::check::LocatedFile;
 
 /// The paths of some settings, a test for whether they have an effect, and the advice to give if they don't.
 type Requirement = (

@@ -20,6 +20,7 @@ mod crowd;
 mod file;
 mod graph;
 mod idle_settings;
+pub mod inputs;
 mod largest;
 mod measures;
 mod missing;

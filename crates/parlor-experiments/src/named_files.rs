@@ -1,10 +1,10 @@
 //! Reads each file that an experiment refers to once, and collects problems and notes about them.
 
-use parlor_import::network::{ColumnChoice, EdgeList, NetworkOptions};
-use parlor_import::packed::FileText;
-use parlor_import::profiles::{LineFinding, Profiles};
-use parlor_import::texts::{StockText, read_texts};
-use parlor_model::world::check::FileProblem;
+use crate::inputs::network::{ColumnChoice, EdgeList, NetworkOptions};
+use crate::inputs::packed::FileText;
+use crate::inputs::profiles::{LineFinding, Profiles};
+use crate::inputs::texts::{StockText, read_texts};
+use parlor_model::file_problem::FileProblem;
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::path::Path;

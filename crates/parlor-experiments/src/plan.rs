@@ -1,11 +1,11 @@
 //! A validated experiment: every name it uses exists and every number is in range.
 
 use crate::file::{Behaviour, GraphKind, Measure, ReplyReach};
+use crate::inputs::network::{EdgeList, NetworkOptions};
+use crate::inputs::profiles::{AccountProfile, Profiles};
 use crate::questions::{Participants, Survey, Thinking};
 use crate::words::CrowdWords;
 use parlor_engine::settings::feed::Feed;
-use parlor_import::network::{EdgeList, NetworkOptions};
-use parlor_import::profiles::{AccountProfile, Profiles};
 use parlor_model::Slug;
 use serde::Serialize;
 use serde_json::Value;

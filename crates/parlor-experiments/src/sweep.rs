@@ -5,8 +5,8 @@ use crate::file::ExperimentFile;
 use crate::named_files::NamedFiles;
 use crate::parse::parse;
 use crate::plan::Condition;
+use parlor_check::LocatedFile;
 use parlor_model::spelling::suggest;
-use parlor_model::world::check::LocatedFile;
 use serde_json::{Map, Value};
 
 /// Maximum number of combinations.

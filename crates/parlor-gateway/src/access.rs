@@ -31,7 +31,8 @@ use parlor_model::{Character, World};
 use parlor_ports::catalogue::CatalogueListing;
 use parlor_ports::keys::{KEY_SIGN, KeyRecord};
 use parlor_ports::store::Store;
-use parlor_talks::{CastView, TalkError};
+use parlor_ports::talk::error::TalkError;
+use parlor_talks::CastView;
 use std::sync::Arc;
 use uuid::Uuid;
 

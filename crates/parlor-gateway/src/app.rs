@@ -195,6 +195,7 @@ fn chat_endpoint(app: &AppState) -> Router {
         };
     };
     let endpoint = ChatEndpoint {
+        memory: app.memory.clone(),
         worlds: app.worlds.clone(),
         chat: chat.clone(),
         auth: app.auth.clone(),

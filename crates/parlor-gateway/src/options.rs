@@ -6,6 +6,7 @@ use crate::limits::RequestLimits;
 use crate::operator::Ops;
 use crate::proxy::HttpProxy;
 use crate::ws::proxy::WebSocketProxy;
+use parlor_memory::MemoryParts;
 use parlor_model::Clock;
 use parlor_ports::bots::BotApi;
 use parlor_ports::bundled_worlds::BundledWorlds;
@@ -91,6 +92,8 @@ pub struct GatewayOptions {
     pub chat_endpoint: bool,
     /// Rooms of several people and characters; `None` in a role that serves none.
     pub rooms: Option<Arc<dyn RoomApi>>,
+    /// What characters remember of people.
+    pub memory: Arc<MemoryParts>,
     pub upstreams: Upstreams,
     /// The API for bots that run elsewhere.
     pub bots: Arc<dyn BotApi>,
@@ -104,6 +107,7 @@ impl GatewayOptions {
         Talks {
             store: self.store.clone(),
             worlds: self.worlds.clone(),
+            memory: self.memory.clone(),
             chats: self.chat.clone(),
             rooms: self.rooms.clone(),
             ids: self.ids.clone(),

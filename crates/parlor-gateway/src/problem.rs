@@ -7,11 +7,9 @@ use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use parlor_model::plot::{FACT_CHARS_MAX, FACTS_MAX};
 use parlor_ports::PortError;
-use parlor_ports::chat::ChatError;
 use parlor_ports::director::DirectorError;
 use parlor_ports::playthroughs::PlaythroughRefusal;
-use parlor_ports::rooms::RoomError;
-use parlor_talks::TalkError;
+use parlor_ports::talk::error::TalkError;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use utoipa::openapi::{RefOr, Schema};
@@ -199,52 +197,6 @@ impl From<PortError> for Problem {
     }
 }
 
-impl From<ChatError> for Problem {
-    fn from(error: ChatError) -> Self {
-        let detail = error.to_string();
-        let later = |code, seconds: u64| {
-            Self::new(StatusCode::TOO_MANY_REQUESTS, code, &detail)
-                .with_header(header::RETRY_AFTER, HeaderValue::from(seconds.max(1)))
-        };
-        match error {
-            ChatError::UnknownCharacter(_) | ChatError::CharacterLeft => {
-                Self::not_found("unknown_character", detail)
-            }
-            ChatError::UnknownSession(_) => Self::not_found("unknown_session", detail),
-            ChatError::UnknownLine(_) => Self::not_found("unknown_line", detail),
-            ChatError::NothingSaid => {
-                Self::refused("invalid_content", detail).with("field", "content")
-            }
-            ChatError::Impossible(_) => Self::refused("impossible", detail),
-            ChatError::NoAccount => Self::new(StatusCode::UNAUTHORIZED, "invalid_token", detail),
-            ChatError::GuestLinesSpent => Self::forbidden("guest_lines_spent", detail),
-            ChatError::AccountRequired => Self::forbidden("account_required", detail),
-            ChatError::Full(_) => later("full", 5),
-            ChatError::TooFast(wait) => later("too_fast", wait.as_secs()),
-            ChatError::Port(error) => error.into(),
-        }
-    }
-}
-
-impl From<RoomError> for Problem {
-    fn from(error: RoomError) -> Self {
-        let detail = error.to_string();
-        let (status, code) = match error {
-            RoomError::UnknownRoom => (StatusCode::NOT_FOUND, "unknown_room"),
-            RoomError::UnknownInvitation => (StatusCode::NOT_FOUND, "unknown_invitation"),
-            RoomError::UnknownMember(_) | RoomError::AmbiguousMember { .. } => {
-                (StatusCode::NOT_FOUND, "unknown_member")
-            }
-            RoomError::NoRooms(_) => (StatusCode::NOT_FOUND, "no_rooms_here"),
-            RoomError::NotOwner | RoomError::NotTheirLine => (StatusCode::FORBIDDEN, "not_owner"),
-            RoomError::Full(_) => (StatusCode::CONFLICT, "room_full"),
-            RoomError::TooManyRooms => (StatusCode::CONFLICT, "too_many_rooms"),
-            RoomError::Chat(error) => return error.into(),
-        };
-        Self::new(status, code, detail)
-    }
-}
-
 impl From<TalkError> for Problem {
     fn from(error: TalkError) -> Self {
         let detail = error.to_string();
@@ -278,17 +230,48 @@ impl From<TalkError> for Problem {
             TalkError::InvalidSaveName => refused("invalid_name", "name"),
             TalkError::SaveDataTooLarge => refused("invalid_data", "data"),
             TalkError::Playthrough(refusal) => match refusal {
-                PlaythroughRefusal::NoAccount => ChatError::NoAccount.into(),
+                PlaythroughRefusal::NoAccount => TalkError::NoAccount.into(),
                 PlaythroughRefusal::TooManyFacts => Self::refused("too_many_facts", detail),
                 PlaythroughRefusal::TooManySaves => Self::refused("too_many_saves", detail),
                 PlaythroughRefusal::TooLarge => Self::refused("save_too_large", detail),
                 PlaythroughRefusal::UnknownSave => Self::not_found("unknown_save", detail),
             },
             TalkError::NoChatsHere => Self::not_found("no_talks_here", detail),
-            TalkError::NoRoomsHere => Self::not_found("no_rooms_here", detail),
-            TalkError::Room(error) => error.into(),
+            TalkError::NoRoomsHere | TalkError::NoRooms(_) => {
+                Self::not_found("no_rooms_here", detail)
+            }
+
+            TalkError::UnknownRoom => Self::not_found("unknown_room", detail),
+            TalkError::UnknownInvitation => Self::not_found("unknown_invitation", detail),
+            TalkError::UnknownMember(_) | TalkError::AmbiguousMember { .. } => {
+                Self::not_found("unknown_member", detail)
+            }
+            TalkError::NotOwner | TalkError::NotTheirLine => Self::forbidden("not_owner", detail),
+            TalkError::RoomFull(_) => Self::conflict("room_full", detail),
+            TalkError::TooManyRooms { .. } => Self::conflict("too_many_rooms", detail),
+
+            TalkError::UnknownCharacter(_) | TalkError::CharacterLeft => {
+                Self::not_found("unknown_character", detail)
+            }
+            TalkError::UnknownSession(_) => Self::not_found("unknown_session", detail),
+            TalkError::UnknownLine(_) => Self::not_found("unknown_line", detail),
+            TalkError::NothingSaid => {
+                Self::refused("invalid_content", detail).with("field", "content")
+            }
+            TalkError::Impossible(_) => Self::refused("impossible", detail),
+            TalkError::NoAccount => Self::new(StatusCode::UNAUTHORIZED, "invalid_token", detail),
+            TalkError::GuestLinesSpent => Self::forbidden("guest_lines_spent", detail),
+            TalkError::AccountRequired => Self::forbidden("account_required", detail),
+            TalkError::Full(_) => retry_later("full", detail, 5),
+            TalkError::TooFast(wait) => retry_later("too_fast", detail, wait.as_secs()),
+            TalkError::Port(error) => error.into(),
         }
     }
+}
+
+fn retry_later(code: &'static str, detail: String, seconds: u64) -> Problem {
+    Problem::new(StatusCode::TOO_MANY_REQUESTS, code, detail)
+        .with_header(header::RETRY_AFTER, HeaderValue::from(seconds.max(1)))
 }
 
 impl From<DirectorError> for Problem {

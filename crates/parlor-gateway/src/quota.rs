@@ -6,7 +6,7 @@ use axum::extract::{MatchedPath, Request, State};
 use axum::http::{HeaderValue, Method, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
-use parlor_ports::chat::ChatError;
+use parlor_ports::talk::error::TalkError;
 
 /// Each has a count of its own, so that many searches keep nobody from exporting or from talking.
 const COUNTED: &[(Method, &str)] = &[
@@ -63,8 +63,8 @@ pub(crate) async fn count(
     next.run(Request::from_parts(parts, body)).await
 }
 
-fn refusal(error: ChatError) -> Problem {
-    let ChatError::TooFast(wait) = error else {
+fn refusal(error: TalkError) -> Problem {
+    let TalkError::TooFast(wait) = error else {
         return error.into();
     };
     let seconds = wait.as_millis().div_ceil(1_000).max(1) as u64;

@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, Utc};
 use parlor_model::card::Card;
-use parlor_model::world::{Objection, TakenNames};
+use parlor_model::world::{NAMESAKES_MAX, Objection, TakenNames, numbered_name};
 use parlor_model::{Character, Origin, Slug, World};
 use parlor_ports::PortError;
 use parlor_ports::catalogue::{
@@ -13,10 +13,6 @@ use uuid::Uuid;
 
 /// Maximum number of attempts when somebody else changes the catalogue concurrently.
 const TRIES_MAX: usize = 20;
-/// Maximum number of characters with the same name that are distinguished by a number.
-const NAMESAKES_MAX: usize = 1_000;
-/// A name is truncated to this many characters before a number is appended.
-const NUMBERED_CHARS_MAX: usize = 55;
 
 /// How to choose a character's address.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -319,7 +315,7 @@ pub fn tell_apart(world: &World, taken: &TakenNames, own: Character) -> Characte
     if is_free(&own) {
         return own;
     }
-    let names = (1..=NAMESAKES_MAX).map(|number| numbered(&own.name, number));
+    let names = (1..=NAMESAKES_MAX).map(|number| numbered_name(&own.name, number));
     let other = names
         .flat_map(|name| {
             let slugs = Slug::candidates(&name);
@@ -341,7 +337,7 @@ fn candidates(
         (SlugChoice::Given(address), _) => {
             let address = address.clone();
             let numbers = 1..=NAMESAKES_MAX;
-            Box::new(numbers.map(move |number| (address.clone(), numbered(&name, number))))
+            Box::new(numbers.map(move |number| (address.clone(), numbered_name(&name, number))))
         }
         (_, Some(address)) => Box::new(std::iter::once((address, name))),
         (SlugChoice::Preferred(address), None) => {
@@ -361,13 +357,4 @@ fn holder(taken: &TakenNames, card: &Card, choice: &SlugChoice) -> Option<Slug> 
         SlugChoice::FromName | SlugChoice::Preferred(_) => taken.owner_of(&card.name()),
     }
     .cloned()
-}
-
-/// `Anna`, `Anna 2`, `Anna 3`, ..
-fn numbered(name: &str, number: usize) -> String {
-    if number == 1 {
-        return name.to_owned();
-    }
-    let short: String = name.chars().take(NUMBERED_CHARS_MAX).collect();
-    format!("{} {number}", short.trim_end())
 }

@@ -6,7 +6,7 @@ use anyhow::{Context, bail};
 use parlor_console::direct_client;
 use parlor_console::output::say;
 use parlor_os::private;
-use parlor_server::ids::random_id;
+use parlor_runtime::ids::random_id;
 use serde::{Deserialize, Serialize};
 use std::io::Write;
 use std::path::Path;

@@ -4,7 +4,7 @@
 //! So a lesson also binds the UDP ports of the same numbers, which marks them as taken without being in a server's way.
 
 use anyhow::Context;
-use parlor_server::ids::random_id;
+use parlor_runtime::ids::random_id;
 use std::net::{Ipv4Addr, TcpListener, UdpSocket};
 use std::ops::Range;
 

@@ -5,11 +5,10 @@ use super::course::{Lesson, NeededServer};
 use anyhow::Context;
 use parlor_model::{SystemClock, World};
 use parlor_ports::bus::Bus;
+use parlor_runtime::ids::random_id;
 use parlor_server::config::bus_prefix::BusPrefix;
 use parlor_server::config::{Settings, redact};
-use parlor_server::ids::random_id;
 use parlor_server::process::resolve;
-use parlor_server::worlds;
 use parlor_store_postgres::{PostgresOptions, PostgresStore};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
@@ -153,7 +152,9 @@ fn worlds_in(folder: &Path) -> Vec<Arc<World>> {
     let files = files
         .filter_map(|file| file.path().into_os_string().into_string().ok())
         .filter(|path| path.ends_with(".toml"));
-    files.filter_map(|name| worlds::load(&name).ok()).collect()
+    files
+        .filter_map(|name| parlor_worlds::load(&name).ok())
+        .collect()
 }
 
 fn with_query(url: &str, pair: &str) -> String {

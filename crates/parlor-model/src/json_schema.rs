@@ -301,7 +301,7 @@ fn compare(number: &Number, limit: &Value) -> Option<Ordering> {
 }
 
 /// The items of an array; none for any other value.
-pub(crate) fn items(given: &Value) -> &[Value] {
+pub fn items(given: &Value) -> &[Value] {
     given.as_array().map(Vec::as_slice).unwrap_or_default()
 }
 

@@ -27,6 +27,7 @@ pub mod effects;
 pub mod encoding;
 pub mod envelope;
 pub mod feed;
+pub mod file_problem;
 pub mod hex;
 pub mod http;
 pub mod id;

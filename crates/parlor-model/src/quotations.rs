@@ -10,7 +10,7 @@ const AFTER_ADDRESS: &str = ": ";
 pub struct Quotations(HashSet<String>);
 
 impl Quotations {
-    pub(crate) fn new(texts: impl Iterator<Item = String>) -> Self {
+    pub fn new(texts: impl Iterator<Item = String>) -> Self {
         Self(texts.map(|text| text.trim().to_owned()).collect())
     }
 

@@ -39,7 +39,7 @@ pub fn nearest<'c>(word: &str, candidates: impl IntoIterator<Item = &'c str>) ->
 }
 
 /// The first dozen words, separated by commas.
-pub(crate) fn list<'c>(words: impl IntoIterator<Item = &'c str>) -> String {
+pub fn list<'c>(words: impl IntoIterator<Item = &'c str>) -> String {
     const LISTED: usize = 12;
     let mut words = words.into_iter();
     let listed: Vec<_> = words.by_ref().take(LISTED).map(shorten).collect();

@@ -156,6 +156,11 @@ pub fn byte_size(bytes: usize) -> String {
     }
 }
 
+/// The last `bytes_max` bytes of `text`, cut at a character boundary.
+pub fn tail(text: &str, bytes_max: usize) -> &str {
+    &text[text.ceil_char_boundary(text.len().saturating_sub(bytes_max))..]
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

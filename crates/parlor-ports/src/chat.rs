@@ -3,9 +3,10 @@
 
 use crate::cache::SessionHolder;
 use crate::dialect::SummaryCost;
-use crate::error::{PortError, PortResult};
+use crate::error::PortResult;
 use crate::talk::command::{TalkCommand, TalkOutcome};
 use crate::talk::connection::{TalkConnection, TalkSlot};
+use crate::talk::error::TalkError;
 use crate::talk::turn::TurnNews;
 use async_trait::async_trait;
 use parlor_model::room::RoomLine;
@@ -14,7 +15,6 @@ use parlor_model::transcript::ChatTranscript;
 use parlor_model::{AnswerState, Character, ConversationId, MessageId, Session, SessionLine, Slug};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-use std::time::Duration;
 use uuid::Uuid;
 
 /// A person who wants to join.
@@ -87,43 +87,6 @@ pub struct JoinResult {
     pub connection: TalkConnection,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum ChatError {
-    #[error("there is no character '{0}' here to talk with")]
-    UnknownCharacter(String),
-    /// Their character is gone, or no longer available to them.
-    #[error("the character is gone: you can read this chat, but not continue it")]
-    CharacterLeft,
-    #[error("you have no session {0} with this character")]
-    UnknownSession(ConversationId),
-    /// The session has no such line, or not any more.
-    #[error("this session has no line {0}")]
-    UnknownLine(MessageId),
-    /// The command is not possible for this line; the sentence says why.
-    #[error("{0}")]
-    Impossible(&'static str),
-    /// An empty line asks a character to continue, but the session has no lines yet.
-    #[error(
-        "'content' must not be blank while there is no line to go on from: say something first"
-    )]
-    NothingSaid,
-    /// Their account was deleted; a token may outlive it by some minutes.
-    #[error("your account is gone")]
-    NoAccount,
-    #[error("guests have only a few lines: make an account to go on, and this talk comes along")]
-    GuestLinesSpent,
-    #[error("this is not for guests: make an account, and your talks come along")]
-    AccountRequired,
-    /// A concurrency limit was reached; the sentence says which.
-    #[error("{0}")]
-    Full(&'static str),
-    /// The rate limit was reached, so no more lines are accepted for a while.
-    #[error("too many messages: try again in {} s", .0.as_secs().max(1))]
-    TooFast(Duration),
-    #[error(transparent)]
-    Port(#[from] PortError),
-}
-
 /// What the summaries of an imported chat will take.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct ImportCost {
@@ -137,13 +100,13 @@ pub struct ImportCost {
 #[async_trait]
 pub trait Chat: Send + Sync {
     /// Joins a session, which is active from then on.
-    async fn join(&self, join: JoinRequest) -> Result<JoinResult, ChatError>;
+    async fn join(&self, join: JoinRequest) -> Result<JoinResult, TalkError>;
 
     /// Says a line. When this returns, the line is on disk and will be answered, and everybody in the session is
     /// notified. Repeating an `id` refers to the same line. With `actions`, its answer may take only those.
     ///
     /// # Errors
-    /// [`ChatError`]; after a retryable port error the line may have been said, so retry with the same id.
+    /// [`TalkError`]; after a retryable port error the line may have been said, so retry with the same id.
     async fn say(
         &self,
         slot: TalkSlot,
@@ -151,10 +114,10 @@ pub trait Chat: Send + Sync {
         id: MessageId,
         text: String,
         actions: Option<Vec<String>>,
-    ) -> Result<SessionLine, ChatError>;
+    ) -> Result<SessionLine, TalkError>;
 
     /// Adds a [`RoomLine::narration`], unless the session has a line with its id.
-    async fn narrate(&self, session: ConversationId, line: RoomLine) -> Result<(), ChatError>;
+    async fn narrate(&self, session: ConversationId, line: RoomLine) -> Result<(), TalkError>;
 
     /// Carries out a command and notifies everybody in the session. Any task for the character is on disk when this
     /// returns. `id` must be new, and becomes the id of whatever the command creates.
@@ -164,19 +127,19 @@ pub trait Chat: Send + Sync {
         session: ConversationId,
         id: Uuid,
         command: TalkCommand,
-    ) -> Result<TalkOutcome, ChatError>;
+    ) -> Result<TalkOutcome, TalkError>;
 
     /// Counts a line that somebody says outside of any session.
     ///
     /// # Errors
-    /// [`ChatError::TooFast`].
-    async fn count_line(&self, account: Uuid) -> Result<(), ChatError>;
+    /// [`TalkError::TooFast`].
+    async fn count_line(&self, account: Uuid) -> Result<(), TalkError>;
 
     /// Counts a chat of this size that somebody imports, as a branch is counted.
     ///
     /// # Errors
-    /// [`ChatError::TooFast`].
-    async fn count_import(&self, account: Uuid, bytes: u64) -> Result<(), ChatError>;
+    /// [`TalkError::TooFast`].
+    async fn count_import(&self, account: Uuid, bytes: u64) -> Result<(), TalkError>;
 
     /// Estimates the summaries of a chat that is imported for `partner`. They cost nothing if no model speaks for it.
     async fn import_cost(

@@ -36,6 +36,7 @@ pub mod dialect;
 pub mod director;
 pub mod directory;
 pub mod error;
+pub mod expiry;
 pub mod facts;
 pub mod faults;
 pub mod feeds;
@@ -76,6 +77,7 @@ pub mod webhooks;
 pub mod witnesses;
 pub mod world_drafter;
 pub mod world_editor;
+pub mod world_records;
 pub mod worlds;
 
 pub use delegate::Delegate;

@@ -1,6 +1,6 @@
 //! The port that limits how often a person may make a costly request.
 
-use crate::chat::ChatError;
+use crate::talk::error::TalkError;
 use async_trait::async_trait;
 use uuid::Uuid;
 
@@ -10,6 +10,6 @@ pub trait RequestQuota: Send + Sync {
     /// Counts one more request of this `kind`. Each kind has a count of its own.
     ///
     /// # Errors
-    /// [`ChatError::TooFast`].
-    async fn count_request(&self, account: Uuid, kind: &str) -> Result<(), ChatError>;
+    /// [`TalkError::TooFast`].
+    async fn count_request(&self, account: Uuid, kind: &str) -> Result<(), TalkError>;
 }

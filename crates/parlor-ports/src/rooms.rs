@@ -1,21 +1,17 @@
 //! The port through which people create rooms and talk in them.
 
-use crate::chat::{ChatError, Visitor};
-use crate::error::PortError;
-use crate::memories::Acquaintance;
-use crate::notebook::{NotebookEntry, NotebookQuery};
+use crate::chat::Visitor;
 use crate::talk::command::{TalkCommand, TalkOutcome};
 use crate::talk::connection::{TalkConnection, TalkSlot};
+use crate::talk::error::TalkError;
 use crate::talk::prompt_view::{PromptRequest, PromptView};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::past_talks::TakenBack;
 use parlor_model::plot::CastCircle;
 use parlor_model::room::{
     NamedRoomLine, Room, RoomCharacter, RoomLine, SeatNumber, TalkChange, TalkSetup,
 };
 use parlor_model::transcript::TranscriptSpeaker;
-use parlor_model::withheld::WithheldReason;
 use parlor_model::{ConversationId, MessageId, Name, SessionLine, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -93,51 +89,13 @@ pub enum LastLine {
     Order(u32),
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum RoomError {
-    /// There is no such room, or they have no seat in it.
-    #[error("you have no seat in such a room: ask its owner for an invitation")]
-    UnknownRoom,
-    /// The invitation code is not valid, or not for them.
-    #[error("this invitation is not valid any more: ask the room's owner for a new one")]
-    UnknownInvitation,
-    /// The text does not identify one member of the room.
-    #[error("'{0}' does not identify one member of this room: name them by their seat")]
-    UnknownMember(String),
-    /// The text fits several members, who are listed with their seats.
-    #[error("'{text}' fits {members}: name the one you mean by their seat")]
-    AmbiguousMember { text: String, members: String },
-    #[error("the world '{0}' has no rooms: its file can allow them with [mechanics.rooms]")]
-    NoRooms(Slug),
-    #[error("only the room's owner may do that")]
-    NotOwner,
-    #[error(
-        "you may change only your own lines, and a character's if it answered you or you own the room"
-    )]
-    NotTheirLine,
-    /// No seat is free; the sentence says why.
-    #[error("{0}")]
-    Full(String),
-    #[error("you have a seat in {ROOMS_PER_PERSON_MAX} rooms: leave or delete one")]
-    TooManyRooms,
-    /// An error that any chat can have.
-    #[error(transparent)]
-    Chat(#[from] ChatError),
-}
-
-impl From<PortError> for RoomError {
-    fn from(error: PortError) -> Self {
-        Self::Chat(error.into())
-    }
-}
-
 /// Rooms. Every change is on disk when its call returns, and everybody who may know of it is notified, whichever
 /// process they are connected to.
 #[async_trait]
 pub trait RoomApi: Send + Sync {
     /// Creates a room and returns it with its invitation code.
     async fn create(&self, owner: &Visitor, new: NewRoom)
-    -> Result<(Arc<Room>, String), RoomError>;
+    -> Result<(Arc<Room>, String), TalkError>;
 
     /// Creates a room with lines that all its members have heard, whole or not at all. Nothing answers them, and the
     /// room has no invitation. A speaker's index refers to [`NewRoom::characters`].
@@ -146,38 +104,14 @@ pub trait RoomApi: Send + Sync {
         owner: &Visitor,
         new: NewRoom,
         lines: Vec<(TranscriptSpeaker, SessionLine)>,
-    ) -> Result<Room, RoomError>;
-
-    /// What a character remembers of a person when the two are alone, from all their talks.
-    async fn notebook(
-        &self,
-        of: &Acquaintance,
-        query: NotebookQuery,
-    ) -> Result<Vec<NotebookEntry>, RoomError>;
+    ) -> Result<Room, TalkError>;
 
     /// The prompt behind an answer that this person got, in a chat or in a room. Nothing is written.
     async fn prompt_view(
         &self,
         viewer: &Visitor,
         request: PromptRequest,
-    ) -> Result<PromptView, RoomError>;
-
-    /// Keeps the answers that drew on what is taken back out of this character's prompts, in all of this person's chats
-    /// and rooms. `said_in` is the talk in which the words were said, if there is one.
-    async fn withhold_answers(
-        &self,
-        of: &Acquaintance,
-        taken_back: TakenBack,
-        said_in: Option<&Room>,
-    ) -> Result<(), RoomError>;
-
-    /// For each of these lines of a chat or a room, why it is left out of the prompts for `reader`, if it is.
-    async fn withheld_reasons(
-        &self,
-        talk: &Room,
-        reader: Uuid,
-        lines: &[NamedRoomLine],
-    ) -> Result<Vec<Option<WithheldReason>>, RoomError>;
+    ) -> Result<PromptView, TalkError>;
 
     /// Atomically turns one of the owner's chats into a room with the same id and gives `newcomer` a seat in it. An
     /// answer that is still pending in the chat is said in the room. The caller must deal with the chat's connections.
@@ -186,27 +120,27 @@ pub trait RoomApi: Send + Sync {
         owner: &Visitor,
         chat: ConversationId,
         newcomer: Option<(RoomCharacter, Name)>,
-    ) -> Result<Arc<Room>, RoomError>;
+    ) -> Result<Arc<Room>, TalkError>;
 
     /// Replaces the room's invitation with a new one, which removed members may accept too.
     async fn invite(
         &self,
         owner: Uuid,
         room: ConversationId,
-    ) -> Result<(Arc<Room>, String), RoomError>;
+    ) -> Result<(Arc<Room>, String), TalkError>;
 
     /// The room to which an invitation, given by its code or link, currently admits people.
-    async fn invited_to(&self, invitation: &str) -> Result<Room, RoomError>;
+    async fn invited_to(&self, invitation: &str) -> Result<Room, TalkError>;
 
     /// Accepts an invitation by its code or link. A person who already has a seat keeps it.
-    async fn accept(&self, visitor: &Visitor, invitation: &str) -> Result<Arc<Room>, RoomError>;
+    async fn accept(&self, visitor: &Visitor, invitation: &str) -> Result<Arc<Room>, TalkError>;
 
     async fn command(
         &self,
         account: Uuid,
         room: ConversationId,
         command: RoomCommand,
-    ) -> Result<Arc<Room>, RoomError>;
+    ) -> Result<Arc<Room>, TalkError>;
 
     /// Carries out a command, as [`Chat::command`](crate::chat::Chat::command) does in a chat.
     async fn talk_command(
@@ -215,10 +149,10 @@ pub trait RoomApi: Send + Sync {
         room: ConversationId,
         id: Uuid,
         command: TalkCommand,
-    ) -> Result<TalkOutcome, RoomError>;
+    ) -> Result<TalkOutcome, TalkError>;
 
     /// Deletes a room and disconnects everybody in it.
-    async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), RoomError>;
+    async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), TalkError>;
 
     /// Connects a person to the room's table. With `pieces`, lines are also sent as they are generated.
     async fn connect(
@@ -227,17 +161,17 @@ pub trait RoomApi: Send + Sync {
         room: ConversationId,
         after: Option<LastLine>,
         pieces: bool,
-    ) -> Result<TalkConnection, RoomError>;
+    ) -> Result<TalkConnection, TalkError>;
 
     /// Says a line. If it had been said before, returns that line and notifies nobody a second time.
     ///
     /// # Errors
-    /// [`RoomError`]; after a retryable port error the line may have been said, so retry with the same id.
+    /// [`TalkError`]; after a retryable port error the line may have been said, so retry with the same id.
     async fn say(
         &self,
         slot: TalkSlot,
         line: SentRoomLine,
-    ) -> Result<Option<NamedRoomLine>, RoomError>;
+    ) -> Result<Option<NamedRoomLine>, TalkError>;
 
     /// Adds a [`RoomLine::narration`], unless the room has a line with its id. Its audience is the people at the table
     /// and the `witnesses` among the room's characters.
@@ -246,14 +180,14 @@ pub trait RoomApi: Send + Sync {
         room: ConversationId,
         line: RoomLine,
         witnesses: &CastCircle,
-    ) -> Result<(), RoomError>;
+    ) -> Result<(), TalkError>;
 
     /// Confirms, after `TalkUpdate::Withheld`, that a connection is still open and that all that its client has sent
     /// is handled. Its person joins the audience of the lines that they would have heard, and is sent them.
     ///
     /// # Errors
-    /// [`RoomError`]; lines are then still withheld, so call it again.
-    async fn confirm(&self, slot: TalkSlot) -> Result<(), RoomError>;
+    /// [`TalkError`]; lines are then still withheld, so call it again.
+    async fn confirm(&self, slot: TalkSlot) -> Result<(), TalkError>;
 
     /// Ends a connection. A person leaves the table when their last connection ends.
     async fn disconnect(&self, slot: TalkSlot);

@@ -50,6 +50,7 @@ use crate::travel::TravelStore;
 use crate::usage::UsageStore;
 use crate::webhooks::Webhooks;
 use crate::witnesses::Witnesses;
+use crate::world_records::WorldRecords;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_macros::delegable;
@@ -393,5 +394,6 @@ pub trait Store:
     + PersonExportStore
     + RoomStore
     + Witnesses
+    + WorldRecords
 {
 }

@@ -5,15 +5,16 @@ use crate::completion::HistoryLine;
 use crate::world_drafter::{DraftStatus, DraftWish};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::world::check::FileProblem;
+use parlor_model::file_problem::FileProblem;
 use parlor_model::{NameAndSlug, Slug};
 use serde_json::Value;
 
 /// The largest world file that can be edited.
 pub const WORLD_TEXT_BYTES_MAX: usize = 2 << 20;
-/// The largest upload. It is also the most that the files of an uploaded world may take, and the most that can be added
-/// to a world.
+/// The most that the cards of a new world may take, and the most that can be added to a world.
 pub const WORLD_UPLOAD_BYTES_MAX: usize = 64 << 20;
+/// The largest packed world.
+pub const PACKED_WORLD_BYTES_MAX: usize = 1 << 30;
 
 /// A world whose file can be edited.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -38,7 +39,7 @@ pub struct SavedWorld {
     pub version: String,
     /// The latest first.
     pub earlier: Vec<EarlierVersion>,
-    /// What was changed or left out when the world was made.
+    /// What was changed or left out when the world was made, or what saving it has done to people's data.
     pub notes: Vec<String>,
 }
 
@@ -60,8 +61,76 @@ pub enum WorldStarter {
     Copy(String),
     /// The files of character cards, each with its name for messages.
     Cards(Vec<(String, Vec<u8>)>),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WorldUpload {
     /// A packed world, or a world file that names no other files.
-    Upload(Vec<u8>),
+    pub bytes: Vec<u8>,
+    /// If it is not given, the name is that of the world with the same uid, or else the one in the file.
+    pub name: Option<String>,
+    /// If this is `None`, a world that the server has lost takes its own place again, and any other is put beside.
+    pub if_taken: Option<IfNameTaken>,
+}
+
+/// What becomes of an upload if the server has or had a world of its name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum IfNameTaken {
+    /// It is refused with [`EditorError::Taken`].
+    Ask,
+    /// It becomes that world's next version, and gets all that is stored for it.
+    Replace,
+    /// It becomes another world, with a number.
+    Beside,
+}
+
+/// The world whose name an upload has.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TakenWorldName {
+    pub name: Slug,
+    /// False if the server has only its data, and no file.
+    pub is_present: bool,
+    /// True if the upload has that world's uid.
+    pub is_same: bool,
+    /// What the store has for it, as a list in words.
+    pub waiting: String,
+    /// What replacing it would do, or why it can't be replaced.
+    pub replacing: Result<Vec<EditConsequence>, String>,
+}
+
+/// A world in one file.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PackedWorld {
+    pub zip: Vec<u8>,
+    /// Why another server would refuse it as an upload, if it would.
+    pub upload_obstacle: Option<String>,
+}
+
+/// What a new version of a world does to people's data.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct EditConsequence {
+    pub message: String,
+    pub choice: Option<ConsequenceChoice>,
+}
+
+/// How the operator can say that a character or a fact is, or is not, an earlier one.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ConsequenceChoice {
+    /// The words on a button that sets `value` at `pointer`.
+    pub label: String,
+    /// How to do the same in the text.
+    pub advice: String,
+    pub pointer: String,
+    pub value: String,
+}
+
+impl std::fmt::Display for EditConsequence {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match &self.choice {
+            Some(choice) => write!(f, "{} ({})", self.message, choice.advice),
+            None => f.write_str(&self.message),
+        }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -95,7 +164,9 @@ pub struct CheckedDraft {
     /// The text's tables as JSON; `None` if it is not valid TOML.
     pub document: Option<Value>,
     pub findings: Vec<WorldFinding>,
+    /// They include the consequences.
     pub warnings: Vec<String>,
+    pub consequences: Vec<EditConsequence>,
     /// The moves that solve its mystery, if that is proved to be solvable.
     pub solution: Vec<String>,
     /// The cast in the file's order. It is empty if there are findings.
@@ -153,6 +224,11 @@ pub enum EditorError {
         "the world's file has been edited since it was drafted, and drafting it again would replace those changes"
     )]
     EditedSinceDraft,
+    #[error(
+        "this server has or had a world '{}', for which the store has {}: replace it, or put the upload beside it",
+        .0.name, .0.waiting
+    )]
+    Taken(Box<TakenWorldName>),
     #[error("drafting needs a language model: connect one, or start from the template")]
     NoModel,
     #[error("{}", .0.iter().take(3).map(|finding| finding.problem.to_string()).collect::<Vec<_>>().join("; "))]
@@ -182,6 +258,9 @@ pub trait WorldEditor: Send + Sync {
     /// Writes a new world and opens it.
     async fn create(&self, new: NewWorld) -> EditorResult<SavedWorld>;
 
+    /// Like [`Self::create`], but the upload may take the place of a world that the server has or had.
+    async fn upload(&self, upload: WorldUpload) -> EditorResult<SavedWorld>;
+
     async fn read(&self, name: &str) -> EditorResult<SavedWorld>;
 
     /// The text of an earlier version.
@@ -195,7 +274,8 @@ pub trait WorldEditor: Send + Sync {
         changes: Vec<FormChange>,
     ) -> EditorResult<CheckedDraft>;
 
-    /// Replaces the file if it still has this `version`. When this returns, a running world has the new text.
+    /// Replaces the file if it still has this `version`. When this returns, a running world has the new text. The
+    /// identities of its new and changed characters and facts are written into the text.
     async fn save(&self, name: &str, text: String, version: String) -> EditorResult<SavedWorld>;
 
     /// Stores a file beside the world's.
@@ -210,7 +290,7 @@ pub trait WorldEditor: Send + Sync {
     async fn try_out(&self, name: &str, trial: DraftTrial) -> EditorResult<Vec<TrialLine>>;
 
     /// Packs a world, which may be a bundled one, into one file.
-    async fn pack(&self, name: &str) -> EditorResult<Vec<u8>>;
+    async fn pack(&self, name: &str) -> EditorResult<PackedWorld>;
 
     /// Closes a world that was made on the page, and moves its files aside. What was said in it stays in the store.
     async fn remove(&self, name: &str) -> EditorResult<()>;

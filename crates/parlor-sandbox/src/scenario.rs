@@ -2,8 +2,8 @@
 
 use anyhow::{Context, bail};
 use parlor_model::World;
-use parlor_model::world::check::{self, Vocabulary};
-use parlor_workers::WorldRuntime;
+use parlor_model::world::vocabulary::Vocabulary;
+use parlor_runtime::WorldRuntime;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -103,7 +103,7 @@ impl Scenario {
         let read = |file: &str| {
             std::fs::read(self.source_dir.join(file)).map_err(|error| error.to_string())
         };
-        match check::load(&self.file.to_string(), "the scenario", &vocabulary, &read) {
+        match parlor_check::load(&self.file.to_string(), "the scenario", &vocabulary, &read) {
             Ok(world) => Ok(Arc::new(world)),
             Err(problems) => bail!("{problems}"),
         }

@@ -9,6 +9,13 @@ use std::path::Path;
 
 /// The file that a server holds locked while it uses the embedded default.
 pub(crate) const LOCK_FILE: &str = "server.lock";
+/// The model that was connected on the page.
+pub(crate) const MODEL_FILE: &str = "model.json";
+pub(crate) const LIMITS_FILE: &str = "model-limits.json";
+pub(crate) const OPENED_WORLDS_FILE: &str = "opened-worlds.json";
+pub(crate) const OWN_LIFE_FILE: &str = "own-life.json";
+/// The files that hold what was set on the page, and no key. A backup has them as they are.
+pub(crate) const PAGE_SETTINGS_FILES: [&str; 3] = [LIMITS_FILE, OPENED_WORLDS_FILE, OWN_LIFE_FILE];
 /// The name prefixes of all files that Parlor keeps there.
 const OWN_FILE_PREFIXES: [&str; 3] = ["parlor.db", LOCK_FILE, "signing-key.pem"];
 

@@ -5,7 +5,7 @@ use async_trait::async_trait;
 use clap::Args;
 use parking_lot::Mutex;
 use parlor_console::{ExitStatus, reader};
-use parlor_dialect::llm::model::{
+use parlor_llm::model::{
     Completion, Model, ModelError, ModelHabits, ModelPrice, ModelRequest, ReplySink,
 };
 use std::io::{self, Write};

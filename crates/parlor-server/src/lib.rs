@@ -14,17 +14,17 @@
 #[doc(hidden)]
 pub mod addresses;
 #[doc(hidden)]
-pub mod bundled;
+pub mod backup_files;
 #[doc(hidden)]
 pub mod config;
 #[doc(hidden)]
 pub mod data_dir;
 #[doc(hidden)]
+pub mod drafting;
+#[doc(hidden)]
 pub mod early_end;
 #[doc(hidden)]
 pub mod flags;
-#[doc(hidden)]
-pub mod ids;
 mod library;
 #[doc(hidden)]
 pub mod process;
@@ -34,8 +34,6 @@ pub mod telemetry;
 pub mod topics;
 #[doc(hidden)]
 pub mod trial_world;
-#[doc(hidden)]
-pub mod worlds;
 
 pub use library::*;
 pub use parlor_model::talk_options::ReplyLength;

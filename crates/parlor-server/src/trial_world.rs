@@ -1,13 +1,11 @@
 //! A minimal world for trying out a dialect's file.
 
-use crate::worlds;
 use anyhow::Context;
 use anyhow::bail;
 use clap::ValueEnum;
 use futures::executor::block_on;
 use parlor_dialect::{markov, registry, template};
 use parlor_model::dice::Dice;
-use parlor_model::world::check;
 use parlor_model::{Prompt, Purpose, World};
 use std::cell::Cell;
 use std::sync::Arc;
@@ -98,7 +96,7 @@ pub fn world(
     // The file is read only once, and copying a large one would be noticeably slow.
     let bytes = Cell::new(Some(bytes));
     let read = |_: &str| bytes.take().ok_or_else(|| "it is read already".to_owned());
-    check::load(&source, file, &worlds::vocabulary(), &read).map_err(|problems| {
+    parlor_check::load(&source, file, &parlor_worlds::vocabulary(), &read).map_err(|problems| {
         let messages: Vec<_> = problems.0.into_iter().map(|one| one.message).collect();
         anyhow::anyhow!("{file}: {}", messages.join("; "))
     })

@@ -21,6 +21,7 @@ use parlor_ports::keys::KeyDigest;
 use parlor_ports::presence::{DesiredState, RoleReport};
 use parlor_ports::stored_enum::StoredEnum;
 use parlor_ports::webhooks::WebhookKind;
+use parlor_ports::world_records::WorldOutline;
 use serde::de::DeserializeOwned;
 use std::borrow::Cow;
 use uuid::Uuid;
@@ -183,6 +184,6 @@ decode_columns! {
     Vec<PastConversation> => |column| Ok(PastConversation::from_bytes(&column.bytes()?));
 
     CareStretch, CheckIn, LineCare, RecoveryRecord, RetentionState, RoleReport, Topic => |column| column.json();
-    Playthrough, PostedFact, RoomLine, RoomState, Vec<(String, String)> => |column| column.json();
+    Playthrough, PostedFact, RoomLine, RoomState, Vec<(String, String)>, WorldOutline => |column| column.json();
     LineChanges, ConversationDetails, TalkOptions, Vec<ConversationId>, Vec<RoomMember> => |column| column.json_or_default();
 }

@@ -76,6 +76,7 @@ macro_rules! shared_ports {
             usage::UsageStore,
             webhooks::Webhooks,
             witnesses::Witnesses,
+            world_records::WorldRecords,
         }
     };
     ($store:ty: $($module:ident::$port:ident,)+) => {$(
@@ -136,6 +137,7 @@ pub fn all_statements() -> Vec<&'static Statement> {
         core::size_samples::STATEMENTS,
         core::usage::STATEMENTS,
         core::witnesses::STATEMENTS,
+        core::world_records::STATEMENTS,
         transaction::STATEMENTS,
     ]
     .concat()

@@ -55,6 +55,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0053_playthroughs"),
     migration!("0054_personas"),
     migration!("0055_stories"),
+    migration!("0056_outlines"),
 ];
 
 /// In a new database nobody has deleted anything yet.

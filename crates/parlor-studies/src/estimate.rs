@@ -5,12 +5,12 @@ use super::asking::{ModelSpending, ReplyJournal, ReplyKey, StudyModels, reply};
 use super::runs::{self, RunOptions, StudyRespondents};
 use parking_lot::Mutex;
 use parlor_console::output::say;
-use parlor_dialect::llm::tokens::estimate;
 use parlor_engine::settings::feed::Reaction;
 use parlor_experiments::Study;
 use parlor_experiments::questions::{
     AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderDeed,
 };
+use parlor_llm::tokens::estimate;
 use parlor_model::TokenCount;
 use parlor_model::text::grouped;
 use std::collections::HashSet;

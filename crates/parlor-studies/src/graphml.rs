@@ -2,7 +2,7 @@
 
 use super::table_writer::create;
 use parlor_experiments::FinishedRun;
-use parlor_import::network::graphml_writer::{GraphmlKey, GraphmlWriter};
+use parlor_import::graphml_writer::{GraphmlKey, GraphmlWriter};
 use quick_xml::escape::escape;
 use std::fs::File;
 use std::io::BufWriter;

@@ -2,12 +2,13 @@
 
 use super::asking::{ForeseenModel, fit, foreseen_warnings};
 use anyhow::Context;
-use parlor_dialect::llm::ModelSpec;
+use parlor_check::with_slashes;
 use parlor_experiments::Study;
-use parlor_import::network::EdgeList;
-use parlor_model::world::check::{FileProblem, FileProblems, with_slashes};
+use parlor_experiments::inputs::network::EdgeList;
+use parlor_llm::ModelSpec;
+use parlor_model::file_problem::{FileProblem, FileProblems};
 use parlor_server::trial_world::openings;
-use parlor_server::worlds::{read_inside, read_text};
+use parlor_worlds::{read_inside, read_text};
 use std::cell::RefCell;
 use std::collections::{BTreeSet, HashMap};
 use std::path::Path;

@@ -29,7 +29,7 @@ impl ActivityLog {
     }
 
     /// Whether activity is reported at all: a cheap check for callers with a lot to report.
-    pub(crate) fn is_wanted(&self) -> bool {
+    pub fn is_wanted(&self) -> bool {
         self.shown.get().is_some() || enabled!(Level::INFO)
     }
 
@@ -54,7 +54,7 @@ impl ActivityLog {
     }
 
     /// Reports a line in a session between a person and a character.
-    pub(crate) fn session_line(
+    pub fn session_line(
         &self,
         session: ConversationId,
         character: &Slug,
@@ -72,7 +72,7 @@ impl ActivityLog {
     }
 
     /// Reports that a character's answer to a person is ready.
-    pub(crate) fn answer_found(
+    pub fn answer_found(
         &self,
         session: ConversationId,
         character: &Slug,

@@ -1,8 +1,8 @@
 //! Carries out what people ask for: start, close, pause, resume.
 
 use crate::relay::RelayHandle;
+use crate::step::StepRunner;
 use crate::step::root_span::RootSpan;
-use crate::step::{StepRunner, WorldRuntime};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_engine::Engine;
@@ -22,6 +22,7 @@ use parlor_ports::store::CommitOutcome;
 use parlor_ports::stored_enum::StoredEnum;
 use parlor_ports::trace::ActiveSpan;
 use parlor_ports::travel::{RunFilter, Whereabouts};
+use parlor_runtime::WorldRuntime;
 use parlor_telemetry::metric;
 use std::slice;
 use std::sync::Arc;
@@ -388,7 +389,7 @@ impl Director for WorldDirector {
 
     async fn quarrels(&self, world: &Slug) -> Result<Vec<Quarrel>, DirectorError> {
         let runtime = self.runtime(world)?;
-        let Some(quarrels) = self.runner.quarrels(world).await? else {
+        let Some(quarrels) = self.runner.process.quarrels(world).await? else {
             return Ok(Vec::new());
         };
         Ok(quarrels.all(runtime.engine.world(), self.runner.clock().now()))

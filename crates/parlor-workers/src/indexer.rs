@@ -4,11 +4,11 @@
 //! several processes may each run one. When idle, a line is searchable about a second after it was said. Under load
 //! the indexer uses only a small share of the time (`BUSY_PAUSE`) and catches up later.
 
-use crate::retry::Backoff;
 use parlor_model::Clock;
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::Store;
+use parlor_runtime::retry::Backoff;
 use parlor_telemetry::metric;
 use std::sync::Arc;
 use std::time::{Duration, Instant};

@@ -1,10 +1,10 @@
 //! The jobs role: starts conversations without being asked. For now it keeps a world going: it opens a
 //! conversation whenever none is going on.
 
-use crate::retry::Backoff;
 use parlor_model::{ConversationStatus, Slug};
 use parlor_ports::director::{Director, DirectorError, StartRequest};
 use parlor_ports::store::{ConversationFilter, Store};
+use parlor_runtime::retry::Backoff;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;

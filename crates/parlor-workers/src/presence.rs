@@ -1,5 +1,5 @@
 //! Announces this process to the others: once a second it reports its role and its traffic. The heartbeat also tells
-//! the process that it can reach the store ([`crate::lease`]).
+//! the process that it can reach the store ([`parlor_runtime::lease`]).
 
 use crate::step::StepRunner;
 use parlor_model::World;
@@ -78,7 +78,7 @@ async fn keep_reporting(
         }
         was_recorded = recorded.is_ok();
         if was_recorded {
-            runner.contact.reached(runner.clock().now());
+            runner.process.contact.reached(runner.clock().now());
         }
     }
 }

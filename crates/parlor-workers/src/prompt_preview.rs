@@ -1,8 +1,6 @@
 //! Previews the prompt for a character's line without calling the dialect: the event that leads to the line is
 //! decided again, and its prompt is returned instead of spoken.
 
-use crate::posted_facts::PostedFacts;
-use crate::quarrel_cache::QuarrelCache;
 use parlor_engine::plot::FactMind;
 use parlor_engine::quarrels::SceneQuarrels;
 use parlor_engine::{Decision, Engine, Scene, WordSource};
@@ -13,6 +11,8 @@ use parlor_model::{
 };
 use parlor_ports::PortError;
 use parlor_ports::store::{MessageCursor, SceneRequest, Store};
+use parlor_runtime::posted_facts::PostedFacts;
+use parlor_runtime::quarrel_cache::QuarrelCache;
 use std::sync::Arc;
 
 /// Maximum number of messages searched for a line. There may be asides between two lines.

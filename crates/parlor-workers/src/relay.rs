@@ -7,7 +7,7 @@
 
 mod local;
 
-pub(crate) use local::{ChatInbox, LocalInboxes};
+pub use local::{ChatInbox, LocalInboxes};
 
 use crate::step::StepRunner;
 use crate::step::spans::about;
@@ -229,13 +229,13 @@ fn warn_if_not_cleared(cleared: PortResult<()>) {
 }
 
 impl RelayHandle {
-    pub(crate) fn local(&self) -> &LocalInboxes {
+    pub fn local(&self) -> &LocalInboxes {
         &self.shared.local
     }
 
     /// Postpones the row of a local event, if another process sweeps the outbox. A model may take longer than
     /// [`IN_FLIGHT_MAX`] to answer, and that process must not ask it again in the meantime.
-    pub(crate) fn reserved(&self, mut row: OutboxRow) -> OutboxRow {
+    pub fn reserved(&self, mut row: OutboxRow) -> OutboxRow {
         if !self.shared.sweeps && self.local().is_local(&row.envelope) {
             row.due_at += LOCAL_ANSWER_MAX;
         }
@@ -260,7 +260,7 @@ impl RelayHandle {
     /// Runs `write` and sends the rows if it wrote them, even if the caller is cancelled first: with a non-durable
     /// bus, a row that is on disk but unsent would wait for the next start. Returns true if the rows were written;
     /// does not wait for the bus.
-    pub(crate) async fn write_and_send(
+    pub async fn write_and_send(
         &self,
         rows: Vec<OutboxRow>,
         write: impl Future<Output = PortResult<bool>> + Send + 'static,

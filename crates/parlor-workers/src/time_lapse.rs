@@ -7,7 +7,7 @@
 
 use crate::bots::feeds::Habits;
 use crate::play::{DueQueue, PlayError, show_changes};
-use crate::step::{StepRunner, WorldRuntime};
+use crate::step::StepRunner;
 use chrono::{DateTime, Utc};
 use foldhash::HashMap;
 use parlor_engine::mechanics::bots::Bots;
@@ -17,6 +17,7 @@ use parlor_model::{Character, Clock, ConversationKind, Dice, ManualClock, Name, 
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};
 use parlor_ports::{PortError, PortResult};
+use parlor_runtime::WorldRuntime;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;

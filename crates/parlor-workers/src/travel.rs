@@ -1,10 +1,9 @@
 //! Keeps journeys going when places run as separate processes: nobody travels to a place that is down, and a group
 //! whose move is waiting for one continues from elsewhere. The waiting characters arrive when the place is back.
 //!
-//! A process is alive while it keeps sending heartbeats, which are its [lease](crate::lease). That is judged by this
+//! A process is alive while it keeps sending heartbeats, which are its [lease](parlor_runtime::lease). That is judged by this
 //! process's clock alone, so other machines' clocks may differ.
 
-use crate::lease::LeaseTerm;
 use crate::relay::RelayHandle;
 use crate::step::StepRunner;
 use chrono::{DateTime, Utc};
@@ -12,6 +11,7 @@ use parlor_engine::travel;
 use parlor_model::{Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::presence::{BEAT_EVERY, RoleRecord};
+use parlor_runtime::lease::LeaseTerm;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -83,7 +83,12 @@ impl PlaceWatch {
 
         // Soon after an outage of the store, a place may be marked as back but not as down: even the row of a running
         // place may have been deleted.
-        let may_judge = self.runner.contact.expired_before(LeaseTerm::PLACE, now) == now;
+        let may_judge = self
+            .runner
+            .process
+            .contact
+            .expired_before(LeaseTerm::PLACE, now)
+            == now;
         let were_down = self.runner.places_down(&self.world);
         let is_down = |place: &&Slug| {
             let mut living = living.iter();

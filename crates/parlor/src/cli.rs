@@ -44,7 +44,9 @@ pub(crate) enum Command {
     )]
     Replay(ReplayArgs),
     /// Check world and experiment files and report everything that is wrong with them
-    #[command(after_help = "Example:\n  parlor check teahouse.toml")]
+    #[command(
+        after_help = "Examples:\n  parlor check teahouse.toml\n  parlor check teahouse.toml --against-store"
+    )]
     Check {
         /// World files, names of bundled worlds, or experiments' files
         #[arg(required = true, value_name = "WORLD")]
@@ -55,6 +57,9 @@ pub(crate) enum Command {
         /// Print the solution and the flaws of a mystery even if its file hides it
         #[arg(long)]
         solution: bool,
+        /// Also say who would lose what if the worlds ran with the configured store; --store and --data-dir imply it
+        #[arg(long)]
+        against_store: bool,
     },
     /// Print a JSON Schema for editors
     #[command(after_help = "Example:\n  parlor schema world > world.schema.json")]

@@ -5,7 +5,6 @@ use parlor_model::spelling::suggest;
 use parlor_model::{Slug, World};
 use parlor_ports::inspect::Inspection;
 use parlor_ports::presence::Presence;
-use parlor_server::worlds;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
@@ -29,7 +28,7 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     store: &S,
     name: &str,
 ) -> anyhow::Result<KnownWorld> {
-    let problem = match worlds::load(name) {
+    let problem = match parlor_worlds::load(name) {
         Ok(world) => return Ok(of_file(world)),
         Err(problem) => problem,
     };
@@ -44,7 +43,7 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     }
 
     if let Ok(slug) = &slug {
-        if let Ok(world) = worlds::load(&format!("{slug}.toml"))
+        if let Ok(world) = parlor_worlds::load(&format!("{slug}.toml"))
             && world.name == *slug
         {
             return Ok(of_file(world));
@@ -59,7 +58,7 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     if Path::new(name).is_file() {
         return Err(problem);
     }
-    let bundled = worlds::bundled_names().into_iter();
+    let bundled = parlor_worlds::bundled_names().into_iter();
     let names: BTreeSet<_> = known.iter().map(Slug::as_str).chain(bundled).collect();
     let word = slug.as_ref().map_or(name, Slug::as_str);
     let help = suggest(word, "there are", names.iter().copied()).unwrap_or_default();

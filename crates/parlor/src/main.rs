@@ -58,7 +58,7 @@ fn run_command_line(words: Vec<OsString>) -> ExitCode {
     };
 
     // Every HTTP client in this process needs the TLS provider, even one that doesn't use TLS.
-    parlor_dialect::llm::install_tls();
+    parlor_llm::install_tls();
     // Threads inherit the niceness of the thread that starts them.
     if let Command::Run(args) = &cli.command
         && let Err(error) = parlor_os::process::lower_priority(args.nice)
@@ -125,7 +125,8 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
             worlds,
             json,
             solution,
-        } => commands::check::run(&worlds, json, solution),
+            against_store,
+        } => commands::check::run(&worlds, json, solution, flags, against_store).await,
         Command::Completions { shell } => commands::plain::completions(shell, Cli::command()),
         Command::Config { json } => commands::config::run(&config()?, json),
         Command::DeadLetters(which) => commands::dead_letters::run(&config()?, which).await,

@@ -5,7 +5,6 @@ use parlor_console::direct_client;
 use parlor_model::{Slug, World};
 use parlor_ports::presence::{RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
-use parlor_server::worlds;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -63,9 +62,9 @@ impl RunningWorlds {
         for (name, file) in files {
             // A file may have the name of a bundled world, so a reported file never falls back to that world.
             let world = match file {
-                Some(file) => worlds::load(&file),
-                None => worlds::load_bundled(name.as_str())
-                    .or_else(|_| worlds::load(&format!("{name}.toml"))),
+                Some(file) => parlor_worlds::load(&file),
+                None => parlor_worlds::load_bundled(name.as_str())
+                    .or_else(|_| parlor_worlds::load(&format!("{name}.toml"))),
             };
             match world {
                 Ok(world) if world.name == name => found.loaded.push(world),

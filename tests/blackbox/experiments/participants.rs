@@ -23,7 +23,7 @@ fn write(dir: &Path, file: &str) {
 
 #[tokio::test]
 async fn a_person_passes_a_post_on_and_answers_and_is_not_asked_again() {
-    parlor_dialect::llm::install_tls();
+    parlor_llm::install_tls();
     let dir = tempfile::tempdir().unwrap();
     write(dir.path(), FILE);
     let mut parlor_run = command(dir.path());

@@ -8,7 +8,7 @@ mod saves;
 
 use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Answer, Api, Setting, Signed};
-use parlor_dialect::testkit::RecordedRequest;
+use parlor_llm::testkit::RecordedRequest;
 use reqwest::Method;
 use serde_json::{Value, json};
 

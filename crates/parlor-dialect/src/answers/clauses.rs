@@ -1,8 +1,7 @@
 //! Cuts what a person typed into clauses of plainly spelled words.
 
 use super::english::{ClauseKind, ENGLISH, SOMEBODY};
-use crate::phrases::tail;
-use parlor_model::text::searchable;
+use parlor_model::text::{searchable, tail};
 
 /// How many bytes of a line are read. The end is used, since that is what people expect an answer to.
 const READ_BYTES_MAX: usize = 2_000;

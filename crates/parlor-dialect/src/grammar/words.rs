@@ -1,7 +1,7 @@
 //! Analyzes a heard line: its words, the cues they match, and the most distinctive word.
 
-use crate::phrases::tail;
 use foldhash::HashMap;
+use parlor_model::text::tail;
 use std::ops::RangeInclusive;
 
 /// How many bytes of a heard line are analyzed. The end is used, since the last words matter most.

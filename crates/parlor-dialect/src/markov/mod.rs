@@ -20,12 +20,12 @@ pub use file::{InvalidModel, pack, unpacked_len};
 pub use ngram::MarkovOrder;
 pub use train::{TrainError, Trainer, TrainingStats};
 
-use crate::phrases::{heard, tail};
+use crate::phrases::heard;
 use async_trait::async_trait;
 use ngram::EDGE;
 use parlor_model::Prompt;
 use parlor_model::dice::Roll;
-use parlor_model::text::tidy;
+use parlor_model::text::{tail, tidy};
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
 use std::collections::HashMap;

@@ -4,8 +4,8 @@
 //! S. Robertson, H. Zaragoza, "The Probabilistic Relevance Framework: BM25 and Beyond" (2009). A term counts once
 //! per line, since lines are short.
 
-use crate::phrases::tail;
 use parlor_model::dice::Roll;
+use parlor_model::text::tail;
 use std::collections::HashMap;
 use unicode_segmentation::UnicodeSegmentation;
 

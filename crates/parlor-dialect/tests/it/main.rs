@@ -8,7 +8,6 @@ mod friends;
 mod grammar;
 mod hostile;
 mod lines;
-mod llm;
 mod markov;
 mod registry;
 mod replay;

@@ -2,7 +2,7 @@
 
 use parlor_dialect::registry;
 use parlor_model::dice::Dice;
-use parlor_model::world::check::{self, MechanicEntry, Vocabulary};
+use parlor_model::world::vocabulary::{MechanicEntry, Vocabulary};
 use parlor_model::{Character, MessageKind, Prompt, PromptLine, Purpose, Slug, World};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -50,7 +50,7 @@ pub(crate) fn worlds() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../worlds")
 }
 
-pub(crate) fn load(source: &str) -> Result<World, check::FileProblems> {
+pub(crate) fn load(source: &str) -> Result<World, parlor_model::file_problem::FileProblems> {
     load_with(source, &|path| {
         std::fs::read(worlds().join(path)).map_err(|error| error.to_string())
     })
@@ -60,7 +60,7 @@ pub(crate) fn load(source: &str) -> Result<World, check::FileProblems> {
 pub(crate) fn load_with(
     source: &str,
     read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
-) -> Result<World, check::FileProblems> {
+) -> Result<World, parlor_model::file_problem::FileProblems> {
     let any = |name| MechanicEntry {
         name,
         schema: || serde_json::json!({}),
@@ -85,5 +85,5 @@ pub(crate) fn load_with(
         dialects: registry::vocabulary(),
         ..Vocabulary::default()
     };
-    check::load(source, "world.toml", &vocabulary, read)
+    parlor_check::load(source, "world.toml", &vocabulary, read)
 }

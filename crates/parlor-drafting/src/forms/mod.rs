@@ -13,7 +13,7 @@ use crate::part::{DraftPart, PHRASES_PER_PART};
 use crate::phrasebook::{DraftPhrases, capitalised, fill};
 use crate::plan::DraftPlan;
 use crate::story;
-use parlor_dialect::llm::tokens::head;
+use parlor_llm::tokens::head;
 
 pub(crate) const QUESTIONS: usize = 4;
 pub(crate) const NEWS: usize = 2;

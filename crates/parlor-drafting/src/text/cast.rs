@@ -4,6 +4,7 @@ use super::lines::{TomlLines, inline};
 use super::wording::DraftWording;
 use crate::part::DraftPart;
 use crate::phrasebook::capitalised;
+use uuid::Uuid;
 
 /// The questions that every world recognises in English, and that are listed for other languages.
 const TRANSLATED_QUESTIONS: [&str; 3] = ["hello", "who", "work"];
@@ -45,7 +46,10 @@ pub(super) fn head(out: &mut TomlLines, wording: &DraftWording<'_>, introduction
     out.comment(&comment).paragraph();
 
     let [title, about] = ["title", "about"].map(|key| wording.field(DraftPart::Setting, key));
+    let brief = format!("/drafts/{name}/{}/{}", draft.brief.seed, draft.brief.source);
+    let uid = Uuid::new_v5(&Uuid::NAMESPACE_URL, brief.as_bytes());
     out.table("[world]").set("name", name);
+    out.set("uid", uid.to_string());
     out.set("title", title.text).mark(title.is_fallback);
     out.set("about", about.text).mark(about.is_fallback);
     out.set("guests", true)

@@ -11,7 +11,7 @@ use crate::form::FieldValues;
 use crate::forms::form_of;
 use crate::part::DraftPart;
 use parlor_engine::plot::{CaseProof, leaked_secrets};
-use parlor_model::world::check::{self, Vocabulary};
+use parlor_model::world::vocabulary::Vocabulary;
 use wording::DraftWording;
 
 impl DraftedWorld {
@@ -45,6 +45,7 @@ impl DraftedWorld {
                 text
             }
         };
+        self.pin_slugs();
         self.note_text(&text);
         Ok(text)
     }
@@ -78,7 +79,7 @@ impl DraftedWorld {
 
         let no_files = |_: &str| Err("a draft has no files".to_owned());
         let file = format!("{}.toml", self.brief.name);
-        let world = check::load(&text, &file, vocabulary, &no_files)
+        let world = parlor_check::load(&text, &file, vocabulary, &no_files)
             .map_err(|problems| problems.to_string())?;
         let flaws = CaseProof::of(&world).unwrap_or_default().flaws;
         let mut problems = leaked_secrets(&world)

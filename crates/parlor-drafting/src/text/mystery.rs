@@ -349,7 +349,7 @@ impl<'a> CaseWriter<'a> {
     /// Writes a fact's table, to which the caller may add keys.
     fn fact(&mut self, fact: DraftedFact) -> &mut TomlLines {
         let wording = self.wording;
-        let out = self.out.table("[[facts]]").set("id", fact.id);
+        let out = wording.begin_fact(&mut self.out, &fact.id);
         out.set("text", fact.text).mark(fact.is_fallback);
         if let Some(teller) = fact.teller {
             out.list("known_by", [&wording.slugs[teller]])

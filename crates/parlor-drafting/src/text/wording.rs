@@ -1,10 +1,11 @@
 //! The words from which a draft's file is written: the model's fields, and the phrases around them.
 
+use super::lines::TomlLines;
 use crate::draft::{DraftedWorld, numbered};
 use crate::part::DraftPart;
 use crate::phrasebook::fill;
 use crate::plan::DraftPlan;
-use parlor_model::Slug;
+use parlor_model::plot::id_of_fact;
 use std::collections::BTreeMap;
 
 /// The grammar's symbol for the one who is spoken to.
@@ -41,22 +42,21 @@ impl<'a> DraftWording<'a> {
             .flat_map(|saved| &saved.fields);
         phrases.extend(translated.map(|(key, phrase)| (key.as_str(), vec![phrase.as_str()])));
 
-        let mut slugs: Vec<String> = Vec::new();
-        for number in 0..brief.cast_size {
-            let mut candidates = Slug::candidates(draft.name(number)).map(String::from);
-            slugs.push(
-                candidates
-                    .find(|slug| !slugs.contains(slug))
-                    .unwrap_or_default(),
-            );
-        }
-
         Self {
             draft,
             plan: DraftPlan::of(brief),
-            slugs,
+            slugs: draft.slugs(),
             phrases,
         }
+    }
+
+    /// Begins the table of a fact. Its uid is the one that its id alone would give, so it stays when a draft of an earlier
+    /// release is redone.
+    pub(super) fn begin_fact<'o>(&self, out: &'o mut TomlLines, id: &str) -> &'o mut TomlLines {
+        let uid = id_of_fact(self.draft.brief.name.as_str(), id);
+        out.table("[[facts]]")
+            .set("id", id)
+            .set("uid", uid.to_string())
     }
 
     pub(super) fn numbers(&self) -> std::ops::Range<usize> {

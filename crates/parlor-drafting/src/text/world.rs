@@ -105,7 +105,7 @@ fn news(out: &mut TomlLines, wording: &DraftWording<'_>) {
     for number in 0..NEWS {
         let news = wording.entry(DraftPart::Topics, "news", number);
         let knowing = wording.plan.informers.iter().skip(number).step_by(NEWS);
-        out.table("[[facts]]").set("id", numbered("news", number));
+        wording.begin_fact(out, &numbered("news", number));
         out.set("text", news.text).mark(news.is_fallback);
         out.list("known_by", knowing.map(|one| &wording.slugs[*one]));
         out.list("asked_by", wording.asking_words("news"));
@@ -128,8 +128,7 @@ fn secrets(out: &mut TomlLines, wording: &DraftWording<'_>) {
             false => inline([("trust", TRUST)]),
         };
 
-        out.table("[[facts]]")
-            .set("id", format!("secret-{}", number + 1));
+        wording.begin_fact(out, &format!("secret-{}", number + 1));
         out.set("text", wording.phrase("secret-note", &values))
             .mark(confession.is_fallback);
         out.list("known_by", [slug])
@@ -140,7 +139,7 @@ fn secrets(out: &mut TomlLines, wording: &DraftWording<'_>) {
     }
 
     let values = [("name", wording.name(liar))];
-    out.table("[[facts]]").set("id", "lie");
+    wording.begin_fact(out, "lie");
     out.set("text", wording.phrase("denial-note", &values));
     out.list("known_by", [&wording.slugs[liar]])
         .set("covers", format!("secret-{}", liar + 1));
@@ -148,7 +147,7 @@ fn secrets(out: &mut TomlLines, wording: &DraftWording<'_>) {
     out.list("asked_by", wording.asking_words("secret"));
 
     let friends = wording.plan.cast[liar].friends.iter();
-    out.table("[[facts]]").set("id", "hint");
+    wording.begin_fact(out, "hint");
     out.set("text", wording.phrase("hint-note", &values));
     out.list("known_by", friends.map(|friend| &wording.slugs[*friend]));
     out.set("says", wording.phrase("hint-says", &values));

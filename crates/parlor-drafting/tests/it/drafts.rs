@@ -2,9 +2,10 @@
 
 use crate::stand_in::Reply::{CutOff, Empty, Endless, Good, Hostile, Unreachable};
 use crate::stand_in::{Reply, StandIn, prompt_tokens};
+use parlor_check::load;
 use parlor_drafting::{CONTEXT_TOKENS_MAX, DraftBrief, DraftFiller, DraftedWorld};
 use parlor_engine::plot::{CaseProof, leaked_secrets};
-use parlor_model::world::check::{Vocabulary, load};
+use parlor_model::world::vocabulary::Vocabulary;
 use parlor_model::{TokenPrice, World};
 use parlor_ports::world_drafter::DraftWish;
 use std::collections::BTreeSet;
@@ -363,4 +364,37 @@ async fn a_second_try_keeps_the_limit_of_the_first_and_neither_has_a_temperature
         }
     }
     assert!(second_tries > 0);
+}
+
+#[tokio::test]
+async fn redoing_everything_keeps_who_is_who_also_in_a_draft_of_an_earlier_release() {
+    let identities = |world: &World| {
+        let slugs = Vec::from_iter(world.cast.iter().map(|who| who.slug.clone()));
+        (
+            world.uid,
+            slugs,
+            Vec::from_iter(world.plot.facts.all().map(|fact| fact.id)),
+        )
+    };
+    for is_mystery in [true, false] {
+        let wish = DraftWish {
+            is_mystery,
+            ..mystery(3)
+        };
+        let mut session = Session::new(&wish, &[Good]);
+        let before = checked(&session.text().await);
+        assert!(before.uid.is_some());
+
+        if is_mystery {
+            let mut saved: serde_json::Value =
+                serde_json::from_str(&session.draft.to_json()).unwrap();
+            saved.as_object_mut().unwrap().remove("slugs").unwrap();
+            saved["is_written"] = true.into();
+            session.draft = DraftedWorld::from_json(&saved.to_string()).unwrap();
+        }
+        session.draft.redo(&["all".to_owned()]).unwrap();
+        let after = checked(&session.text().await);
+        assert_ne!(before.cast[0].name, after.cast[0].name);
+        assert_eq!(identities(&before), identities(&after));
+    }
 }

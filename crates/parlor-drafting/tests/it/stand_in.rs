@@ -2,10 +2,8 @@
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_dialect::llm::model::{
-    Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink,
-};
-use parlor_dialect::llm::tokens::estimate;
+use parlor_llm::model::{Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink};
+use parlor_llm::tokens::estimate;
 use parlor_model::{Dice, Roll, TokenCount};
 use serde_json::{Map, Value};
 use std::time::Duration;

@@ -18,7 +18,7 @@ use crate::scene::Scene;
 use crate::settings::{MechanicSettings, NamedDialect};
 use foldhash::HashMap;
 use parlor_model::dice::Roll;
-use parlor_model::world::check::Needs;
+use parlor_model::world::vocabulary::Needs;
 use parlor_model::{Character, EventBody, Name, Slug, World};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -11,7 +11,7 @@ use crate::EngineError;
 use crate::plan::{Plan, SettledLine};
 use crate::scene::Scene;
 use crate::settings::{self, MechanicSettings};
-use parlor_model::world::check::MechanicEntry;
+use parlor_model::world::vocabulary::MechanicEntry;
 use parlor_model::{Conversation, World};
 
 /// A rule. Its hooks do nothing by default.

@@ -5,6 +5,7 @@
 
 mod addressing;
 mod answers;
+mod cast_changes;
 mod changes;
 mod gossip;
 mod hearing;

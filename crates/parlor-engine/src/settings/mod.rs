@@ -23,7 +23,7 @@ pub mod travel;
 
 use crate::EngineError;
 use parlor_model::World;
-use parlor_model::world::check::{Needs, SettingsProblem};
+use parlor_model::world::vocabulary::{Needs, SettingsProblem};
 
 /// A dialect named in settings: the settings key, the dialect's name, and the requirement it must meet.
 pub(crate) type NamedDialect = (&'static str, String, Needs);

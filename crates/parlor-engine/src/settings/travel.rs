@@ -20,7 +20,7 @@ pub(crate) use script::{can_play, fill_line, happens_at};
 
 use super::{MechanicSettings, NamedDialect};
 use parlor_model::World;
-use parlor_model::world::check::{Needs, SettingsProblem};
+use parlor_model::world::vocabulary::{Needs, SettingsProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

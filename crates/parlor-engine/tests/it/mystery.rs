@@ -1,14 +1,16 @@
 //! How suspects answer in a mystery whose author has written no replies, questions or answers.
 
 use chrono::{DateTime, TimeDelta};
+use parlor_check::load;
 use parlor_engine::plot::{
     FactMind, LineAccusation, OpenTopics, PlayerCase, PlotListener, PlotOutlook, PlotTurn,
     TellingScene,
 };
+use parlor_model::file_problem::FileProblems;
 use parlor_model::plot::{CaseLine, FactBook, ReactionKind};
 use parlor_model::prompt::PromptPlot;
 use parlor_model::room::RoomLine;
-use parlor_model::world::check::{FileProblems, Vocabulary, load};
+use parlor_model::world::vocabulary::Vocabulary;
 use parlor_model::{
     ConversationId, Dice, LineChanges, MessageId, MessageKind, Prompt, PromptLine, Purpose,
     Utterance, World,

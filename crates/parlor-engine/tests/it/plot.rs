@@ -1,13 +1,15 @@
 //! Facts and actions: what a world file may say, and what gets into a prompt.
 
 use chrono::DateTime;
+use parlor_check::load;
 use parlor_engine::plot::{
     FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene,
 };
+use parlor_model::file_problem::FileProblems;
 use parlor_model::plot::{CaseLine, CastCircle, Fact, FactBook};
 use parlor_model::prompt::PromptPlot;
 use parlor_model::room::RoomLine;
-use parlor_model::world::check::{FileProblems, Vocabulary, load};
+use parlor_model::world::vocabulary::Vocabulary;
 use parlor_model::{
     ConversationId, Dice, FactId, LineChanges, MessageId, MessageKind, Prompt, PromptLine, Purpose,
     Utterance, World,

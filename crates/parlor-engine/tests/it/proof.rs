@@ -1,8 +1,10 @@
 //! The proof that a mystery can be solved, and the search for secrets that are given away.
 
+use parlor_check::load;
 use parlor_engine::plot::{CaseProof, leaked_secrets};
 use parlor_model::World;
-use parlor_model::world::check::{FileProblems, Vocabulary, load};
+use parlor_model::file_problem::FileProblems;
+use parlor_model::world::vocabulary::Vocabulary;
 
 /// Vera is cleared by a short chain or by a long one, and Ben once he trusts the player.
 const MANOR: &str = r#"world.name = "manor"

@@ -477,3 +477,48 @@ proptest! {
         prop_assert!(gossip.iter().all(|line| !table.room.member(line.to[0]).unwrap().has_seat()));
     }
 }
+
+#[test]
+fn characters_get_their_new_names_and_a_person_gives_way() {
+    let mut table = Table::new(&json!({}), &["Ann"], 1);
+    let mut cast = CAST;
+    cast.swap(0, 1);
+    (cast[2], cast[3]) = ("Hedda", "Ann");
+    let renamed = Table::of(&cast, &json!({}), &[], 1);
+
+    for _ in 0..2 {
+        RoomRules::follow_cast(&mut table.room, renamed.engine.world());
+        let names = Vec::from_iter(table.room.members.iter().map(|member| member.name.as_str()));
+        assert_eq!(
+            names,
+            [
+                "Rachel Green",
+                "Ross",
+                "Hedda",
+                "Ann",
+                "小明",
+                "Ольга",
+                "Ann 2"
+            ]
+        );
+    }
+    assert_eq!(table.seat("Hedda"), 3);
+}
+
+#[test]
+fn a_character_is_away_from_the_table_while_its_world_does_not_have_it() {
+    let mut table = Table::new(&json!({}), &["Ann"], 1);
+    RoomRules::set_standing(&mut table.room, 2, MemberStanding::Away);
+    let before = table.room.clone();
+    let whole = table.engine.world();
+    let remaining = whole.cast[2..].iter().map(|who| Character::clone(who));
+    let smaller = world_of(remaining.collect(), json!({}));
+
+    RoomRules::follow_cast(&mut table.room, &smaller);
+    assert_eq!(
+        Vec::from_iter(table.room.present().map(|member| member.seat)),
+        [3, 4, 5, 6, 7]
+    );
+    RoomRules::follow_cast(&mut table.room, whole);
+    assert_eq!(table.room, before);
+}

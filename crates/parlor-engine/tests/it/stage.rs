@@ -72,6 +72,7 @@ pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Ar
         cast: cast.into_iter().map(Arc::new).collect(),
         places: Vec::new(),
         topics: Vec::new(),
+        uid: None,
         edition: Default::default(),
         index: Default::default(),
         setting: Arc::default(),

@@ -2,8 +2,8 @@
 
 use super::Builder;
 use crate::file::GraphKind;
+use crate::inputs::network::{FOLLOWS_MAX, NetworkOptions};
 use crate::plan::GraphPlan;
-use parlor_import::network::{FOLLOWS_MAX, NetworkOptions};
 
 impl Builder<'_> {
     pub(super) fn follows(&mut self) -> GraphPlan {

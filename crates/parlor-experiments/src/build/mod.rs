@@ -8,12 +8,12 @@ mod questions;
 mod words;
 
 use crate::file::{ExperimentFile, PostTable, SharingRule, What};
+use crate::inputs::profiles::Profiles;
 use crate::named_files::NamedFiles;
 use crate::plan::{AccountSelection, Experiment, InterventionAction, Pick, TrackedPost};
 use crate::questions::Thinking;
 use crate::span::millis;
 use crate::words::CrowdWords;
-use parlor_import::profiles::Profiles;
 use parlor_model::spelling::suggest;
 use people::is_same_name;
 use std::collections::BTreeSet;

@@ -2,9 +2,9 @@
 
 use super::Builder;
 use crate::file::GroupTable;
+use crate::inputs::profiles::{LineFinding, plain_name};
 use crate::named_files::ProfilesKey;
 use crate::plan::{Experiment, PopulationGroup, Roster};
-use parlor_import::profiles::{LineFinding, plain_name};
 use parlor_model::spelling::suggest;
 use std::collections::BTreeSet;
 

@@ -2,9 +2,9 @@
 //! agents" (2000). Here only the reader moves, and a stance that is too distant may push them away.
 
 use crate::file::OpinionRules;
+use crate::inputs::profiles::plain_name;
 use crate::outcome::OpinionSample;
 use crate::plan::Experiment;
-use parlor_import::profiles::plain_name;
 use parlor_model::Dice;
 
 /// Beyond this magnitude an opinion counts as for or against.

@@ -11,8 +11,8 @@ pub(super) use questions::{
 };
 pub(super) use words::{ReplyReach, WordsTable};
 
+use crate::inputs::network::{ACCOUNTS_MAX, ColumnChoice, RowLayout, WeightChoice};
 use parlor_engine::settings::feed::Feed;
-use parlor_import::network::{ACCOUNTS_MAX, ColumnChoice, RowLayout, WeightChoice};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

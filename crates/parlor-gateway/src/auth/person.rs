@@ -11,8 +11,8 @@ use chrono::{DateTime, Utc};
 use parlor_model::AccountId;
 use parlor_model::account::{AccountRole, Username};
 use parlor_ports::accounts::GrantKind;
-use parlor_ports::chat::ChatError;
 use parlor_ports::keys::KEY_SIGN;
+use parlor_ports::talk::error::TalkError;
 use parlor_talks::CastView;
 use uuid::Uuid;
 
@@ -49,7 +49,7 @@ impl Person {
     /// Refuses guests, for anything that costs or reveals more than their few lines.
     pub(crate) fn require_account(&self) -> Result<(), Problem> {
         match self.username.is_guest() {
-            true => Err(ChatError::AccountRequired.into()),
+            true => Err(TalkError::AccountRequired.into()),
             false => Ok(()),
         }
     }

@@ -7,9 +7,7 @@ use axum::extract::ws::Utf8Bytes;
 use parlor_model::ActionId;
 use parlor_model::room::RoomLine;
 use parlor_model::{AnswerState, ConversationId, MessageId, SpeakerRole};
-use parlor_ports::chat::ChatError;
-use parlor_ports::rooms::RoomError;
-use parlor_talks::TalkError;
+use parlor_ports::talk::error::TalkError;
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -163,35 +161,23 @@ impl<'a> ServerFrame<'a> {
 
     /// The error frame for a request that failed.
     pub(crate) fn refusal(error: TalkError) -> Self {
-        if let TalkError::Room(RoomError::Chat(error)) = &error {
-            return Self::failure(error);
-        }
-        let problem = Problem::from(error);
-        Self::Error {
-            code: problem.code(),
-            message: problem.detail().to_owned(),
-            retry_after: None,
-        }
-    }
-
-    fn failure(error: &ChatError) -> Self {
-        let (code, retry_after) = match error {
-            ChatError::NoAccount => ("no_account", None),
-            ChatError::Full(_) => ("full", Some(5)),
-            ChatError::TooFast(wait) => ("too_fast", Some(wait.as_secs().max(1))),
-            ChatError::Port(error) if error.is_retryable() => ("unavailable", Some(1)),
-            ChatError::Port(_) => ("internal", None),
+        let (code, retry_after) = match &error {
+            TalkError::NoAccount => ("no_account", None),
+            TalkError::Full(_) => ("full", Some(5)),
+            TalkError::TooFast(wait) => ("too_fast", Some(wait.as_secs().max(1))),
+            TalkError::Port(error) if error.is_retryable() => ("unavailable", Some(1)),
+            TalkError::Port(_) => ("internal", None),
             // The others have the same code as over HTTP.
             other => (Problem::from(other.clone()).code(), None),
         };
         let message = match error {
             // A port's error message is only for the log.
-            ChatError::Port(error) if error.is_disk_full() => DISK_FULL.to_owned(),
-            ChatError::Port(_) => {
+            TalkError::Port(error) if error.is_disk_full() => DISK_FULL.to_owned(),
+            TalkError::Port(_) => {
                 "your line may not have been saved: resend it, with the same id if it had one"
                     .to_owned()
             }
-            other => other.to_string(),
+            other => Problem::from(other).detail().to_owned(),
         };
         Self::Error {
             code,

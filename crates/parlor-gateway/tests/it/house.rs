@@ -15,6 +15,7 @@ use parlor_gateway::auth::{Proxies, SigningKey};
 use parlor_gateway::{
     Auth, AuthMode, AuthService, Gateway, GatewayOptions, Ids, Ops, RequestLimits, Upstreams,
 };
+use parlor_memory::MemoryParts;
 use parlor_model::world::{
     Access, ExchangeKind, InboxKind, Llm, Memory, Pace, Routing, Template, Topology, Trigger,
 };
@@ -26,14 +27,15 @@ use parlor_model::{
 use parlor_ports::bus::{
     Bus, BusCapabilities, DeadLetter, InboxStatus, OutgoingEnvelope, SubscribeOptions, Subscription,
 };
-use parlor_ports::chat::ChatError;
 use parlor_ports::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
 use parlor_ports::pacing::PaceStore;
 use parlor_ports::presence::Presence;
 use parlor_ports::quota::RequestQuota;
 use parlor_ports::recall::Recall;
 use parlor_ports::store::{ConversationStore, StoreAdmin};
+use parlor_ports::talk::error::TalkError;
 use parlor_ports::{PortError, PortResult};
+use parlor_runtime::ProcessRuntime;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -78,6 +80,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
             aliases: aliases.iter().map(|alias| (*alias).to_owned()).collect(),
             ..Trigger::default()
         },
+        uid: None,
         edition: Default::default(),
         schedule: None,
         faults: Vec::new(),
@@ -200,7 +203,7 @@ impl House {
 
 #[async_trait]
 impl RequestQuota for House {
-    async fn count_request(&self, _: Uuid, _: &str) -> Result<(), ChatError> {
+    async fn count_request(&self, _: Uuid, _: &str) -> Result<(), TalkError> {
         Ok(())
     }
 }
@@ -388,6 +391,7 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
         sign_in: AuthMode::Here(auth_service(&house, Arc::new(ManualClock::new(noon())))),
         allowed_hosts: vec!["parlor.example".to_owned()],
         allowed_origins: vec!["https://chat.example".to_owned()],
+        memory: memory_of(&house),
         chat: None,
         chat_endpoint: true,
         rooms: None,
@@ -481,4 +485,14 @@ pub(crate) async fn get(app: &Router, path: &str) -> Answer {
 pub(crate) async fn post(app: &Router, path: &str, body: &str) -> Answer {
     let request = Request::post(path).header("content-type", "application/json");
     send(app, request.body(Body::from(body.to_owned())).unwrap()).await
+}
+
+/// The memory of a process in which no character answers.
+pub(crate) fn memory_of(house: &Arc<House>) -> Arc<MemoryParts> {
+    let process = ProcessRuntime::new(
+        Vec::new(),
+        house.clone(),
+        Arc::new(ManualClock::new(noon())),
+    );
+    Arc::new(MemoryParts::new(Arc::new(process)))
 }

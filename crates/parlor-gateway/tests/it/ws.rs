@@ -1,7 +1,7 @@
 //! Chat connections: when and how they end. Behind the endpoint is a fake chat service with room for one
 //! person.
 
-use crate::house::{House, counting_ids, house, noon, world};
+use crate::house::{House, counting_ids, house, memory_of, noon, world};
 use async_trait::async_trait;
 use futures::{SinkExt, StreamExt};
 use parking_lot::Mutex;
@@ -20,11 +20,10 @@ use parlor_model::{
 };
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{AccountStore, PasswordHash};
-use parlor_ports::chat::{
-    Chat, ChatError, ImportCost, JoinRequest, JoinResult, SessionChoice, Visitor,
-};
+use parlor_ports::chat::{Chat, ImportCost, JoinRequest, JoinResult, SessionChoice, Visitor};
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot, TalkUpdate};
+use parlor_ports::talk::error::TalkError;
 use parlor_ports::worlds::Worlds;
 use serde_json::Value;
 use std::sync::Arc;
@@ -50,9 +49,9 @@ struct FakeChat {
 
 #[async_trait]
 impl Chat for FakeChat {
-    async fn join(&self, join: JoinRequest) -> Result<JoinResult, ChatError> {
+    async fn join(&self, join: JoinRequest) -> Result<JoinResult, TalkError> {
         if self.is_full {
-            return Err(ChatError::Full("there is one seat, and it is taken"));
+            return Err(TalkError::Full("there is one seat, and it is taken"));
         }
         let (sender, updates) = mpsc::channel(8);
         *self.sender.lock() = Some(sender);
@@ -103,11 +102,11 @@ impl Chat for FakeChat {
         id: MessageId,
         text: String,
         _: Option<Vec<String>>,
-    ) -> Result<SessionLine, ChatError> {
+    ) -> Result<SessionLine, TalkError> {
         Ok(said(id, text))
     }
 
-    async fn narrate(&self, _: ConversationId, _: RoomLine) -> Result<(), ChatError> {
+    async fn narrate(&self, _: ConversationId, _: RoomLine) -> Result<(), TalkError> {
         Ok(())
     }
 
@@ -123,11 +122,11 @@ impl Chat for FakeChat {
         _: ConversationId,
         _: Uuid,
         _: TalkCommand,
-    ) -> Result<TalkOutcome, ChatError> {
-        Err(ChatError::Impossible("the fake chat has no commands"))
+    ) -> Result<TalkOutcome, TalkError> {
+        Err(TalkError::Impossible("the fake chat has no commands"))
     }
 
-    async fn count_import(&self, _: Uuid, _: u64) -> Result<(), ChatError> {
+    async fn count_import(&self, _: Uuid, _: u64) -> Result<(), TalkError> {
         Ok(())
     }
 
@@ -135,7 +134,7 @@ impl Chat for FakeChat {
         ImportCost::default()
     }
 
-    async fn count_line(&self, _: Uuid) -> Result<(), ChatError> {
+    async fn count_line(&self, _: Uuid) -> Result<(), TalkError> {
         Ok(())
     }
 
@@ -251,6 +250,7 @@ fn listener(house: &Arc<House>, chat: Arc<FakeChat>, limits: ChatLimits) -> Role
         chat_endpoint: Some(ChatEndpoint {
             worlds: for_people(),
             chat,
+            memory: memory_of(house),
             auth: Auth::new(house.clone(), clock.clone()),
             clock,
             ids: counting_ids(),

@@ -128,7 +128,7 @@ impl CrisisHelp {
     }
 
     #[must_use]
-    pub(crate) fn ignoring(self, quotations: Quotations) -> Self {
+    pub fn ignoring(self, quotations: Quotations) -> Self {
         Self {
             quotations: Arc::new(quotations),
             counterpart: Arc::default(),

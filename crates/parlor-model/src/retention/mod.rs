@@ -4,7 +4,9 @@ mod clock;
 mod state;
 
 pub use clock::{ClockJump, ClockRecord};
-pub use state::{RetentionNotice, RetentionRequest, RetentionRule, RetentionScope, RetentionState};
+pub use state::{
+    NOTICE_PERIOD, RetentionNotice, RetentionRequest, RetentionRule, RetentionScope, RetentionState,
+};
 
 use chrono::{DateTime, TimeDelta, Utc};
 use serde::{Deserialize, Serialize};

@@ -11,7 +11,8 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
 
-const NOTICE_PERIOD: TimeDelta = TimeDelta::days(1);
+/// How long a shorter retention is announced before it takes effect.
+pub const NOTICE_PERIOD: TimeDelta = TimeDelta::days(1);
 
 /// What a retention applies to.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

@@ -160,7 +160,7 @@ pub struct ScriptedAnswers {
 }
 
 impl ScriptedAnswers {
-    pub(super) fn new(
+    pub fn new(
         questions: BTreeMap<String, Vec<String>>,
         everybody: AnswersTable,
         by_character: BTreeMap<Slug, AnswersTable>,

@@ -100,6 +100,10 @@ pub struct WorldTable {
     /// characters.
     #[schemars(length(min = 1))]
     pub name: String,
+    /// A UUID that tells this world from others of the same name. A server doesn't give it the talks of a world with
+    /// another uid. The editor and drafting write it; leave it out of a copy that is meant to be another world.
+    #[schemars(with = "String")]
+    pub uid: Option<String>,
     /// The display name. Default: the slug.
     #[schemars(with = "String", length(min = 1, max = 200))]
     pub title: Option<String>,

@@ -4,7 +4,6 @@
 pub mod answers;
 mod bots;
 mod cards;
-pub mod check;
 pub mod file;
 mod greeting;
 mod index;
@@ -14,11 +13,12 @@ mod newcomers;
 mod place;
 pub mod plot;
 mod remarks;
-mod route;
-mod schedule;
+pub mod route;
+pub mod schedule;
 mod stories;
 mod taken_names;
 mod visiting;
+pub mod vocabulary;
 
 pub use crate::card::Style;
 pub use crate::pace::{InvalidPace, Pace};
@@ -29,7 +29,7 @@ pub use llm::{Llm, OnFailure};
 pub use place::Place;
 pub use route::{Binding, ExchangeKind, InboxKind, Routing, Template, TemplateError, Topology};
 pub use schedule::{DEFAULT_BATCH, Schedule};
-pub use taken_names::{Objection, TakenNames};
+pub use taken_names::{NAMESAKES_MAX, Objection, TakenNames, numbered_name};
 pub use visiting::{Face, Visiting, WhenWatched, WorldStage};
 
 use crate::card::{Card, Visibility};
@@ -52,6 +52,8 @@ use uuid::Uuid;
 pub struct World {
     /// The slug; routes and data use it.
     pub name: Slug,
+    /// Tells it from other worlds of the same name, if its file has one.
+    pub uid: Option<Uuid>,
     pub title: String,
     pub about: String,
     /// What prompts say about the world instead of `about`.
@@ -147,6 +149,10 @@ pub struct Character {
     /// When the character joined the catalogue. Anything older belongs to an earlier holder of the name.
     #[serde(skip)]
     pub since: Option<DateTime<Utc>>,
+    /// When a character of the file took a name that another had before. The older conversations under that name are the
+    /// other's, while its talks with people remain its own.
+    #[serde(skip)]
+    pub named_at: Option<DateTime<Utc>>,
     /// The card that the character was made from.
     #[serde(skip)]
     pub card: Option<Arc<Card>>,
@@ -190,6 +196,7 @@ impl Character {
             sampling: Sampling::default(),
             origin: Origin::World,
             since: None,
+            named_at: None,
             card: None,
             owner: None,
             visibility: Visibility::Public,
@@ -338,7 +345,7 @@ impl World {
         self.crisis_phrases.own_words(line)
     }
 
-    /// Derives `index` and `setting` from the other fields, which the caller has checked ([`check::load`]).
+    /// Derives `index` and `setting` from the other fields, which the caller has checked (`parlor_check::load`).
     #[must_use]
     pub fn indexed(mut self) -> Self {
         self.index = CastIndex::of(&self.cast);

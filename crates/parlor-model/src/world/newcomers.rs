@@ -1,7 +1,7 @@
 //! Adds the characters of the catalogue to the cast of a world's file.
 
 use super::index::CastIndex;
-use super::taken_names::{Objection, TakenNames};
+use super::taken_names::{NAMESAKES_MAX, Objection, TakenNames, numbered_name};
 use super::{Character, DialectKind, Origin, World};
 use crate::card::Card;
 use crate::conversation::Message;
@@ -50,14 +50,15 @@ impl World {
     /// named in the line joined after the line was said: the line then belongs to somebody else of
     /// the same name.
     pub fn may_remember(&self, me: &Character, line: &Message) -> bool {
-        let was_there = |who: &Character| who.since.is_none_or(|since| since <= line.created_at);
+        let was_there = |who: &Character| who.since.max(who.named_at) <= Some(line.created_at);
         let names = std::iter::once(&line.from).chain(&line.to);
         let mut others = names.filter_map(|name| self.named(name));
         !me.is_apart() && was_there(me) && others.all(|who| was_there(who))
     }
 
     /// Returns this world with its file's cast plus `newcomers`, and the rejected newcomers with the reason for
-    /// each. If two clash, the first one joins.
+    /// each. If two clash, the first one joins. A character of the catalogue whose name or address is taken joins with a
+    /// number, because the file may have changed since it was made.
     pub fn with_newcomers(
         &self,
         newcomers: impl IntoIterator<Item = Arc<Character>>,
@@ -65,7 +66,7 @@ impl World {
         let own = self.cast.iter().filter(|c| c.origin == Origin::World);
         let mut cast: Vec<_> = own.cloned().collect();
         let mut taken = self.taken_names();
-        let mut refused = Vec::new();
+        let mut clashing = Vec::new();
 
         for newcomer in newcomers {
             // The directory hands out each name once, so bots can clash only with other kinds of character.
@@ -75,11 +76,22 @@ impl World {
                 continue;
             }
             match taken.objection(self, &newcomer) {
-                Some(why) => refused.push((newcomer.slug.clone(), why)),
+                Some(why) => clashing.push((newcomer, why)),
                 None => {
                     taken.add(self, &newcomer);
                     cast.push(newcomer);
                 }
+            }
+        }
+
+        let mut refused = Vec::new();
+        for (newcomer, why) in clashing {
+            match self.numbered_namesake(&taken, &newcomer) {
+                Some(namesake) => {
+                    taken.add(self, &namesake);
+                    cast.push(Arc::new(namesake));
+                }
+                None => refused.push((newcomer.slug.clone(), why)),
             }
         }
 
@@ -88,5 +100,31 @@ impl World {
         world.index = CastIndex::of(&cast);
         world.cast = cast;
         (world, refused)
+    }
+
+    /// A character of the catalogue under a free name and address. Returns `None` if its slug is taken, because its data
+    /// is stored under that.
+    fn numbered_namesake(&self, taken: &TakenNames, newcomer: &Character) -> Option<Character> {
+        if newcomer.origin != Origin::Catalogue {
+            return None;
+        }
+
+        let mut candidates = (1..=NAMESAKES_MAX).flat_map(|number| {
+            let name = numbered_name(&newcomer.name, number);
+            let addresses = newcomer.address.clone().into_iter();
+            let addresses = addresses.chain(Slug::candidates(&name).take(2));
+            addresses.map(move |address| Character {
+                address: newcomer.address.is_some().then_some(address),
+                origin: Origin::Catalogue,
+                ..Character::new(newcomer.slug.clone(), name.as_str())
+            })
+        });
+        let free = candidates.find(|candidate| taken.objection(self, candidate).is_none())?;
+        Some(Character {
+            card: (newcomer.card.as_ref()).map(|card| Arc::new(card.called(&free.name))),
+            name: free.name,
+            address: free.address,
+            ..newcomer.clone()
+        })
     }
 }

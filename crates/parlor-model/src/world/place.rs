@@ -111,7 +111,7 @@ impl World {
 
 impl super::Routing {
     /// The inbox and key of a place that does not name its own queue.
-    pub(crate) fn of_place(&self, world: &Slug, place: &Place) -> (String, String) {
+    pub fn of_place(&self, world: &Slug, place: &Place) -> (String, String) {
         let fill = |template: &Template| {
             template.fill(&[("place", place.slug.as_str()), ("world", world.as_str())])
         };

@@ -89,7 +89,7 @@ struct TemplatePart {
 }
 
 /// Placeholders that a template may use.
-pub(super) const PLACEHOLDERS: [&str; 6] = ["Name", "slug", "world", "place", "a", "b"];
+pub const PLACEHOLDERS: [&str; 6] = ["Name", "slug", "world", "place", "a", "b"];
 /// The maximum length of a template, in bytes. A queue name in AMQP has at most 255.
 const TEMPLATE_BYTES_MAX: usize = 120;
 
@@ -229,7 +229,7 @@ impl Routing {
     }
 
     /// True when no two characters have the same inbox.
-    pub(super) fn has_distinct_inboxes(&self) -> bool {
+    pub fn has_distinct_inboxes(&self) -> bool {
         self.inbox != InboxKind::Character || self.queue.uses("slug") || self.queue.uses("Name")
     }
 

@@ -7,6 +7,10 @@ use unicode_normalization::UnicodeNormalization;
 
 /// Maximum length of an inbox name or routing key, in bytes: AMQP's limit.
 const INBOX_BYTES_MAX: usize = 255;
+/// Maximum number of characters with the same name that are distinguished by a number.
+pub const NAMESAKES_MAX: usize = 1_000;
+/// A name is truncated to this many characters before a number is appended.
+const NUMBERED_CHARS_MAX: usize = 55;
 
 /// The names, addresses, slugs and inboxes of a cast. Each belongs to one character; a character that is apart
 /// ([`Character::is_apart`]) reserves only its slug.
@@ -88,6 +92,15 @@ impl TakenNames {
             (longest > INBOX_BYTES_MAX).then_some(Objection::TooLong)
         }
     }
+}
+
+/// `Anna`, `Anna 2`, `Anna 3`, ..
+pub fn numbered_name(name: &str, number: usize) -> String {
+    if number == 1 {
+        return name.to_owned();
+    }
+    let short: String = name.chars().take(NUMBERED_CHARS_MAX).collect();
+    format!("{} {number}", short.trim_end())
 }
 
 /// A key that is equal for all spellings of a name that differ only in case or in Unicode

@@ -1,7 +1,6 @@
 //! Lines that speak of a danger are recognised in their own language, and other lines are not.
 //! Both sides are tables: `crisis/spoken.txt` (language and words) and `crisis/harmless.txt`.
 
-use crate::vocabulary::{SMALL, read};
 use parlor_model::room::{PERSON_SEAT, RoomLine};
 use parlor_model::shown_help::ShownHelp;
 use parlor_model::{
@@ -273,16 +272,4 @@ fn a_players_own_danger_is_noticed_in_a_story() {
     ] {
         assert!(matches!(story.pain(text), Some(Pain::Told(_))), "{text}");
     }
-}
-
-#[test]
-fn a_world_can_customise_or_disable_crisis_help() {
-    let world = |crisis: &str| read(&format!("{SMALL}\n[crisis]\n{crisis}"));
-    assert!(world("help = false").unwrap().crisis.is_none());
-    let own = world("files = [\"crisis.toml\"]").unwrap().crisis.unwrap();
-    let german = own.recognise("Ich will nicht mehr leben").unwrap();
-    assert_eq!(german.help, "Ruf Oma an.");
-    assert!(own.recognise("heute geh ich heim zu den Ahnen").is_some());
-    let wrong = world("files = [\"banter.json\"]").unwrap_err().to_string();
-    assert!(wrong.contains("'banter.json': "), "{wrong}");
 }

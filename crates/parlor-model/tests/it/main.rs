@@ -1,11 +1,6 @@
-//! The world file: what is read, what is refused, and in which words.
+//! The rules of the shared types: care, crisis phrases and JSON schemas.
 
 mod care;
 mod crisis;
 mod json_schema;
-mod limits;
-mod mistakes;
 mod pain;
-mod reading;
-mod schema;
-mod vocabulary;

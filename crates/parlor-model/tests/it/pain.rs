@@ -1,7 +1,6 @@
 //! Lines about a death, an illness or abuse are recognised in their own language, and idioms are not.
 //! Both sides are tables: `crisis/painful.txt` (language and words) and `crisis/painless.txt`.
 
-use crate::vocabulary::{SMALL, read};
 use parlor_model::{CrisisHelp, Pain, Tact};
 use std::collections::BTreeSet;
 
@@ -53,19 +52,6 @@ fn a_painful_line_is_consoled_and_then_calls_for_care_for_a_while() {
     assert!(matches!(tact(&[(true, "I saw my doctor.")]), Tact::Careful));
     let later = [small_talk, small_talk, small_talk, answer, grief];
     assert!(matches!(tact(&later), Tact::Usual));
-}
-
-#[test]
-fn pain_is_recognised_in_a_world_that_shows_no_help() {
-    let world = read(&format!("{SMALL}\n[crisis]\nhelp = false")).unwrap();
-    assert!(matches!(
-        world.crisis_phrases.pain("My dog died."),
-        Some(Pain::Told(_))
-    ));
-    assert!(matches!(
-        world.crisis_phrases.pain("I want to die."),
-        Some(Pain::Crisis(_))
-    ));
 }
 
 #[test]

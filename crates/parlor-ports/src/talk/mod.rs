@@ -2,5 +2,6 @@
 
 pub mod command;
 pub mod connection;
+pub mod error;
 pub mod prompt_view;
 pub mod turn;

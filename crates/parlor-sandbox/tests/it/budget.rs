@@ -4,8 +4,8 @@
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
 use futures::future::join_all;
-use parlor_dialect::llm::UsageMeter;
-use parlor_dialect::llm::model::{
+use parlor_llm::UsageMeter;
+use parlor_llm::model::{
     CallKind, CallRank, Completion, Model, ModelError, ModelFault, ModelRequest, ReasoningRoom,
     ReplySink,
 };

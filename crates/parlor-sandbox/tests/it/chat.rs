@@ -12,19 +12,21 @@ use parlor_model::{
 use parlor_ports::accounts::PasswordHash;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::{Cache, SessionHolder};
-use parlor_ports::chat::{Chat, ChatError, JoinRequest, JoinResult, SessionChoice, Visitor};
+use parlor_ports::chat::{Chat, JoinRequest, JoinResult, SessionChoice, Visitor};
 use parlor_ports::dialect::Dialect;
 use parlor_ports::store::{Store, StoreAdmin};
 use parlor_ports::talk::connection::TalkUpdate;
+use parlor_ports::talk::error::TalkError;
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::runtime;
 use parlor_server::process::steps::StepParts;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
-use parlor_workers::chat::{
+use parlor_talks::chat::{
     ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole, LocalCourier,
     ResponderWorker,
 };
-use parlor_workers::talk::hub::ConnectionCounter;
+use parlor_talks::talk::hub::ConnectionCounter;
+use parlor_talks::talk::parts::TalkParts;
 use parlor_workers::worker::character::Concurrency;
 use std::sync::Arc;
 use std::time::Duration;
@@ -120,6 +122,7 @@ impl Place {
             others: None,
         };
         let parts = ChatParts {
+            talks: TalkParts::new(runner.process.clone()),
             runner,
             relay,
             cache,
@@ -202,7 +205,7 @@ async fn say(
     tab: &JoinResult,
     n: u128,
     text: &str,
-) -> Result<SessionLine, ChatError> {
+) -> Result<SessionLine, TalkError> {
     let ann = ann();
     let said = server
         .room
@@ -322,7 +325,7 @@ async fn a_session_refuses_other_people_too_many_lines_and_use_after_deletion() 
         after: None,
     };
     let refused = server.room.join(join(ben, choice)).await.err();
-    assert_eq!(refused, Some(ChatError::UnknownSession(session())));
+    assert_eq!(refused, Some(TalkError::UnknownSession(session())));
     let stranger = JoinRequest {
         character: Slug::new("nobody").unwrap(),
         ..join(ann(), begin(session()))
@@ -330,14 +333,14 @@ async fn a_session_refuses_other_people_too_many_lines_and_use_after_deletion() 
     let refused = server.room.join(stranger).await.err();
     assert_eq!(
         refused,
-        Some(ChatError::UnknownCharacter("nobody".to_owned()))
+        Some(TalkError::UnknownCharacter("nobody".to_owned()))
     );
 
     for n in 1..=2 {
         say(&server, &tab, n, "hi").await.unwrap();
     }
     let too_fast = say(&server, &tab, 3, "hi").await;
-    assert!(matches!(too_fast, Err(ChatError::TooFast(_))));
+    assert!(matches!(too_fast, Err(TalkError::TooFast(_))));
 
     assert_eq!(server.room.delete(ann().account, session()).await, Ok(true));
     loop {
@@ -347,7 +350,7 @@ async fn a_session_refuses_other_people_too_many_lines_and_use_after_deletion() 
         }
     }
     let gone = say(&server, &tab, 4, "hi").await;
-    assert_eq!(gone, Err(ChatError::UnknownSession(session())));
+    assert_eq!(gone, Err(TalkError::UnknownSession(session())));
     assert_eq!(server.store.session(session()).await, Ok(None));
 }
 
@@ -366,7 +369,7 @@ async fn concurrent_joins_respect_the_limit_and_refused_ones_leave_no_session() 
 
     assert_eq!(results.iter().flatten().count(), 2);
     for (id, result) in ids.into_iter().zip(&results) {
-        assert!(matches!(result, Ok(_) | Err(ChatError::Full(_))));
+        assert!(matches!(result, Ok(_) | Err(TalkError::Full(_))));
         let stored = server.store.session(id).await.unwrap();
         assert_eq!(stored.is_some(), result.is_ok());
     }
@@ -390,7 +393,7 @@ async fn concurrent_lines_without_a_cache_share_the_whole_quota() {
 
     let lines = (0..8).map(|_| server.room.count_line(ann().account));
     let counted = futures::future::join_all(lines).await;
-    let is_too_fast = |counted: &&Result<_, _>| matches!(counted, Err(ChatError::TooFast(_)));
+    let is_too_fast = |counted: &&Result<_, _>| matches!(counted, Err(TalkError::TooFast(_)));
     assert_eq!(counted.iter().filter(|line| line.is_ok()).count(), 5);
     assert_eq!(counted.iter().filter(is_too_fast).count(), 3);
 }

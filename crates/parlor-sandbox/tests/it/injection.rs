@@ -1,17 +1,18 @@
 //! Words are data: whatever people say and whatever a model replies, who speaks, to whom, and what
 //! happens stay the same.
 
-use parlor_dialect::llm::{ClientOptions, Clients, Models, Provider};
 use parlor_dialect::registry;
-use parlor_dialect::testkit::FakeProvider;
 use parlor_engine::Engine;
 use parlor_engine::opening::OpeningRequest;
+use parlor_llm::testkit::FakeProvider;
+use parlor_llm::{ClientOptions, Clients, Models, Provider};
 use parlor_model::{Clock, Dice, ManualClock, Message, SystemClock};
 use parlor_ports::store::{Happening, Store, StoreAdmin};
+use parlor_runtime::WorldRuntime;
 use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
+use parlor_workers::StepRunner;
 use parlor_workers::play::play;
-use parlor_workers::{StepRunner, WorldRuntime};
 use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;

@@ -1,9 +1,9 @@
 //! The model that the operator connected on the page, stored in a private file in the data
 //! directory. Every other source of the setting `llm` overrides it.
 
-use crate::data_dir::replace_file;
+use crate::data_dir::{MODEL_FILE, replace_file};
 use anyhow::{Context, anyhow};
-use parlor_dialect::llm::{ModelSpec, NamedModel, ProviderKey, WorkspaceId};
+use parlor_llm::{ModelSpec, NamedModel, ProviderKey, WorkspaceId};
 use parlor_os::private;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
@@ -19,6 +19,8 @@ pub struct ConnectedModel {
     pub model: NamedModel,
     pub key: Option<ProviderKey>,
     pub workspace: Option<WorkspaceId>,
+    /// True if it comes from a backup, which has left out its key.
+    pub awaits_key: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -27,11 +29,13 @@ struct ModelFile {
     key: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     workspace: Option<String>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    awaits_key: bool,
 }
 
 impl ConnectedModel {
     pub fn path(data_dir: &Path) -> PathBuf {
-        data_dir.join("model.json")
+        data_dir.join(MODEL_FILE)
     }
 
     /// # Errors
@@ -60,16 +64,31 @@ impl ConnectedModel {
             model: file.llm.named()?.clone(),
             key: key.transpose().ok()?,
             workspace: workspace.transpose().ok()?,
+            awaits_key: file.awaits_key,
         })
     }
 
+    /// The model as a backup has it.
+    #[must_use]
+    pub fn without_key(self) -> Self {
+        Self {
+            awaits_key: self.awaits_key || self.key.is_some(),
+            key: None,
+            ..self
+        }
+    }
+
     pub fn save(&self, data_dir: &Path) -> io::Result<()> {
-        let text = serde_json::to_string_pretty(&ModelFile {
+        replace_file(&Self::path(data_dir), &self.to_json()?)
+    }
+
+    pub(crate) fn to_json(&self) -> serde_json::Result<String> {
+        serde_json::to_string_pretty(&ModelFile {
             llm: ModelSpec::Named(self.model.clone()),
             key: self.key.as_ref().map(|key| key.expose().to_owned()),
             workspace: self.workspace.as_ref().map(|id| id.as_str().to_owned()),
-        })?;
-        replace_file(&Self::path(data_dir), &text)
+            awaits_key: self.awaits_key,
+        })
     }
 
     pub fn remove(data_dir: &Path) -> io::Result<()> {

@@ -5,7 +5,7 @@
 
 use super::{AUTO, Config, connected_model};
 use anyhow::Context;
-use parlor_dialect::llm::{ModelSpec, NamedModel, Provider, ProviderKey, ProviderKeys};
+use parlor_llm::{ModelSpec, NamedModel, Provider, ProviderKey, ProviderKeys};
 
 /// Stands in for a model's name where only its address matters.
 pub(crate) const ANY_MODEL: &str = "any";

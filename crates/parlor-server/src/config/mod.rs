@@ -425,7 +425,14 @@ impl Config {
             return Ok(config);
         }
         let connected = ConnectedModel::load(&config.settings.data_dir)?;
-        Ok(config.with_connected_model(connected))
+        // A provider's own address can't be used without a key, and a restored server must still start.
+        let is_usable = |connected: &ConnectedModel| {
+            let provider = connected.model.provider();
+            !(connected.awaits_key && connected.model.is_at_home())
+                || connected.model.is_local()
+                || config.keys().is_ok_and(|keys| keys.get(provider).is_some())
+        };
+        Ok(config.with_connected_model(connected.filter(is_usable)))
     }
 
     /// The model that was connected on the page, if it is the one in force.
@@ -550,7 +557,7 @@ impl Settings {
         let var = |name: &str| env.get(name).map(|(value, _)| value.as_str());
         let data_dir = parlor_os::process::data_dir(var).unwrap_or_else(|| "parlor-data".into());
         let load = parlor_workers::worker::character::Concurrency::default();
-        let llm = parlor_dialect::llm::ClientOptions::default();
+        let llm = parlor_llm::ClientOptions::default();
         Self {
             bus: "embedded".into(),
             bus_prefix: BusPrefix::default(),

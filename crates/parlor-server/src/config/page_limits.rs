@@ -2,7 +2,7 @@
 //! of these settings overrides them.
 
 use super::{Config, Settings, is_default, layer_name};
-use crate::data_dir::replace_file;
+use crate::data_dir::{LIMITS_FILE, replace_file};
 use anyhow::Context;
 use parlor_ports::model_connector::ModelLimits;
 use serde_json::Value;
@@ -20,7 +20,7 @@ const NAMES: [&str; 6] = [
 ];
 
 fn path(data_dir: &Path) -> PathBuf {
-    data_dir.join("model-limits.json")
+    data_dir.join(LIMITS_FILE)
 }
 
 impl Settings {

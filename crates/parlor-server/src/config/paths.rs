@@ -1,7 +1,7 @@
 //! Checks the settings that name a file or a directory.
 
 use super::Settings;
-use parlor_model::world::check::BACKSLASH_HELP;
+use parlor_check::BACKSLASH_HELP;
 
 impl Settings {
     /// Refuses a Windows path whose backslashes were taken for escapes, as in `"C:\temp"`.

@@ -3,8 +3,8 @@
 
 use super::Settings;
 use anyhow::{Context, bail};
-use parlor_dialect::llm::SpendingRules;
 use parlor_gateway::auth::{Issuer, IssuerOptions};
+use parlor_llm::SpendingRules;
 use parlor_ports::person_usage::PersonLimits;
 use parlor_ports::usage::DailyLimits;
 use schemars::JsonSchema;

@@ -1,13 +1,13 @@
 //! Builds the retention policy from the settings.
 
 use super::Config;
-use crate::bundled::BUNDLED;
 use include_dir::File;
 use parlor_model::Slug;
 use parlor_model::retention::Retention;
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
 use parlor_workers::retention::RetentionPolicy;
+use parlor_worlds::bundled::BUNDLED;
 
 impl Config {
     /// The retention that a process with these settings asks for.

@@ -1,7 +1,7 @@
 //! The server's sampling settings for language models.
 
 use super::Settings;
-use parlor_dialect::llm::parameters::FurtherParameters;
+use parlor_llm::parameters::FurtherParameters;
 use parlor_model::Sampling;
 use parlor_model::json_schema::Validator;
 use parlor_model::world::Llm;

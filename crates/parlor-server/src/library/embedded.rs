@@ -4,12 +4,10 @@ use super::own_dialect::{DialectRequest, OwnDialect};
 use super::people::LibraryParts;
 use super::{ParlorError, ParlorTalks};
 use crate::config::Config;
-use crate::ids::random_id;
 use crate::process::lifecycle::Lifecycle;
 use crate::process::server::Server;
 use crate::process::wiring::{self, ProcessKind};
 use crate::process::workers::Starts;
-use crate::worlds::cast_list;
 use anyhow::ensure;
 use futures::FutureExt;
 use parlor_dialect::registry::{self, BuiltDialects};
@@ -18,7 +16,9 @@ use parlor_ports::completion::{
     CharacterCompletion, CompletionListener, CompletionRequest, HistoryLine, HistorySpeaker,
 };
 use parlor_ports::worlds::Worlds;
-use parlor_workers::CompletionService;
+use parlor_runtime::ids::random_id;
+use parlor_talks::CompletionService;
+use parlor_worlds::cast_list;
 use std::fmt;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -76,7 +76,7 @@ impl ParlorBuilder {
             !self.worlds.is_empty(),
             "there is no world to run: name one with .world(..)"
         );
-        parlor_dialect::llm::install_tls();
+        parlor_llm::install_tls();
         let config = Config::embedded(&self.data_dir, &self.settings)?;
         let listener = wiring::bind(config.settings.listen).await?;
         let address = listener.local_addr()?;
@@ -108,12 +108,14 @@ impl ParlorBuilder {
             .lifecycle
             .helper(async move { library.shutdown.cancelled().await });
 
-        let runner = server.parts.runner.clone();
         Ok(Parlor {
             address,
             talks,
-            worlds: runner.worlds().clone(),
-            completion: CompletionService::new(runner, config.settings.llm_concurrency_max),
+            worlds: server.parts.runner.worlds().clone(),
+            completion: CompletionService::new(
+                server.parts.talks.clone(),
+                config.settings.llm_concurrency_max,
+            ),
             stop_on_drop,
             running: tokio::spawn(server.finish()),
         })

@@ -1,9 +1,7 @@
 //! The library's errors.
 
 use parlor_ports::PortError;
-use parlor_ports::chat::ChatError;
-use parlor_ports::rooms::RoomError;
-use parlor_talks::TalkError;
+use parlor_ports::talk::error::TalkError;
 use std::time::Duration;
 
 /// Why a call has failed. Match on the variant; the text is for people, names the remedy, and may change.
@@ -85,39 +83,29 @@ impl ParlorError {
             | TalkError::UnknownWitness(_)
             | TalkError::NoWitness(_) => Self::Invalid(text),
             TalkError::NoChatsHere | TalkError::NoRoomsHere => Self::Failed(text),
-            TalkError::Room(error) => Self::of_room(error, text),
-        }
-    }
 
-    fn of_room(error: RoomError, text: String) -> Self {
-        match error {
-            RoomError::UnknownRoom => Self::UnknownTalk(text),
-            RoomError::UnknownInvitation => Self::UnknownInvitation(text),
-            RoomError::UnknownMember(_) | RoomError::AmbiguousMember { .. } => {
+            TalkError::UnknownRoom => Self::UnknownTalk(text),
+            TalkError::UnknownInvitation => Self::UnknownInvitation(text),
+            TalkError::UnknownMember(_) | TalkError::AmbiguousMember { .. } => {
                 Self::UnknownMember(text)
             }
-            RoomError::NoRooms(_) => Self::Invalid(text),
-            RoomError::NotOwner | RoomError::NotTheirLine => Self::NotAllowed(text),
-            RoomError::Full(_) | RoomError::TooManyRooms => Self::LimitReached(text),
-            RoomError::Chat(error) => Self::of_chat(error, text),
-        }
-    }
+            TalkError::NoRooms(_) => Self::Invalid(text),
+            TalkError::NotOwner | TalkError::NotTheirLine => Self::NotAllowed(text),
+            TalkError::RoomFull(_) | TalkError::TooManyRooms { .. } => Self::LimitReached(text),
 
-    fn of_chat(error: ChatError, text: String) -> Self {
-        match error {
-            ChatError::UnknownCharacter(_) | ChatError::CharacterLeft => {
+            TalkError::UnknownCharacter(_) | TalkError::CharacterLeft => {
                 Self::UnknownCharacter(text)
             }
-            ChatError::UnknownSession(_) => Self::UnknownTalk(text),
-            ChatError::UnknownLine(_) => Self::UnknownLine(text),
-            ChatError::Impossible(_) | ChatError::NothingSaid => Self::Invalid(text),
-            ChatError::NoAccount | ChatError::GuestLinesSpent | ChatError::AccountRequired => {
+            TalkError::UnknownSession(_) => Self::UnknownTalk(text),
+            TalkError::UnknownLine(_) => Self::UnknownLine(text),
+            TalkError::Impossible(_) | TalkError::NothingSaid => Self::Invalid(text),
+            TalkError::NoAccount | TalkError::GuestLinesSpent | TalkError::AccountRequired => {
                 Self::NotAllowed(text)
             }
-            ChatError::Full(_) => Self::LimitReached(text),
-            ChatError::TooFast(retry_after) => Self::TooFast { retry_after },
-            ChatError::Port(error) if PortError::is_retryable(&error) => Self::Unavailable(text),
-            ChatError::Port(_) => Self::Failed(text),
+            TalkError::Full(_) => Self::LimitReached(text),
+            TalkError::TooFast(retry_after) => Self::TooFast { retry_after },
+            TalkError::Port(error) if PortError::is_retryable(&error) => Self::Unavailable(text),
+            TalkError::Port(_) => Self::Failed(text),
         }
     }
 }

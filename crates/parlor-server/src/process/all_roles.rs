@@ -8,7 +8,7 @@ use crate::process::server::Server;
 use crate::process::workers::Starts;
 use crate::process::world_roles::WorldRole;
 use parlor_talks::Talks;
-use parlor_workers::chat::ChatParts;
+use parlor_talks::chat::ChatParts;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use tokio::net::TcpListener;

@@ -1,11 +1,11 @@
 //! Where people sign in: here, or at the roles to which a gateway forwards.
 
 use crate::config::Settings;
-use crate::ids::random_id;
 use crate::process::server::Server;
 use anyhow::Context;
 use parlor_gateway::auth::{Proxies, SigningKey};
 use parlor_gateway::{Auth, AuthMode, AuthService, HttpProxy, Upstreams, WebSocketProxy};
+use parlor_runtime::ids::random_id;
 use std::io;
 use std::sync::Arc;
 

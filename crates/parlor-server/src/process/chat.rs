@@ -1,19 +1,19 @@
 //! Wires up the parts of chat, in which people talk with characters.
 
-use crate::ids::random_id;
 use crate::process::server::Server;
 use parlor_gateway::webhooks::WebhookSender;
 use parlor_model::World;
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{Chat, Courier};
 use parlor_ports::rooms::RoomApi;
+use parlor_runtime::ids::random_id;
 use parlor_talks::Talks;
-use parlor_workers::chat::{
+use parlor_talks::chat::{
     AwaitedTurns, ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole,
     LocalCourier, ResponderWorker,
 };
-use parlor_workers::check_ins::CheckInWatch;
-use parlor_workers::rooms::RoomService;
+use parlor_talks::check_ins::CheckInWatch;
+use parlor_talks::rooms::RoomService;
 use std::sync::Arc;
 
 impl Server {
@@ -43,6 +43,7 @@ impl Server {
 
         ChatParts {
             runner: self.parts.runner.clone(),
+            talks: self.parts.talks.clone(),
             relay: self.parts.relay_handle.clone(),
             cache: self.parts.cache.clone(),
             hub,
@@ -63,12 +64,11 @@ impl Server {
 
     /// Starts the service of rooms, and the check-ins, which go to rooms and to chats.
     pub(super) fn start_rooms(&self, chats: ChatParts) -> Arc<dyn RoomApi> {
-        let runner = self.parts.runner.clone();
         let cache = self.parts.cache.clone();
         let options = self.chat_options();
         let connections = self.parts.connections.clone();
         let rooms = RoomService::new(
-            runner,
+            self.parts.talks.clone(),
             cache,
             self.parts.settings.rooms_by_mind.then(|| chats.clone()),
             options,
@@ -123,6 +123,7 @@ impl Server {
         let talks = Talks {
             store: self.parts.store.clone(),
             worlds: self.parts.runner.worlds().clone(),
+            memory: self.parts.talks.memory.clone(),
             chats: None,
             rooms: None,
             ids: Arc::new(random_id),

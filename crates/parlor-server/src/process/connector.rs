@@ -11,13 +11,13 @@ use crate::process::registry::WorldRegistry;
 use crate::process::{own_life, runtime, strangers};
 use async_trait::async_trait;
 use futures::future::join_all;
-use parlor_dialect::llm::dialect::try_out;
-use parlor_dialect::llm::model::{ModelError, ModelFault};
-use parlor_dialect::llm::{
+use parlor_dialect::registry;
+use parlor_llm::dialect::try_out;
+use parlor_llm::model::{ModelError, ModelFault};
+use parlor_llm::{
     ClientBuildError, ClientOptions, Clients, ModelSpec, NamedModel, Provider, ProviderKey,
     ProviderKeys, SpecError, WorkspaceId,
 };
-use parlor_dialect::registry;
 use parlor_model::{Clock, World};
 use parlor_ports::model_connector::{
     ConnectError, ConnectObstacle, DefaultModel, LocalProvider, ModelConnector, ModelLimits,
@@ -106,6 +106,7 @@ impl LiveConnector {
             key: key.or_else(|| kept?.key.clone()),
             model,
             workspace,
+            awaits_key: false,
         })
     }
 

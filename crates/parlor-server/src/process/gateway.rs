@@ -1,7 +1,6 @@
 //! Puts the HTTP side of a process together.
 
 use crate::flags::OpsSetting;
-use crate::ids::random_id;
 use crate::process::connector::LiveConnector;
 use crate::process::editor::LiveEditor;
 use crate::process::opening::WorldOpener;
@@ -10,10 +9,10 @@ use crate::process::server::Server;
 use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
 use parlor_ports::bundled_worlds::BundledWorlds;
 use parlor_ports::world_editor::WorldEditor;
-use parlor_talks::Talks;
-use parlor_workers::CompletionService;
-use parlor_workers::chat::ChatParts;
-use parlor_workers::talk::quota::request_quota;
+use parlor_runtime::ids::random_id;
+use parlor_talks::chat::ChatParts;
+use parlor_talks::talk::quota::request_quota;
+use parlor_talks::{CompletionService, Talks};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use tokio::net::TcpListener;
@@ -106,6 +105,7 @@ impl Server {
 
         Ok(GatewayOptions {
             worlds: parts.runner.worlds().clone(),
+            memory: parts.talks.memory.clone(),
             bundled_worlds: None,
             world_editor: None,
             companion_sampler: Some(Arc::new(TemplateSampler::default())),
@@ -122,7 +122,7 @@ impl Server {
             director: parts.director.clone(),
             // More concurrent calls would only queue at the provider.
             completion: Arc::new(CompletionService::new(
-                parts.runner.clone(),
+                parts.talks.clone(),
                 settings.llm_concurrency_max,
             )),
             clock: parts.clock.clone(),

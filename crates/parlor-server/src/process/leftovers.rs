@@ -1,10 +1,10 @@
 //! Removes what a failed or interrupted upload has left behind.
 
 use crate::process::wiring::ServerParts;
-use crate::worlds::confinement::attachments_dir;
-use crate::worlds::directory_of;
-use crate::worlds::own::OwnWorlds;
 use parlor_model::world::Face;
+use parlor_worlds::confinement::attachments_dir;
+use parlor_worlds::directory_of;
+use parlor_worlds::own::OwnWorlds;
 use std::fs;
 use std::path::{Path, PathBuf};
 

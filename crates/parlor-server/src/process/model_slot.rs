@@ -4,7 +4,7 @@ use crate::config::Config;
 use crate::process::models;
 use crate::process::own_life_switches::OwnLifeSwitches;
 use parking_lot::RwLock;
-use parlor_dialect::llm::{Models, ProviderKeys, UsageMeter};
+use parlor_llm::{Models, ProviderKeys, UsageMeter};
 use parlor_model::{Clock, Slug};
 use parlor_ports::model_connector::OwnLifeMode;
 use std::sync::Arc;

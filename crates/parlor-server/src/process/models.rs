@@ -3,17 +3,17 @@
 use crate::config::connected_model::{self, ConnectedModel};
 use crate::config::{AUTO, Config, Settings};
 use crate::early_end::EarlyEnd;
-use crate::ids::random_id;
 use anyhow::Context;
-use parlor_dialect::llm::{
+use parlor_engine::settings::rooms::has_talks;
+use parlor_llm::{
     ClientOptions, Clients, DEFAULT_MODEL, ModelSpec, Models, NamedModel, Provider, ProviderKeys,
     ScriptedWorlds, UsageMeter, Wrap,
 };
-use parlor_engine::settings::rooms::has_talks;
 use parlor_model::world::DialectKind;
 use parlor_model::{Clock, Dice, SystemClock, World};
 use parlor_ports::model_connector::takes_model;
 use parlor_ports::store::Store;
+use parlor_runtime::ids::random_id;
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -1,22 +1,19 @@
 //! The service for talks in a command, which has a store but runs no server.
 
 use crate::config::Settings;
-use crate::ids::random_id;
 use crate::process::catalogue::{CastVersions, CatalogueState};
-use crate::process::{resolve, runtime};
-use crate::worlds::own::OwnWorlds;
-use crate::worlds::{self, starters};
+use crate::process::runtime;
+use parlor_memory::MemoryParts;
 use parlor_model::{Clock, Slug, SystemClock, World};
 use parlor_ports::store::Store;
+use parlor_runtime::ProcessRuntime;
+use parlor_runtime::ids::random_id;
 use parlor_talks::Talks;
-use parlor_workers::StepRunner;
-use parlor_workers::chat::ChatOptions;
-use parlor_workers::rooms::RoomService;
-use parlor_workers::talk::hub::ConnectionCounter;
+use parlor_worlds::own::OwnWorlds;
+use parlor_worlds::starters;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 /// Builds a service that can delete this person's data, and answers no lines. `known` are the worlds that a server runs.
@@ -26,15 +23,15 @@ pub async fn for_deleting(
     known: &[Arc<World>],
     person: Uuid,
 ) -> anyhow::Result<Talks> {
-    let runner = Arc::new(StepRunner::new(
+    let process = Arc::new(ProcessRuntime::new(
         Vec::new(),
         store.clone(),
         Arc::new(SystemClock),
-        true,
     ));
-    let mut talks = Talks {
+    let talks = Talks {
         store: store.clone(),
-        worlds: runner.worlds().clone(),
+        worlds: process.worlds().clone(),
+        memory: Arc::new(MemoryParts::new(process.clone())),
         chats: None,
         rooms: None,
         ids: Arc::new(random_id),
@@ -51,7 +48,7 @@ pub async fn for_deleting(
         let grown = CatalogueState::of(file.clone())
             .follow(&*store, &versions, SystemClock.now())
             .await?;
-        runner.add_world(runtime::runtime(
+        process.add_world(runtime::runtime(
             grown.unwrap_or(file),
             0,
             Duration::ZERO,
@@ -59,16 +56,6 @@ pub async fn for_deleting(
         )?);
     }
 
-    let cache = resolve::cache(settings)?;
-    talks.rooms = Some(Arc::new(RoomService::new(
-        runner,
-        cache,
-        None,
-        ChatOptions::default(),
-        ConnectionCounter::default(),
-        random_id,
-        CancellationToken::new(),
-    )));
     Ok(talks)
 }
 
@@ -76,9 +63,9 @@ pub async fn for_deleting(
 /// words a character has from its author, so without it more answers are withheld, and never fewer.
 fn world_without_server(settings: &Settings, name: &Slug) -> anyhow::Result<Arc<World>> {
     let own = OwnWorlds::in_data_dir(&settings.data_dir).load(name);
-    own.or_else(|_| worlds::load_bundled(name.as_str()))
+    own.or_else(|_| parlor_worlds::load_bundled(name.as_str()))
         .or_else(|_| {
             let bundle = starters::from_template(name, name.as_str(), true)?.bundle;
-            Ok(worlds::load_from(name.as_str(), &bundle.text, &bundle.files)?.0)
+            Ok(parlor_worlds::load_from(name.as_str(), &bundle.text, &bundle.files)?.0)
         })
 }

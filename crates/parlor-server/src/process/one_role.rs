@@ -1,7 +1,6 @@
 //! A process that has one role: `parlor run`.
 
 use crate::config::Settings;
-use crate::ids::random_id;
 use crate::process::role_keeper::RoleKeeper;
 use crate::process::server::Server;
 use crate::process::wiring;
@@ -13,7 +12,8 @@ use clap::ValueEnum;
 use parlor_gateway::{
     ChatEndpoint, ChatLimits, GrpcCourier, RoleListener, role_router, serve_deliveries,
 };
-use parlor_workers::chat::ChatParts;
+use parlor_runtime::ids::random_id;
+use parlor_talks::chat::ChatParts;
 use parlor_workers::worker::cast::CastFilter;
 use std::sync::Arc;
 use tokio::net::TcpListener;
@@ -210,6 +210,7 @@ fn start_chat_ws(server: &Server, chat: ChatParts) -> anyhow::Result<ChatEndpoin
     Ok(ChatEndpoint {
         worlds: server.parts.runner.worlds().clone(),
         chat: server.start_chat(chat),
+        memory: server.parts.talks.memory.clone(),
         auth: server.auth()?,
         clock: server.parts.clock.clone(),
         ids: Arc::new(random_id),

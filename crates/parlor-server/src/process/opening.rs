@@ -5,11 +5,11 @@ use crate::process::opened_file;
 use crate::process::role_keeper::RoleKeeper;
 use crate::process::server::Server;
 use crate::process::wiring::ServerParts;
-use crate::worlds::own::{self, OwnWorlds};
-use crate::worlds::{self, WorldLocation, watched};
 use async_trait::async_trait;
 use parlor_model::{Slug, World};
 use parlor_ports::bundled_worlds::{BundledState, BundledWorldError, BundledWorlds, OpenableWorld};
+use parlor_worlds::own::{self, OwnWorlds};
+use parlor_worlds::{WorldLocation, watched};
 use std::sync::Arc;
 use tokio::sync::{Mutex, OnceCell};
 use tokio::task::spawn_blocking;
@@ -48,6 +48,7 @@ impl WorldOpener {
         let parts = &self.0.parts;
         let mut opened = self.0.opened.lock().await;
         *opened = opened_file::read(&parts.settings.data_dir, &parts.started);
+        opened_file::note_start(&parts.settings.data_dir, &parts.started);
         for name in opened.iter() {
             if let Err(error) = self.0.start(name).await {
                 tracing::warn!(world.name = name, %error, "a world that was open stays closed");
@@ -60,8 +61,8 @@ impl WorldOpener {
 impl BundledWorlds for WorldOpener {
     async fn list(&self) -> Vec<OpenableWorld> {
         let read = async || {
-            let names = worlds::bundled_names().into_iter();
-            let all = move || names.flat_map(worlds::load_bundled).collect();
+            let names = parlor_worlds::bundled_names().into_iter();
+            let all = move || names.flat_map(parlor_worlds::load_bundled).collect();
             spawn_blocking(all).await.unwrap_or_default()
         };
         let bundled = self.0.bundled.get_or_init(read).await;
@@ -157,7 +158,7 @@ impl OpenerState {
         // A later release may bring a world with the name of one that was made here, which then keeps it.
         let location = if self.own.has(&slug) {
             WorldLocation::File(self.own.file_of(&slug))
-        } else if worlds::bundled_names().contains(&name) {
+        } else if parlor_worlds::bundled_names().contains(&name) {
             WorldLocation::Bundled(name.to_owned())
         } else {
             return Err(BundledWorldError::Unknown);

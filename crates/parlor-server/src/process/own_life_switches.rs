@@ -1,7 +1,7 @@
 //! Records in which worlds the operator lets characters use the model among themselves, and stores that in a file.
 
 use crate::config::Config;
-use crate::data_dir::replace_file;
+use crate::data_dir::{OWN_LIFE_FILE, replace_file};
 use anyhow::Context;
 use parking_lot::RwLock;
 use parlor_model::Slug;
@@ -28,7 +28,7 @@ struct OwnLifeChoice {
 
 impl OwnLifeSwitches {
     pub(super) fn load(config: &Config) -> Self {
-        let path = config.settings.data_dir.join("own-life.json");
+        let path = config.settings.data_dir.join(OWN_LIFE_FILE);
         let chosen = match fs::read(&path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(BTreeMap::new()),
             bytes => bytes.and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)),

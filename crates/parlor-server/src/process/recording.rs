@@ -1,13 +1,13 @@
 //! Recordings on disk: saves a world into a recording, and rebuilds the world from one.
 
-use crate::worlds::{self, WithFiles};
 use anyhow::{Context, bail};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use parlor_model::World;
 use parlor_model::encoding::{Utf8Reader, has_bom};
-use parlor_workers::WorldRuntime;
+use parlor_runtime::WorldRuntime;
 use parlor_workers::replay::file::{ANGER_IS_AIMED, VERSION};
 use parlor_workers::replay::{PromptNotes, Recorder, Recording, RecordingHeader};
+use parlor_worlds::WithFiles;
 use serde_json::Value;
 use std::fs::File;
 use std::io::{BufRead, BufReader};
@@ -92,7 +92,7 @@ pub fn world(header: &RecordingHeader) -> anyhow::Result<Arc<World>> {
         Ok((name.clone(), bytes))
     });
     let files = files.collect::<anyhow::Result<_>>()?;
-    let (world, _) = worlds::load_from(&header.file, &header.source, &files)?;
+    let (world, _) = parlor_worlds::load_from(&header.file, &header.source, &files)?;
     if world.name.as_str() != header.world {
         bail!(
             "the recording says it is of '{}', but the world in it is '{}'",

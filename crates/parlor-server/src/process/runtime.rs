@@ -1,15 +1,15 @@
 //! Builds what a world needs in order to run: its rules, its dialects, its seed and its pace.
 
 use crate::config::Settings;
-use crate::ids::random_seed;
 use anyhow::Context;
-use parlor_dialect::llm::Models;
 use parlor_dialect::registry;
 use parlor_engine::Engine;
+use parlor_llm::Models;
 use parlor_model::world::Pace;
 use parlor_model::{Slug, World};
 use parlor_ports::decision::DecisionModel;
-use parlor_workers::WorldRuntime;
+use parlor_runtime::WorldRuntime;
+use parlor_runtime::ids::random_seed;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;

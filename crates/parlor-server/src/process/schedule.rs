@@ -2,7 +2,6 @@
 
 pub use crate::process::admission::producer;
 
-use crate::ids::random_id;
 use crate::process::admission::companion_rules;
 use crate::process::model_slot::ModelSlot;
 use crate::process::server::Server;
@@ -11,6 +10,7 @@ use crate::topics;
 use parlor_dialect::registry;
 use parlor_model::World;
 use parlor_model::world::TriggerStart;
+use parlor_runtime::ids::random_id;
 use parlor_workers::companions::schedule::ScheduleRole;
 use parlor_workers::companions::{CurrentAuthors, GenerationOptions};
 use std::sync::Arc;
@@ -35,7 +35,7 @@ impl Server {
             producer: Arc::new(producer(world)?.with_authors(authors)),
             store: parts.store.clone(),
             clock: parts.clock.clone(),
-            contact: parts.runner.contact.clone(),
+            contact: parts.runner.process.contact.clone(),
         };
 
         self.lifecycle.helper(role.run(self.shutdown()));

@@ -1,6 +1,5 @@
 //! A running server process. The modules beside this one add the methods that start its roles.
 
-use crate::ids::random_id;
 use crate::process::gauges;
 use crate::process::lifecycle::Lifecycle;
 use crate::process::models;
@@ -9,6 +8,7 @@ use crate::process::wiring::ServerParts;
 use parlor_model::World;
 use parlor_ports::model_connector::ConnectObstacle;
 use parlor_ports::presence::RoleReport;
+use parlor_runtime::ids::random_id;
 use parlor_workers::indexer;
 use parlor_workers::retention::RetentionRole;
 use parlor_workers::store_watch::StoreWatch;
@@ -70,7 +70,7 @@ impl Server {
         let id = place.unwrap_or_else(random_id);
         let runner = self.parts.runner.clone();
         if self.parts.store.is_shared() {
-            runner.contact.joined(self.parts.clock.now());
+            runner.process.contact.joined(self.parts.clock.now());
         }
         let models_of = self.models_to_report();
         let reporting =
@@ -82,8 +82,11 @@ impl Server {
         }
         let meter = self.parts.meter.clone();
         self.lifecycle.helper(meter.run(self.shutdown()));
-        let embedding =
-            parlor_workers::embedding::run(self.parts.runner.clone(), random_id(), self.shutdown());
+        let embedding = parlor_memory::embedding::run(
+            self.parts.talks.memory.clone(),
+            random_id(),
+            self.shutdown(),
+        );
         self.lifecycle.helper(embedding);
         self.lifecycle
             .helper(self.parts.registry.clone().run(self.shutdown()));

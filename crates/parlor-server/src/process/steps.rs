@@ -5,8 +5,9 @@ use parlor_model::{Clock, ManualClock};
 use parlor_ports::bus::Bus;
 use parlor_ports::director::Director;
 use parlor_ports::store::{Store, StoreAdmin};
+use parlor_runtime::WorldRuntime;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
-use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector, WorldRuntime};
+use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector};
 use std::sync::Arc;
 
 /// The parts that run steps, send what the steps commit, and start conversations.

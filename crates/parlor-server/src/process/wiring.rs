@@ -8,13 +8,12 @@ use crate::process::model_slot::ModelSlot;
 use crate::process::registry::{FollowedChanges, RegistryOptions, WorldRegistry};
 use crate::process::steps::StepParts;
 use crate::process::{recording, resolve};
-use crate::worlds::watched;
-use crate::{data_dir, telemetry, worlds};
+use crate::{data_dir, telemetry};
 use anyhow::{Context, bail};
 use parlor_bus::faulty::FaultyBus;
-use parlor_dialect::llm::UsageMeter;
 use parlor_dialect::registry::BuiltDialects;
 use parlor_gateway::auth::issuer_addresses::describe_change;
+use parlor_llm::UsageMeter;
 use parlor_model::{Clock, Place, Slug, SystemClock, World};
 use parlor_os::private;
 use parlor_ports::bus::Bus;
@@ -24,10 +23,12 @@ use parlor_ports::faults::FaultSwitches;
 use parlor_ports::model_connector::ConnectObstacle;
 use parlor_ports::store::Store;
 use parlor_ports::worlds::WorldList;
+use parlor_talks::talk::hub::ConnectionCounter;
+use parlor_talks::talk::parts::TalkParts;
 use parlor_workers::replay::Recorder;
 use parlor_workers::retention::RetentionPolicy;
-use parlor_workers::talk::hub::ConnectionCounter;
 use parlor_workers::{Relay, RelayHandle, StepRunner};
+use parlor_worlds::watched;
 use prometheus_client::registry::Registry;
 use std::fs::File;
 use std::net::{IpAddr, SocketAddr};
@@ -49,6 +50,7 @@ pub struct ServerParts {
     pub bus: Arc<dyn Bus>,
     pub cache: Arc<dyn Cache>,
     pub runner: Arc<StepRunner>,
+    pub talks: Arc<TalkParts>,
     /// Taken by the task that runs it.
     pub relay: Option<Relay>,
     pub relay_handle: RelayHandle,
@@ -92,6 +94,7 @@ impl ServerParts {
             bus: self.bus.clone(),
             cache: self.cache.clone(),
             runner: self.runner.clone(),
+            talks: self.talks.clone(),
             relay: None,
             relay_handle: self.relay_handle.clone(),
             director: self.director.clone(),
@@ -210,6 +213,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         store,
         bus,
         cache,
+        talks: TalkParts::new(steps.runner.process.clone()),
         runner: steps.runner,
         relay: Some(steps.relay),
         relay_handle: steps.relay_handle,
@@ -322,7 +326,7 @@ async fn begin_recording(
     }
 
     let runtime = registry.runtime_of(world)?;
-    let files = worlds::load_with_files(name)?;
+    let files = parlor_worlds::load_with_files(name)?;
     let header = recording::header(
         "up",
         &files,
@@ -332,7 +336,7 @@ async fn begin_recording(
     let (recorder, runtime) = recording::begin(path, &header, runtime)?;
 
     check_same_store(&recorder, path, &**registry.runner().store()).await?;
-    registry.runner().recast(runtime);
+    registry.runner().process.recast(runtime);
     Ok(recorder)
 }
 

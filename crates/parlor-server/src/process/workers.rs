@@ -1,6 +1,5 @@
 //! Starts the workers of a world: its characters, places, bots and jobs.
 
-use crate::ids::random_id;
 use crate::process::registry::CHECK_EVERY;
 use crate::process::server::Server;
 use anyhow::{Context, bail};
@@ -10,6 +9,7 @@ use parlor_model::world::TriggerStart;
 use parlor_model::{Character, Place, Slug, World};
 use parlor_ports::bus::Bus;
 use parlor_ports::director::DirectorError;
+use parlor_runtime::ids::random_id;
 use parlor_workers::bots::directory::DirectoryRole;
 use parlor_workers::bots::{BotsOptions, BotsRole};
 use parlor_workers::jobs::JobsRole;

@@ -1,7 +1,6 @@
 //! Sends traces to a collector by OTLP over HTTP. Enabled and configured by OpenTelemetry's standard variables;
 //! `OTEL_EXPORTER_OTLP_ENDPOINT` sets the destination.
 
-use crate::ids::random_id;
 use anyhow::{Context, bail};
 use chrono::{DateTime, Utc};
 use opentelemetry::trace::{
@@ -16,6 +15,7 @@ use opentelemetry_sdk::trace::{
 };
 use parlor_model::{Clock, SystemClock};
 use parlor_ports::trace::{self, Span, Tracer};
+use parlor_runtime::ids::random_id;
 use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;

@@ -5,3 +5,4 @@ pub(crate) mod retention;
 pub(crate) mod size_samples;
 pub(crate) mod usage;
 pub(crate) mod witnesses;
+pub(crate) mod world_records;

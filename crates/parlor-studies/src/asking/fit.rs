@@ -2,8 +2,9 @@
 
 use super::prompt::CrowdPrompt;
 use super::wording::tokens_of;
+use parlor_check::LocatedFile;
 use parlor_experiments::{Experiment, Study};
-use parlor_model::world::check::{FileProblems, LocatedFile};
+use parlor_model::file_problem::FileProblems;
 
 const SETTING: &str = "thinking.prompt_tokens_max";
 

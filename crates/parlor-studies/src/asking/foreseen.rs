@@ -1,8 +1,8 @@
 //! What is known, without a call, about the settings that a model is sent.
 
-use parlor_dialect::llm::{Provider, is_known_to_ignore_temperature};
 use parlor_experiments::Study;
 use parlor_experiments::report::{ConditionModelUse, ReplyOrigin};
+use parlor_llm::{Provider, is_known_to_ignore_temperature};
 
 /// The temperature that a model, named with its provider, is sent in place of the `wanted` one.
 pub(super) fn temperature_sent(model: &str, wanted: Option<f64>) -> Option<f64> {

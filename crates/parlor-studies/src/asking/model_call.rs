@@ -4,9 +4,9 @@ use super::caps::ModelSpending;
 use super::choice::ChosenModel;
 use super::prompt::CrowdPrompt;
 use crate::stop::StopSignal;
-use parlor_dialect::llm::call::{Call, ModelAnswer};
-use parlor_dialect::llm::model::{ModelError, ModelFault, ModelRequest, ReasoningRoom};
 use parlor_experiments::report::{DEFAULT_EFFORT, ReplyOrigin};
+use parlor_llm::call::{Call, ModelAnswer};
+use parlor_llm::model::{ModelError, ModelFault, ModelRequest, ReasoningRoom};
 use parlor_model::{Clock, ReasoningEffort, Sampling, SystemClock, TokenCount};
 
 /// What a model or a person has replied.

@@ -1,10 +1,10 @@
 //! Turns a question of the crowd into a prompt that stays within [`Thinking::prompt_tokens_max`].
 
 use super::wording::{PromptRoom, PromptWriter, deed_names};
-use parlor_dialect::llm::model::{CallKind, ModelRequest, PromptTurn, Schema, TurnRole};
-use parlor_dialect::llm::tokens::estimate;
 use parlor_experiments::questions::{AnswerForm, CrowdQuestion, CrowdTask, Thinking};
 use parlor_experiments::report::PromptCuts;
+use parlor_llm::model::{CallKind, ModelRequest, PromptTurn, Schema, TurnRole};
+use parlor_llm::tokens::estimate;
 use serde_json::{Value, json};
 
 /// The tokens for a post while there is room to spare. A persona gets five times as many.

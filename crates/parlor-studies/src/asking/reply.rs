@@ -1,10 +1,10 @@
 //! Parses the answer out of a reply. Models wrap and vary the requested format; anything unambiguous is accepted,
 //! and nothing is guessed.
 
-use parlor_dialect::llm::clean::without_reasoning;
 use parlor_experiments::questions::{
     AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed,
 };
+use parlor_llm::clean::without_reasoning;
 use parlor_model::refusal::is_refusal;
 use parlor_model::text::{is_invisible, shorten};
 use serde_json::{Value, json};

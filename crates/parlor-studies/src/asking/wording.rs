@@ -3,12 +3,12 @@
 //! What the researcher wrote is never shortened: tracked posts with their authors, questions, options, the frame and
 //! the setting. Everything else gets the [`PromptRoom`] that it is given, and what is lost is counted.
 
-use parlor_dialect::llm::prompt::data::line;
-use parlor_dialect::llm::tokens::{estimate, head};
 use parlor_experiments::questions::{
     AccountPortrait, AnswerForm, CrowdQuestion, CrowdTask, ReaderDeed, ShownPost, Thinking,
 };
 use parlor_experiments::report::PromptCuts;
+use parlor_llm::prompt::data::line;
+use parlor_llm::tokens::{estimate, head};
 
 /// With less room for a post, a reply is shown without the words that it answers.
 const QUOTING_TOKENS_MIN: usize = 24;

@@ -2,11 +2,12 @@
 
 use super::accounts::made;
 use chrono::{DateTime, Utc};
+use parlor_check::load;
 use parlor_import::catalogue::{
     CardImportError, CardImporter, ImportOptions, ImportedCharacter, SlugChoice,
 };
 use parlor_model::card::{Card, Visibility};
-use parlor_model::world::check::{Vocabulary, load};
+use parlor_model::world::vocabulary::Vocabulary;
 use parlor_model::{Slug, World};
 use parlor_ports::catalogue::{CatalogueEntry, PutResult, ReplacePolicy, Requester};
 use parlor_ports::store::Store;

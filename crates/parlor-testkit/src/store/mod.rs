@@ -49,6 +49,7 @@ mod talks;
 mod travel;
 mod usage;
 mod values;
+mod world_records;
 
 pub use accounts::*;
 pub use acquaintances::*;
@@ -87,6 +88,7 @@ pub use talks::*;
 pub use travel::*;
 pub use usage::*;
 pub use values::*;
+pub use world_records::*;
 
 use parlor_ports::store::Store;
 use std::sync::Arc;
@@ -223,6 +225,10 @@ macro_rules! store_conformance {
             embeddings_go_with_the_lines_of_a_room
             summaries_of_a_story_go_with_the_lines_of_a_chat
             summaries_of_a_story_go_with_the_lines_of_a_room
+            the_latest_outline_of_each_world_is_kept
+            talks_and_saves_are_counted_by_world_and_character
+            those_who_have_companions_are_counted
+            those_who_know_a_fact_are_counted_once
             one_process_at_a_time_embeds_a_world
             a_mark_that_hides_a_line_voids_the_summary
             what_was_recalled_is_kept_for_the_latest_answers_of_a_talk

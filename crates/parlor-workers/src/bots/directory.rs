@@ -3,7 +3,6 @@
 
 use super::departures::Departures;
 use super::pages::{CONVERSATIONS_AT_ONCE, ConversationPages};
-use crate::lease::LeaseTerm;
 use crate::step::StepRunner;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::world::InboxKind;
@@ -12,6 +11,7 @@ use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
 use parlor_ports::directory::BOTS_AT_ONCE_MAX;
 use parlor_ports::store::Store;
+use parlor_runtime::lease::LeaseTerm;
 use parlor_telemetry::metric;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
@@ -175,7 +175,7 @@ impl DirectoryRole {
 
         // A line renews a conversation as a heartbeat renews a lease, so a store outage does not count as silence.
         let patience = LeaseTerm::of_bots(bots.patience_seconds);
-        let before = self.runner.contact.expired_before(patience, now) - patience.length;
+        let before = self.runner.process.contact.expired_before(patience, now) - patience.length;
         if before < self.paused_at {
             return Ok(());
         }

@@ -14,9 +14,7 @@ pub(crate) mod pair_queues;
 use crate::bots::consumer_groups::ConsumerGroups;
 use crate::bots::feeds::Habits;
 use crate::bots::pair_queues::Listeners;
-use crate::lease::{HeldLease, LeaseTerm};
 use crate::relay::RelayHandle;
-use crate::retry::Backoff;
 use crate::step::StepRunner;
 use crate::worker::character::{AckMode, Concurrency, Handling, RoleFactory};
 use chrono::{DateTime, Utc};
@@ -30,6 +28,8 @@ use parlor_ports::bus::Bus;
 use parlor_ports::director::{Director, DirectorError, StartRequest};
 use parlor_ports::directory::Lease;
 use parlor_ports::{PortError, PortResult};
+use parlor_runtime::lease::{HeldLease, LeaseTerm};
+use parlor_runtime::retry::Backoff;
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -396,7 +396,7 @@ fn lease(runner: &StepRunner, host: Uuid, seconds: u32) -> Lease {
         host,
         now,
         until: term.until(now),
-        expired_before: runner.contact.expired_before(term, now),
+        expired_before: runner.process.contact.expired_before(term, now),
     }
 }
 
@@ -407,6 +407,7 @@ pub fn expired_before(runner: &StepRunner, now: DateTime<Utc>) -> DateTime<Utc> 
         let seconds = runner.runtime(&world.name)?.engine.bots()?.lease_seconds;
         Some(
             runner
+                .process
                 .contact
                 .expired_before(LeaseTerm::of_bots(seconds), now),
         )

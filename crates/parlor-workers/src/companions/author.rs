@@ -3,7 +3,6 @@
 //! unavailable or returns something else, the drafts are used.
 
 use super::{Authors, GenerationOptions, Producer};
-use crate::lease::LeaseTerm;
 use futures::StreamExt;
 use parlor_engine::sentiment;
 use parlor_model::Character;
@@ -11,6 +10,7 @@ use parlor_ports::companions::{
     BatchResult, BulkConversation, ConversationParticipant, GenerationRun,
 };
 use parlor_ports::decision::{DecisionError, DecisionModel, DecisionRequest};
+use parlor_runtime::lease::LeaseTerm;
 use serde_json::{Value, json};
 use std::fmt::Write;
 use std::sync::Arc;

@@ -14,7 +14,6 @@ mod work;
 pub use topic_cache::TopicSource;
 pub use work::work;
 
-use crate::lease::LeaseTerm;
 use chrono::{DateTime, Utc};
 use parlor_engine::EngineError;
 use parlor_engine::companions::{About, Agenda, Generator, HouseholdTurn, Skip};
@@ -28,6 +27,7 @@ use parlor_ports::companions::{
 use parlor_ports::decision::DecisionModel;
 use parlor_ports::dialect::Phrasing;
 use parlor_ports::store::Store;
+use parlor_runtime::lease::LeaseTerm;
 use std::collections::{BTreeMap, HashSet};
 use std::num::NonZeroU32;
 use std::sync::Arc;

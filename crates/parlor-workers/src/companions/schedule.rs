@@ -6,13 +6,13 @@
 //! after that.
 
 use crate::companions::{GenerationOptions, Producer, TopicSource, work};
-use crate::lease::{LeaseTerm, StoreContact};
 use chrono::{DateTime, Utc};
 use parlor_model::world::Schedule;
 use parlor_model::{Clock, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{GenerationRun, NewCompanionRun};
 use parlor_ports::store::Store;
+use parlor_runtime::lease::{LeaseTerm, StoreContact};
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;

@@ -1,7 +1,6 @@
 //! This process's workers, which share a run with each other and with other processes.
 
 use super::{GenerationOptions, Producer};
-use crate::lease::StoreContact;
 use chrono::{DateTime, Utc};
 use metrics::{counter, histogram};
 use parlor_engine::companions::Agenda;
@@ -12,6 +11,7 @@ use parlor_ports::companions::{
 };
 use parlor_ports::store::Store;
 use parlor_ports::{PortError, PortResult};
+use parlor_runtime::lease::StoreContact;
 use parlor_telemetry::metric;
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;

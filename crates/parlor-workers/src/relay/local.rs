@@ -25,13 +25,13 @@ const NO_TOKEN: DeliveryToken = DeliveryToken {
 
 /// The two inboxes that the chats of a world need.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub(crate) enum ChatInbox {
+pub enum ChatInbox {
     /// People's lines, and tasks for characters.
     Lines,
     Answers,
 }
 
-pub(crate) struct LocalInboxes {
+pub struct LocalInboxes {
     runner: Arc<StepRunner>,
     inboxes: Mutex<HashMap<(Slug, ChatInbox), Arc<LocalInbox>>>,
 }
@@ -65,7 +65,7 @@ impl LocalInboxes {
     }
 
     /// Takes the rows that belong here, and returns those for the bus.
-    pub(crate) fn take_own(&self, mut rows: Vec<OutboxRow>) -> Vec<OutboxRow> {
+    pub fn take_own(&self, mut rows: Vec<OutboxRow>) -> Vec<OutboxRow> {
         for row in rows.extract_if(.., |row| self.is_local(&row.envelope)) {
             let kind = match row.envelope.event().body {
                 EventBody::Answered(_) => ChatInbox::Answers,
@@ -77,7 +77,7 @@ impl LocalInboxes {
     }
 
     /// An inbox has one consumer at a time.
-    pub(crate) fn subscribe(&self, world: &Slug, kind: ChatInbox) -> Box<dyn Subscription> {
+    pub fn subscribe(&self, world: &Slug, kind: ChatInbox) -> Box<dyn Subscription> {
         Box::new(LocalSubscription(self.inbox(world, kind)))
     }
 

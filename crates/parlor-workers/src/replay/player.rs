@@ -5,7 +5,7 @@ use super::digest::digest;
 use super::file::{ChangeKind, RecordedLine, Recording};
 use super::prompt_notes::message_of;
 use crate::play::{DueQueue, PlayError, go_on, show_changes};
-use crate::step::{Dialects, StepResult, StepRunner};
+use crate::step::{StepResult, StepRunner};
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_model::{
@@ -15,6 +15,7 @@ use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};
 use parlor_ports::{PortError, PortResult};
+use parlor_runtime::Dialects;
 use serde_json::{Value, json};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;

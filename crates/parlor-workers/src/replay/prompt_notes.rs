@@ -1,12 +1,12 @@
 //! Takes note of prompts while dialects speak.
 
 use super::digest::digest;
-use crate::step::Dialects;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_model::{Character, MessageId, Name, Prompt};
 use parlor_ports::PortResult;
 use parlor_ports::dialect::{ChatModel, Dialect, Utterance};
+use parlor_runtime::Dialects;
 use std::collections::HashMap;
 use std::sync::Arc;
 use tokio::sync::mpsc;

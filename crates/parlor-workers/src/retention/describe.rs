@@ -1,12 +1,12 @@
 //! Describes the stored retention to the operator. The log, the banner, `doctor` and `parlor retention` share these words.
 
-use super::ExpiryCounts;
 use chrono::{DateTime, Utc};
 use parlor_model::Slug;
 use parlor_model::retention::{
     Retention, RetentionNotice, RetentionRule, RetentionScope, RetentionState,
 };
 use parlor_ports::PortResult;
+use parlor_ports::expiry::ExpiryCounts;
 use parlor_ports::store::Store;
 
 /// A reason why deletion waits.

@@ -5,12 +5,10 @@
 
 mod describe;
 mod policy;
-mod preview;
 mod sweep;
 
 pub use describe::{RetentionWait, describe_in_force, describe_waits};
 pub use policy::RetentionPolicy;
-pub use preview::ExpiryCounts;
 
 use chrono::{DateTime, TimeDelta, Utc};
 use describe::{describe_jump, describe_notice};

@@ -1,13 +1,12 @@
 //! The retention that one process asks for, from its settings and its worlds' files, and how that reaches the store.
 
-use super::preview;
 use chrono::{DateTime, Utc};
 use parlor_model::retention::{
     Retention, RetentionRequest, RetentionScope, RetentionSetting, RetentionState,
 };
 use parlor_model::{Slug, World};
 use parlor_ports::store::Store;
-use parlor_ports::{PortError, PortResult};
+use parlor_ports::{PortError, PortResult, expiry};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -70,7 +69,7 @@ impl RetentionPolicy {
 
             for (scope, request) in self.requests(&stored, worlds) {
                 let is_new = stored.rule(&scope).is_none() && request.retention != Retention::Keep;
-                if is_new && preview::is_empty(store, &scope, now).await? {
+                if is_new && expiry::is_empty(store, &scope, now).await? {
                     state.adopt(&scope, request);
                 } else {
                     state.request(&scope, request, now);

@@ -4,12 +4,12 @@
 //! of several that run, one gets each item.
 
 use super::describe::minute;
-use super::preview::{CHATS, ExpiryCounts, NOTEBOOK_ENTRIES, ROOMS, noun_for};
 use chrono::{DateTime, Utc};
 use parlor_model::Slug;
 use parlor_model::retention::{Retention, RetentionScope};
 use parlor_ports::PortResult;
 use parlor_ports::archive::{HistoryFilter, HistoryKind};
+use parlor_ports::expiry::{CHATS, ExpiryCounts, NOTEBOOK_ENTRIES, ROOMS, noun_for};
 use parlor_ports::store::Store;
 use parlor_telemetry::metric;
 use std::time::{Duration, Instant};

@@ -137,7 +137,7 @@ impl<'a> StepBatch<'a> {
 }
 
 async fn arrive(runner: &StepRunner, arrivals: &[Arc<Envelope>]) -> Vec<BatchItem> {
-    let taken_at = runner.clock.now();
+    let taken_at = runner.clock().now();
     let started = Instant::now();
     let steps = arrivals
         .iter()

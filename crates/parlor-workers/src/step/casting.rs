@@ -1,10 +1,10 @@
 //! Growing casts: a character that joins a running world takes part in the next step.
 
-use super::{RunningWorld, StepRunner, WorldRuntime};
-use crate::retry::Backoff;
+use super::StepRunner;
 use async_trait::async_trait;
 use parlor_model::{Conversation, ConversationKind, Envelope, EventBody, Name, Slug, World};
 use parlor_ports::store::SceneRecord;
+use parlor_runtime::retry::Backoff;
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -21,7 +21,7 @@ pub(super) struct FormerCast {
 #[async_trait]
 pub trait Casting: Send + Sync {
     /// Checks whether the cast of `world` has changed, and if so replaces the running world
-    /// ([`StepRunner::recast`]). Returns false if the check failed for now, which is logged: an unknown character
+    /// ([`parlor_runtime::ProcessRuntime::recast`]). Returns false if the check failed for now, which is logged: an unknown character
     /// may then still exist.
     async fn look(&self, world: &Slug) -> bool;
 }
@@ -36,38 +36,6 @@ impl StepRunner {
     /// Whether a `Casting` has been set to track who joins and leaves the casts.
     pub fn casts_change(&self) -> bool {
         self.casting.get().is_some()
-    }
-
-    /// Replaces the running world of the same name. Steps that are already decided finish as decided. Returns false
-    /// if there is no such world.
-    pub fn recast(&self, runtime: WorldRuntime) -> bool {
-        let world = runtime.engine.world().clone();
-        let running = RunningWorld::new(runtime);
-        let mut runtimes = self.runtimes.write();
-        let Some(entry) = runtimes.get_mut(&world.name) else {
-            return false;
-        };
-
-        // A large cast takes long to free, so that is done without the lock.
-        let before = std::mem::replace(entry, running);
-        drop(runtimes);
-        drop(before);
-        self.worlds.replace(world);
-        true
-    }
-
-    /// Adds a world to those that this runner runs.
-    pub fn add_world(&self, runtime: WorldRuntime) {
-        let world = runtime.engine.world().clone();
-        let running = RunningWorld::new(runtime);
-        self.runtimes.write().insert(world.name.clone(), running);
-        self.worlds.add(world);
-    }
-
-    /// Stops running a world. End its roles first: its events are refused from now on.
-    pub fn remove_world(&self, world: &Slug) {
-        self.worlds.remove(world);
-        self.runtimes.write().remove(world);
     }
 
     /// Notes that these characters and places are leaving a world's file, or changing their inboxes. The events that are
@@ -122,9 +90,12 @@ impl StepRunner {
     /// Closes the conversations of events whose recipients have left for good. Their conversations were closed when
     /// they left; this catches those opened at the same moment.
     pub(crate) async fn end_unheard(&self, events: &[Arc<Envelope>]) {
-        let now = self.clock.now();
+        let now = self.clock().now();
         for event in events.iter().filter(|event| expects_answer(&event.body)) {
-            let closed = self.store.close_conversation(event.conversation, now).await;
+            let closed = self
+                .store()
+                .close_conversation(event.conversation, now)
+                .await;
             if let Err(error) = closed {
                 tracing::debug!(%error, "can't close a conversation; it will time out");
             }
@@ -146,7 +117,7 @@ impl StepRunner {
         for (event, record) in events.iter().zip(records) {
             if let Some(SceneRecord { conversation, .. }) = record
                 && conversation.kind != ConversationKind::Session
-                && let Some(world) = self.worlds.get(&event.world)
+                && let Some(world) = self.worlds().get(&event.world)
                 && (conversation.participants.iter()).any(|name| world.named(name).is_none())
             {
                 outdated.insert(event.world.clone());

@@ -4,13 +4,14 @@
 
 use super::commit::DecidedBatch;
 use super::cover::CoveredRoles;
-use super::{PreparedStep, Progress, RunningWorld, SpokenStep, StepRunner, speak};
+use super::{PreparedStep, Progress, SpokenStep, StepRunner, speak};
 use parlor_engine::quarrels::SceneQuarrels;
 use parlor_engine::{Decision, Scene};
 use parlor_model::{
     Character, Conversation, ConversationStatus, Effects, Envelope, EventBody, Guard, Message, Name,
 };
 use parlor_ports::store::SceneRecord;
+use parlor_runtime::RunningWorld;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -93,7 +94,7 @@ impl StepRunner {
         self.extend_chain(draft, first, batch).await;
 
         if batch.unwritten() / YIELD_STEPS > before / YIELD_STEPS {
-            if batch.unwritten() >= COMMIT_STEPS || !self.store.keeps_lines() {
+            if batch.unwritten() >= COMMIT_STEPS || !self.store().keeps_lines() {
                 self.commit_so_far(batch).await;
             }
             tokio::task::yield_now().await;
@@ -178,7 +179,7 @@ impl StepRunner {
             return Link::Send;
         }
         match speak::speak(running, &plan, envelope.traceparent, None).await {
-            Ok(spoken) => Link::Step(engine.settle(&scene, plan, spoken, self.clock.now())),
+            Ok(spoken) => Link::Step(engine.settle(&scene, plan, spoken, self.clock().now())),
             Err(_) => Link::Send,
         }
     }

@@ -3,11 +3,11 @@
 use super::spans::CommitTiming;
 use super::travel;
 use super::{BatchItem, PendingResult, PreparedStep, Progress, StepResult, StepRunner};
-use crate::retry::Backoff;
 use crate::traffic::Traffic;
 use parlor_model::{Effects, Guard, MessageKind, World};
 use parlor_ports::store::CommitOutcome;
 use parlor_ports::{PortResult, trace};
+use parlor_runtime::retry::Backoff;
 use parlor_telemetry::{exemplar, metric};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -105,7 +105,7 @@ impl StepRunner {
             ends.push((step.becomes, step.world, step.spans, step.skips_bus));
         }
 
-        let begun = trace::tracer().map(|_| (self.clock.now(), Instant::now()));
+        let begun = trace::tracer().map(|_| (self.clock().now(), Instant::now()));
         let outcomes = self.write(&mut batch, first).await;
         let commit = begun.map(|(began, started)| CommitTiming {
             began,
@@ -173,7 +173,7 @@ impl StepRunner {
         let mut calls = 0;
         let commit = || {
             calls += 1;
-            self.store.commit(batch)
+            self.store().commit(batch)
         };
         let mut outcomes = self.retry_forever("commit", commit).await;
         let took = started.elapsed();
@@ -189,7 +189,7 @@ impl StepRunner {
 
     /// Retries a port call until it succeeds, logging each failure. Terminal errors are retried too: an operator can
     /// repair a store, but nobody can recover a lost event.
-    pub(crate) async fn retry_forever<T, F: Future<Output = PortResult<T>>>(
+    pub async fn retry_forever<T, F: Future<Output = PortResult<T>>>(
         &self,
         what: &'static str,
         mut call: impl FnMut() -> F,

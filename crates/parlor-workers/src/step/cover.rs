@@ -28,7 +28,7 @@ impl StepRunner {
     /// inboxes fill up.
     pub(super) async fn covered_roles(&self, scene: &SceneRecord) -> CoveredRoles {
         let world = &scene.conversation.world;
-        let is_quick = self.running(world).is_some_and(|running| {
+        let is_quick = self.process.running(world).is_some_and(|running| {
             let own_pace = running.runtime.engine.pace();
             scene.pace.map_or(own_pace, Pace::duration).is_zero() && !running.is_slow
         });
@@ -38,8 +38,8 @@ impl StepRunner {
         }
 
         // If the roles can't be read, nobody is covered.
-        let roles = self.store.roles(ROLES_MAX).await.unwrap_or_default();
-        let now = self.clock.now();
+        let roles = self.store().roles(ROLES_MAX).await.unwrap_or_default();
+        let now = self.clock().now();
         let running = roles.into_iter().filter(|role| {
             let is_named = role.report.role == "character" && !role.report.names.is_empty();
             is_named && role.status(now) == RoleStatus::Up

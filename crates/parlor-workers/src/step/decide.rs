@@ -23,7 +23,7 @@ impl StepRunner {
         batch_timer: &BatchTimer,
         given: Option<SuppliedWords>,
     ) -> ControlFlow<Progress, DecidedStep> {
-        let Some(running) = self.running(&event.world) else {
+        let Some(running) = self.process.running(&event.world) else {
             return Break(refuse(unknown_world(event)));
         };
         let runtime = &running.runtime;
@@ -58,7 +58,7 @@ impl StepRunner {
         if let Some(quarrels) = &running.quarrels {
             let began_at = scene.conversation.created_at;
             self.retry_forever("quarrels", || {
-                quarrels.catch_up(&*self.store, &*self.clock, &world.name, began_at)
+                quarrels.catch_up(&**self.store(), &**self.clock(), &world.name, began_at)
             })
             .await;
             quarrels.add_to(world, &mut scene);

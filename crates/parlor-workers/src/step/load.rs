@@ -13,10 +13,10 @@ impl StepRunner {
         events: &[Arc<Envelope>],
     ) -> (Vec<Option<SceneRecord>>, BatchTimer) {
         let started = Instant::now();
-        let received_at = self.clock.now();
+        let received_at = self.clock().now();
 
         let requests: Vec<_> = events.iter().map(|event| self.request(event)).collect();
-        let scenes = || self.store.scenes(&requests);
+        let scenes = || self.store().scenes(&requests);
         let records = match events {
             [] => Vec::new(),
             _ => self.retry_forever("scenes", scenes).await,

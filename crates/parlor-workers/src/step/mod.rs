@@ -14,10 +14,10 @@ mod payer;
 mod place_cache;
 mod requeue;
 mod reservations;
-pub(crate) mod root_span;
+pub mod root_span;
 mod settle;
-pub(crate) mod spans;
-pub(crate) mod speak;
+pub mod spans;
+pub mod speak;
 mod timing;
 mod travel;
 
@@ -26,16 +26,9 @@ pub use self::casting::Casting;
 use self::commit::DecidedBatch;
 pub use self::local_cast::LocalCast;
 use self::spans::StepSpans;
-use self::speak::DialectMeters;
 use self::timing::EventTimer;
 use self::travel::{ArrivalStep, PendingDecision};
 use crate::activity::ActivityLog;
-use crate::care_reader::CareReader;
-use crate::embedding_batches::BatchLimits;
-use crate::lease::StoreContact;
-use crate::past_cache::PastCache;
-use crate::posted_facts::PostedFacts;
-use crate::quarrel_cache::QuarrelCache;
 use crate::served_inboxes::ServedInboxes;
 use crate::traffic::Traffic;
 use futures::future::join_all;
@@ -44,45 +37,19 @@ use parlor_engine::plan::WordSource;
 use parlor_engine::plot::FactMind;
 use parlor_engine::{Decision, Engine, Plan, Scene};
 use parlor_model::world::Pace;
-use parlor_model::{
-    Character, Clock, Effects, Envelope, EventId, LatencyBreakdown, OutboxRow, Slug, World,
-};
+use parlor_model::{Clock, Effects, Envelope, EventId, LatencyBreakdown, OutboxRow, Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::decision::DecisionModel;
-use parlor_ports::dialect::{Dialect, Utterance};
+use parlor_ports::dialect::Utterance;
 use parlor_ports::store::Store;
 use parlor_ports::worlds::Worlds;
+use parlor_runtime::{ProcessRuntime, RunningWorld, WorldRuntime};
 use std::collections::HashMap;
 use std::ops::ControlFlow::{Break, Continue};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use uuid::Uuid;
-
-/// The dialects of a world, by their names in the world file.
-pub type Dialects = foldhash::HashMap<String, Arc<dyn Dialect>>;
-
-/// The rules and dialects of a world.
-pub struct WorldRuntime {
-    pub engine: Engine,
-    pub dialects: Dialects,
-}
-
-impl WorldRuntime {
-    /// How many of the latest lines a scene of this character holds.
-    fn window_of(&self, character: &Character) -> u32 {
-        let dialect = self.dialects.get(&character.dialect);
-        let looks_back = dialect.and_then(|dialect| dialect.looks_back());
-        let window = self.engine.world().memory.window;
-        window.min(looks_back.unwrap_or(u32::MAX))
-    }
-
-    /// Whether this character's words depend on its mood, its bonds, and how lines treat it.
-    fn shows_feelings(&self, character: &Character) -> bool {
-        let dialect = self.dialects.get(&character.dialect);
-        dialect.is_none_or(|dialect| dialect.shows_feelings())
-    }
-}
 
 /// The outcome of one event.
 #[derive(Debug, Clone, PartialEq)]
@@ -177,27 +144,14 @@ impl PreparedStep {
     }
 
     /// Attaches the spans to record for the step.
-    pub(crate) fn tracked(self, spans: Option<Box<StepSpans>>) -> Self {
+    pub fn tracked(self, spans: Option<Box<StepSpans>>) -> Self {
         Self { spans, ..self }
     }
 }
 
-/// A world's runtime, together with what this process derives from its dialects.
-#[derive(Clone)]
-pub(crate) struct RunningWorld {
-    pub(crate) runtime: Arc<WorldRuntime>,
-    pub(crate) meters: Arc<DialectMeters>,
-    /// `None` in a world without grudges.
-    quarrels: Option<Arc<QuarrelCache>>,
-    /// True when one of its dialects is slow.
-    is_slow: bool,
-}
-
 /// Takes events through the step.
 pub struct StepRunner {
-    runtimes: RwLock<foldhash::HashMap<Slug, RunningWorld>>,
-    /// The same worlds, for read-only users.
-    worlds: Worlds,
+    pub process: Arc<ProcessRuntime>,
     /// The models that decide where a world's characters go; in other worlds the rules decide.
     decision_models: RwLock<HashMap<Slug, Arc<dyn DecisionModel>>>,
     /// The characters that those models are currently choosing from.
@@ -212,29 +166,20 @@ pub struct StepRunner {
     casting: OnceLock<Arc<dyn Casting>>,
     /// What each world's file has lost while this process ran.
     departed: RwLock<HashMap<Slug, casting::FormerCast>>,
-    store: Arc<dyn Store>,
-    clock: Arc<dyn Clock>,
     /// True if the bus is not durable, so an event's outbox row is deleted when its step commits.
     clears_own_row: bool,
     /// Outbox rows that were sent. The next commit deletes them.
     sent: Mutex<Vec<EventId>>,
     /// Whether a commit has cleared some of those rows since the last check.
     cleared_by_commit: AtomicBool,
-    pub(crate) traffic: Traffic,
+    pub traffic: Traffic,
     /// Reports what this process settles.
     pub activity: ActivityLog,
     pub(crate) served: ServedInboxes,
-    /// The talks from which characters have recently recalled lines.
-    pub(crate) past: PastCache,
-    pub(crate) care: CareReader,
-    pub(crate) embedding_limits: BatchLimits,
-    pub(crate) facts: PostedFacts,
     /// The characters for whom this process acts.
     pub local_cast: LocalCast,
     /// Held from sweeping bots out of the directory until their inboxes are deleted.
     pub(crate) sweeping: tokio::sync::Mutex<()>,
-    /// The times at which this process reached the store. They determine which leases it may treat as expired.
-    pub contact: Arc<StoreContact>,
 }
 
 /// The state of an event in a batch: finished, ready to commit, or deferred to the slow path.
@@ -264,7 +209,7 @@ fn unknown_world(event: &Envelope) -> String {
 }
 
 /// Why an event for somebody who is not in its world is refused.
-pub(crate) fn unknown_character(event: &Envelope) -> String {
+pub fn unknown_character(event: &Envelope) -> String {
     let who = &event.recipient;
     let world = &event.world;
     format!("there is no character '{who}' in '{world}'")
@@ -279,13 +224,8 @@ impl StepRunner {
         clock: Arc<dyn Clock>,
         bus_is_durable: bool,
     ) -> Self {
-        let engines = runtimes.iter().map(|runtime| &runtime.engine);
-        let worlds: Vec<_> = engines.map(Engine::world).cloned().collect();
-        let names = worlds.iter().map(|world| world.name.clone());
-        let running = runtimes.into_iter().map(RunningWorld::new);
         Self {
-            runtimes: RwLock::new(names.zip(running).collect()),
-            worlds: worlds.into(),
+            process: Arc::new(ProcessRuntime::new(runtimes, store, clock)),
             decision_models: RwLock::default(),
             reservations: reservations::Reservations::default(),
             leaving: reservations::Reservations::default(),
@@ -293,52 +233,30 @@ impl StepRunner {
             down: RwLock::default(),
             casting: OnceLock::new(),
             departed: RwLock::default(),
-            store,
-            clock,
             clears_own_row: !bus_is_durable,
             sent: Mutex::new(Vec::new()),
             cleared_by_commit: AtomicBool::new(false),
             sweeping: tokio::sync::Mutex::new(()),
-            contact: Arc::default(),
             traffic: Traffic::default(),
             activity: ActivityLog::default(),
             served: ServedInboxes::default(),
-            past: PastCache::default(),
-            care: CareReader::default(),
-            embedding_limits: BatchLimits::default(),
-            facts: PostedFacts::default(),
             local_cast: LocalCast::default(),
         }
     }
 
     pub fn worlds(&self) -> &Worlds {
-        &self.worlds
+        self.process.worlds()
     }
 
     /// A world with its rules and dialects, as it is now.
     pub fn runtime(&self, world: &Slug) -> Option<Arc<WorldRuntime>> {
-        Some(self.running(world)?.runtime)
-    }
-
-    fn running(&self, world: &Slug) -> Option<RunningWorld> {
-        self.runtimes.read().get(world).cloned()
-    }
-
-    /// A world's quarrels, after reading its new lines. `None` in a world without grudges.
-    pub(crate) async fn quarrels(&self, world: &Slug) -> PortResult<Option<Arc<QuarrelCache>>> {
-        let Some(cache) = self.running(world).and_then(|running| running.quarrels) else {
-            return Ok(None);
-        };
-        let now = self.clock.now();
-        cache
-            .catch_up(&*self.store, &*self.clock, world, now)
-            .await?;
-        Ok(Some(cache))
+        self.process.runtime(world)
     }
 
     /// True when a world has a dialect, or a decision model, that is slow.
     pub fn is_slow(&self, world: &Slug) -> bool {
-        self.decision_model(world).is_some() || self.running(world).is_some_and(|p| p.is_slow)
+        self.decision_model(world).is_some()
+            || self.process.running(world).is_some_and(|p| p.is_slow)
     }
 
     /// Sets the models that decide where the characters of these worlds go. In all other worlds the rules decide.
@@ -352,7 +270,7 @@ impl StepRunner {
 
     /// A world's current pace: the pause between lines, and before a move arrives.
     pub(crate) async fn pace_now(&self, engine: &Engine) -> PortResult<Duration> {
-        let set = self.store.pace(&engine.world().name).await?;
+        let set = self.store().pace(&engine.world().name).await?;
         Ok(set.map_or(engine.pace(), Pace::duration))
     }
 
@@ -367,11 +285,11 @@ impl StepRunner {
     }
 
     pub fn store(&self) -> &Arc<dyn Store> {
-        &self.store
+        self.process.store()
     }
 
     pub fn clock(&self) -> &Arc<dyn Clock> {
-        &self.clock
+        self.process.clock()
     }
 
     /// True if the bus loses its messages on a restart.
@@ -398,7 +316,7 @@ impl StepRunner {
         if ids.is_empty() {
             return Ok(());
         }
-        let cleared = self.store.clear_outbox(&ids).await;
+        let cleared = self.store().clear_outbox(&ids).await;
         cleared.inspect_err(|_| self.sent(ids))
     }
 
@@ -471,7 +389,7 @@ impl StepRunner {
 
         payer::set_in_prompts(&mut lines.plan, &lines.scene.conversation, &**self.store()).await;
         let world = lines.running.runtime.engine.world();
-        let posted = self.facts.of(world, &**self.store()).await;
+        let posted = self.process.facts.of(world, &**self.store()).await;
         for line in &mut lines.plan.lines {
             if let WordSource::Prompt(prompt) = &mut line.words {
                 FactMind::add_to_own_life(world, &posted, prompt);
@@ -505,19 +423,6 @@ impl SuppliedWords {
             if self.last {
                 plan.exchanges_max = Some(line.exchange());
             }
-        }
-    }
-}
-
-impl RunningWorld {
-    fn new(runtime: WorldRuntime) -> Self {
-        let is_slow = runtime.dialects.values().any(|dialect| dialect.is_slow());
-        let grudges = runtime.engine.grudges().cloned();
-        Self {
-            meters: Arc::new(DialectMeters::of(&runtime.dialects)),
-            quarrels: grudges.map(QuarrelCache::new).map(Arc::new),
-            runtime: Arc::new(runtime),
-            is_slow,
         }
     }
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 impl StepRunner {
     /// A step that only clears the event's outbox row.
-    pub(crate) fn done_with(&self, delivered: &Envelope) -> PreparedStep {
+    pub fn done_with(&self, delivered: &Envelope) -> PreparedStep {
         let mut effects = Effects::none(delivered.id);
         if self.clears_own_row {
             effects.clears.push(delivered.id);
@@ -18,7 +18,7 @@ impl StepRunner {
     }
 
     /// Puts the event back into the outbox; a relay finds it there once the world resumes.
-    pub(crate) fn park(&self, delivered: &Envelope, inbox: String) -> PreparedStep {
+    pub fn park(&self, delivered: &Envelope, inbox: String) -> PreparedStep {
         let row = self.parked_row(delivered, inbox, delivered.tries(), Duration::ZERO);
         self.put_back(delivered, row, PendingResult::Parked)
     }
@@ -48,7 +48,7 @@ impl StepRunner {
     }
 
     /// Puts a session's event back into the outbox, to retry when words may be available.
-    pub(crate) fn wait_for_words(
+    pub fn wait_for_words(
         &self,
         delivered: &Arc<Envelope>,
         inbox: String,
@@ -85,13 +85,13 @@ impl StepRunner {
         OutboxRow {
             inbox,
             envelope: Arc::new(event.again(tries)),
-            due_at: self.clock.now() + wait,
+            due_at: self.clock().now() + wait,
             parked: true,
         }
     }
 
     /// A step that only sends `row`.
-    pub(crate) fn done_with_send(&self, delivered: &Envelope, row: OutboxRow) -> PreparedStep {
+    pub fn done_with_send(&self, delivered: &Envelope, row: OutboxRow) -> PreparedStep {
         self.put_back(delivered, row, PendingResult::Step)
     }
 

@@ -9,17 +9,17 @@ use std::time::Instant;
 use uuid::Uuid;
 
 /// Times work that starts a trace, if tracing is on.
-pub(crate) struct RootSpan(Option<(&'static dyn Tracer, DateTime<Utc>, Instant)>);
+pub struct RootSpan(Option<(&'static dyn Tracer, DateTime<Utc>, Instant)>);
 
 impl RootSpan {
-    pub(crate) fn begin(runner: &StepRunner) -> Self {
+    pub fn begin(runner: &StepRunner) -> Self {
         Self(trace::tracer().map(|tracer| (tracer, runner.clock().now(), Instant::now())))
     }
 
     /// Records that something with the id `trace` was started and that these events are being sent. The span is the
     /// root of its trace, or a child of the request that started it. A request that belongs to another trace stays
     /// in that trace, and the two are linked.
-    pub(crate) fn started(&self, name: &str, world: &Slug, trace: Uuid, sends: &[OutboxRow]) {
+    pub fn started(&self, name: &str, world: &Slug, trace: Uuid, sends: &[OutboxRow]) {
         if !self.wants(trace) {
             return;
         }
@@ -39,13 +39,7 @@ impl RootSpan {
     }
 
     /// Records that a person said a line in a session, and the event that announces it.
-    pub(crate) fn said(
-        &self,
-        session: ConversationId,
-        line: MessageId,
-        world: &Slug,
-        event: OutboxRow,
-    ) {
+    pub fn said(&self, session: ConversationId, line: MessageId, world: &Slug, event: OutboxRow) {
         let place = SpanContext::made(session.0, EventId(session.0));
         let id = trace::handled_id(EventId(line.0));
         let span = Span::new(place, id, SpanKind::Internal, "say");
@@ -53,7 +47,7 @@ impl RootSpan {
     }
 
     /// Whether this trace is sampled.
-    pub(crate) fn wants(&self, trace: Uuid) -> bool {
+    pub fn wants(&self, trace: Uuid) -> bool {
         self.0.is_some_and(|(tracer, ..)| tracer.wants(trace))
     }
 

@@ -35,7 +35,7 @@ impl StepRunner {
         };
 
         let engine = &lines.running.runtime.engine;
-        let mut effects = engine.settle(&lines.scene, lines.plan, spoken, self.clock.now());
+        let mut effects = engine.settle(&lines.scene, lines.plan, spoken, self.clock().now());
         for said in &mut effects.messages {
             said.latency = Some(step.latency);
         }

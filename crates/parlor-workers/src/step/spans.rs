@@ -17,7 +17,7 @@ const PARTS_FROM: u64 = 2;
 
 /// The data needed to record one step's spans.
 #[derive(Clone)]
-pub(crate) struct StepSpans {
+pub struct StepSpans {
     tracer: &'static dyn Tracer,
     delivered: Arc<Envelope>,
     inbox: String,
@@ -28,14 +28,14 @@ pub(crate) struct StepSpans {
 }
 
 /// The timing of a finished commit.
-pub(crate) struct CommitTiming {
-    pub(crate) began: DateTime<Utc>,
-    pub(crate) took: Duration,
+pub struct CommitTiming {
+    pub began: DateTime<Utc>,
+    pub took: Duration,
 }
 
 impl StepSpans {
     /// Starts the spans of an event received at `began`, if its trace is sampled.
-    pub(crate) fn begin(
+    pub fn begin(
         delivered: &Arc<Envelope>,
         inbox: impl FnOnce() -> String,
         began: DateTime<Utc>,
@@ -79,7 +79,7 @@ impl StepSpans {
     }
 
     /// Runs `work` within the trace of `delivered`, and as a part of `spans` if there are any.
-    pub(crate) async fn during<T>(
+    pub async fn during<T>(
         spans: &mut Option<Box<Self>>,
         delivered: &Envelope,
         name: &str,
@@ -140,7 +140,7 @@ impl StepSpans {
     }
 
     /// Records an answer to a person, which is sent without a commit.
-    pub(crate) fn answered(self, answer: &OutboxRow) {
+    pub fn answered(self, answer: &OutboxRow) {
         let found = CommitTiming {
             began: self.tracer.now(),
             took: Duration::ZERO,
@@ -149,7 +149,7 @@ impl StepSpans {
     }
 
     /// Records a line that was stored.
-    pub(crate) fn stored(mut self, written: &CommitTiming) {
+    pub fn stored(mut self, written: &CommitTiming) {
         self.add_commit(written);
         self.record(true, "done", written, &[]);
     }

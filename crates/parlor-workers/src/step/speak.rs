@@ -1,16 +1,13 @@
 //! Generates the words of a plan, and computes the retry delay when none are available.
 
-use crate::step::{Dialects, RunningWorld};
-use foldhash::HashMap;
 use futures::future::try_join_all;
-use metrics::{Counter, Histogram};
 use parking_lot::Mutex;
 use parlor_engine::{Plan, PlannedLine, WordSource};
 use parlor_model::{Dice, EventId};
 use parlor_ports::dialect::Utterance;
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
 use parlor_ports::{PortError, PortResult};
-use parlor_telemetry::{exemplar, metric};
+use parlor_runtime::{Dialects, RunningWorld};
 use std::time::{Duration, Instant};
 
 /// The spans of a step's lines are numbered from here, after those of its other parts.
@@ -24,7 +21,7 @@ const WAIT_LONGEST: Duration = Duration::from_secs(60);
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(3_600);
 
 /// What a character says when both its dialect and its fallback failed, so that the conversation continues.
-pub(crate) const SPEECHLESS: &str = "…";
+pub const SPEECHLESS: &str = "…";
 
 /// True when one of the plan's lines needs a dialect that is slow.
 pub(crate) fn is_slow(dialects: &Dialects, plan: &Plan) -> bool {
@@ -122,61 +119,8 @@ async fn speak_line(running: &RunningWorld, line: &PlannedLine) -> PortResult<Ut
     }
 }
 
-pub(crate) fn unknown_dialect(name: &str) -> PortError {
+pub fn unknown_dialect(name: &str) -> PortError {
     PortError::terminal("dialect", format!("'{name}' does not exist"))
-}
-
-/// Counts the lines of each dialect of a world. The metric handles are looked up once: under load a lookup would
-/// cost as much as many lines do.
-pub(crate) struct DialectMeters(HashMap<String, DialectMeter>);
-
-struct DialectMeter {
-    seconds: Histogram,
-    spoken: Counter,
-    fallback: Counter,
-    later: Counter,
-    failed: Counter,
-}
-
-impl DialectMeters {
-    pub(crate) fn of(dialects: &Dialects) -> Self {
-        let meter = |name: &String| (name.clone(), DialectMeter::of(name));
-        Self(dialects.keys().map(meter).collect())
-    }
-
-    fn count(&self, dialect: &str, spoken: &PortResult<Utterance>, took: Duration) {
-        match self.0.get(dialect) {
-            Some(meter) => meter.count(spoken, took),
-            None => DialectMeter::of(dialect).count(spoken, took),
-        }
-    }
-}
-
-impl DialectMeter {
-    fn of(dialect: &str) -> Self {
-        let lines = |outcome: &'static str| {
-            let dialect = dialect.to_owned();
-            metrics::counter!(metric::DIALECT_LINES, "dialect" => dialect, "outcome" => outcome)
-        };
-        Self {
-            seconds: metrics::histogram!(metric::DIALECT_SECONDS, "dialect" => dialect.to_owned()),
-            spoken: lines("spoken"),
-            fallback: lines("fallback"),
-            later: lines("later"),
-            failed: lines("failed"),
-        }
-    }
-
-    fn count(&self, spoken: &PortResult<Utterance>, took: Duration) {
-        exemplar::here(|| self.seconds.record(took));
-        let lines = match spoken {
-            Ok(said) if said.fallback => &self.fallback,
-            Ok(_) => &self.spoken,
-            Err(error) if error.is_retryable() => &self.later,
-            Err(_) => &self.failed,
-        };
-        lines.increment(1);
-    }
 }
 
 /// How long an event waits after `tries` earlier failures to get words. The limit doubles each time, up to a minute,

@@ -5,8 +5,8 @@ use super::place_cache::{Arrival, CachedPlace};
 use super::reservations::{PlaceKey, Reservation};
 use super::spans::StepSpans;
 use super::{
-    BatchItem, DeferredWork, PendingResult, PreparedStep, Progress, RunningWorld, StepResult,
-    StepRunner, defer, refuse, unknown_world,
+    BatchItem, DeferredWork, PendingResult, PreparedStep, Progress, StepResult, StepRunner, defer,
+    refuse, unknown_world,
 };
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::travel::Travel;
@@ -18,6 +18,7 @@ use parlor_ports::decision::{DecisionModel, DecisionRequest};
 use parlor_ports::store::CommitOutcome;
 use parlor_ports::stored_enum::StoredEnum;
 use parlor_ports::travel::{PastRequest, PlaceRequest};
+use parlor_runtime::RunningWorld;
 use parlor_telemetry::metric;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -125,9 +126,9 @@ impl StepRunner {
         arrivals: &[(usize, ArrivalStep)],
         attempts: u32,
     ) -> Vec<Option<BatchItem>> {
-        let world = self.worlds.get(&place_key.0);
+        let world = self.worlds().get(&place_key.0);
         let places = world.as_ref().map_or(&[][..], |world| &world.places);
-        let began = self.clock.now();
+        let began = self.clock().now();
         let started = Instant::now();
         let mut cached = self.place_cache.lock(place_key).await;
         let (incoming, is_from_store) = self
@@ -193,7 +194,7 @@ impl StepRunner {
         arrivals: &[(usize, ArrivalStep)],
         attempts: u32,
     ) -> (Vec<Arrival>, bool) {
-        let now = self.clock.now();
+        let now = self.clock().now();
         let from_moves = || -> Option<Vec<Arrival>> {
             let made = arrivals.iter().map(|(_, arrival)| arrival.event.arriving());
             made.map(|made| Arrival::from_move(made?)).collect()
@@ -220,7 +221,7 @@ impl StepRunner {
 
     /// Reads a place from the store for each of these arrivals. Crowds are only counted at places with a capacity.
     async fn places(&self, place_key: &PlaceKey, arrivals: &[Option<EventId>]) -> Vec<PlaceRecord> {
-        let world = self.worlds.get(&place_key.0);
+        let world = self.worlds().get(&place_key.0);
         let places = world.as_ref().map_or(&[][..], |world| &world.places);
         let limited = places.iter().filter(|place| place.capacity.is_some());
         let limited: Vec<_> = limited.map(|place| place.slug.clone()).collect();
@@ -232,7 +233,7 @@ impl StepRunner {
         };
         let requests: Vec<_> = arrivals.iter().map(request).collect();
         let mut records = self
-            .retry_forever("places", || self.store.places(&requests))
+            .retry_forever("places", || self.store().places(&requests))
             .await;
 
         for record in &mut records {
@@ -249,7 +250,7 @@ impl StepRunner {
     /// Decides one arrival.
     async fn arrive(&self, mut arrival: ArrivalStep, record: &PlaceRecord) -> Progress {
         let event = arrival.event.clone();
-        let Some(running) = self.running(&event.world) else {
+        let Some(running) = self.process.running(&event.world) else {
             return refuse(unknown_world(&event));
         };
         let engine = &running.runtime.engine;
@@ -322,7 +323,7 @@ impl StepRunner {
         };
 
         let pace = record.pace.map_or(engine.pace(), Pace::duration);
-        let now = self.clock.now();
+        let now = self.clock().now();
         let effects = match onward {
             Some(((departure, incident), by)) => {
                 stop.settle(Some((&departure, incident, by)), now, pace)
@@ -407,10 +408,14 @@ impl StepRunner {
         let Some(made) = arrival.event.arriving().filter(|_| past.limit > 0) else {
             return String::new();
         };
-        let recent = self.store.recent_moves(past).await.unwrap_or_else(|error| {
-            tracing::debug!(%error, "a place decides without what happened before");
-            Vec::new()
-        });
+        let recent = self
+            .store()
+            .recent_moves(past)
+            .await
+            .unwrap_or_else(|error| {
+                tracing::debug!(%error, "a place decides without what happened before");
+                Vec::new()
+            });
         travel::past(made, &recent, past.limit)
     }
 
@@ -441,7 +446,7 @@ impl StepRunner {
 
     /// Puts an arrival back into the outbox for a moment.
     async fn requeue_arrival(&self, arrival: ArrivalStep) -> StepResult {
-        let Some(world) = self.worlds.get(&arrival.delivered.world) else {
+        let Some(world) = self.worlds().get(&arrival.delivered.world) else {
             return StepResult::Nothing;
         };
         let Some(place) = world.place(&arrival.delivered.recipient) else {

@@ -2,7 +2,6 @@
 //! deliveries. One role may act for one character or for a whole cast.
 
 use crate::relay::RelayHandle;
-use crate::retry;
 use crate::step::{
     BatchItem, DeferredStep, PreparedStep, StepBatch, StepResult, StepRunner, unknown_character,
 };
@@ -11,6 +10,7 @@ use parlor_model::world::InboxKind;
 use parlor_model::{Envelope, EventId, OutboxRow, Slug, World};
 use parlor_ports::bus::{Bus, Delivery, Settler, SubscribeOptions, Subscription, Verdict};
 use parlor_ports::{PortError, PortResult};
+use parlor_runtime::retry;
 use parlor_telemetry::metric;
 use std::sync::Arc;
 use std::time::Duration;
@@ -96,9 +96,9 @@ pub struct CharacterRole {
 
 /// Handles a batch of deliveries, from receipt to acknowledgement.
 #[derive(Clone)]
-pub(crate) struct Lane {
+pub struct Lane {
     world: Arc<World>,
-    pub(crate) runner: Arc<StepRunner>,
+    pub runner: Arc<StepRunner>,
     relay: RelayHandle,
     settler: Arc<dyn Settler>,
     handling: Handling,
@@ -261,7 +261,7 @@ async fn dispatch_batches(
 }
 
 impl Lane {
-    pub(crate) fn new(
+    pub fn new(
         world: Arc<World>,
         runner: Arc<StepRunner>,
         relay: RelayHandle,
@@ -277,7 +277,7 @@ impl Lane {
         }
     }
 
-    pub(crate) fn count_received(&self, deliveries: &[Delivery]) {
+    pub fn count_received(&self, deliveries: &[Delivery]) {
         metrics::counter!(metric::DELIVERIES).increment(deliveries.len() as u64);
         let inboxes = deliveries.iter().map(|delivery| delivery.inbox.as_str());
         self.runner.traffic.delivered(inboxes);
@@ -345,7 +345,7 @@ impl Lane {
 
     /// Writes spoken steps, batching whatever is waiting. Steps that need to be spoken again go to `again`; any that it
     /// drops stay unsettled and are redelivered.
-    pub(crate) async fn write_spoken(
+    pub async fn write_spoken(
         self,
         mut spoken: mpsc::Receiver<(Delivery, PreparedStep)>,
         batch_max: usize,
@@ -367,7 +367,7 @@ impl Lane {
     }
 
     /// Sends the steps' outbox rows, and settles their deliveries together with `verdicts`.
-    pub(crate) async fn end(
+    pub async fn end(
         &self,
         steps: impl IntoIterator<Item = (Delivery, StepResult)>,
         verdicts: Vec<(Delivery, Verdict)>,
@@ -501,10 +501,7 @@ fn ids<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<EventId> {
 }
 
 /// The envelope in a delivery, or the reason it is not an event of this world.
-pub(crate) fn envelope_of<'a>(
-    world: &Slug,
-    delivery: &'a Delivery,
-) -> Result<&'a Arc<Envelope>, String> {
+pub fn envelope_of<'a>(world: &Slug, delivery: &'a Delivery) -> Result<&'a Arc<Envelope>, String> {
     match &delivery.content {
         Ok(envelope) if envelope.world == *world => Ok(envelope),
         Ok(envelope) => Err(format!(

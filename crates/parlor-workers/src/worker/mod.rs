@@ -3,4 +3,4 @@
 pub mod cast;
 pub mod character;
 pub mod place;
-pub(crate) mod slow;
+pub mod slow;

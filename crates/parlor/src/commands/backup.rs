@@ -1,9 +1,10 @@
-//! `parlor backup` and `parlor restore`: write all stored data to one file, and load it again. Servers may run
-//! during a backup, but not during a restore.
+//! `parlor backup` and `parlor restore`: write all stored data, and all that was made on the page, to one file, and
+//! load it again. Servers may run during a backup, but not during a restore.
 
 mod contents;
 mod load;
 mod postgres;
+mod report;
 mod requeue;
 mod restore;
 mod transfer;
@@ -12,19 +13,22 @@ use super::open_store;
 use anyhow::{Context, anyhow, bail};
 use parlor_console::ExitStatus;
 use parlor_console::output::{say, unwritable};
-use parlor_model::{SystemClock, World};
+use parlor_model::{Slug, SystemClock, World};
 use parlor_os::private;
 use parlor_ports::store::Store;
-use parlor_server::config::{Config, redact};
+use parlor_ports::world_records::WorldOutline;
+use parlor_server::backup_files;
+use parlor_server::config::{Config, Settings, redact};
 use parlor_server::process::{resolve, wiring};
-use parlor_server::worlds;
-use parlor_server::worlds::own::{OWN_WORLDS_DIR, OwnWorlds};
 use parlor_store_sqlite::{Location, SqliteOptions};
+use parlor_worlds::whereabouts::{self, MissingWorld};
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs::{self, File};
-use std::io;
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use tokio::task::block_in_place;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct RestoreArgs {
@@ -34,10 +38,10 @@ pub(crate) struct RestoreArgs {
     /// Only resume the conversations, after the store was restored with other tools
     #[arg(long, conflicts_with_all = ["file", "replace"])]
     rouse: bool,
-    /// World files whose conversations to resume; bundled worlds and NAME.toml in this directory are found anyway
+    /// World files whose conversations to resume; bundled worlds, those in the backup and NAME.toml in this directory are found anyway
     #[arg(long = "world", value_name = "WORLD")]
     worlds: Vec<String>,
-    /// Replace what the store holds, after saving it to a file
+    /// Replace what the store holds and what was made on the page, after saving it to a file
     #[arg(long)]
     replace: bool,
     /// Don't save what is replaced
@@ -58,6 +62,11 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
         Some(options) => from_sqlite(options, &part.0).await?,
         None => postgres::dump(store, &part.0).await?,
     }
+    // The files come second, so that they have every world that the store refers to.
+    let settings = &config.settings;
+    let (outlines, missing) = worlds_in(settings).await;
+    let packed = block_in_place(|| backup_files::append(&part.0, &settings.data_dir, &outlines));
+    let packed = packed.context("no backup was written")?;
     part.rename_to(file)?;
 
     say(&format!(
@@ -66,20 +75,20 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
         fs::metadata(file)?.len(),
         redact(store)
     ))?;
-    let key = config.settings.data_dir.join("signing-key.pem");
-    eprintln!(
-        "note: the backup holds the store, with accounts and API keys. Also back up the world files, parlor.toml, .env, and the key \
-         that signs tokens (usually {}), without which people's tokens must be renewed",
-        key.display()
-    );
-    let own_worlds = config.settings.data_dir.join(OWN_WORLDS_DIR);
-    if own_worlds.is_dir() {
-        eprintln!(
-            "note: the worlds that were made on the page are files too: back up {}",
-            own_worlds.display()
-        );
-    }
+    report::backed_up(settings, &packed, &missing)?;
     Ok(ExitStatus::Success)
+}
+
+/// The outlines of the store's worlds, and the worlds whose files are missing. A store of another release is not upgraded,
+/// so it may have neither.
+async fn worlds_in(settings: &Settings) -> (BTreeMap<Slug, WorldOutline>, Vec<MissingWorld>) {
+    let Ok(store) = resolve::store(settings, Arc::new(SystemClock)).await else {
+        return Default::default();
+    };
+    let outlines = store.world_outlines().await;
+    let missing = MissingWorld::all(&*store, &settings.data_dir).await;
+    store.close().await;
+    (outlines.unwrap_or_default(), missing.unwrap_or_default())
 }
 
 async fn from_sqlite(options: SqliteOptions, part: &Path) -> anyhow::Result<()> {
@@ -97,7 +106,7 @@ async fn from_sqlite(options: SqliteOptions, part: &Path) -> anyhow::Result<()> 
 pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Result<ExitStatus> {
     let file = args.file.as_deref();
     let replace = args.replace;
-    let named = args.worlds.iter().map(|name| worlds::load(name));
+    let named = args.worlds.iter().map(|name| parlor_worlds::load(name));
     let mut worlds = named.collect::<anyhow::Result<Vec<_>>>()?;
     if let Some(file) = file.filter(|file| !file.is_file()) {
         bail!("there is no file '{}'", file.display());
@@ -122,20 +131,30 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
         })?
     };
 
+    let data_dir = &config.settings.data_dir;
+    let mut staged = None;
     if let Some(file) = file {
-        let restored = restore::run(&config.settings, file, &args).await;
-        restored.context("nothing was restored")?;
-        say(&format!("restored from {}", file.display()))?;
+        staged = restore::run(&config.settings, file, &args).await?;
     }
 
     let store = open_store(config).await?;
+    let outlines = store.world_outlines().await?;
+    let named = args.worlds.iter().zip(&worlds);
+    let named = named.map(|(file, world)| (world.name.clone(), PathBuf::from(file)));
+    let mut files: BTreeMap<_, _> = named.filter(|(_, file)| file.is_file()).collect();
+    if let Some(staged) = staged {
+        report::notes(&block_in_place(|| {
+            staged.place_started(&outlines, &mut files)
+        })?);
+    }
+
     if args.worlds.is_empty() {
         for name in store.worlds().await? {
-            let own = OwnWorlds::in_data_dir(&config.settings.data_dir).file_of(&name);
-            let loaded = worlds::load(&format!("{name}.toml"))
-                .or_else(|_| worlds::load(&own.to_string_lossy()))
-                .or_else(|_| worlds::load(name.as_str()));
-            worlds.extend(loaded.ok().filter(|world| world.name == name));
+            let loaded = match whereabouts::file_of(data_dir, &name, outlines.get(&name)) {
+                Some(file) => parlor_worlds::load(&file.to_string_lossy()),
+                None => parlor_worlds::load_bundled(name.as_str()),
+            };
+            worlds.extend(loaded.ok());
         }
     }
     let worlds = config.settings.bus_prefix.on(worlds);
@@ -149,6 +168,9 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     }
 
     report_other_worlds(&*store, &worlds).await?;
+    if file.is_some() {
+        report::restored_worlds(&*store, &config.settings, &outlines, &files).await?;
+    }
     store.close().await;
     Ok(ExitStatus::Success)
 }
@@ -180,9 +202,14 @@ impl ScratchFile {
     }
 
     fn copy_of(file: &Path, path: PathBuf) -> anyhow::Result<Self> {
+        Self::copy_of_start(file, u64::MAX, path)
+    }
+
+    fn copy_of_start(file: &Path, bytes: u64, path: PathBuf) -> anyhow::Result<Self> {
         let copy = Self::create(path)?;
         let mut to = private::create(&copy.0)?;
-        io::copy(&mut File::open(file)?, &mut to).with_context(|| unwritable(&copy.0))?;
+        io::copy(&mut File::open(file)?.take(bytes), &mut to)
+            .with_context(|| unwritable(&copy.0))?;
         Ok(copy)
     }
 

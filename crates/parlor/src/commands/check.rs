@@ -1,29 +1,46 @@
 //! `parlor check`: reports all problems in the files of worlds and experiments.
 
+mod stored;
+
 use super::card::printable_note;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::plural;
 use parlor_dialect::registry;
 use parlor_model::World;
+use parlor_server::flags::SettingsArgs;
 use parlor_server::process::models;
-use parlor_server::worlds;
-use parlor_server::worlds::review::PlotReview;
+use parlor_worlds::review::PlotReview;
 
 /// Checks each file and reports all its problems. Settings that are merely unwise only cause a warning.
-pub(crate) fn run(names: &[String], json: bool, solution: bool) -> anyhow::Result<ExitStatus> {
+pub(crate) async fn run(
+    names: &[String],
+    json: bool,
+    solution: bool,
+    flags: &SettingsArgs,
+    against_store: bool,
+) -> anyhow::Result<ExitStatus> {
+    let store = stored::open(flags, against_store).await?;
     let mut all = Vec::new();
     for name in names {
         let mut proof = Vec::new();
+        let mut consequences = 0;
         let problems = if parlor_studies::is_experiment(name) {
             parlor_studies::problems(name)?
         } else {
-            match worlds::reviewed(name)? {
+            match parlor_worlds::reviewed(name)? {
                 Ok((world, mut review)) => {
-                    if world.plot.hides_solution() && !solution {
+                    let hides_solution = world.plot.hides_solution() && !solution;
+                    if hides_solution {
                         review.hide_solution("--solution prints the details, which give it away");
                     }
                     print_remarks(name, &world, &review);
+                    if let Some(store) = &store {
+                        let verdict =
+                            stored::compare(name, &world, &**store, !hides_solution).await?;
+                        review.flaws.extend(verdict.refusal);
+                        consequences = verdict.consequences;
+                    }
                     proof = proof_lines(name, &review);
                     review.flaws
                 }
@@ -32,10 +49,20 @@ pub(crate) fn run(names: &[String], json: bool, solution: bool) -> anyhow::Resul
         };
 
         if problems.is_empty() && !json {
-            say(&format!("{name}: good"))?;
+            say(&match consequences {
+                0 => format!("{name}: good"),
+                count => format!(
+                    "{name}: valid, with {count} warning{} about what people have in it",
+                    plural(count)
+                ),
+            })?;
             proof.iter().try_for_each(|line| say(line))?;
         }
         all.extend(problems);
+    }
+
+    if let Some(store) = store {
+        store.close().await;
     }
 
     if json {

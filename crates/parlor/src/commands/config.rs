@@ -2,7 +2,7 @@
 
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
-use parlor_dialect::llm::Provider;
+use parlor_llm::Provider;
 use parlor_server::config::{Config, connected_model};
 
 /// Prints the settings, with secrets redacted.

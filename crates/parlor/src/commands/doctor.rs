@@ -7,6 +7,7 @@ mod people;
 mod roles;
 mod storage;
 mod webhooks;
+mod world_files;
 
 use crate::running_worlds::{DEFAULT_WORLD, RunningWorlds};
 use parlor_console::ExitStatus;
@@ -23,7 +24,6 @@ use parlor_ports::store::{OutboxStore, Store, StoreIdentity};
 use parlor_server::config::Config;
 use parlor_server::flags::ServerArgs;
 use parlor_server::process::resolve;
-use parlor_server::worlds;
 use serde::Serialize;
 use std::sync::Arc;
 use std::time::Duration;
@@ -106,7 +106,7 @@ pub(crate) async fn run(
     args: &DoctorArgs,
     url: &str,
 ) -> anyhow::Result<ExitStatus> {
-    let named = worlds::load_all(&args.worlds)?;
+    let named = parlor_worlds::load_all(&args.worlds)?;
     let mut findings = cache(config).await;
     findings.extend(disk::finding(&config.settings));
     findings.extend(disk::integrity(&config.settings));
@@ -148,6 +148,10 @@ pub(crate) async fn run(
             findings.extend(bus_findings(config, &store, clock.clone(), &worlds).await);
             if is_ok {
                 findings.extend(storage::findings(&*store, clock.now()).await);
+                let data_dir = &config.settings.data_dir;
+                findings.extend(
+                    world_files::findings(&*store, data_dir, &worlds, url, clock.now()).await,
+                );
                 findings.extend(webhooks::findings(&*store, clock.now()).await);
                 findings.extend(people::issuer(config, &*store).await);
                 match roles::RunningRoles::read(&*store, clock.now()).await {
@@ -235,7 +239,7 @@ async fn worlds_to_examine(
 
 fn or_default(worlds: Vec<Arc<World>>) -> anyhow::Result<Vec<Arc<World>>> {
     if worlds.is_empty() {
-        return Ok(vec![worlds::load(DEFAULT_WORLD)?]);
+        return Ok(vec![parlor_worlds::load(DEFAULT_WORLD)?]);
     }
     Ok(worlds)
 }

@@ -17,10 +17,10 @@ use parlor_console::output::say;
 use parlor_engine::companions::CompanionRules;
 use parlor_model::world::{DEFAULT_BATCH, Schedule};
 use parlor_model::{Clock, ManualClock, SystemClock, World};
+use parlor_runtime::ids::random_id;
 use parlor_server::config::{Config, Settings};
-use parlor_server::ids::random_id;
 use parlor_server::process::{resolve, wiring};
-use parlor_server::{topics, worlds};
+use parlor_server::topics;
 use parlor_workers::companions::schedule::ScheduleRole;
 use parlor_workers::companions::{GenerationOptions, TopicSource};
 use people::SimulatedPeople;
@@ -58,7 +58,7 @@ pub(crate) struct ForecastArgs {
 
 /// Runs the simulation and prints its report.
 pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<ExitStatus> {
-    let world = worlds::load(&args.world)?;
+    let world = parlor_worlds::load(&args.world)?;
     let producer = Arc::new(parlor_server::process::schedule::producer(&world)?);
     let seed = config.settings.seed.unwrap_or(SEED_DEFAULT);
 
@@ -172,7 +172,8 @@ fn schedule_of(world: &World) -> anyhow::Result<Schedule> {
 
 /// The source of new topics, unless it is a language model or a URL: a year would query it 52 times.
 fn local_source(world: &World, rules: &CompanionRules) -> Option<Arc<dyn TopicSource>> {
-    let is_local = |source: &&String| !source.contains("://") && *source != topics::MODEL;
+    let is_local =
+        |source: &&String| !source.contains("://") && *source != parlor_worlds::topics::MODEL;
     rules.pool.source.as_ref().filter(is_local)?;
     topics::source(&rules.pool, &world.about, Arc::new(BTreeMap::new))
 }

@@ -6,8 +6,8 @@ use clap::Args;
 use parlor_console::ExitStatus;
 use parlor_console::bar::{DRAWN_EVERY, ProgressBar};
 use parlor_console::output::say;
-use parlor_dialect::llm::UsageMeter;
 use parlor_dialect::registry;
+use parlor_llm::UsageMeter;
 use parlor_model::world::DialectKind;
 use parlor_model::{AccountId, Clock, Companion, SystemClock, World};
 use parlor_ports::companions::{GenerationRun, NewCompanionRun, RunStatus, RunTotals};
@@ -17,7 +17,7 @@ use parlor_server::config::Config;
 use parlor_server::process::models::{self, ModelUse};
 use parlor_server::process::schedule::producer;
 use parlor_server::process::wiring;
-use parlor_server::{topics, worlds};
+use parlor_server::topics;
 use parlor_workers::companions::{
     Authors, CurrentAuthors, GenerationOptions, Producer, TopicSource, work,
 };
@@ -76,7 +76,7 @@ fn percent(text: &str) -> Result<f64, String> {
 
 /// Begins or resumes a run, and works on it until it is done.
 pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<ExitStatus> {
-    let world = worlds::load(&args.world)?;
+    let world = parlor_worlds::load(&args.world)?;
     let scripted = producer(&world)?;
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let store = open_store(config).await?;

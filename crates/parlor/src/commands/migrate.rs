@@ -6,7 +6,6 @@ use parlor_console::output::say;
 use parlor_model::{Clock, SystemClock};
 use parlor_server::config::Config;
 use parlor_server::process::{ownership, resolve};
-use parlor_server::worlds;
 use std::sync::Arc;
 
 #[derive(Debug, clap::Args)]
@@ -25,7 +24,7 @@ pub(crate) struct MigrateArgs {
 /// Applies pending migrations and declares the inboxes of `worlds`. With `check` it only reports what is pending;
 /// with `take_over` the inboxes may have belonged to another store. Safe to run twice, even concurrently.
 pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<ExitStatus> {
-    let worlds = worlds::load_all(&args.worlds)?;
+    let worlds = parlor_worlds::load_all(&args.worlds)?;
     let worlds = config.settings.bus_prefix.on(worlds);
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let wait = config.settings.wait.duration();

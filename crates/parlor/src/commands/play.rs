@@ -16,7 +16,6 @@ use parlor_server::config::Config;
 use parlor_server::early_end::EarlyEnd;
 pub(super) use parlor_server::process::steps::simulated_store;
 use parlor_server::process::{models, recording, wiring};
-use parlor_server::worlds;
 use parlor_store_sqlite::SqliteOptions;
 use parlor_workers::StepRunner;
 use parlor_workers::play::{play, play_travel};
@@ -35,7 +34,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         return time_lapse::run(config, &args, hours).await;
     }
 
-    let files = worlds::load_with_files(&args.world)?;
+    let files = parlor_worlds::load_with_files(&args.world)?;
     let seed = wiring::seed_of(&config.settings, &files.world);
     let pace = wiring::pace_of(&config.settings, &files.world);
     let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
@@ -137,7 +136,7 @@ pub(super) fn show(what: &Happening, format: TranscriptFormat) -> anyhow::Result
 fn character(world: &World, name: Option<&str>) -> anyhow::Result<Option<Arc<Character>>> {
     let Some(name) = name else { return Ok(None) };
     let found = world.find(name).with_context(|| {
-        let cast = worlds::cast_list(world);
+        let cast = parlor_worlds::cast_list(world);
         let world = &world.name;
         format!("there is no character '{name}' in '{world}'; its cast: {cast}")
     })?;

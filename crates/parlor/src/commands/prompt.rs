@@ -6,14 +6,13 @@ use anyhow::Context;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
-use parlor_dialect::llm::model::{PromptTurn, TurnRole};
-use parlor_dialect::llm::prompt::{FittedRequest, PromptLimits, PromptSize, build};
 use parlor_engine::Engine;
+use parlor_llm::model::{PromptTurn, TurnRole};
+use parlor_llm::prompt::{FittedRequest, PromptLimits, PromptSize, build};
 use parlor_model::world::DialectKind;
 use parlor_model::{Character, Conversation, World};
 use parlor_server::config::Config;
 use parlor_server::process::{models, wiring};
-use parlor_server::worlds;
 use parlor_workers::prompt_preview::{LineChoice, PromptPreview, rehearse};
 use serde_json::json;
 use std::sync::Arc;
@@ -63,14 +62,14 @@ pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<Exi
 
 fn world_of(conversation: &Conversation, file: Option<&str>) -> anyhow::Result<Arc<World>> {
     let name = conversation.world.as_str();
-    worlds::load(file.unwrap_or(name)).with_context(|| {
+    parlor_worlds::load(file.unwrap_or(name)).with_context(|| {
         format!("the conversation belongs to the world '{name}': name its file with --world FILE")
     })
 }
 
 fn in_cast(world: &World, name: &str) -> anyhow::Result<Arc<Character>> {
     world.find(name).cloned().with_context(|| {
-        let cast = worlds::cast_list(world);
+        let cast = parlor_worlds::cast_list(world);
         format!("there is no character '{name}'; the cast: {cast}")
     })
 }

@@ -10,12 +10,13 @@ use parlor_engine::Engine;
 use parlor_model::{ManualClock, MessageId, World};
 use parlor_os::private;
 use parlor_ports::store::{Change, Happening, Store};
+use parlor_runtime::{Dialects, WorldRuntime};
 use parlor_server::config::Config;
 use parlor_server::early_end::EarlyEnd;
 use parlor_server::process::{models, recording, wiring};
 use parlor_store_sqlite::SqliteOptions;
+use parlor_workers::StepRunner;
 use parlor_workers::replay::{Playback, Player, PromptNotes, Recorder, Recording};
-use parlor_workers::{Dialects, StepRunner, WorldRuntime};
 use std::sync::Arc;
 use std::time::Duration;
 

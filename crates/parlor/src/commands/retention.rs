@@ -10,11 +10,12 @@ use parlor_console::render::minute;
 use parlor_model::retention::{ClockRecord, RetentionScope, RetentionState};
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::PortResult;
+use parlor_ports::expiry::ExpiryCounts;
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
 use parlor_server::process::resolve;
 use parlor_store_sqlite::Location;
-use parlor_workers::retention::{ExpiryCounts, RetentionWait, describe_in_force, describe_waits};
+use parlor_workers::retention::{RetentionWait, describe_in_force, describe_waits};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct RetentionArgs {

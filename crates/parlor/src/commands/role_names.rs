@@ -8,7 +8,6 @@ use clap::ValueEnum;
 use parlor_model::World;
 use parlor_model::spelling::suggest;
 use parlor_server::process::one_role::RoleName;
-use parlor_server::worlds;
 
 /// Returns the requested role. If the name is that of a place, a character or a dialect, it is
 /// added to `args`.
@@ -22,7 +21,7 @@ pub(crate) fn resolve(args: &mut RunArgs) -> anyhow::Result<RoleName> {
         return Ok(role);
     }
 
-    let worlds = worlds::load_all(&args.worlds)?;
+    let worlds = parlor_worlds::load_all(&args.worlds)?;
     let any = |has: &dyn Fn(&World) -> bool| worlds.iter().any(|world| has(world));
     if let Some(role) = role {
         // In worlds without chat the role `characters` has nothing to serve, so the word means the
@@ -126,7 +125,9 @@ mod tests {
             // A Kubernetes file is for the world that its folder is named after; shared files work
             // with any world.
             let folder = file.parent().unwrap().file_name().unwrap_or_default();
-            let folder = folder.to_str().filter(|name| worlds::load(name).is_ok());
+            let folder = folder
+                .to_str()
+                .filter(|name| parlor_worlds::load(name).is_ok());
             let usual = format!("--world={}", folder.unwrap_or("friends"));
             for (name, mut words) in services(&text) {
                 let own = words.iter().position(|word| word.starts_with("--world="));

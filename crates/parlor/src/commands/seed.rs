@@ -8,9 +8,8 @@ use parlor_engine::companions::newcomers;
 use parlor_engine::settings::runaway::Runaway;
 use parlor_model::companion::COMPANIONS_MAX;
 use parlor_model::{AccountId, Clock, Dice, SystemClock};
+use parlor_runtime::ids::random_id;
 use parlor_server::config::Config;
-use parlor_server::ids::random_id;
-use parlor_server::worlds;
 use uuid::Uuid;
 
 /// The number of people written per batch.
@@ -37,7 +36,7 @@ pub(crate) struct SeedArgs {
 }
 
 pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitStatus> {
-    let world = worlds::load(&args.world)?;
+    let world = parlor_worlds::load(&args.world)?;
     // A world whose companions could never talk is refused before anything is written.
     let producer = parlor_server::process::schedule::producer(&world)?;
     let rules = producer.generator().rules();

@@ -6,7 +6,6 @@ use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_server::config::Config;
 use parlor_server::flags::SettingsArgs;
-use parlor_server::worlds;
 use quick_xml::escape::escape;
 use std::path::{Path, absolute};
 
@@ -48,7 +47,7 @@ pub(crate) fn run(
     args: &ServiceArgs,
 ) -> anyhow::Result<ExitStatus> {
     parlor_os::UnixFeature::Service.require()?;
-    worlds::load_all(&args.worlds)?;
+    parlor_worlds::load_all(&args.worlds)?;
     let start = start_of(config, flags, args)?;
 
     let (text, next) = match args.manager {

@@ -14,7 +14,6 @@ use parlor_model::text::grouped;
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::usage::DailyLimits;
 use parlor_server::config::Config;
-use parlor_server::worlds;
 use std::collections::BTreeMap;
 
 const HEADINGS: [&str; 17] = [
@@ -157,8 +156,8 @@ fn cost(known: f64, has_unpriced: bool) -> String {
 
 /// The bundled worlds, with their limits.
 fn bundled() -> Vec<(Slug, DailyLimits)> {
-    let worlds = worlds::bundled_names().into_iter();
-    let worlds = worlds.filter_map(|name| worlds::load(name).ok());
+    let worlds = parlor_worlds::bundled_names().into_iter();
+    let worlds = worlds.filter_map(|name| parlor_worlds::load(name).ok());
     let limits = worlds.map(|world| (world.name.clone(), DailyLimits::of(&world)));
     limits.collect()
 }

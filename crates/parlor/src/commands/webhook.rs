@@ -11,8 +11,8 @@ use parlor_gateway::webhooks::{is_url, secret_text};
 use parlor_model::Slug;
 use parlor_ports::store::Store;
 use parlor_ports::webhooks::Webhook;
+use parlor_runtime::ids::random_id;
 use parlor_server::config::{Config, redact};
-use parlor_server::ids::random_id;
 use serde_json::{Value, json};
 use uuid::Uuid;
 

@@ -19,28 +19,42 @@ const ALLOWED: &[(&str, &str)] = &[
     ("store-memory", "ports"),
     ("store-sqlite", "ports store-sql store-memory"),
     ("store-postgres", "ports store-sql"),
-    ("dialect", "ports telemetry import"),
-    ("drafting", "engine ports dialect"),
-    ("experiments", "engine import"),
-    ("testkit", "ports import"),
-    ("workers", "engine ports telemetry"),
-    ("talks", "engine ports"),
-    ("gateway", "engine ports telemetry import talks"),
+    ("dialect", "ports telemetry import llm"),
+    ("drafting", "engine ports dialect llm check"),
+    ("experiments", "engine import check"),
+    ("testkit", "ports import check"),
+    ("workers", "engine ports telemetry runtime"),
+    ("talks", "engine ports telemetry runtime memory workers"),
+    (
+        "gateway",
+        "engine ports telemetry import talks memory runtime",
+    ),
+    ("llm", "ports telemetry"),
+    ("runtime", "engine ports telemetry"),
+    ("memory", "engine ports telemetry runtime"),
+    ("check", ""),
+    (
+        "worlds",
+        "engine ports check dialect import runtime console",
+    ),
     ("console", "ports"),
     (
         "server",
-        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console",
+        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check worlds",
     ),
     ("top", "console server"),
-    ("lesson", "console server ports store-postgres gateway"),
+    (
+        "lesson",
+        "console server ports store-postgres gateway runtime worlds",
+    ),
     (
         "studies",
-        "console server engine dialect experiments import",
+        "console server engine dialect experiments import llm runtime check worlds",
     ),
 ];
 
 /// What the tests of any crate may use.
-const FOR_TESTS: &[&str] = &["parlor-testkit", "parlor-store-sqlite"];
+const FOR_TESTS: &[&str] = &["parlor-check", "parlor-testkit", "parlor-store-sqlite"];
 
 /// The binary and the development crates. They may depend on any crate, and no crate may depend on
 /// them.

@@ -1542,7 +1542,8 @@ export interface paths {
         get: operations["read_world_file"];
         /**
          * Save a world's file
-         * @description A running world has the new text when this returns, and the old text is kept. The text may have 2 MiB. For operators.
+         * @description A running world has the new text when this returns, and the old text is kept. The text may have 2 MiB. New and changed
+         *     characters and facts get a `slug` or `uid` in the saved text. Check it first to learn who would lose what. For operators.
          */
         put: operations["save_world_file"];
         post?: never;
@@ -1567,7 +1568,8 @@ export interface paths {
         /**
          * Download a world as one file
          * @description It is what `parlor world export` writes: the saved file with its dialects, cards and pictures, and the catalogue
-         *     without people's own characters. Bundled worlds can be downloaded too. For operators.
+         *     without people's own characters. Bundled worlds can be downloaded too. If an upload would refuse the file, the header
+         *     `Parlor-Upload-Obstacle` says why. For operators.
          */
         get: operations["download_world"];
         put?: never;
@@ -1691,8 +1693,9 @@ export interface paths {
         put?: never;
         /**
          * Upload a world
-         * @description The body is a packed world or a world file, at most 64 MiB both packed and unpacked. It is refused if it names an
-         *     address, or a file that it doesn't bring. For operators.
+         * @description The body is a packed world or a world file, of at most 1 GiB. It is refused if it names an address, or a file that it
+         *     doesn't bring. The answer `name_taken` has `name`, `present`, `same`, `waiting`, `consequences` and, if that world can't
+         *     be replaced, `obstacle`. For operators.
          */
         post: operations["upload_world"];
         delete?: never;
@@ -8403,7 +8406,7 @@ export interface components {
         SavedWorldFile: {
             /** @description The versions that can be brought back, the latest first. */
             earlier: components["schemas"]["EarlierWorldFile"][];
-            /** @description For a world that was just made: what had to be changed or left out. */
+            /** @description For a world that was just made, replaced or saved: what had to be changed or left out, and who has lost what. */
             notes: string[];
             /** @description The file's text. */
             text: string;
@@ -9358,6 +9361,7 @@ export interface components {
          *       },
          *       "problems": [],
          *       "warnings": [],
+         *       "consequences": [],
          *       "solution": [],
          *       "cast": [
          *         {
@@ -9370,6 +9374,8 @@ export interface components {
         WorldDraft: {
             /** @description The cast in the order of the text; empty while there are problems. */
             cast: components["schemas"]["WorldDraftCharacter"][];
+            /** @description What saving it does to people's talks, notebooks and saves, and to the world's history. */
+            consequences: components["schemas"]["WorldDraftConsequence"][];
             /** @description Its tables as JSON; null if it is not valid TOML. */
             document: {
                 [key: string]: unknown;
@@ -9380,7 +9386,7 @@ export interface components {
             solution: string[];
             /** @description The text with the changes applied. */
             text: string;
-            /** @description What is allowed, but may not be meant. */
+            /** @description What is allowed, but may not be meant. It includes the consequences. */
             warnings: string[];
         };
         /**
@@ -9395,6 +9401,34 @@ export interface components {
             name: string;
             /** @description The slug that it has, or would get. */
             slug: string;
+        };
+        /**
+         * @description A value that can be set in a draft.
+         * @example {
+         *       "label": "The new character Hedda is Odda",
+         *       "pointer": "/characters/0/slug",
+         *       "value": "odda"
+         *     }
+         */
+        WorldDraftChoice: {
+            /** @description What the operator says by setting it. */
+            label: string;
+            /** @description Where it is set. */
+            pointer: string;
+            /** @description The slug or uid. */
+            value: string;
+        };
+        /**
+         * @description What saving a draft does to stored data.
+         * @example {
+         *       "message": "12 talks are with Odda, who is not in this version",
+         *       "choice": null
+         *     }
+         */
+        WorldDraftConsequence: {
+            choice: components["schemas"]["WorldDraftChoice"] | null;
+            /** @description Who loses or gets what. */
+            message: string;
         };
         /**
          * @description A mistake in a world file.
@@ -9514,7 +9548,8 @@ export interface components {
          * @description A change to one place of a world file. Comments, order and layout stay as they are.
          *
          *     A renamed character or place keeps its slug if it has been saved, and the keys that name it follow. A new character
-         *     gets the first one's dialect and place. A removed one is taken out of the others' bonds.
+         *     gets the first one's dialect and place. A removed one is taken out of the others' bonds. A fact that is added, or whose
+         *     text or id changes, gets a `uid`.
          * @example {
          *       "op": "set",
          *       "pointer": "/characters/0/persona",
@@ -18399,8 +18434,15 @@ export interface operations {
     upload_world: {
         parameters: {
             query?: {
-                /** @description The world's slug on this server. Default: its own, with a number if that is taken. */
+                /** @description The world's slug on this server. Default: that of the world with the same `uid`, or else its own. */
                 name?: string;
+                /**
+                 * @description What happens if the server has or had a world of that name. `replace` makes the upload that world's next version,
+                 *     with all its talks and saves. `beside` gives it a number. `ask` changes nothing, and says what is stored there.
+                 *     Default: `replace` if the server has lost the file of this very world, and otherwise `beside`.
+                 * @example ask
+                 */
+                ifTaken?: string;
             };
             header?: never;
             path?: never;
@@ -18413,7 +18455,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description It was made. */
+            /** @description It was made, or has replaced a world. */
             201: {
                 headers: {
                     [name: string]: unknown;
@@ -18440,7 +18482,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `no_editor`, `world_refused` */
+            /** @description `name_taken`, `no_editor`, `world_refused` */
             409: {
                 headers: {
                     [name: string]: unknown;

@@ -3,9 +3,9 @@
 use super::dialect::models;
 use super::prompt::reply;
 use crate::support::load;
-use parlor_dialect::llm::Provider;
 use parlor_dialect::registry;
-use parlor_dialect::testkit::{FakeProvider, Fault, RecordedRequest};
+use parlor_llm::Provider;
+use parlor_llm::testkit::{FakeProvider, Fault, RecordedRequest};
 use parlor_model::Prompt;
 use parlor_model::client::{ClientParts, OfferedTool, ToolCall};
 use parlor_model::prompt::PromptPlot;

@@ -1,7 +1,7 @@
 //! Answers to a person keep their formatting and meaning, however they are split into pieces.
 
-use parlor_dialect::llm::clean::{CastNames, Speakers, Stream, clean, without_reasoning};
-use parlor_dialect::llm::model::ThinksAloud;
+use parlor_llm::clean::{CastNames, Speakers, Stream, clean, without_reasoning};
+use parlor_llm::model::ThinksAloud;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use std::sync::Arc;

@@ -2,7 +2,7 @@
 
 use super::prompt::{line, reply, shown};
 use insta::assert_snapshot;
-use parlor_dialect::llm::prompt::{PromptLimits, build};
+use parlor_llm::prompt::{PromptLimits, build};
 use parlor_model::card::Card;
 use parlor_model::card::lore::{Lore, LorePlace, LoreRole};
 use parlor_model::prompt::PromptPersona;

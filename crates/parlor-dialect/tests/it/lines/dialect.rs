@@ -2,9 +2,9 @@
 
 use super::prompt::reply;
 use crate::support::load;
-use parlor_dialect::llm::{BreakerOptions, ClientOptions, Clients, ModelSpec, Models, Provider};
 use parlor_dialect::registry::{self, BuildError, BuiltDialects};
-use parlor_dialect::testkit::{FakeProvider, Fault, RecordedRequest, Script};
+use parlor_llm::testkit::{FakeProvider, Fault, RecordedRequest, Script};
+use parlor_llm::{BreakerOptions, ClientOptions, Clients, ModelSpec, Models, Provider};
 use parlor_model::{AnswerState, CrisisHelp, Dice, MessageKind, Prompt, PromptLine, SystemClock};
 use parlor_ports::PortResult;
 use parlor_ports::dialect::Utterance;

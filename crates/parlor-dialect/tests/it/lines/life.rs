@@ -2,7 +2,7 @@
 
 use super::prompt::line;
 use crate::support::{load, worlds};
-use parlor_dialect::llm::prompt::{FittedRequest, PromptLimits, build};
+use parlor_llm::prompt::{FittedRequest, PromptLimits, build};
 use parlor_model::{Dice, Prompt, Purpose};
 use uuid::Uuid;
 

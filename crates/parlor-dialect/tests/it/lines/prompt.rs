@@ -3,9 +3,9 @@
 
 use chrono::{DateTime, TimeDelta, Utc};
 use insta::assert_snapshot;
-use parlor_dialect::llm::model::TurnRole;
-use parlor_dialect::llm::prompt::{FittedRequest, PromptLimits, build};
-use parlor_dialect::llm::tokens::estimate;
+use parlor_llm::model::TurnRole;
+use parlor_llm::prompt::{FittedRequest, PromptLimits, build};
+use parlor_llm::tokens::estimate;
 use parlor_model::{
     Character, Dice, MessageKind, Prompt, PromptLine, Purpose, Quote, Recollection, Setting, Slug,
 };

@@ -7,7 +7,7 @@ use parlor_model::World;
 use parlor_model::json_schema::escape;
 use parlor_model::spelling::{shorten, suggest};
 use parlor_model::travel::SCENE_WORDS_MAX;
-use parlor_model::world::check::SettingsProblem;
+use parlor_model::world::vocabulary::SettingsProblem;
 use std::collections::BTreeSet;
 
 /// The most roles in one scene.

@@ -2,7 +2,7 @@
 
 use super::{BondEdgeShape, WorldBonds};
 use chrono::SecondsFormat;
-use parlor_import::network::graphml_writer::{GraphmlKey, GraphmlWriter};
+use parlor_import::graphml_writer::{GraphmlKey, GraphmlWriter};
 use std::io;
 
 const KEYS: [GraphmlKey; 7] = [

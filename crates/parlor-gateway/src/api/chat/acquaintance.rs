@@ -8,15 +8,15 @@ use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::session::character_id;
 use parlor_model::{Slug, World};
-use parlor_ports::chat::ChatError;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::retention::UsedThing;
+use parlor_ports::talk::error::TalkError;
 use uuid::Uuid;
 
 /// Finds a character that the person may meet, by id or slug.
 pub(super) fn present(app: &AppState, person: &Person, id: &str) -> Result<Acquaintance, Problem> {
     let found = person.cast_view().find_partner(&app.worlds, None, id);
-    let unknown = || ChatError::UnknownCharacter(excerpt(id));
+    let unknown = || TalkError::UnknownCharacter(excerpt(id));
     let (world, character) = found.ok_or_else(unknown)?;
     Ok(acquaintance(person, &world.name, &character.slug))
 }
@@ -64,7 +64,7 @@ pub(super) async fn remembering(
         Some(of) => of,
         None => Some(known(app, person, id).await?)
             .filter(is_meant)
-            .ok_or_else(|| ChatError::UnknownCharacter(excerpt(id)))?,
+            .ok_or_else(|| TalkError::UnknownCharacter(excerpt(id)))?,
     };
     app.auth
         .record_use(of.owner, UsedThing::Notebook(of.world.clone()));

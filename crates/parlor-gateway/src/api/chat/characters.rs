@@ -448,10 +448,15 @@ async fn change(
             Some(picture) => Some(picture.bytes().to_vec()),
             None => store.kept_picture(of, who).await?,
         };
-        let changed = Character {
+        let mut changed = Character {
             picture: picture.is_some(),
             ..world.newcomer(who.clone(), address.clone(), &card)
         };
+        // It keeps the number that tells it from a namesake in the world's file.
+        if visibility == character.visibility && card.name() == before.name() {
+            changed.name = character.name.clone();
+            changed.address.clone_from(&character.address);
+        }
         let entry = CatalogueEntry::new(&world, who.clone(), address, &card);
         let entry = CatalogueEntry {
             picture,

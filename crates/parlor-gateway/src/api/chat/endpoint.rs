@@ -21,13 +21,14 @@ use axum::extract::{FromRef, State};
 use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
+use parlor_memory::MemoryParts;
 use parlor_model::room::{TalkOptions, TalkSetup};
 use parlor_model::session::character_id;
 use parlor_model::{Clock, ConversationId};
-use parlor_ports::chat::{Chat, ChatError, SessionChoice};
-use parlor_ports::rooms::RoomError;
+use parlor_ports::chat::{Chat, SessionChoice};
+use parlor_ports::talk::error::TalkError;
 use parlor_ports::worlds::Worlds;
-use parlor_talks::{TalkError, Talks};
+use parlor_talks::Talks;
 use serde::Deserialize;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
@@ -39,6 +40,8 @@ pub struct ChatEndpoint {
     /// The worlds whose characters people talk with.
     pub worlds: Worlds,
     pub chat: Arc<dyn Chat>,
+    /// What characters remember of people.
+    pub memory: Arc<MemoryParts>,
     /// Identifies the caller.
     pub auth: Auth,
     pub clock: Arc<dyn Clock>,
@@ -71,6 +74,7 @@ impl FromRef<ChatEndpoint> for TalkDoor {
         let talks = Talks {
             store: endpoint.auth.store.clone(),
             worlds: endpoint.worlds.clone(),
+            memory: endpoint.memory.clone(),
             chats: Some(endpoint.chat.clone()),
             rooms: None,
             ids: endpoint.ids.clone(),
@@ -213,20 +217,13 @@ impl ChatEndpoint {
 }
 
 fn refusal(error: TalkError) -> CloseReason {
-    let TalkError::Room(RoomError::Chat(error)) = error else {
-        return CloseReason::UNKNOWN;
-    };
     match error {
-        ChatError::UnknownCharacter(_)
-        | ChatError::UnknownSession(_)
-        | ChatError::UnknownLine(_)
-        | ChatError::NothingSaid
-        | ChatError::Impossible(_) => CloseReason::UNKNOWN,
-        ChatError::CharacterLeft => CloseReason::LEFT,
-        ChatError::NoAccount | ChatError::GuestLinesSpent | ChatError::AccountRequired => {
+        TalkError::CharacterLeft => CloseReason::LEFT,
+        TalkError::NoAccount | TalkError::GuestLinesSpent | TalkError::AccountRequired => {
             CloseReason::NOBODY
         }
-        ChatError::Full(_) | ChatError::TooFast(_) => CloseReason::FULL,
-        ChatError::Port(error) => CloseReason::of(&error),
+        TalkError::Full(_) | TalkError::TooFast(_) => CloseReason::FULL,
+        TalkError::Port(error) => CloseReason::of(&error),
+        _ => CloseReason::UNKNOWN,
     }
 }

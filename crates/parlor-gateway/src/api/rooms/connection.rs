@@ -20,9 +20,8 @@ use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use parlor_model::ConversationId;
-use parlor_ports::chat::ChatError;
-use parlor_ports::rooms::RoomError;
-use parlor_talks::{TalkError, TalkForm, TalkRef, TalkResult};
+use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_talks::{TalkForm, TalkRef};
 use serde::Deserialize;
 
 const ROUTE: &str = "/ws/rooms/{id}";
@@ -120,15 +119,13 @@ async fn join(
 }
 
 fn refusal(error: TalkError) -> CloseReason {
-    let TalkError::Room(error) = error else {
-        return CloseReason::NO_ROOM;
-    };
     match error {
-        RoomError::Full(_)
-        | RoomError::TooManyRooms
-        | RoomError::Chat(ChatError::Full(_) | ChatError::TooFast(_)) => CloseReason::FULL,
-        RoomError::Chat(ChatError::NoAccount | ChatError::AccountRequired) => CloseReason::NOBODY,
-        RoomError::Chat(ChatError::Port(error)) => CloseReason::of(&error),
+        TalkError::RoomFull(_)
+        | TalkError::TooManyRooms { .. }
+        | TalkError::Full(_)
+        | TalkError::TooFast(_) => CloseReason::FULL,
+        TalkError::NoAccount | TalkError::AccountRequired => CloseReason::NOBODY,
+        TalkError::Port(error) => CloseReason::of(&error),
         _ => CloseReason::NO_ROOM,
     }
 }

@@ -10,7 +10,8 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_model::ConversationId;
-use parlor_ports::rooms::{RoomCommand, RoomError};
+use parlor_ports::rooms::RoomCommand;
+use parlor_ports::talk::error::TalkError;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -48,7 +49,7 @@ pub(crate) async fn preview_room_invitation(
     let room = app.talks.invited_to(&invitation.invite).await?;
     let host = room
         .seat_of(room.owner)
-        .ok_or(RoomError::UnknownInvitation)?;
+        .ok_or(TalkError::UnknownInvitation)?;
     let characters = room.seated().filter(|member| !member.is_person());
     Ok(Json(InvitationPreview {
         host: room.name_of(host).to_string(),
@@ -145,7 +146,7 @@ pub(crate) async fn remove_member(
     State(app): State<AppState>,
     Path((id, seat)): Path<(String, String)>,
 ) -> Result<StatusCode, Problem> {
-    let unknown = |_| RoomError::UnknownMember(excerpt(&seat));
+    let unknown = |_| TalkError::UnknownMember(excerpt(&seat));
     let id = parse_id(&id)?;
     let command = RoomCommand::Remove(seat.parse().map_err(unknown)?);
     app.talks.rearrange(person.account.0, id, command).await?;

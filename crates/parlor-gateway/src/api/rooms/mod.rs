@@ -20,7 +20,8 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_model::ConversationId;
-use parlor_talks::{RoomCast, TalkError};
+use parlor_ports::talk::error::TalkError;
+use parlor_talks::RoomCast;
 
 /// Make a room, or join in
 ///

@@ -9,7 +9,8 @@ use axum::extract::{FromRef, FromRequestParts, MatchedPath};
 use axum::http::request::Parts;
 use parlor_model::MessageId;
 use parlor_ports::chat::Visitor;
-use parlor_talks::{TalkForm, TalkRef, TalkResult, Talks};
+use parlor_ports::talk::error::TalkResult;
+use parlor_talks::{TalkForm, TalkRef, Talks};
 use tokio_util::sync::CancellationToken;
 
 /// The parts of a process that the shared handlers use. A gateway has them, and so has the role `chat-ws`.

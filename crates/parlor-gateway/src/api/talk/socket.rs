@@ -6,12 +6,12 @@ use crate::ws::frame::ServerFrame;
 use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket};
 use axum::extract::ws::{Utf8Bytes, WebSocket};
 use parlor_model::room::NamedRoomLine;
-use parlor_ports::chat::ChatError;
 use parlor_ports::retention::UsedThing;
-use parlor_ports::rooms::{RoomError, SentRoomLine};
+use parlor_ports::rooms::SentRoomLine;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkUpdate;
-use parlor_talks::{SeatRequest, SubscriptionEvent, TalkError, TalkSeat};
+use parlor_ports::talk::error::TalkError;
+use parlor_talks::{SeatRequest, SubscriptionEvent, TalkSeat};
 
 pub(crate) struct TalkSocket {
     socket: TimedSocket,
@@ -141,7 +141,7 @@ impl TalkSocket {
             SeatRequest::Seating(command) => seat.rearrange(command).await.map(|()| None),
         };
         let reply = reply.unwrap_or_else(|error| {
-            if let TalkError::Room(RoomError::Chat(ChatError::Port(error))) = &error {
+            if let TalkError::Port(error) = &error {
                 tracing::warn!(%error, talk = %seat.slot().talk, "a talk could not be changed");
             }
             Some(ServerFrame::refusal(error).text())
@@ -159,7 +159,7 @@ async fn say(client: &TalkClient, line: SentRoomLine) -> OwnReply {
         // A resent line is not broadcast again, but its sender is still waiting for an echo.
         Ok(said) => Ok(said.and_then(|said| client.encoder.repeated(&said))),
         // The client learns from the close code that the talk is gone.
-        Err(TalkError::Room(RoomError::Chat(ChatError::UnknownSession(_)))) => Ok(None),
+        Err(TalkError::UnknownSession(_)) => Ok(None),
         Err(error) => Err(error),
     }
 }

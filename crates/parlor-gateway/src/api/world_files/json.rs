@@ -7,8 +7,8 @@ use base64::prelude::BASE64_STANDARD;
 use chrono::{DateTime, Utc};
 use parlor_ports::completion::{HistoryLine, HistorySpeaker};
 use parlor_ports::world_editor::{
-    AttachedFile, CheckedDraft, EditableWorld, FormChange, NewWorld, SavedWorld, TrialLine,
-    WorldFinding, WorldStarter,
+    AttachedFile, CheckedDraft, EditConsequence, EditableWorld, FormChange, IfNameTaken, NewWorld,
+    SavedWorld, TrialLine, WorldFinding, WorldStarter,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -73,7 +73,7 @@ pub(crate) struct SavedWorldFile {
     version: String,
     /// The versions that can be brought back, the latest first.
     earlier: Vec<EarlierWorldFile>,
-    /// For a world that was just made: what had to be changed or left out.
+    /// For a world that was just made, replaced or saved: what had to be changed or left out, and who has lost what.
     notes: Vec<String>,
 }
 
@@ -238,6 +238,24 @@ impl TryFrom<NewWorldRequest> for NewWorld {
     }
 }
 
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum UploadChoice {
+    Ask,
+    Replace,
+    Beside,
+}
+
+impl From<UploadChoice> for IfNameTaken {
+    fn from(choice: UploadChoice) -> Self {
+        match choice {
+            UploadChoice::Ask => Self::Ask,
+            UploadChoice::Replace => Self::Replace,
+            UploadChoice::Beside => Self::Beside,
+        }
+    }
+}
+
 pub(super) fn unusable(detail: impl Into<String>) -> Problem {
     Problem::refused("unusable_input", detail)
 }
@@ -279,7 +297,8 @@ pub(crate) enum WorldTextOperation {
 /// A change to one place of a world file. Comments, order and layout stay as they are.
 ///
 /// A renamed character or place keeps its slug if it has been saved, and the keys that name it follow. A new character
-/// gets the first one's dialect and place. A removed one is taken out of the others' bonds.
+/// gets the first one's dialect and place. A removed one is taken out of the others' bonds. A fact that is added, or whose
+/// text or id changes, gets a `uid`.
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 #[schema(example = json!({"op": "set", "pointer": "/characters/0/persona", "value": "She has waited for worse."}))]
@@ -307,7 +326,7 @@ impl From<WorldTextChange> for FormChange {
 #[derive(Debug, Serialize, ToSchema)]
 #[schema(example = json!({
     "text": "[world]\nname = \"teahouse\"\n", "document": {"world": {"name": "teahouse"}}, "problems": [], "warnings": [],
-    "solution": [], "cast": [{"name": "Ada", "slug": "ada"}]
+    "consequences": [], "solution": [], "cast": [{"name": "Ada", "slug": "ada"}]
 }))]
 pub(crate) struct WorldDraft {
     /// The text with the changes applied.
@@ -317,12 +336,48 @@ pub(crate) struct WorldDraft {
     document: Option<Value>,
     /// What keeps it from being saved, in the order of the text.
     problems: Vec<WorldDraftProblem>,
-    /// What is allowed, but may not be meant.
+    /// What is allowed, but may not be meant. It includes the consequences.
     warnings: Vec<String>,
+    /// What saving it does to people's talks, notebooks and saves, and to the world's history.
+    consequences: Vec<WorldDraftConsequence>,
     /// The moves that solve its mystery, if that is proved to be solvable. A move's further lines are the notes that it gets.
     solution: Vec<String>,
     /// The cast in the order of the text; empty while there are problems.
     cast: Vec<WorldDraftCharacter>,
+}
+
+/// What saving a draft does to stored data.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(example = json!({"message": "12 talks are with Odda, who is not in this version", "choice": null}))]
+pub(crate) struct WorldDraftConsequence {
+    /// Who loses or gets what.
+    message: String,
+    /// A change by which the operator says that a character or a fact is, or is not, an earlier one.
+    #[schema(required = true)]
+    choice: Option<WorldDraftChoice>,
+}
+
+/// A value that can be set in a draft.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(example = json!({"label": "The new character Hedda is Odda", "pointer": "/characters/0/slug", "value": "odda"}))]
+pub(crate) struct WorldDraftChoice {
+    /// What the operator says by setting it.
+    label: String,
+    /// Where it is set.
+    pointer: String,
+    /// The slug or uid.
+    value: String,
+}
+
+impl From<EditConsequence> for WorldDraftConsequence {
+    fn from(EditConsequence { message, choice }: EditConsequence) -> Self {
+        let choice = choice.map(|choice| WorldDraftChoice {
+            label: choice.label,
+            pointer: choice.pointer,
+            value: choice.value,
+        });
+        Self { message, choice }
+    }
 }
 
 /// A character of a draft.
@@ -374,6 +429,7 @@ impl From<CheckedDraft> for WorldDraft {
             document: draft.document,
             problems: draft.findings.into_iter().map(Into::into).collect(),
             warnings: draft.warnings,
+            consequences: draft.consequences.into_iter().map(Into::into).collect(),
             solution: draft.solution,
             cast: cast
                 .map(|who| WorldDraftCharacter {

@@ -17,14 +17,15 @@ use axum::extract::{Request, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use json::{
-    NewWorldRequest, SavedWorldFile, WorldAttachedFile, WorldDraft, WorldDraftProblem,
-    WorldDraftRequest, WorldFileList, WorldFileText, WorldFileUpdate, WorldTrialLine,
-    WorldTrialRequest, unusable,
+    NewWorldRequest, SavedWorldFile, UploadChoice, WorldAttachedFile, WorldDraft,
+    WorldDraftProblem, WorldDraftRequest, WorldFileList, WorldFileText, WorldFileUpdate,
+    WorldTrialLine, WorldTrialRequest, unusable,
 };
 use parlor_model::Slug;
+use parlor_model::text::shorten;
 use parlor_ports::world_editor::{
-    DraftTrial, EditorError, NewWorld, WORLD_TEXT_BYTES_MAX, WORLD_UPLOAD_BYTES_MAX,
-    WorldAttachment, WorldEditor, WorldStarter,
+    DraftTrial, EditorError, NewWorld, PACKED_WORLD_BYTES_MAX, WORLD_TEXT_BYTES_MAX,
+    WORLD_UPLOAD_BYTES_MAX, WorldAttachment, WorldEditor, WorldUpload,
 };
 use serde::Deserialize;
 use serde_json::Value;
@@ -36,8 +37,15 @@ const DRAFT_BYTES_MAX: usize = 2 * WORLD_TEXT_BYTES_MAX;
 const WORLD_LIMIT: BodyLimit = BodyLimit {
     what: "the world",
     bytes_max: WORLD_UPLOAD_BYTES_MAX,
-    remedy: "leave out some cards, or use 'parlor world import' on the server's machine",
+    remedy: "leave out some cards, and add them in the editor",
 };
+const PACKED_WORLD_LIMIT: BodyLimit = BodyLimit {
+    what: "the world",
+    bytes_max: PACKED_WORLD_BYTES_MAX,
+    remedy: "leave out some cards, or move the whole server with 'parlor backup'",
+};
+/// The header of a download that says why an upload would refuse it.
+const UPLOAD_OBSTACLE: &str = "parlor-upload-obstacle";
 /// The longest talk with a character of a draft.
 const TRIAL_LINES_MAX: usize = 40;
 
@@ -91,21 +99,28 @@ pub(crate) async fn create_world(
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct WorldUploadQuery {
-    /// The world's slug on this server. Default: its own, with a number if that is taken.
+    /// The world's slug on this server. Default: that of the world with the same `uid`, or else its own.
     name: Option<String>,
+    /// What happens if the server has or had a world of that name. `replace` makes the upload that world's next version,
+    /// with all its talks and saves. `beside` gives it a number. `ask` changes nothing, and says what is stored there.
+    /// Default: `replace` if the server has lost the file of this very world, and otherwise `beside`.
+    #[param(value_type = Option<String>, example = "ask")]
+    if_taken: Option<UploadChoice>,
 }
 
 /// Upload a world
 ///
-/// The body is a packed world or a world file, at most 64 MiB both packed and unpacked. It is refused if it names an
-/// address, or a file that it doesn't bring. For operators.
+/// The body is a packed world or a world file, of at most 1 GiB. It is refused if it names an address, or a file that it
+/// doesn't bring. The answer `name_taken` has `name`, `present`, `same`, `waiting`, `consequences` and, if that world can't
+/// be replaced, `obstacle`. For operators.
 #[utoipa::path(post, path = "/api/world-uploads", tag = "worlds",
     params(WorldUploadQuery),
     request_body(content = Vec<u8>, content_type = "application/octet-stream", description = "The file; its content type is ignored."),
     responses(
-        (status = 201, body = SavedWorldFile, description = "It was made."),
-        (status = 409, description = "`no_editor`, `world_refused`"),
+        (status = 201, body = SavedWorldFile, description = "It was made, or has replaced a world."),
+        (status = 409, description = "`name_taken`, `no_editor`, `world_refused`"),
         (status = 422, description = "`invalid_world`, `unusable_input`"),
         OperatorErrors,
     ))]
@@ -115,15 +130,23 @@ pub(crate) async fn upload_world(
     Query(query): Query<WorldUploadQuery>,
     request: Request,
 ) -> Result<(StatusCode, Json<SavedWorldFile>), Problem> {
-    let (turn, bytes) = receive_upload(request, Uploader::Operator, WORLD_LIMIT).await?;
-    let new = NewWorld {
-        starter: WorldStarter::Upload(bytes),
+    let editor = editor_of(&app)?.clone();
+    // A gateway that can't make worlds may not have the memory for a large one, and refuses them all anyway.
+    let limit = if editor.can_create() {
+        PACKED_WORLD_LIMIT
+    } else {
+        WORLD_LIMIT
+    };
+    let (turn, bytes) = receive_upload(request, Uploader::Operator, limit).await?;
+    let upload = WorldUpload {
+        bytes,
         name: query.name,
-        title: None,
+        if_taken: query.if_taken.map(Into::into),
     };
 
-    let editor = editor_of(&app)?.clone();
-    let saved = turn.run(async move { editor.create(new).await }).await??;
+    let saved = turn
+        .run(async move { editor.upload(upload).await })
+        .await??;
     Ok((StatusCode::CREATED, Json(saved.into())))
 }
 
@@ -165,7 +188,8 @@ pub(crate) async fn read_world_file(
 
 /// Save a world's file
 ///
-/// A running world has the new text when this returns, and the old text is kept. The text may have 2 MiB. For operators.
+/// A running world has the new text when this returns, and the old text is kept. The text may have 2 MiB. New and changed
+/// characters and facts get a `slug` or `uid` in the saved text. Check it first to learn who would lose what. For operators.
 #[utoipa::path(put, path = "/api/world-files/{world}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
     request_body = WorldFileUpdate,
@@ -358,7 +382,8 @@ pub(crate) async fn attach_to_world(
 /// Download a world as one file
 ///
 /// It is what `parlor world export` writes: the saved file with its dialects, cards and pictures, and the catalogue
-/// without people's own characters. Bundled worlds can be downloaded too. For operators.
+/// without people's own characters. Bundled worlds can be downloaded too. If an upload would refuse the file, the header
+/// `Parlor-Upload-Obstacle` says why. For operators.
 #[utoipa::path(get, path = "/api/world-files/{world}/archive", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
     responses(
@@ -372,7 +397,7 @@ pub(crate) async fn download_world(
     State(app): State<AppState>,
     Path(name): Path<String>,
 ) -> Result<Response, Problem> {
-    let zip = editor_of(&app)?.pack(&name).await?;
+    let packed = editor_of(&app)?.pack(&name).await?;
     // Only a world's slug gets this far.
     let disposition = format!("attachment; filename=\"{name}.world.zip\"");
     let headers = [
@@ -380,7 +405,14 @@ pub(crate) async fn download_world(
         (header::CONTENT_DISPOSITION, disposition.as_str()),
         (header::CACHE_CONTROL, "no-store"),
     ];
-    Ok((headers, zip).into_response())
+    let obstacle = packed.upload_obstacle.map(|why| {
+        let printable = why.replace(|c: char| !c.is_ascii_graphic(), " ");
+        [(
+            UPLOAD_OBSTACLE,
+            shorten(&printable, 500).replace('…', "..."),
+        )]
+    });
+    Ok((headers, obstacle, packed.zip).into_response())
 }
 
 fn editor_of(app: &AppState) -> Result<&Arc<dyn WorldEditor>, Problem> {
@@ -398,6 +430,17 @@ impl From<EditorError> for Problem {
             EditorError::Unknown(_) => Self::not_found("unknown_world_file", detail),
             EditorError::ChangedMeanwhile => Self::conflict("changed_meanwhile", detail),
             EditorError::EditedSinceDraft => Self::conflict("edited_since_draft", detail),
+            EditorError::Taken(taken) => {
+                let consequences = taken.replacing.iter().flatten();
+                let consequences: Vec<_> = consequences.map(|one| one.message.as_str()).collect();
+                Self::conflict("name_taken", detail)
+                    .with("name", taken.name.as_str())
+                    .with("present", taken.is_present)
+                    .with("same", taken.is_same)
+                    .with("waiting", taken.waiting)
+                    .with("consequences", consequences)
+                    .with("obstacle", taken.replacing.err())
+            }
             EditorError::NoModel => Self::conflict("no_model", detail),
             EditorError::Invalid(findings) => {
                 let problems: Vec<_> = findings.into_iter().map(WorldDraftProblem::from).collect();

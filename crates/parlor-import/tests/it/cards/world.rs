@@ -1,8 +1,9 @@
 //! Cards that a world file names.
 
 use super::{base64, png, text_chunk, v3};
+use parlor_check::load;
 use parlor_model::world::DialectKind;
-use parlor_model::world::check::{DialectEntry, Vocabulary, load};
+use parlor_model::world::vocabulary::{DialectEntry, Vocabulary};
 use parlor_model::{Origin, World};
 
 const WORLD: &str = r#"

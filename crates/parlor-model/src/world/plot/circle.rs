@@ -82,6 +82,22 @@ impl CircleNames {
     pub fn find(&self, written: &str) -> Option<CircleMember> {
         match self.meanings(written)[..] {
             [only] => Some(only.clone()),
+            // A renamed character keeps its slug, and another may have been given its former name. The slug is written
+            // in lower case, and anything else means the name.
+            [CircleMember::Character(one), CircleMember::Character(other)] => {
+                let written = written.trim().trim_start_matches("character:").trim();
+                let (by_slug, by_name) = match written.to_lowercase() {
+                    slug if one.as_str() == slug => (one, other),
+                    slug if other.as_str() == slug => (other, one),
+                    _ => return None,
+                };
+                let meant = if by_slug.as_str() == written {
+                    by_slug
+                } else {
+                    by_name
+                };
+                Some(CircleMember::Character(meant.clone()))
+            }
             _ => None,
         }
     }

@@ -40,7 +40,7 @@ pub struct Fact {
     /// The suspects in a mystery to whom it points.
     pub accuses: CastCircle,
     /// Caches the result of [`Self::language`].
-    pub(crate) language: OnceLock<Option<String>>,
+    pub language: OnceLock<Option<String>>,
 }
 
 /// The question that a mystery offers for a fact.

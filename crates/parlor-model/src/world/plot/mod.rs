@@ -24,7 +24,7 @@ pub use self::playthrough::{
     AbandonedSpan, PLAYTHROUGH_FACTS_MAX, Playthrough, PlaythroughChange, PlaythroughFact,
     PlaythroughFull,
 };
-pub(crate) use self::question::derived_question;
+pub use self::question::derived_question;
 pub use self::reaction::ReactionKind;
 pub use crate::quotations::Quotations;
 pub use crate::session::line_plot::{LinePlot, PlotMark, TakenAction, Telling};
@@ -46,8 +46,9 @@ pub struct WorldPlot {
     pub is_date_chosen: bool,
 }
 
-/// The id of the fact that has this name in a world. A fact without an `id` in its file is named by its text.
-pub(super) fn id_of_fact(world: &str, name: &str) -> FactId {
+/// The id of a fact without a `uid` that has this name in a world. A fact without an `id` in its file is named by its
+/// text.
+pub fn id_of_fact(world: &str, name: &str) -> FactId {
     FactId::derive(
         Uuid::NAMESPACE_URL,
         &format!("/worlds/{world}/facts/{name}"),
@@ -81,6 +82,11 @@ impl WorldPlot {
     /// The id of the fact that a program means: by its name in the file, by the UUID that it was posted under, or by a
     /// name of the program's own.
     pub fn fact_id(&self, world: &Slug, name: &str) -> FactId {
+        let is_named = |fact: &&Arc<Fact>| fact.name.as_ref().unwrap_or(&fact.text) == name;
+        if let Some(fact) = self.facts.all().find(is_named) {
+            return fact.id;
+        }
+
         let named = id_of_fact(world.as_str(), name);
         match self.facts.get(named) {
             Some(_) => named,

@@ -13,7 +13,7 @@ const PREPOSITIONS: [&str; 9] = [
 ];
 
 /// A question made from one of the phrases that ask for a fact. Returns `None` if no phrase is sure to make a sentence.
-pub(crate) fn derived_question(text: &str, asked_by: &[String]) -> Option<String> {
+pub fn derived_question(text: &str, asked_by: &[String]) -> Option<String> {
     let whole = asked_by.iter().find_map(|phrase| as_question(phrase));
     whole.or_else(|| {
         let text_words = words::words(text);

@@ -11,9 +11,13 @@ use std::collections::BTreeMap;
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["text"]))]
 pub struct FactTable {
-    /// A name by which other facts and your game refer to it. With one, people still know the fact after you have reworded it.
+    /// A name by which other facts and your game refer to it.
     #[schemars(with = "String", length(min = 1, max = 64))]
     pub id: Option<String>,
+    /// The UUID under which players know the fact, whatever becomes of its id and its text. The editor and drafting write
+    /// it. Default: derived from the id, or from the text if there is no id.
+    #[schemars(with = "String")]
+    pub uid: Option<String>,
     /// The fact, in a sentence or two that can be understood without context. Use names instead of "I" and "you".
     #[schemars(length(min = 1, max = FACT_CHARS_MAX))]
     pub text: String,

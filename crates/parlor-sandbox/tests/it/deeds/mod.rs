@@ -12,13 +12,14 @@ use parlor_model::room::{RoomCharacter, RoomLine, TalkSetup};
 use parlor_model::{ConversationId, Dice, MessageId, Name, Roll, Slug, SpeakerRole};
 use parlor_ports::chat::{Chat, JoinRequest, SessionChoice, Visitor};
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::rooms::{NewRoom, RoomApi, RoomError, SentRoomLine};
+use parlor_ports::rooms::{NewRoom, RoomApi, SentRoomLine};
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::{TalkConnection, TalkUpdate};
+use parlor_ports::talk::error::TalkError;
 use parlor_talks::Talks;
-use parlor_workers::chat::ChatOptions;
-use parlor_workers::rooms::RoomService;
-use parlor_workers::talk::hub::ConnectionCounter;
+use parlor_talks::chat::ChatOptions;
+use parlor_talks::rooms::RoomService;
+use parlor_talks::talk::hub::ConnectionCounter;
 use parrot::{AnswerStage, MarkerParrot};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -78,9 +79,8 @@ impl TalkHouse {
         };
         let cache = Arc::new(MemoryCache::default());
         let server = place.start(cache.clone(), options).await;
-        let runner = server.parts.runner.clone();
         let rooms = RoomService::new(
-            runner,
+            server.parts.talks.clone(),
             cache,
             None,
             options,
@@ -100,6 +100,7 @@ impl TalkHouse {
         Talks {
             store: self.server.store.clone(),
             worlds: self.server.parts.runner.worlds().clone(),
+            memory: self.server.parts.talks.memory.clone(),
             chats: Some(self.server.room.clone()),
             rooms: Some(self.rooms.clone()),
             ids: Arc::new(fresh),
@@ -192,7 +193,7 @@ impl Seat<'_> {
         id
     }
 
-    async fn command(&self, command: TalkCommand) -> Result<TalkOutcome, RoomError> {
+    async fn command(&self, command: TalkCommand) -> Result<TalkOutcome, TalkError> {
         let house = self.house;
         let talk = self.talk();
         match self.connection.room.is_chat() {

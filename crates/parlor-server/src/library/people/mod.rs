@@ -11,11 +11,12 @@ use parlor_model::plot::{FactPoster, PostedFact};
 use parlor_model::room::TalkChange;
 use parlor_model::talk_options::TalkChoices;
 use parlor_model::{Character, Clock, ConversationId, FactId, World};
-use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::chat::Visitor;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::NotebookQuery;
 use parlor_ports::retention::UsedThing;
 use parlor_ports::rooms::ROOMS_LISTED_MAX;
+use parlor_ports::talk::error::TalkError;
 use parlor_talks::{CastView, ChatPartner, RoomCast, Talks};
 use std::fmt;
 use std::sync::{Arc, Weak};
@@ -289,6 +290,6 @@ fn find_character(
 
     let found = view.find_named(&world, name).cloned();
     let found =
-        found.ok_or_else(|| ParlorError::of(ChatError::UnknownCharacter(name.to_owned())))?;
+        found.ok_or_else(|| ParlorError::of(TalkError::UnknownCharacter(name.to_owned())))?;
     Ok((world, found))
 }

@@ -7,11 +7,12 @@ use crate::library::{ParlorError, ParlorLine, TalkEvents};
 use parlor_model::room::{RoomLine, TalkChange};
 use parlor_model::talk_options::ReplyLength;
 use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId};
-use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::chat::Visitor;
 use parlor_ports::retention::UsedThing;
-use parlor_ports::rooms::{LastLine, RoomCommand, RoomError, SentRoomLine};
+use parlor_ports::rooms::{LastLine, RoomCommand, SentRoomLine};
 use parlor_ports::talk::command::TalkCommand;
 use parlor_ports::talk::connection::TalkUpdate;
+use parlor_ports::talk::error::TalkError;
 use parlor_talks::{
     AwaitedAnswer, CastView, LinePage, SeatRequest, StoredTalk, SubscriptionEvent, TalkForm,
     TalkSubscription, Talks,
@@ -189,7 +190,7 @@ impl TalkHandle {
     ) -> Result<EventBacklog, ParlorError> {
         let talk = self.stored(parts).await?;
         let line = parts.talks.line(&talk, id).await.map_err(ParlorError::of)?;
-        let line = line.ok_or_else(|| ParlorError::of(ChatError::UnknownLine(id)))?;
+        let line = line.ok_or_else(|| ParlorError::of(TalkError::UnknownLine(id)))?;
         Ok(EventBacklog {
             talks: parts.talks.clone(),
             talk,
@@ -204,7 +205,7 @@ impl TalkHandle {
         let (parts, visitor) = self.begin_call().await?;
         let talk = self.stored(&parts).await?;
         if talk.room.owner != visitor.account {
-            return Err(ParlorError::of(RoomError::NotOwner));
+            return Err(ParlorError::of(TalkError::NotOwner));
         }
 
         let world = parts.talks.world(talk.room.world.as_str());

@@ -2,7 +2,7 @@
 
 use crate::config::LocalAddresses;
 use crate::config::keys::ANY_MODEL;
-use parlor_dialect::llm::{NamedModel, Provider};
+use parlor_llm::{NamedModel, Provider};
 use parlor_model::container;
 use parlor_ports::model_connector::ConnectError;
 

@@ -1,10 +1,6 @@
 //! Stores the cards, lorebooks and pictures that are added to a world on the page.
 
 use super::edited_file::{EditedFile, unwritable, write_whole};
-use crate::worlds::bundle::is_plain;
-use crate::worlds::confinement::attachments_dir;
-use crate::worlds::starters::attachment_path;
-use crate::worlds::{directory_of, located};
 use parlor_import::card::{read_uploaded_card, read_uploaded_lorebook};
 use parlor_model::Slug;
 use parlor_model::world::Face;
@@ -12,6 +8,10 @@ use parlor_os::private;
 use parlor_ports::world_editor::{
     AttachedFile, EditorError, EditorResult, WORLD_UPLOAD_BYTES_MAX, WorldAttachment,
 };
+use parlor_worlds::bundle::is_plain;
+use parlor_worlds::confinement::attachments_dir;
+use parlor_worlds::starters::attachment_path;
+use parlor_worlds::{directory_of, located};
 use std::path::Path;
 use std::{fs, io};
 
@@ -59,7 +59,7 @@ fn store_picture(file: &EditedFile, slug: &Slug, bytes: Vec<u8>) -> EditorResult
     let saved = located::readable_part(&file.text()?);
     let faces = saved["world"]["faces"]
         .as_str()
-        .map(parlor_model::world::check::with_slashes);
+        .map(parlor_check::with_slashes);
     let faces = faces.map_or_else(
         || format!("{}/faces", attachments_dir(&file.name)),
         |faces| faces.trim_end_matches('/').to_owned(),

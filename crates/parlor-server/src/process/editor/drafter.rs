@@ -2,9 +2,7 @@
 
 use super::edited_file::version_of;
 use super::{EditorState, LiveEditor, blocking, refused, run_to_completion};
-use crate::ids::random_seed;
-use crate::worlds::drafting::{self, DraftFile};
-use crate::worlds::starters::StartedWorld;
+use crate::drafting::{self, DraftFile};
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_drafting::{DraftBrief, DraftFiller, DraftedWorld};
@@ -12,6 +10,8 @@ use parlor_model::Slug;
 use parlor_model::spelling::shorten;
 use parlor_ports::world_drafter::{DraftStatus, DraftWish};
 use parlor_ports::world_editor::{EditorError, EditorResult, WorldDrafter};
+use parlor_runtime::ids::random_seed;
+use parlor_worlds::starters::StartedWorld;
 use std::collections::HashMap;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
@@ -29,7 +29,7 @@ struct DraftTask {
 }
 
 impl RunningDrafts {
-    fn has(&self, name: &Slug) -> bool {
+    pub(super) fn has(&self, name: &Slug) -> bool {
         self.0
             .lock()
             .get(name)
@@ -130,9 +130,7 @@ impl WorldDrafter for LiveEditor {
         let _writing = self.0.writing.lock().await;
         let mut draft = self.0.idle_draft(name).await?;
         draft.lock(part, is_locked).map_err(EditorError::Unusable)?;
-        self.0
-            .own
-            .draft_of(&draft.brief.name)
+        DraftFile(self.0.own.draft_of(&draft.brief.name))
             .save(&draft)
             .map_err(refused)?;
         self.0.status_of(draft, false).await
@@ -165,7 +163,7 @@ impl EditorState {
     fn draft_file(&self, name: &str) -> EditorResult<(Slug, DraftFile)> {
         let found = Slug::new(name)
             .ok()
-            .map(|name| (self.own.draft_of(&name), name));
+            .map(|name| (DraftFile(self.own.draft_of(&name)), name));
         let (file, name) = found.filter(|(file, _)| file.exists()).ok_or_else(|| {
             EditorError::Unknown(format!("this server has no draft '{}'", shorten(name)))
         })?;
@@ -228,7 +226,7 @@ impl EditorState {
         let filler = self.filler(&name)?;
         let task = self.drafting.add(&name)?;
         let ended = task.ended.drop_guard();
-        let file = self.own.draft_of(&name);
+        let file = DraftFile(self.own.draft_of(&name));
         file.save(&draft).map_err(refused)?;
         let status = self.status_of(draft.clone(), true).await;
 
@@ -263,7 +261,7 @@ impl EditorState {
             });
         }
         let _writing = self.writing.lock().await;
-        self.install(name.clone(), StartedWorld::of_text(text))
+        self.install(name.clone(), StartedWorld::of_text(text), false)
             .await
             .map(drop)
     }

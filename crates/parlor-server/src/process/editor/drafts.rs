@@ -4,13 +4,13 @@
 use super::edited_file::{EditedFile, check_size, with_plain_line_ends};
 use super::{EditorState, blocking};
 use crate::process::{admission, models};
-use crate::worlds::confinement::Confinement;
-use crate::worlds::located::{self, PointedProblem};
-use crate::worlds::review::PlotReview;
-use crate::worlds::{directory_of, references};
-use parlor_model::world::check::FileProblem;
-use parlor_model::{NameAndSlug, Origin, World};
+use parlor_model::file_problem::FileProblem;
+use parlor_model::{NameAndSlug, World};
 use parlor_ports::world_editor::{CheckedDraft, EditorError, EditorResult, FormChange};
+use parlor_worlds::confinement::Confinement;
+use parlor_worlds::located::{self, PointedProblem};
+use parlor_worlds::review::PlotReview;
+use parlor_worlds::{directory_of, references, text_changes};
 use serde_json::Value;
 use std::sync::Arc;
 
@@ -46,18 +46,29 @@ impl EditorState {
         }
 
         let checking = self.checking.clone().acquire_owned().await;
+        let former = self.outlined_slugs(&file.name).await;
         let running = self.parts.registry.worlds().get(&file.name);
-        let (state, edited, before) = (self.clone(), file.clone(), running.clone());
+        let (state, edited, before) = (self.clone(), file.clone(), running);
         let (text, document, mut loaded, review) = blocking(move || {
             // The check goes on if its request is cancelled.
             let _checking = checking;
             let saved = || before.clone().or_else(|| state.own.load(&edited.name).ok());
-            let text =
-                references::apply_with_consequences(with_plain_line_ends(&text), changes, &saved);
-            let text = text.map_err(EditorError::Unusable)?;
+            let text = references::apply_with_consequences(
+                with_plain_line_ends(&text),
+                changes,
+                &saved,
+                &former,
+            );
+            let mut text = text.map_err(EditorError::Unusable)?;
             check_size(&text)?;
 
-            let document = located::document_of(&text);
+            let mut document = located::document_of(&text);
+            let uids = document.as_ref().map(references::uids_for_successors);
+            if let Some(uids) = uids.filter(|uids| !uids.is_empty()) {
+                text = text_changes::apply(&text, &uids).map_err(EditorError::Unusable)?;
+                document = located::document_of(&text);
+            }
+
             let loaded = load_confined(&edited, &text, document.as_ref()).and_then(|world| {
                 let admitted = state.admit(&edited, world, before.as_deref());
                 admitted.map_err(|problem| locate(&edited, &text, problem))
@@ -81,10 +92,11 @@ impl EditorState {
                 .collect(),
             warnings: world
                 .iter()
-                .flat_map(|world| warnings(world, running.as_deref()))
+                .flat_map(|world| models::warnings(world))
                 .chain(review.warnings)
                 .chain(review.notes)
                 .collect(),
+            consequences: Vec::new(),
             solution: review.solution,
             findings: located::with_pointers(&text, loaded.err().unwrap_or_default()),
             document,
@@ -94,7 +106,7 @@ impl EditorState {
     }
 
     /// Applies this server's settings to a valid world, and checks that it could take the place of the `running` one.
-    fn admit(
+    pub(super) fn admit(
         &self,
         file: &EditedFile,
         world: World,
@@ -177,19 +189,4 @@ fn problem_at(pointer: &str, error: &anyhow::Error) -> PointedProblem {
 
 fn locate(file: &EditedFile, text: &str, problem: PointedProblem) -> Vec<FileProblem> {
     located::locate(text, &format!("{}.toml", file.name), vec![problem])
-}
-
-/// The warnings of `parlor check`, and one for each character that the `running` version would lose.
-fn warnings(world: &World, running: Option<&World>) -> Vec<String> {
-    let cast = running.iter().flat_map(|running| &running.cast);
-    let leaving =
-        cast.filter(|who| who.origin == Origin::World && world.character(&who.slug).is_none());
-    let leaving = leaving.map(|who| {
-        format!(
-            "{} leaves the cast when this is saved. Talks with them stay stored, and can go on when a character has \
-             slug = \"{}\" again",
-            who.name, who.slug
-        )
-    });
-    models::warnings(world).into_iter().chain(leaving).collect()
 }

@@ -1,12 +1,11 @@
 //! A world's file on disk, and its earlier versions.
 
 use crate::process::registry::RunningFile;
-use crate::worlds::footprint;
-use crate::worlds::{self, directory_of};
 use parlor_model::Slug;
 use parlor_model::hex::hex;
 use parlor_os::private;
 use parlor_ports::world_editor::{EarlierVersion, EditorError, EditorResult, WORLD_TEXT_BYTES_MAX};
+use parlor_worlds::{directory_of, footprint};
 use sha2::{Digest, Sha256};
 use std::fs;
 use std::io::{self, Write};
@@ -63,14 +62,9 @@ impl EditedFile {
         data_dir: &Path,
     ) -> Self {
         let history = if is_own {
-            directory_of(&path).join(".earlier")
+            directory_of(&path).join(parlor_worlds::own::OWN_HISTORY_DIR)
         } else {
-            // Files in different directories may hold worlds of the same name.
-            let key = parlor_os::files::fold_case(&path);
-            let place = hex(&Sha256::digest(key.as_os_str().as_encoded_bytes())[..4]);
-            data_dir
-                .join("earlier-worlds")
-                .join(format!("{name}-{place}"))
+            parlor_worlds::own::history_of_started(data_dir, &name, &path)
         };
         Self {
             name,
@@ -87,7 +81,7 @@ impl EditedFile {
     }
 
     fn raw_text(&self) -> EditorResult<String> {
-        let text = worlds::read_text(&self.path)
+        let text = parlor_worlds::read_text(&self.path)
             .map_err(|error| EditorError::Refused(format!("{error:#}")))?;
         check_size(&text)?;
         Ok(text)
@@ -174,7 +168,7 @@ impl EditedFile {
         unwritable(&self.path, error)
     }
 
-    fn keep(&self, text: &str) -> io::Result<()> {
+    pub(super) fn keep(&self, text: &str) -> io::Result<()> {
         private::create_dir(&self.history)?;
         let numbers = self.stored_numbers();
         if numbers

@@ -1,27 +1,33 @@
 //! The editor for worlds: what the page's routes do with world files.
 
+mod adopting;
 mod attachments;
 mod creating;
 mod drafter;
 mod drafts;
 mod edited_file;
+mod identities;
+mod replacing;
 mod trial;
+mod uploading;
 
 use crate::process::opening::WorldOpener;
 use crate::process::wiring::ServerParts;
-use crate::worlds::own::OwnWorlds;
-use crate::worlds::{self, WorldLocation, located, packing};
 use async_trait::async_trait;
 use drafter::RunningDrafts;
 use edited_file::{EditedFile, version_of};
-use parlor_model::Slug;
 use parlor_model::spelling::shorten;
-use parlor_model::world::check;
+use parlor_model::{Slug, World};
+use parlor_ports::PortError;
 use parlor_ports::bundled_worlds::BundledWorlds;
 use parlor_ports::world_editor::{
     AttachedFile, CheckedDraft, DraftTrial, EditableWorld, EditorError, EditorResult, FormChange,
-    NewWorld, SavedWorld, TrialLine, WorldAttachment, WorldDrafter, WorldEditor,
+    NewWorld, PackedWorld, SavedWorld, TrialLine, WorldAttachment, WorldDrafter, WorldEditor,
+    WorldUpload,
 };
+use parlor_worlds::bundle::WorldBundle;
+use parlor_worlds::own::OwnWorlds;
+use parlor_worlds::{WorldLocation, located, packing};
 use serde_json::Value;
 use std::io::Cursor;
 use std::sync::Arc;
@@ -68,7 +74,7 @@ impl WorldEditor for LiveEditor {
     }
 
     fn schema(&self) -> Value {
-        check::schema(&worlds::vocabulary())
+        parlor_check::schema(&parlor_worlds::vocabulary())
     }
 
     async fn list(&self) -> Vec<EditableWorld> {
@@ -94,6 +100,10 @@ impl WorldEditor for LiveEditor {
         run_to_completion(self.0.clone().create(new)).await
     }
 
+    async fn upload(&self, upload: WorldUpload) -> EditorResult<SavedWorld> {
+        run_to_completion(self.0.clone().upload(upload)).await
+    }
+
     async fn read(&self, name: &str) -> EditorResult<SavedWorld> {
         self.0.read(name).await
     }
@@ -110,7 +120,7 @@ impl WorldEditor for LiveEditor {
         changes: Vec<FormChange>,
     ) -> EditorResult<CheckedDraft> {
         let file = self.0.find(name).await?;
-        Ok(self.0.check_draft(file, text, changes).await?.checked)
+        self.0.check_edit(file, text, changes).await
     }
 
     async fn save(&self, name: &str, text: String, version: String) -> EditorResult<SavedWorld> {
@@ -142,17 +152,16 @@ impl WorldEditor for LiveEditor {
         trial::run(&self.0.parts, draft.valid_world()?, trial).await
     }
 
-    async fn pack(&self, name: &str) -> EditorResult<Vec<u8>> {
-        let location = self.0.locate(name).await?;
-        let (world, mut bundle) =
-            blocking(move || packing::bundle_of(&location).map_err(refused)).await?;
-        let added = packing::add_catalogue(&mut bundle, &*self.0.parts.store, &world, false);
-        added.await.map_err(refused)?;
-
+    async fn pack(&self, name: &str) -> EditorResult<PackedWorld> {
+        let (world, bundle, _) = self.0.bundle_of(name).await?;
         blocking(move || {
             let mut zip = Cursor::new(Vec::new());
             bundle.write(&mut zip).map_err(refused)?;
-            Ok(zip.into_inner())
+            let zip = zip.into_inner();
+            Ok(PackedWorld {
+                upload_obstacle: adopting::obstacle(bundle, &world.name, zip.len()),
+                zip,
+            })
         })
         .await
     }
@@ -171,17 +180,27 @@ impl EditorState {
     async fn locate(&self, name: &str) -> EditorResult<WorldLocation> {
         match self.find(name).await {
             Ok(file) => Ok(WorldLocation::File(file.path.clone())),
-            Err(_) if worlds::bundled_names().contains(&name) => {
+            Err(_) if parlor_worlds::bundled_names().contains(&name) => {
                 Ok(WorldLocation::Bundled(name.to_owned()))
             }
             Err(error) => Err(error),
         }
     }
 
+    /// A world with its files and its catalogue, and the number of people's own characters, which are left out.
+    async fn bundle_of(&self, name: &str) -> EditorResult<(Arc<World>, WorldBundle, usize)> {
+        let location = self.locate(name).await?;
+        let (world, mut bundle) =
+            blocking(move || packing::bundle_of(&location).map_err(refused)).await?;
+        let added = packing::add_catalogue(&mut bundle, &*self.parts.store, &world, false);
+        let left_out = added.await.map_err(refused)?.left_out;
+        Ok((world, bundle, left_out))
+    }
+
     /// The file of a world that the server was started with, or that was made on the page.
     async fn find(&self, name: &str) -> EditorResult<Arc<EditedFile>> {
         let unknown = || {
-            EditorError::Unknown(if worlds::bundled_names().contains(&name) {
+            EditorError::Unknown(if parlor_worlds::bundled_names().contains(&name) {
                 format!("'{name}' comes with Parlor and has no file to edit: make a copy of it")
             } else {
                 format!("this server has no file of a world '{}'", shorten(name))
@@ -258,14 +277,16 @@ impl EditorState {
         // A conflict is reported before any mistakes, because it may be their cause.
         let (current, expected) = (file.clone(), version.clone());
         blocking(move || current.check_version(&expected).map(drop)).await?;
-        let draft = self.check_draft(file.clone(), text, Vec::new()).await?;
-        draft.valid_world()?;
+        let (text, consequences) = self.pinned_text(&file, text).await?;
 
         let name = file.name.clone();
-        blocking(move || file.replace(&draft.checked.text, &version)).await?;
+        blocking(move || file.replace(&text, &version)).await?;
         tracing::info!(world.name = %name, "the operator saved a world's file");
         self.parts.registry.reload(&name).await;
-        self.read(name.as_str()).await
+        Ok(SavedWorld {
+            notes: consequences.iter().map(ToString::to_string).collect(),
+            ..self.read(name.as_str()).await?
+        })
     }
 
     async fn remove(self: Arc<Self>, name: String) -> EditorResult<()> {
@@ -318,6 +339,10 @@ fn describe_closed(own: &OwnWorlds, file: &EditedFile) -> (String, bool, Option<
 
 fn refused(error: anyhow::Error) -> EditorError {
     EditorError::Refused(format!("{error:#}"))
+}
+
+fn store_failed(error: PortError) -> EditorError {
+    refused(error.into())
 }
 
 fn unusable(error: anyhow::Error) -> EditorError {

@@ -1,23 +1,25 @@
 //! Plays a draft on a store and a clock of its own, as `parlor play` does.
 
 use super::{refused, unusable};
-use crate::ids::{random_id, random_seed};
 use crate::process::models::{self, ModelUse};
 use crate::process::runtime;
 use crate::process::steps::simulated_store;
 use crate::process::wiring::ServerParts;
 use crate::process::workers::named_characters;
-use parlor_dialect::llm::Models;
 use parlor_engine::opening::OpeningRequest;
+use parlor_llm::Models;
 use parlor_model::{Character, ManualClock, Sampling, World};
 use parlor_ports::completion::{
     CharacterCompletion, CompletionListener, CompletionRequest, HistoryLine,
 };
 use parlor_ports::store::{Change, Happening};
 use parlor_ports::world_editor::{DraftTrial, EditorError, EditorResult, TrialLine};
+use parlor_runtime::ids::{random_id, random_seed};
 use parlor_store_sqlite::SqliteOptions;
+use parlor_talks::CompletionService;
+use parlor_talks::talk::parts::TalkParts;
+use parlor_workers::StepRunner;
 use parlor_workers::play::play;
-use parlor_workers::{CompletionService, StepRunner};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -174,7 +176,7 @@ async fn answer(
         client: None,
     };
 
-    let service = CompletionService::new(runner.clone(), 1);
+    let service = CompletionService::new(TalkParts::new(runner.process.clone()), 1);
     let answer = service.answer(request, CompletionListener::default()).await;
     let answer = answer.map_err(|error| refused(error.into()))?;
     Ok(TrialLine {

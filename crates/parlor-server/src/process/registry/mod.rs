@@ -1,6 +1,7 @@
 //! The registry of a process's running worlds. Every world enters, changes and leaves through it; everything else
 //! reads the list that it publishes ([`Worlds`]).
 
+mod outlines;
 mod reloading;
 
 use crate::process::admission::{self, WorldAdmission};
@@ -8,8 +9,6 @@ use crate::process::catalogue::{CastVersions, CatalogueState, close_conversation
 use crate::process::model_slot::ModelSlot;
 use crate::process::{agreement, resolve};
 use crate::process::{inboxes, models, ownership, runtime, strangers};
-use crate::worlds::WorldLocation;
-use crate::worlds::watched::{FileStamps, WorldReading};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_dialect::registry::BuiltDialects;
@@ -17,9 +16,13 @@ use parlor_model::world::WorldEdition;
 use parlor_model::{Character, Origin, Slug, World};
 use parlor_ports::bus::Bus;
 use parlor_ports::store::Store;
+use parlor_ports::world_records::WorldOutline;
 use parlor_ports::worlds::Worlds;
+use parlor_runtime::WorldRuntime;
 use parlor_workers::retention::RetentionPolicy;
-use parlor_workers::{Casting, StepRunner, WorldRuntime, bots};
+use parlor_workers::{Casting, StepRunner, bots};
+use parlor_worlds::WorldLocation;
+use parlor_worlds::watched::{FileStamps, WorldReading};
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -74,6 +77,8 @@ struct RegistryEntry {
     running_stamps: FileStamps,
     /// Their state at the latest reading, which may have failed.
     seen_stamps: FileStamps,
+    /// The outline of this version, until the store has it.
+    unrecorded_outline: Option<WorldOutline>,
 }
 
 /// The file that a running world comes from.
@@ -171,7 +176,7 @@ impl WorldRegistry {
         entries.push(self.enter(reading, file.clone()).await?);
         if let Err(error) = self.renew_decision_models() {
             entries.pop();
-            self.runner().remove_world(&file.name);
+            self.runner().process.remove_world(&file.name);
             return Err(error);
         }
         Ok(())
@@ -190,7 +195,7 @@ impl WorldRegistry {
     pub(crate) async fn close(&self, name: &Slug) {
         let mut entries = self.entries.lock().await;
         entries.retain(|entry| entry.name() != name);
-        self.runner().remove_world(name);
+        self.runner().process.remove_world(name);
     }
 
     /// Checks for changes periodically until shutdown.
@@ -220,7 +225,9 @@ impl WorldRegistry {
     /// Rebuilds the running worlds with the current models. The caller [holds](Self::hold) them.
     pub(crate) fn rebuild(&self) -> anyhow::Result<()> {
         for world in self.worlds().all().iter() {
-            self.runner().recast(self.runtime_of(world.clone())?);
+            self.runner()
+                .process
+                .recast(self.runtime_of(world.clone())?);
         }
         Ok(())
     }
@@ -265,8 +272,9 @@ impl WorldRegistry {
         reading: WorldReading,
         file: Arc<World>,
     ) -> anyhow::Result<RegistryEntry> {
-        let (entry, world) = self.prepare(reading, file).await?;
-        self.runner().add_world(self.runtime_of(world)?);
+        let (mut entry, world) = self.prepare(reading, file).await?;
+        self.runner().process.add_world(self.runtime_of(world)?);
+        self.record_outline(&mut entry).await;
         Ok(entry)
     }
 
@@ -276,6 +284,7 @@ impl WorldRegistry {
         reading: WorldReading,
         file: Arc<World>,
     ) -> anyhow::Result<(RegistryEntry, Arc<World>)> {
+        let (file, unrecorded_outline) = self.recognise(file, &reading.text).await?;
         let mut catalogue = CatalogueState::of(file.clone());
         let mut world = file.clone();
         if self.options.follows != FollowedChanges::None {
@@ -299,6 +308,7 @@ impl WorldRegistry {
             },
             running_stamps: reading.stamps.clone(),
             seen_stamps: reading.stamps,
+            unrecorded_outline,
         };
         Ok((entry, world))
     }
@@ -368,7 +378,9 @@ impl WorldRegistry {
         let newcomers = inboxes::missing_from(&before, &world);
         inboxes::declare_newcomers(&*self.options.bus, &world, &newcomers).await?;
 
-        self.runner().recast(self.runtime_of(world.clone())?);
+        self.runner()
+            .process
+            .recast(self.runtime_of(world.clone())?);
         tracing::info!(world.name = %world.name, cast = world.cast.len(), "the cast has changed");
         self.clean_up_after(&before, &world).await
     }
@@ -389,7 +401,9 @@ impl WorldRegistry {
 
         for character in left {
             // Another character may have taken the name by now.
-            let next = world.named(&character.name).and_then(|next| next.since);
+            let next = world
+                .named(&character.name)
+                .and_then(|next| next.since.max(next.named_at));
             let until = next.unwrap_or(DateTime::<Utc>::MAX_UTC);
             let now = self.runner().clock().now();
             close_conversations_of(self.store(), (&world.name, &character.name), until, now)

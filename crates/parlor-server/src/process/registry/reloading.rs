@@ -2,10 +2,10 @@
 
 use super::{RegistryEntry, WorldRegistry, departed};
 use crate::process::{admission, runtime, strangers};
-use crate::worlds::watched::{self, FileStamps, WorldReading};
 use anyhow::anyhow;
 use parlor_model::{Origin, Slug, World};
 use parlor_ports::PortError;
+use parlor_worlds::watched::{self, FileStamps, WorldReading};
 use std::time::Duration;
 use tokio::task::spawn_blocking;
 
@@ -111,8 +111,9 @@ impl WorldRegistry {
 
         self.runner()
             .note_departures(&before, &world, former_recipients(&before, &world));
-        self.runner().recast(next);
+        self.runner().process.recast(next);
         entries[index] = entry;
+        self.record_outline(&mut entries[index]).await;
         tracing::info!(world.name = %world.name, "the world's file has changed, and the new version runs");
         if before.access != world.access {
             strangers::warn(files, &self.options.models.current().config);

@@ -12,7 +12,7 @@ use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::routing::get;
 use parking_lot::Mutex;
 use parlor_experiments::questions::{CrowdQuestion, Participants};
-use parlor_server::ids::random_id;
+use parlor_runtime::ids::random_id;
 use std::collections::HashMap;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;

@@ -1,12 +1,12 @@
 //! Serves the requests of bots on the bus.
 
 use super::BotService;
-use crate::retry;
 use bytes::Bytes;
 use parlor_model::{Slug, World};
 use parlor_ports::bots::{BotApi, BotError, BotReply};
 use parlor_ports::bus::{Delivery, ForeignMessage, SubscribeOptions, Verdict};
 use parlor_ports::{PortError, PortResult};
+use parlor_runtime::retry;
 use serde_json::json;
 use std::sync::Arc;
 use std::time::Duration;

@@ -8,7 +8,7 @@ mod habits;
 pub(crate) use self::habits::Habits;
 
 use super::try_later;
-use crate::step::{StepRunner, WorldRuntime};
+use crate::step::StepRunner;
 use chrono::TimeDelta;
 use foldhash::{HashSet, HashSetExt};
 use parlor_engine::feeds::tastes::ReaderTastes;
@@ -20,6 +20,7 @@ use parlor_ports::bots::{BotError, BotProfile, TIES_MAX};
 use parlor_ports::feeds::{FOLLOWING_MAX, PostFilter, PostResult};
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::stored_enum::StoredEnum;
+use parlor_runtime::WorldRuntime;
 use parlor_telemetry::metric;
 use std::sync::Arc;
 use uuid::Uuid;

@@ -21,7 +21,10 @@ impl CheckedDump {
     /// Checks `file`, and converts it to a script in the directory `scratch`. Needs no server.
     pub(super) async fn read(file: &Path, scratch: &Path) -> anyhow::Result<Self> {
         let name = file.display();
-        let listing = output_of(reader(file, &["--list", "--verbose"])).await?;
+        let unreadable =
+            || format!("'{name}' can't be read, and must be copied again if it is incomplete");
+        let listing = output_of(reader(file, &["--list", "--verbose"])).await;
+        let listing = listing.with_context(unreadable)?;
         let contents = DumpContents::parse(&listing);
         let schema = match contents.stores()[..] {
             [schema] => schema,
@@ -40,7 +43,8 @@ impl CheckedDump {
             "--table",
             MIGRATIONS_TABLE,
         ];
-        let migrations = output_of(reader(file, &only_migrations)).await?;
+        let migrations = output_of(reader(file, &only_migrations)).await;
+        let migrations = migrations.with_context(unreadable)?;
         let own = OwnObjects::of(&applied_migrations(&migrations))
             .with_context(|| format!("'{name}' can't be restored"))?;
         if own.is_empty() {
@@ -59,7 +63,7 @@ impl CheckedDump {
             .arg(&list.0)
             .arg("--file")
             .arg(&script.0);
-        run(convert).await?;
+        run(convert).await.with_context(unreadable)?;
 
         let schema = schema.to_owned();
         Ok(Self { schema, script })

@@ -3,7 +3,7 @@
 //! a restore that fails or is killed leaves the store unchanged.
 
 use super::load::CheckedDump;
-use super::{RestoreArgs, ScratchFile, postgres, transfer, with_suffix};
+use super::{RestoreArgs, ScratchFile, postgres, report, transfer, with_suffix};
 use crate::running_worlds::ROLES_MAX;
 use anyhow::{Context, anyhow, bail, ensure};
 use parlor_console::output::say;
@@ -11,6 +11,7 @@ use parlor_model::{Clock, SystemClock};
 use parlor_os::private;
 use parlor_ports::presence::{BEAT_EVERY, Presence};
 use parlor_ports::store::StoreAdmin;
+use parlor_server::backup_files::{self, BackupLayout, ExistingFiles, StagedFiles};
 use parlor_server::config::{Settings, redact};
 use parlor_server::data_dir;
 use parlor_server::process::resolve;
@@ -18,7 +19,7 @@ use parlor_store_postgres::without_schema;
 use parlor_store_sqlite::{
     Location, PostgresRows, check_file, checkpoint, is_in_use, migrate_file,
 };
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -27,17 +28,52 @@ use tokio::task::block_in_place;
 const CANT_SAVE: &str =
     "what the store holds can't be saved first (--discard replaces it without saving it)";
 
+/// A backup that has been checked as far as that is possible without a store.
+struct CheckedBackup<'a> {
+    file: &'a Path,
+    store_bytes: u64,
+}
+
+/// Restores the store, and then what was made on the page. Returns the backup's files, if it has any, because the world
+/// files among them have yet to be placed.
 pub(super) async fn run(
     settings: &Settings,
     file: &Path,
     args: &RestoreArgs,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<Option<StagedFiles>> {
+    let restored = restore_store(settings, file, args).await;
+    let (staged, existing) = restored.context("nothing was restored")?;
+    let Some(mut staged) = staged else {
+        say(&format!("restored from {}", file.display()))?;
+        eprintln!(
+            "note: this backup has only the store. What was made or set on the page stays as it is in {}",
+            settings.data_dir.display()
+        );
+        return Ok(None);
+    };
+
+    let notes = block_in_place(|| staged.place(existing)).context(
+        "the store was restored, but not all of the files: restore again with --replace",
+    )?;
+    say(&format!("restored from {}", file.display()))?;
+    report::notes(&notes);
+    report::keys_left_out(&settings.data_dir);
+    Ok(Some(staged))
+}
+
+/// Replaces the store. Returns the backup's files, and what becomes of those in the data directory.
+async fn restore_store(
+    settings: &Settings,
+    file: &Path,
+    args: &RestoreArgs,
+) -> anyhow::Result<(Option<StagedFiles>, ExistingFiles)> {
     let sqlite = resolve::sqlite(settings)?;
+    let layout = block_in_place(|| BackupLayout::of(file))?;
     if !postgres::is_dump(file)
         && let Err(reason) = check_file(file)
     {
         bail!(
-            "'{}' is not a backup of SQLite or PostgreSQL: {reason}",
+            "'{}' is not a backup of SQLite or PostgreSQL, or only a part of one that must be copied again: {reason}",
             file.display()
         );
     }
@@ -47,14 +83,38 @@ pub(super) async fn run(
         let _ = checkpoint(file);
     }
 
-    match sqlite.map(|options| options.location) {
-        Some(Location::File(path)) => into_sqlite(&path, file, args),
+    let database = match sqlite.map(|options| options.location) {
+        Some(Location::File(path)) => Some(path),
         Some(Location::Memory) => bail!("a store in memory can't be restored: set --store"),
-        None => into_postgres(settings, file, args).await,
-    }
+        None => None,
+    };
+    let unpack = || block_in_place(|| StagedFiles::unpack(file, &settings.data_dir));
+    let staged = layout.has_files.then(unpack).transpose()?;
+
+    let backup = CheckedBackup {
+        file,
+        store_bytes: layout.store_bytes,
+    };
+    let had_store = match database {
+        Some(path) => into_sqlite(settings, &path, &backup, args)?,
+        None => into_postgres(settings, &backup, args).await?,
+    };
+    let existing = if had_store && args.replace {
+        ExistingFiles::Replace
+    } else {
+        ExistingFiles::Keep
+    };
+    Ok((staged, existing))
 }
 
-fn into_sqlite(path: &Path, file: &Path, args: &RestoreArgs) -> anyhow::Result<()> {
+/// Returns true if there was a store before.
+fn into_sqlite(
+    settings: &Settings,
+    path: &Path,
+    backup: &CheckedBackup<'_>,
+    args: &RestoreArgs,
+) -> anyhow::Result<bool> {
+    let file = backup.file;
     if path.exists() && !args.replace {
         bail!(
             "there is a database at '{}': stop the server and add --replace",
@@ -76,29 +136,31 @@ fn into_sqlite(path: &Path, file: &Path, args: &RestoreArgs) -> anyhow::Result<(
         remove_logs_of(&part)?;
         block_in_place(|| transfer::into_sqlite(file, part))?
     } else {
-        copy_database(file, part)?
+        copy_database(backup, part)?
     };
     block_in_place(|| migrate_file(&part.0))
         .with_context(|| format!("'{}' can't be restored", file.display()))?;
 
-    if path.exists() {
+    let had_store = path.exists();
+    if had_store {
         // This fails for a damaged database, whose log is then saved beside it.
         let _ = checkpoint(path);
         if !args.discard {
-            save_sqlite(path).context(CANT_SAVE)?;
+            save_sqlite(path, &settings.data_dir).context(CANT_SAVE)?;
         }
     }
 
     // The log of the old database must not be applied to the new one.
     remove_logs_of(path)?;
-    part.rename_to(path)
+    part.rename_to(path)?;
+    Ok(had_store)
 }
 
 /// Copies an SQLite database, including the latest changes if they are still in a log beside it.
-fn copy_database(file: &Path, path: PathBuf) -> anyhow::Result<ScratchFile> {
+fn copy_database(backup: &CheckedBackup<'_>, path: PathBuf) -> anyhow::Result<ScratchFile> {
     remove_logs_of(&path)?;
-    let copy = ScratchFile::copy_of(file, path)?;
-    let log = with_suffix(file, "-wal");
+    let copy = ScratchFile::copy_of_start(backup.file, backup.store_bytes, path)?;
+    let log = with_suffix(backup.file, "-wal");
     if log.exists() {
         let _copied_log = ScratchFile::copy_of(&log, with_suffix(&copy.0, "-wal"))?;
         checkpoint(&copy.0).with_context(|| format!("'{}' can't be read", log.display()))?;
@@ -107,16 +169,24 @@ fn copy_database(file: &Path, path: PathBuf) -> anyhow::Result<ScratchFile> {
 }
 
 /// Copies the database byte by byte, because it may be damaged.
-fn save_sqlite(path: &Path) -> anyhow::Result<()> {
+fn save_sqlite(path: &Path, data_dir: &Path) -> anyhow::Result<()> {
     let saved = name_for_replaced(path.parent().unwrap_or(Path::new("")));
     for tail in ["-wal", ""] {
         let source = with_suffix(path, tail);
         if source.exists() {
             let part = ScratchFile::copy_of(&source, with_suffix(path, ".replaced.part"))?;
+            if tail.is_empty() {
+                add_page_files(&part, data_dir)?;
+            }
             part.rename_to(&with_suffix(&saved, tail))?;
         }
     }
     report_saved(&saved)
+}
+
+/// Adds what a restore replaces in the data directory. It leaves the other world files alone, so they need no saving.
+fn add_page_files(saved: &ScratchFile, data_dir: &Path) -> anyhow::Result<()> {
+    block_in_place(|| backup_files::append(&saved.0, data_dir, &BTreeMap::new())).map(drop)
 }
 
 fn remove_logs_of(database: &Path) -> io::Result<()> {
@@ -129,7 +199,13 @@ fn remove_logs_of(database: &Path) -> io::Result<()> {
     Ok(())
 }
 
-async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> anyhow::Result<()> {
+/// Returns true if there was a store before.
+async fn into_postgres(
+    settings: &Settings,
+    backup: &CheckedBackup<'_>,
+    args: &RestoreArgs,
+) -> anyhow::Result<bool> {
+    let file = backup.file;
     let dir = &settings.data_dir;
     data_dir::make(dir)?;
     let store = postgres::connect(&settings.store).await?;
@@ -170,7 +246,7 @@ async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> 
             .await?;
     } else {
         // An earlier release's backup is migrated first, and the original must not change.
-        let copy = copy_database(file, dir.join("restoring.db"))?;
+        let copy = copy_database(backup, dir.join("restoring.db"))?;
         let rows = block_in_place(|| PostgresRows::open(&copy.0))?;
         let is_outdated = !existing.is_empty() && !store.pending_migrations().await?.is_empty();
         if is_outdated && !args.replace {
@@ -182,7 +258,7 @@ async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> 
     }
 
     store.close().await;
-    Ok(())
+    Ok(!existing.is_empty())
 }
 
 /// Waits for a new heartbeat. This doesn't depend on the machines' clocks, and isn't misled by the
@@ -211,6 +287,7 @@ fn holds_a_store(settings: &Settings) -> anyhow::Error {
 async fn save_postgres(settings: &Settings) -> anyhow::Result<()> {
     let part = ScratchFile::create(settings.data_dir.join("replaced.part"))?;
     postgres::dump(&settings.store, &part.0).await?;
+    add_page_files(&part, &settings.data_dir)?;
 
     let saved = name_for_replaced(&settings.data_dir);
     part.rename_to(&saved)?;

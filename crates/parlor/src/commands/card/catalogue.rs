@@ -18,10 +18,9 @@ use parlor_model::world::Objection;
 use parlor_model::{Clock, Slug, SystemClock, World};
 use parlor_ports::catalogue::{CatalogueListing, Requester};
 use parlor_ports::store::Store;
+use parlor_runtime::ids::random_id;
 use parlor_server::config::Config;
-use parlor_server::ids::random_id;
 use parlor_server::process::catalogue::close_conversations_of;
-use parlor_server::worlds;
 use serde_json::json;
 
 /// Imports each file's character. A file that fails is reported, and the others are still imported.
@@ -30,7 +29,7 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
         bail!("--as names one character: give one file");
     }
 
-    let world = worlds::load(&args.world)?;
+    let world = parlor_worlds::load(&args.world)?;
     let books = args.lorebooks.iter();
     let books = books.map(|path| read_with(path, read_lorebook));
     let books: Vec<Lorebook> = books.collect::<anyhow::Result<_>>()?;

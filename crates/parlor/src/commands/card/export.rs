@@ -8,7 +8,6 @@ use parlor_console::output::{say, unreadable, unwritable};
 use parlor_model::World;
 use parlor_model::card::{Card, Media, Picture, into_png, plain_picture};
 use parlor_server::config::Config;
-use parlor_server::worlds;
 use std::io::{ErrorKind, Write};
 use std::path::Path;
 use std::sync::Arc;
@@ -34,13 +33,13 @@ async fn find(config: &Config, who: &str, world: &str) -> anyhow::Result<Arc<Car
     if path.extension().is_some() && path.is_file() {
         return read_with(path, parlor_import::card::read_card).map(Arc::new);
     }
-    let world = worlds::load(world)?;
+    let world = parlor_worlds::load(world)?;
     if let Some(character) = world.find(who) {
         return Ok(Card::of(character));
     }
     from_catalogue(config, who, &world).await?.with_context(|| {
         let name = &world.name;
-        let cast = worlds::cast_list(&world);
+        let cast = parlor_worlds::cast_list(&world);
         format!("there is no '{who}' in the world '{name}'; its cast: {cast}")
     })
 }

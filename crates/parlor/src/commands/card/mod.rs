@@ -14,7 +14,7 @@ use parlor_console::ExitStatus;
 use parlor_model::Slug;
 use parlor_model::card::{Card, CardError};
 use parlor_server::config::Config;
-use parlor_server::worlds::read_at_most;
+use parlor_worlds::read_at_most;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]

@@ -8,9 +8,8 @@ use parlor_console::output::say;
 use parlor_dialect::registry;
 use parlor_model::dice::Dice;
 use parlor_model::{MessageKind, Prompt, PromptLine, Purpose};
-use parlor_server::ids::random_id;
+use parlor_runtime::ids::random_id;
 use parlor_server::trial_world::{NAME, kind_of, world};
-use parlor_server::worlds;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -19,7 +18,7 @@ const WINDOW: usize = 5;
 
 /// Prints sample lines of the dialect.
 pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatus> {
-    let bytes = worlds::read_bytes(&args.file)?;
+    let bytes = parlor_worlds::read_bytes(&args.file)?;
     let kind = match args.kind {
         Some(kind) => kind,
         None => kind_of(&bytes).with_context(|| args.file.display().to_string())?,

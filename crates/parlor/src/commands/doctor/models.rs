@@ -3,9 +3,9 @@
 
 use super::Finding;
 use super::roles::RunningRoles;
-use parlor_dialect::llm::dialect::try_out;
-use parlor_dialect::llm::model::{Model, ModelFault};
-use parlor_dialect::llm::{ModelSpec, Models, Provider};
+use parlor_llm::dialect::try_out;
+use parlor_llm::model::{Model, ModelFault};
+use parlor_llm::{ModelSpec, Models, Provider};
 use parlor_model::{SystemClock, World};
 use parlor_ports::dialect::Embedder;
 use parlor_server::config::{Config, connected_model};

@@ -3,8 +3,7 @@
 use anyhow::{Context, bail};
 use parlor_console::output::unwritable;
 use parlor_drafting::DraftedWorld;
-use parlor_server::worlds;
-use parlor_server::worlds::drafting::DraftFile;
+use parlor_server::drafting::DraftFile;
 use std::fs::{self, File};
 use std::path::PathBuf;
 
@@ -64,7 +63,7 @@ impl DraftFiles {
         let text = self
             .world
             .exists()
-            .then(|| worlds::read_text(&self.world))
+            .then(|| parlor_worlds::read_text(&self.world))
             .transpose()?;
         Ok(text.filter(|text| !draft.has_produced(text)))
     }

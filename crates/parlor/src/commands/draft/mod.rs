@@ -13,8 +13,8 @@ use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_drafting::{DraftBrief, DraftedWorld};
 use parlor_ports::world_drafter::DraftWish;
+use parlor_runtime::ids::random_seed;
 use parlor_server::config::Config;
-use parlor_server::ids::random_seed;
 use running::RunFlags;
 
 #[derive(Debug, Args)]

@@ -7,7 +7,6 @@ use parlor_console::render::plural;
 use parlor_drafting::{DraftPart, DraftedWorld};
 use parlor_model::text::grouped;
 use parlor_ports::world_drafter::{DraftCost, DraftPartStatus, DraftState, DraftStatus};
-use parlor_server::worlds;
 use std::io::{Write, stderr};
 
 /// What is about to be drafted, and what that is expected to cost.
@@ -66,7 +65,7 @@ pub(super) fn written(status: &DraftStatus, files: &DraftFiles) -> anyhow::Resul
         "wrote {file}: {}",
         printable_note(status.title.as_deref().unwrap_or_default())
     ))?;
-    if let Some(proved) = worlds::reviewed(&file)?
+    if let Some(proved) = parlor_worlds::reviewed(&file)?
         .ok()
         .and_then(|(_, review)| review.proved)
     {

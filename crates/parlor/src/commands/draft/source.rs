@@ -4,7 +4,6 @@ use anyhow::{Context, bail};
 use parlor_console::output::unreadable;
 use parlor_drafting::SOURCE_BYTES_MAX;
 use parlor_model::encoding;
-use parlor_server::worlds;
 use std::path::Path;
 
 /// A text that ends with one of these is meant as a file, whether or not there is one.
@@ -21,7 +20,7 @@ pub(super) struct DraftSource {
 pub(super) fn read(argument: &str) -> anyhow::Result<DraftSource> {
     let path = Path::new(argument);
     if path.is_file() {
-        let bytes = worlds::read_at_most(path, SOURCE_BYTES_MAX as u64);
+        let bytes = parlor_worlds::read_at_most(path, SOURCE_BYTES_MAX as u64);
         let bytes = bytes.context("a draft reads about 50,000 characters of a story at most")?;
         let text = encoding::decode(&bytes)
             .with_context(|| unreadable(path))?

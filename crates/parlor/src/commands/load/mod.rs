@@ -10,7 +10,7 @@ use clap::Args;
 use parlor_console::ExitStatus;
 use parlor_console::http::{client_for, is_this_machine};
 use parlor_console::output::say;
-use parlor_server::ids::random_id;
+use parlor_runtime::ids::random_id;
 use readers::ReaderPool;
 use report::LoadCounters;
 use reqwest::{Client, Url};

@@ -7,7 +7,7 @@ use parlor_model::{Character, Prompt};
 use parlor_ports::PortResult;
 use parlor_ports::dialect::{ChatModel, Dialect, Utterance};
 use parlor_ports::store::{Change, Happening};
-use parlor_workers::WorldRuntime;
+use parlor_runtime::WorldRuntime;
 use std::sync::Arc;
 use uuid::Uuid;
 

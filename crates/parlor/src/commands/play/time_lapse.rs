@@ -8,13 +8,13 @@ use parlor_engine::Engine;
 use parlor_engine::mechanics::bots::Bots;
 use parlor_model::{Dice, ManualClock, Slug, World};
 use parlor_ports::store::{Change, Store};
+use parlor_runtime::WorldRuntime;
 use parlor_server::config::Config;
 use parlor_server::early_end::EarlyEnd;
 use parlor_server::process::{models, wiring};
-use parlor_server::worlds;
 use parlor_store_sqlite::{LineRetention, SqliteOptions};
+use parlor_workers::StepRunner;
 use parlor_workers::time_lapse::{SimulatedServer, TimeLapseOptions, time_lapse};
-use parlor_workers::{StepRunner, WorldRuntime};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -32,7 +32,7 @@ pub(super) async fn run(
     args: &PlayArgs,
     hours: f64,
 ) -> anyhow::Result<ExitStatus> {
-    let world = worlds::load_with_files(&args.world)?.world;
+    let world = parlor_worlds::load_with_files(&args.world)?.world;
     check_supported(&world, args)?;
     let seed = wiring::seed_of(&config.settings, &world);
     let pace = wiring::pace_of(&config.settings, &world);

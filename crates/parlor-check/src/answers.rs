@@ -1,0 +1,166 @@
+//! Checks `[questions]`, `[answers]` and the answers of each character.
+
+use super::cast::CheckedCast;
+use super::context::CheckContext;
+use parlor_model::json_schema::escape;
+use parlor_model::spelling::{nearest, shorten, suggest};
+use parlor_model::world::answers::{
+    ABOUT, ANSWER_SYMBOLS, AnswersTable, SHARED_QUESTIONS, ScriptedAnswers, TOLD, WITH_TOLD,
+};
+use parlor_model::world::file::WorldFile;
+use parlor_model::world::{DialectKind, DialectSpec};
+use serde_json::json;
+use std::collections::BTreeMap;
+
+const SYMBOLS_HELP: &str = "an answer may use #me#, #you#, #like#, #catchphrase#, #home#, #here# and #friend#, and \
+    under 'remembered' #told#; for the signs themselves write \\#, \\[ and \\]";
+
+#[rustfmt::skip] // a table
+const SUSPECTS_ANSWERS: [(&str, [&str; 2]); 8] = [
+    ("hello", ["Good day. What do you want to know?", "I was expecting you."]),
+    ("introduced", ["How do you do?", "So you are the one who asks the questions."]),
+    ("thanks", ["Not at all.", "Was there anything else?"]),
+    ("praise", ["That is kind of you.", "You are kinder than I expected."]),
+    ("insult", ["There is no call for that.", "That won't make me say more."]),
+    ("goodbye", ["You know where to find me.", "Good day to you."]),
+    ("unknown", ["I couldn't say.", "I can't help you with that."]),
+    ("listening", ["I am listening.", "I don't quite follow. What do you want to know?"]),
+];
+
+pub(super) fn check(
+    context: &CheckContext<'_>,
+    file: &WorldFile,
+    cast: &CheckedCast,
+) -> ScriptedAnswers {
+    let check = AnswersCheck {
+        context,
+        file,
+        cast,
+    };
+    check.questions();
+    check.table(&file.answers, "/answers");
+
+    let mut by_character = BTreeMap::new();
+    for (index, table) in file.characters.iter().enumerate() {
+        if table.answers.0.is_empty() {
+            continue;
+        }
+        check.table(&table.answers, &format!("/characters/{index}/answers"));
+        // An invalid character is left out of the cast, which shifts the indexes. That is harmless,
+        // because no world is built then.
+        if let Some(character) = cast.characters.get(index) {
+            by_character.insert(character.slug.clone(), table.answers.clone());
+        }
+    }
+
+    ScriptedAnswers::new(file.questions.clone(), common_answers(file), by_character)
+}
+
+/// The table `[answers]`. A mystery without a dialect gets plain answers, since its suspects would otherwise speak
+/// gibberish between their clues.
+fn common_answers(file: &WorldFile) -> AnswersTable {
+    let mut answers = file.answers.clone();
+    if file.mystery.is_some() && file.dialects.is_empty() {
+        for (question, plain) in SUSPECTS_ANSWERS {
+            let entry = answers.0.entry(question.to_owned());
+            entry.or_insert_with(|| plain.map(str::to_owned).into());
+        }
+    }
+    answers
+}
+
+fn shared() -> impl Iterator<Item = &'static str> + Clone {
+    SHARED_QUESTIONS.iter().map(|(name, _)| *name)
+}
+
+struct AnswersCheck<'a> {
+    context: &'a CheckContext<'a>,
+    file: &'a WorldFile,
+    cast: &'a CheckedCast,
+}
+
+impl AnswersCheck<'_> {
+    fn questions(&self) {
+        for (name, phrases) in &self.file.questions {
+            let at = format!("/questions/{}", escape(name));
+            let short = shorten(name);
+            let has_word = |phrase: &String| phrase.contains(char::is_alphanumeric);
+            if phrases.is_empty() || !phrases.iter().all(has_word) {
+                let message = format!("the question '{short}' needs words in each of its phrases");
+                let help = "list what people say when they ask it: [\"bus\", \"how long\"]";
+                self.context.report_with_help(&at, message, help);
+            }
+            let of_cast = self.file.characters.iter().map(|table| &table.answers);
+            let mut tables = of_cast.chain([&self.file.answers]);
+            if !tables.any(|table| table.0.contains_key(name)) {
+                let message = format!("nobody answers the question '{short}'");
+                let help = format!("add {short} = [\"..\"] to [answers] or [characters.answers]");
+                self.context.report_with_help(&at, message, &help);
+            }
+        }
+    }
+
+    fn table(&self, table: &AnswersTable, at: &str) {
+        for (question, answers) in &table.0 {
+            let at = format!("{at}/{}", escape(question));
+            self.key(question, &at);
+            for (index, answer) in answers.iter().enumerate() {
+                self.answer(question, answer, &format!("{at}/{index}"));
+            }
+        }
+    }
+
+    fn key(&self, question: &str, at: &str) {
+        if shared().any(|name| name == question) || self.file.questions.contains_key(question) {
+            return;
+        }
+        let short = shorten(question);
+        match question.strip_prefix(ABOUT) {
+            Some(slug) if self.cast.has(slug) || !self.cast.complete => {}
+            Some(slug) => self.context.report_lazily(at, || {
+                let message = format!("'{short}' is about nobody in the cast");
+                (message, suggest(slug, "the cast", self.cast.slugs()))
+            }),
+            None => self.context.report_lazily(at, || {
+                let mut known: Vec<&str> = shared().collect();
+                known.extend(self.file.questions.keys().map(String::as_str));
+                let add =
+                    format!("list the words that ask it under [questions]: {short} = [\"..\"]");
+                let help = match nearest(question, known) {
+                    Some(near) => format!("did you mean '{near}'? otherwise {add}"),
+                    None => add,
+                };
+                (format!("there is no question '{short}'"), help)
+            }),
+        }
+    }
+
+    /// Checks an answer as a grammar rule, using the check of the `grammar` dialect kind.
+    fn answer(&self, question: &str, answer: &str, at: &str) {
+        let mut kinds = self.context.vocabulary.dialects.iter();
+        let Some(entry) = kinds.find(|entry| entry.kind == DialectKind::Grammar) else {
+            return;
+        };
+        if !answer.contains(['#', '[', ']', '\\']) || self.context.is_full() {
+            return;
+        }
+
+        let mut rules = json!({ "origin": answer });
+        let told = WITH_TOLD.contains(&question).then_some(TOLD);
+        for symbol in ANSWER_SYMBOLS.into_iter().chain(told) {
+            rules[symbol] = json!(symbol);
+        }
+        let spec = DialectSpec {
+            rules: Some(rules),
+            ..DialectSpec::new(DialectKind::Grammar)
+        };
+
+        for sentence in (entry.check)(&spec) {
+            // Strip the location and the remedy, which refer to a grammar's file.
+            let problem = sentence.split_once(": ").map_or(&*sentence, |(_, it)| it);
+            let problem = problem.split_once(" (").map_or(problem, |(it, _)| it);
+            let message = format!("in an answer to '{}': {problem}", shorten(question));
+            self.context.report_with_help(at, message, SYMBOLS_HELP);
+        }
+    }
+}

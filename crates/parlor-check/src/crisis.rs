@@ -1,0 +1,57 @@
+//! Reads the files of `[crisis]`.
+
+use super::context::CheckContext;
+use parlor_model::crisis::CrisisHelp;
+use parlor_model::spelling::shorten;
+use parlor_model::world::file::WorldFile;
+use parlor_model::world::plot::{Quotations, derived_question};
+use std::sync::Arc;
+
+/// The maximum size of a file, in bytes.
+const BYTES_MAX: usize = 1 << 20;
+
+/// Returns Parlor's phrases and help, extended by the world's own files.
+pub(super) fn check(context: &CheckContext<'_>, file: &WorldFile) -> Arc<CrisisHelp> {
+    let table = &file.crisis;
+    let mut help = match table.story.unwrap_or(file.mystery.is_some()) {
+        true => CrisisHelp::for_story(),
+        false => CrisisHelp::default(),
+    };
+
+    for (index, path) in table.files.iter().enumerate() {
+        let at = &format!("/crisis/files/{index}");
+        let Some(path) = &context.path_inside(path, at) else {
+            continue;
+        };
+        if context.is_full() {
+            break;
+        }
+        for sentence in read(context, path, &mut help).err().unwrap_or_default() {
+            context.report(at, format!("'{}': {sentence}", shorten(path)));
+        }
+    }
+    Arc::new(help.ignoring(quotations(file)))
+}
+
+/// The notes and questions of a mystery. Other worlds have none.
+fn quotations(file: &WorldFile) -> Quotations {
+    let Some(mystery) = &file.mystery else {
+        return Quotations::default();
+    };
+    let of_facts = file.facts.iter().flat_map(|fact| {
+        let derived = derived_question(&fact.text, &fact.asked_by);
+        [Some(fact.text.clone()), fact.question.clone(), derived]
+    });
+    Quotations::new(of_facts.flatten().chain(mystery.questions.iter().cloned()))
+}
+
+fn read(context: &CheckContext<'_>, path: &str, help: &mut CrisisHelp) -> Result<(), Vec<String>> {
+    let one = |sentence: String| vec![sentence];
+    let bytes = (context.read)(path).map_err(one)?;
+    if bytes.len() > BYTES_MAX {
+        return Err(one("it is too large: the limit is 1 MiB".to_owned()));
+    }
+    let text = String::from_utf8(bytes);
+    let text = text.map_err(|_| one("it is not UTF-8 text: save it as UTF-8".to_owned()))?;
+    help.add(&text)
+}

@@ -1,0 +1,256 @@
+//! Checks what a schema can't: that names refer to something, and formats that need code. Builds the world.
+
+use super::cast::{self, CheckedCast};
+use super::context::CheckContext;
+use super::findings::Diagnosis;
+use super::{answers, crisis, dialects, faces, places, plot, routes};
+use chrono::NaiveDate;
+use parlor_model::injected_fault::{FaultTable, InjectedFault};
+use parlor_model::json_schema::escape;
+use parlor_model::name::Slug;
+use parlor_model::retention::{InvalidRetention, Retention};
+use parlor_model::spelling::{shorten, suggest};
+use parlor_model::world::file::{ScheduleTable, WorldFile};
+use parlor_model::world::schedule::ScheduleError;
+use parlor_model::world::{
+    Access, CastIndex, DialectSpec, InvalidPace, Pace, Schedule, Topic, TriggerStart, Visiting,
+    World, WorldEdition,
+};
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use uuid::Uuid;
+
+impl CheckContext<'_> {
+    /// Checks everything and builds the world; `None` if a part without a default is missing (the findings say
+    /// which).
+    pub(super) fn world(&self, file: WorldFile) -> Option<World> {
+        let name = self.name(&file.world.name);
+        let uid = self.uid(file.world.uid.as_deref(), "/world/uid");
+        let pace = self.pace(file.world.pace.as_deref());
+        let retention = self.retention(file.world.retention.as_deref());
+        let dialects = dialects::check(self, &file.dialects);
+        let mut cast = cast::check(self, &file.characters);
+
+        if file.characters.len() == 1 && file.routing.answers.is_none() {
+            let alone = "there is only 1 [[characters]], but at least 2 are needed";
+            self.report("/characters", alone);
+        }
+
+        let places = places::check(self, &file.places, &dialects);
+        places::assign(self, &file, &places, &mut cast);
+
+        let has_bots = file.mechanics.contains_key("bots");
+        let routing = routes::routing(self, &file.routing, has_bots, name.as_ref(), &cast);
+        if let (Some(routing), Some(name)) = (&routing, &name) {
+            routes::of_places(self, routing, name, &places.list);
+        }
+        routes::aliases(self, &file.trigger.aliases);
+
+        self.mechanics(&file.mechanics, &dialects, &cast);
+        self.sessions(&file.mechanics, file.world.access);
+        let schedule = self.schedule(file.schedule.as_ref(), file.trigger.start);
+        let faults = self.faults(&file.faults);
+        let topics = self.topics(&file.topics);
+        self.model(file.llm.model.as_deref(), "/llm/model");
+        let crisis_phrases = crisis::check(self, &file);
+        let answers = answers::check(self, &file, &cast);
+        let plot = plot::check(self, &file, &cast, &places.list, &crisis_phrases);
+        let faces = file.world.faces.as_deref();
+        let faces = faces::find(self, faces, &mut cast.characters);
+
+        let name = name?;
+        let world = World {
+            title: file.world.title.unwrap_or_else(|| name.to_string()),
+            name,
+            uid,
+            about: file.world.about,
+            background: file.world.background,
+            seed: file.world.seed,
+            access: file.world.access,
+            visiting: Visiting {
+                stage: file.world.stage,
+                guests: file.world.guests,
+                faces: Arc::new(faces),
+                answers: Arc::new(answers),
+            },
+            pace,
+            retention: retention.unwrap_or_default(),
+            trigger: file.trigger,
+            schedule,
+            faults,
+            routing: routing?,
+            memory: file.memory,
+            mechanics: file.mechanics,
+            dialects,
+            llm: file.llm,
+            crisis: file.crisis.help.then(|| crisis_phrases.clone()),
+            crisis_phrases,
+            danger_check: file.crisis.ask_model,
+            cast: cast.characters.into_iter().map(Arc::new).collect(),
+            places: places.list.into_iter().map(Arc::new).collect(),
+            topics,
+            plot: Arc::new(plot),
+            edition: WorldEdition::default(),
+            index: CastIndex::default(),
+            setting: Arc::default(),
+        };
+        let world = world.indexed();
+        self.settings(&world);
+        Some(world)
+    }
+
+    /// Lets each mechanic check its settings against the world, unless an earlier problem has left that incomplete.
+    fn settings(&self, world: &World) {
+        if !self.findings.borrow().is_empty() {
+            return;
+        }
+        for entry in &self.vocabulary.mechanics {
+            for problem in (entry.problems)(world) {
+                let at = format!("/mechanics/{}{}", escape(entry.name), problem.pointer);
+                self.report_with_help(&at, problem.message, &problem.help);
+            }
+        }
+    }
+
+    fn name(&self, name: &str) -> Option<Slug> {
+        if name.is_empty() {
+            return None;
+        }
+        cast::valid_slug(self, name, "/world/name")
+    }
+
+    fn pace(&self, pace: Option<&str>) -> Option<Pace> {
+        let report = |invalid: InvalidPace| self.report("/world/pace", invalid.to_string());
+        pace?.parse().map_err(report).ok()
+    }
+
+    pub(super) fn uid(&self, text: Option<&str>, at: &str) -> Option<Uuid> {
+        let report = |_| {
+            let help = "write 32 hexadecimal digits, as in 5b0c7f0e-3d0a-4c57-9d55-0a6f4f0c2e11: its earlier ones, or any others to make it a new one";
+            self.report_with_help(at, "'uid' is not a UUID", help);
+        };
+        text?.parse().map_err(report).ok()
+    }
+
+    fn retention(&self, text: Option<&str>) -> Option<Retention> {
+        let report =
+            |invalid: InvalidRetention| self.report("/world/retention", invalid.to_string());
+        text?.parse().map_err(report).ok()
+    }
+
+    fn mechanics(
+        &self,
+        mechanics: &BTreeMap<String, Value>,
+        kinds: &BTreeMap<String, DialectSpec>,
+        cast: &CheckedCast,
+    ) {
+        for (name, settings) in mechanics {
+            let mut entries = self.vocabulary.mechanics.iter();
+            let Some(entry) = entries.find(|entry| entry.name == name) else {
+                continue;
+            };
+            let at = |key: &str| {
+                let path = key.split('.').map(|part| format!("/{}", escape(part)));
+                let path: String = path.collect();
+                format!("/mechanics/{}{path}", escape(name))
+            };
+
+            for (key, dialect, needs) in (entry.dialects)(settings) {
+                places::dialect(self, kinds, &dialect, needs, &at(key));
+            }
+            for (key, slug) in (entry.characters)(settings) {
+                if cast.complete && !cast.has(&slug) {
+                    self.report_lazily(&at(key), || unknown_character(name, key, &slug, cast));
+                }
+            }
+        }
+    }
+
+    /// Mechanics that create personal data must not be used in a world that is open to everybody.
+    fn sessions(&self, mechanics: &BTreeMap<String, Value>, access: Access) {
+        let mut entries = self.vocabulary.mechanics.iter();
+        let personal =
+            entries.find(|entry| entry.needs_sessions && mechanics.contains_key(entry.name));
+        let Some(entry) = personal.filter(|_| access == Access::Open) else {
+            return;
+        };
+        let name = entry.name;
+        let message = format!(
+            "[mechanics.{name}] creates personal data, but this world is open to everybody"
+        );
+        let help = "set access = \"session\" in [world]";
+        self.report_with_help(&format!("/mechanics/{name}"), message, help);
+    }
+
+    fn topics(&self, topics: &[Value]) -> Vec<Topic> {
+        let mut checked = Vec::with_capacity(topics.len());
+        for (index, topic) in topics.iter().enumerate() {
+            let Ok(topic) = serde_json::from_value::<Topic>(topic.clone()) else {
+                // This happens only if the topic's text is missing, which the schema has reported.
+                continue;
+            };
+            if topic.text.trim().is_empty() {
+                self.report(&format!("/topics/{index}/text"), "'text' is empty");
+            }
+            if let Some(until) = topic.until.as_deref()
+                && NaiveDate::parse_from_str(until, "%Y-%m-%d").is_err()
+            {
+                let at = &format!("/topics/{index}/until");
+                let message = format!("'until' is '{}', which is not a date", shorten(until));
+                self.report_with_help(at, message, "write year-month-day: 2026-12-31");
+            }
+            checked.push(topic);
+        }
+        checked
+    }
+
+    fn faults(&self, tables: &[FaultTable]) -> Vec<InjectedFault> {
+        let mut faults = Vec::new();
+        for (index, table) in tables.iter().enumerate() {
+            match table.checked() {
+                Ok(fault) => faults.push(fault),
+                Err(wrong) => {
+                    self.report(&format!("/faults/{index}/{}", wrong.key), wrong.to_string());
+                }
+            }
+        }
+        faults
+    }
+
+    fn schedule(&self, schedule: Option<&ScheduleTable>, start: TriggerStart) -> Option<Schedule> {
+        let Some(schedule) = schedule else {
+            if start == TriggerStart::Cron {
+                let message = "start = \"cron\" needs times, but there is no [schedule]";
+                let help = "add [schedule] and below it cron = [\"0 6 * * *\"]";
+                self.report_with_help("/trigger/start", message, help);
+            }
+            return None;
+        };
+
+        let times = schedule.cron.iter().enumerate();
+        for (index, time) in times.filter(|(_, time)| !Schedule::is_time(time)) {
+            let message = format!("'{}' is not a valid cron time", shorten(time));
+            let help = "write minute, hour, day of month, month, day of week: 0 6 * * *";
+            self.report_with_help(&format!("/schedule/cron/{index}"), message, help);
+        }
+
+        match Schedule::new(&schedule.cron, &schedule.zone, schedule.batch) {
+            Err(ScheduleError::Zone) => {
+                let message = format!("'{}' is not a time zone", shorten(&schedule.zone));
+                let help = "write a name such as \"UTC\" or \"Europe/Berlin\"";
+                self.report_with_help("/schedule/zone", message, help);
+                None
+            }
+            other => other.ok(),
+        }
+    }
+}
+
+fn unknown_character(mechanic: &str, key: &str, slug: &str, cast: &CheckedCast) -> Diagnosis {
+    let message = format!(
+        "[mechanics.{mechanic}] {key} names '{}', who is not in the cast",
+        shorten(slug)
+    );
+    (message, suggest(slug, "the cast", cast.slugs())).into()
+}

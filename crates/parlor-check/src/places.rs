@@ -1,0 +1,297 @@
+//! Checks the places and the characters' homes.
+
+use super::cast::{self, CheckedCast};
+use super::context::CheckContext;
+use super::slugs;
+use parlor_model::name::{Name, Slug};
+use parlor_model::spelling::{list, shorten, suggest};
+use parlor_model::world::file::{CharacterTable, PlaceTable, WorldFile};
+use parlor_model::world::vocabulary::Needs;
+use parlor_model::world::{DialectKind, DialectSpec, InboxKind, Place};
+use std::collections::{BTreeMap, HashMap};
+
+/// The places that passed the check.
+pub(super) struct Places {
+    pub(super) list: Vec<Place>,
+    /// False if a place could not be read, in which case an unknown name may refer to it.
+    complete: bool,
+    /// Maps slugs and names to indexes in `list`.
+    by_word: HashMap<String, usize>,
+}
+
+impl Places {
+    /// Looks up a place by slug or name.
+    fn find(&self, word: &str) -> Option<&Slug> {
+        let place = self.list.get(*self.by_word.get(word)?)?;
+        Some(&place.slug)
+    }
+
+    fn slugs(&self) -> impl Iterator<Item = &str> + Clone {
+        self.list.iter().map(|place| place.slug.as_str())
+    }
+}
+
+pub(super) fn check(
+    context: &CheckContext<'_>,
+    tables: &[PlaceTable],
+    kinds: &BTreeMap<String, DialectSpec>,
+) -> Places {
+    let mut places = Places {
+        list: Vec::with_capacity(tables.len()),
+        complete: true,
+        by_word: HashMap::with_capacity(2 * tables.len()),
+    };
+
+    let mut ports: HashMap<u16, &str> = HashMap::new();
+    let mut vias = Vec::new();
+    let named = tables
+        .iter()
+        .map(|table| (table.name.as_str(), table.slug.as_deref()));
+    let derived = slugs::of(named);
+    for ((index, table), derived) in tables.iter().enumerate().zip(derived) {
+        let written = (table.name.as_str(), table.slug.as_deref());
+        let at = |key: &str| format!("/places/{index}/{key}");
+        let Some(slug) = cast::checked_slug(context, "a place", written, derived, at) else {
+            places.complete = false;
+            continue;
+        };
+
+        if places.by_word.contains_key(&table.name) {
+            let message = format!("there are two places '{}'", shorten(&table.name));
+            context.report_with_help(&at("name"), message, "give one of them another name");
+            continue;
+        }
+        if places.by_word.contains_key(slug.as_str()) {
+            context.report_lazily(&at("slug"), || {
+                let is_free = |slug: &Slug| !places.by_word.contains_key(slug.as_str());
+                let message = format!("there are two places with the slug '{slug}'");
+                (message, cast::another_slug(&table.name, is_free))
+            });
+            continue;
+        }
+        if let Some(other) = table.port.and_then(|port| ports.insert(port, &table.name)) {
+            let message = format!("'{}' already listens on this port", shorten(other));
+            context.report_with_help(&at("port"), message, "give one of them another port");
+        }
+        if let Some(name) = table.dialect.as_deref() {
+            dialect(context, kinds, name, Needs::Script, &at("dialect"));
+        }
+        if let Some(via) = &table.via {
+            vias.push((places.list.len(), via.as_str(), at("via")));
+        }
+
+        places.by_word.insert(table.name.clone(), places.list.len());
+        places.by_word.insert(slug.to_string(), places.list.len());
+        places.list.push(Place {
+            about: table.about.clone(),
+            queue: table.queue.clone(),
+            capacity: table.capacity,
+            port: table.port,
+            draws: table.draws.clone(),
+            dialect: table.dialect.clone(),
+            ..Place::new(slug, table.name.clone())
+        });
+    }
+
+    for (number, via, at) in vias {
+        route_via(context, &mut places, number, via, &at);
+    }
+    places
+}
+
+/// Routes the way to place `number` through the place `via`, and reports cycles.
+fn route_via(context: &CheckContext<'_>, places: &mut Places, number: usize, via: &str, at: &str) {
+    let Some(slug) = place(context, via, places, at) else {
+        return;
+    };
+
+    let own = places.list[number].slug.clone();
+    let mut before = Some(&slug);
+    while let Some(passed) = before {
+        if *passed == own {
+            let message = format!("the way to '{own}' passes through '{own}' itself");
+            let help = "remove one 'via': a route must begin somewhere";
+            context.report_with_help(at, message, help);
+            return;
+        }
+        let passed = places.by_word.get(passed.as_str());
+        before = passed.and_then(|number| places.list[*number].via.as_ref());
+    }
+
+    if let Some(passage) = places.by_word.get(slug.as_str()) {
+        places.list[*passage].is_passage = true;
+    }
+    places.list[number].via = Some(slug);
+}
+
+/// Checks that the dialect exists and is of the required kind.
+pub(super) fn dialect(
+    context: &CheckContext<'_>,
+    kinds: &BTreeMap<String, DialectSpec>,
+    name: &str,
+    needs: Needs,
+    at: &str,
+) {
+    if !context.has_dialect(name, at, "it") {
+        return;
+    }
+    let is_model = kinds.get(name).map(|spec| spec.kind == DialectKind::Llm);
+    let (wrong, help) = match (is_model, needs) {
+        (Some(true), Needs::Script) => (
+            "is a language model, which is too slow for this",
+            "name a dialect of another kind, for example \"grammar\"",
+        ),
+        (Some(false), Needs::Model) => {
+            ("is not a language model", "name a dialect of kind \"llm\"")
+        }
+        _ => return,
+    };
+    context.report_with_help(at, format!("'{}' {wrong}", shorten(name)), help);
+}
+
+/// Assigns each character its home, haunts and friends. If a mechanic needs places, every character must have a
+/// home.
+pub(super) fn assign(
+    context: &CheckContext<'_>,
+    file: &WorldFile,
+    places: &Places,
+    cast: &mut CheckedCast,
+) {
+    let needed = mechanic_needing_places(context, file);
+    if let Some(mechanic) = needed
+        && places.list.is_empty()
+        && places.complete
+    {
+        let at = &format!("/mechanics/{mechanic}");
+        let message = format!("[mechanics.{mechanic}] needs places, but there are none");
+        let help = "add [[places]], each with a name, and to each character place = \"..\"";
+        context.report_with_help(at, message, help);
+        return;
+    }
+    if file.routing.inbox == InboxKind::Place && places.list.is_empty() && places.complete {
+        let message = "the inboxes belong to places, but there are none";
+        let help = "add [[places]], or use \"character\"";
+        context.report_with_help("/routing/inbox", message, help);
+    }
+
+    let friends: Vec<Vec<Slug>> = {
+        let known: HashMap<&str, &Slug> = cast
+            .characters
+            .iter()
+            .flat_map(|c| [(c.name.as_str(), &c.slug), (c.slug.as_str(), &c.slug)])
+            .collect();
+        let tables = file.characters.iter().enumerate();
+        tables
+            .map(|(index, table)| friends(context, index, table, cast, &known))
+            .collect()
+    };
+
+    let names = cast.characters.iter().map(|who| who.name.clone());
+    let by_name: HashMap<Name, usize> = names.zip(0..).collect();
+    for ((index, table), friends) in file.characters.iter().enumerate().zip(friends) {
+        let home = home(context, index, table, places, needed);
+        let haunts = table.haunts.iter().enumerate().filter_map(|(n, word)| {
+            let at = &format!("/characters/{index}/haunts/{n}");
+            place(context, word, places, at)
+        });
+        let haunts = haunts.collect();
+        if let Some(n) = by_name.get(table.name.as_str()) {
+            let character = &mut cast.characters[*n];
+            character.place = home;
+            character.haunts = haunts;
+            character.friends = friends;
+        }
+    }
+
+    if needed.is_some() && places.complete {
+        check_capacity(context, places, cast.characters.len());
+    }
+}
+
+/// If every place has a capacity, their total must exceed the size of the cast, or nobody could ever move.
+fn check_capacity(context: &CheckContext<'_>, places: &Places, cast: usize) {
+    let capacities = places.list.iter().map(|place| place.capacity);
+    let Some(room) = capacities.map(|c| c.map(u64::from)).sum::<Option<u64>>() else {
+        return;
+    };
+    if usize::try_from(room).is_ok_and(|room| room <= cast) {
+        let message =
+            format!("the places hold {room} characters, and there are {cast}: nobody could move");
+        let help = "give the places more capacity, or leave it out for one of them";
+        context.report_with_help("/places/0/capacity", message, help);
+    }
+}
+
+/// A mechanic that is switched on and needs to know where everybody is.
+fn mechanic_needing_places<'f>(context: &CheckContext<'_>, file: &'f WorldFile) -> Option<&'f str> {
+    let mut names = file.mechanics.keys();
+    let needs = |name: &&String| {
+        let mut entries = context.vocabulary.mechanics.iter();
+        entries.any(|entry| entry.name == **name && entry.needs_places)
+    };
+    names.find(needs).map(String::as_str)
+}
+
+fn home(
+    context: &CheckContext<'_>,
+    index: usize,
+    table: &CharacterTable,
+    places: &Places,
+    needed: Option<&str>,
+) -> Option<Slug> {
+    match (&table.place, needed) {
+        (Some(word), _) => {
+            let at = &format!("/characters/{index}/place");
+            place(context, word, places, at)
+        }
+        (None, Some(mechanic)) if !table.name.is_empty() => {
+            let message = format!(
+                "'{}' has no place, but [mechanics.{mechanic}] needs to know where everybody is at home",
+                shorten(&table.name)
+            );
+            context.report_lazily(&format!("/characters/{index}"), || {
+                let help = format!("add place = \"..\", one of: {}", list(places.slugs()));
+                (message, help)
+            });
+            None
+        }
+        (None, _) => None,
+    }
+}
+
+fn place(context: &CheckContext<'_>, word: &str, places: &Places, at: &str) -> Option<Slug> {
+    let found = places.find(word).cloned();
+    if found.is_none() && places.complete {
+        context.report_lazily(at, || {
+            let help = suggest(word, "the places", places.slugs())
+                .unwrap_or_else(|| "add it under [[places]]".to_owned());
+            (format!("there is no place '{}'", shorten(word)), help)
+        });
+    }
+    found
+}
+
+fn friends(
+    context: &CheckContext<'_>,
+    index: usize,
+    table: &CharacterTable,
+    cast: &CheckedCast,
+    known: &HashMap<&str, &Slug>,
+) -> Vec<Slug> {
+    let mut found = Vec::with_capacity(table.friends.len());
+    for (n, word) in table.friends.iter().enumerate() {
+        match known.get(word.as_str()) {
+            Some(slug) => found.push((*slug).clone()),
+            None if cast.complete => {
+                let at = &format!("/characters/{index}/friends/{n}");
+                context.report_lazily(at, || {
+                    let help = suggest(word, "the cast", cast.slugs());
+                    let message = format!("'{}', a friend, is not in the cast", shorten(word));
+                    (message, help)
+                });
+            }
+            None => {}
+        }
+    }
+    found
+}

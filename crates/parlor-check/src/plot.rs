@@ -1,0 +1,187 @@
+//! Checks `[[facts]]`, `[[actions]]` and `[mystery]`, which share the ways to name characters and conditions.
+
+mod actions;
+mod facts;
+
+use super::cast::CheckedCast;
+use super::context::CheckContext;
+use parlor_model::past_talks::TermRun;
+use parlor_model::spelling::{shorten, suggest};
+use parlor_model::story_date::StoryDate;
+use parlor_model::world::file::WorldFile;
+use parlor_model::world::plot::tables::{MysteryTable, PersonConditionTable};
+use parlor_model::world::plot::{
+    CastCircle, CircleMember, CircleNames, FactBook, Mystery, PersonCondition, WorldPlot,
+    id_of_fact,
+};
+use parlor_model::{CrisisHelp, FactId, Place};
+use std::collections::{BTreeMap, HashSet};
+use std::sync::Arc;
+
+pub(super) fn check(
+    context: &CheckContext<'_>,
+    file: &WorldFile,
+    cast: &CheckedCast,
+    places: &[Place],
+    phrases: &CrisisHelp,
+) -> WorldPlot {
+    let date = file.world.date.as_deref().map(StoryDate::parse).transpose();
+    let date = date.inspect_err(|error| context.report("/world/date", error.to_string()));
+    let date = date.ok().flatten().unwrap_or_default();
+    if file.facts.is_empty() && file.actions.is_empty() && file.mystery.is_none() {
+        return WorldPlot {
+            date,
+            is_date_chosen: file.world.date.is_some(),
+            ..WorldPlot::default()
+        };
+    }
+
+    let numbered = file.facts.iter().enumerate();
+    let check = PlotCheck {
+        context,
+        file,
+        is_cast_complete: cast.complete,
+        names: CircleNames::new(cast.characters.iter(), places.iter()),
+        in_cast: cast
+            .characters
+            .iter()
+            .flat_map(CircleMember::all_of)
+            .collect(),
+        named_facts: numbered
+            .filter_map(|(index, fact)| Some((fact.id.as_deref()?, index)))
+            .collect(),
+    };
+
+    let mut facts = FactBook::default();
+    facts.extend(phrases, check.facts().into_iter().map(Arc::new));
+    WorldPlot {
+        facts,
+        actions: check.actions(),
+        mystery: file.mystery.as_ref().and_then(|table| check.mystery(table)),
+        date,
+        is_date_chosen: file.world.date.is_some(),
+    }
+}
+
+struct PlotCheck<'a> {
+    context: &'a CheckContext<'a>,
+    file: &'a WorldFile,
+    is_cast_complete: bool,
+    names: CircleNames,
+    in_cast: HashSet<CircleMember>,
+    /// Maps the id of each fact that has one to the fact's index in the file.
+    named_facts: BTreeMap<&'a str, usize>,
+}
+
+impl PlotCheck<'_> {
+    fn circle(&self, written: Option<&[String]>, at: &str) -> CastCircle {
+        let Some(written) = written else {
+            return CastCircle::everybody();
+        };
+        let numbered = written.iter().enumerate();
+        CastCircle(
+            numbered
+                .filter_map(|(index, name)| self.member(name, &format!("{at}/{index}")))
+                .collect(),
+        )
+    }
+
+    fn member(&self, name: &str, at: &str) -> Option<CircleMember> {
+        let member = self.names.find(name);
+        match &member {
+            _ if !self.is_cast_complete => {}
+            None => self
+                .context
+                .report_lazily(at, || self.names.objection(name)),
+            Some(member) if !self.in_cast.contains(member) => {
+                let message = format!("nobody is at home in '{}'", shorten(name));
+                self.context.report_with_help(
+                    at,
+                    message,
+                    "make it a character's place, or name characters",
+                );
+            }
+            Some(_) => {}
+        }
+        member
+    }
+
+    fn id_of(&self, index: usize) -> FactId {
+        let table = &self.file.facts[index];
+        let name = table.id.as_ref().unwrap_or(&table.text);
+        let uid = table.uid.as_ref().and_then(|uid| uid.parse().ok());
+        uid.unwrap_or_else(|| id_of_fact(&self.file.world.name, name))
+    }
+
+    /// Returns the index of the fact with this id, and reports an unknown id.
+    fn fact_named(&self, name: &str, at: &str) -> Option<usize> {
+        let found = self.named_facts.get(name).copied();
+        if found.is_none() {
+            self.context.report_lazily(at, || {
+                let short = shorten(name);
+                let help = suggest(name, "the ids", self.named_facts.keys().copied());
+                let help = help.unwrap_or_else(|| format!("give a fact id = \"{short}\""));
+                (format!("no fact has the id '{short}'"), help)
+            });
+        }
+        found
+    }
+
+    fn condition(&self, table: &PersonConditionTable, at: &str) -> PersonCondition {
+        if table.trust.is_none() && table.knows.is_empty() {
+            let help =
+                "write { trust = 0.5 } or { knows = [\"the id of a fact\"] }, or leave it out";
+            self.context
+                .report_with_help(at, "the condition asks for nothing", help);
+        }
+        let numbered = table.knows.iter().enumerate();
+        let known = numbered
+            .filter_map(|(index, name)| self.fact_named(name, &format!("{at}/knows/{index}")));
+        PersonCondition {
+            trust: table.trust,
+            knows: known.map(|index| self.id_of(index)).collect(),
+        }
+    }
+
+    fn phrases(&self, written: &[String], at: &str) -> Vec<TermRun> {
+        let phrases: Vec<_> = written.iter().map(|phrase| TermRun::of(phrase)).collect();
+        if let Some(index) = phrases.iter().position(|phrase| phrase.word_count() == 0) {
+            self.context.report_with_help(
+                &format!("{at}/{index}"),
+                "the phrase has no word",
+                "write what people say",
+            );
+        }
+        phrases
+    }
+
+    fn mystery(&self, table: &MysteryTable) -> Option<Mystery> {
+        let facts = self.file.facts.len();
+        if table.facts_min > facts {
+            let message = format!("nobody can ever accuse: the world has only {facts} facts");
+            self.context
+                .report_with_help("/mystery/facts_min", message, "ask for fewer");
+        }
+
+        let at = "/mystery/culprit";
+        // The schema has already reported a missing culprit.
+        let name = Some(&table.culprit).filter(|name| !name.is_empty())?;
+        let CircleMember::Character(culprit) = self.member(name, at)? else {
+            self.context.report_with_help(
+                at,
+                "the culprit is no character",
+                "name one of the cast",
+            );
+            return None;
+        };
+
+        Some(Mystery {
+            briefing: table.briefing.trim().to_owned(),
+            questions: table.questions.clone(),
+            culprit,
+            truth: table.truth.trim().to_owned(),
+            facts_min: table.facts_min,
+            hides_solution: table.hide_solution,
+        })
+    }
+}

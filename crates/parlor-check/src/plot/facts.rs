@@ -1,0 +1,181 @@
+//! Checks `[[facts]]`.
+
+use super::PlotCheck;
+use parlor_model::json_schema::escape;
+use parlor_model::world::plot::tables::FactTable;
+use parlor_model::world::plot::{
+    CastCircle, CircleMember, FACT_CHARS_MAX, Fact, FactQuestion, FactSecrecy, derived_question,
+};
+use parlor_model::{FactId, Slug};
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+impl PlotCheck<'_> {
+    pub(super) fn facts(&self) -> Vec<Fact> {
+        let numbered = self.file.facts.iter().enumerate();
+        let facts: Vec<_> = numbered
+            .map(|(index, table)| self.fact(index, table))
+            .collect();
+
+        let mut ids = HashSet::new();
+        let mut names = HashSet::new();
+        for (index, fact) in facts.iter().enumerate() {
+            if fact.text.is_empty() {
+                continue;
+            }
+
+            let table = &self.file.facts[index];
+            let is_name_new = names.insert(table.id.as_ref().unwrap_or(&table.text));
+            let is_id_new = ids.insert(fact.id);
+            if !is_name_new {
+                let message = "an earlier fact has the same id, or the same text and no id";
+                let help = "make them one, or give each an id of its own";
+                self.context
+                    .report_with_help(&format!("/facts/{index}"), message, help);
+            } else if !is_id_new {
+                let help =
+                    "give the newer one a uid of its own, by changing some digits of the other's";
+                self.context.report_with_help(
+                    &format!("/facts/{index}"),
+                    "an earlier fact has the same uid",
+                    help,
+                );
+            }
+        }
+
+        for index in never_told(&facts) {
+            let message =
+                "this condition can never be met: the secrets that it needs wait for each other";
+            let help = "let one of them be told without the others";
+            self.context
+                .report_with_help(&format!("/facts/{index}/tell_if"), message, help);
+        }
+        facts
+    }
+
+    fn fact(&self, index: usize, table: &FactTable) -> Fact {
+        let at = |key: &str| format!("/facts/{index}/{key}");
+        self.context.uid(table.uid.as_deref(), &at("uid"));
+        let text = table.text.trim();
+        if text.is_empty() && !table.text.is_empty() {
+            self.context.report(&at("text"), "'text' is empty");
+        }
+        if table.tell_if.is_some() && !table.secret {
+            self.context.report_with_help(
+                &at("tell_if"),
+                "only a secret has a condition",
+                "add secret = true",
+            );
+        }
+        if table.gossip.is_some() && table.secret {
+            self.context.report_with_help(
+                &at("gossip"),
+                "a secret never travels as gossip",
+                "leave 'gossip' out",
+            );
+        }
+
+        let known_by = self.circle(table.known_by.as_deref(), &at("known_by"));
+        Fact {
+            name: table.id.clone(),
+            clears: self.suspects(&table.clears, &at("clears")),
+            accuses: self.suspects(&table.accuses, &at("accuses")),
+            secrecy: match &table.tell_if {
+                Some(condition) => FactSecrecy::Until(self.condition(condition, &at("tell_if"))),
+                None if table.secret => FactSecrecy::Kept,
+                None => FactSecrecy::None,
+            },
+            says: table.says.clone(),
+            asked_by: self.phrases(&table.asked_by, &at("asked_by")),
+            covers: table
+                .covers
+                .as_ref()
+                .and_then(|name| self.covered(table, name, &at("covers"))),
+            gossip: table.gossip.clone(),
+            replies: self.replies(table, &at("replies")),
+            question: self.question(table, &at("question_after")),
+            ..Fact::new(self.id_of(index), text.to_owned(), known_by)
+        }
+    }
+
+    fn suspects(&self, written: &[String], at: &str) -> CastCircle {
+        if !written.is_empty() && self.file.mystery.is_none() {
+            let help = "add a table [mystery], or leave this key out";
+            self.context
+                .report_with_help(at, "only a mystery has suspects", help);
+        }
+        self.circle(Some(written), at)
+    }
+
+    fn replies(&self, table: &FactTable, at: &str) -> BTreeMap<Slug, String> {
+        let replies = table.replies.iter().filter_map(|(name, reply)| {
+            let at = format!("{at}/{}", escape(name));
+            if reply.trim().is_empty() || reply.chars().count() > FACT_CHARS_MAX {
+                let help = format!("write between 1 and {FACT_CHARS_MAX} characters");
+                self.context
+                    .report_with_help(&at, "the reply is empty or too long", &help);
+            }
+
+            let CircleMember::Character(slug) = self.member(name, &at)? else {
+                let help = "name one of the cast";
+                self.context
+                    .report_with_help(&at, "a reply belongs to one character", help);
+                return None;
+            };
+            Some((slug, reply.trim().to_owned()))
+        });
+        replies.collect()
+    }
+
+    fn question(&self, table: &FactTable, at: &str) -> FactQuestion {
+        let numbered = table.question_after.iter().enumerate();
+        let after =
+            numbered.filter_map(|(index, name)| self.fact_named(name, &format!("{at}/{index}")));
+        let authored = table.question.as_deref().map(str::trim);
+        let derived = || {
+            let mystery = self.file.mystery.as_ref();
+            mystery.and_then(|_| derived_question(&table.text, &table.asked_by))
+        };
+        FactQuestion {
+            text: authored.map(str::to_owned).or_else(derived),
+            is_authored: authored.is_some(),
+            after: after.map(|index| self.id_of(index)).collect(),
+        }
+    }
+
+    fn covered(&self, lie: &FactTable, name: &str, at: &str) -> Option<FactId> {
+        let index = self.fact_named(name, at)?;
+        if lie.secret || !self.file.facts[index].secret {
+            let help = "set secret = true on the fact that it covers, and not on the lie";
+            self.context
+                .report_with_help(at, "a lie is told openly, and covers a secret", help);
+        }
+        Some(self.id_of(index))
+    }
+}
+
+/// Returns the indexes of the facts that nobody can be told, in whatever order they ask.
+fn never_told(facts: &[Fact]) -> Vec<usize> {
+    let mut lacking: Vec<_> = facts.iter().map(|fact| fact.needs().len()).collect();
+    let mut waiting: HashMap<FactId, Vec<usize>> = HashMap::new();
+    for (index, fact) in facts.iter().enumerate() {
+        for needed in fact.needs() {
+            waiting.entry(*needed).or_default().push(index);
+        }
+    }
+
+    let mut told: Vec<_> = (0..facts.len())
+        .filter(|index| lacking[*index] == 0)
+        .collect();
+    while let Some(index) = told.pop() {
+        for next in waiting.remove(&facts[index].id).unwrap_or_default() {
+            lacking[next] -= 1;
+            if lacking[next] == 0 {
+                told.push(next);
+            }
+        }
+    }
+
+    (0..facts.len())
+        .filter(|index| lacking[*index] > 0)
+        .collect()
+}

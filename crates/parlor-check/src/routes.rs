@@ -1,0 +1,293 @@
+//! Checks bus names and URL paths.
+
+use super::cast::CheckedCast;
+use super::context::CheckContext;
+use parlor_model::name::Slug;
+use parlor_model::spelling::shorten;
+use parlor_model::world::file::RoutingTable;
+use parlor_model::world::route::PLACEHOLDERS;
+use parlor_model::world::{ExchangeKind, InboxKind, Place, Routing, Template};
+use std::collections::HashMap;
+
+/// The maximum length of a queue's name or a key, in bytes (AMQP 0-9-1, short string).
+const NAME_BYTES_MAX: usize = 255;
+/// The maximum length of an exchange's name, in bytes. It leaves room for the names that are
+/// derived from it.
+const EXCHANGE_BYTES_MAX: usize = 120;
+/// The maximum length of an alias, in bytes.
+const ALIAS_BYTES_MAX: usize = 200;
+/// Paths that the server itself uses.
+const RESERVED_PATHS: [&str; 8] = [
+    "/health",
+    "/ready",
+    "/metrics",
+    "/api",
+    "/docs",
+    "/openapi.json",
+    "/reset",
+    "/states",
+];
+
+/// Checks `[routing]`, given whether the world has bots; `None` if a value without a default is invalid.
+pub(super) fn routing(
+    context: &CheckContext<'_>,
+    table: &RoutingTable,
+    has_bots: bool,
+    world: Option<&Slug>,
+    cast: &CheckedCast,
+) -> Option<Routing> {
+    let exchange = exchange(context, table.exchange.name.as_deref());
+    kinds(context, table, has_bots);
+
+    let (queue, key) = match table.inbox {
+        InboxKind::Character => ("{world}.{slug}", "{slug}"),
+        InboxKind::Conversation => ("{a}-{b}", "{a}-{b}"),
+        InboxKind::Place => ("{place}-messages", "{place}"),
+        InboxKind::Shared => ("{world}.work", "work"),
+    };
+    let queue = table.queue.as_deref().unwrap_or(queue);
+    let queue = template(context, table.inbox, "queue", queue);
+    let key = table.key.as_deref().unwrap_or(key);
+    let key = template(context, table.inbox, "key", key);
+    answers(context, table);
+
+    let world = world?;
+    let routing = Routing {
+        prefix: String::new(),
+        inbox: table.inbox,
+        exchange: exchange.unwrap_or_else(|| format!("{world}-exchange")),
+        exchange_kind: table.exchange.kind,
+        queue: queue?,
+        key: key?,
+        answers: table.answers.clone(),
+        shards: table.shards.unwrap_or(1),
+    };
+
+    if routing.inbox == InboxKind::Character && routing.has_distinct_inboxes() {
+        inboxes(context, &routing, world, cast);
+    }
+    Some(routing)
+}
+
+/// Reports combinations that the schema allows but that can't work.
+fn kinds(context: &CheckContext<'_>, table: &RoutingTable, has_bots: bool) {
+    if table.inbox == InboxKind::Conversation && !has_bots {
+        let message = "only bots listen to the inboxes of conversations, and this world has none";
+        let help = "add [mechanics.bots], or use \"character\", \"place\" or \"shared\"";
+        context.report_with_help("/routing/inbox", message, help);
+    }
+    if table.inbox == InboxKind::Conversation && table.key.is_some() {
+        let message = "a conversation's inbox uses its own name as the key";
+        context.report_with_help("/routing/key", message, "leave 'key' out");
+    }
+    if table.inbox != InboxKind::Shared && table.shards.is_some() {
+        let message = "only a shared inbox can be split into shards";
+        let help = "leave 'shards' out, or set inbox = \"shared\"";
+        context.report_with_help("/routing/shards", message, help);
+    }
+    let has_separate_inboxes = table.inbox != InboxKind::Shared;
+    if has_separate_inboxes && table.exchange.kind == ExchangeKind::Fanout {
+        let message = "a fanout exchange would hand every message to everybody";
+        let help = "use \"direct\" or \"topic\", or inbox = \"shared\"";
+        context.report_with_help("/routing/exchange/type", message, help);
+    }
+}
+
+fn answers(context: &CheckContext<'_>, table: &RoutingTable) {
+    let Some(name) = &table.answers else {
+        return;
+    };
+    let at = "/routing/answers";
+    if let Some(wrong) = reserved(name) {
+        context.report(at, format!("'answers' {wrong}"));
+    }
+    if name.chars().any(char::is_control) {
+        context.report(at, "'answers' has a control character");
+    }
+    if table.inbox != InboxKind::Shared {
+        let message = "people can only write to an inbox that all characters share";
+        context.report_with_help(at, message, "set inbox = \"shared\"");
+    }
+    if table.queue.as_deref() == Some(name) {
+        let message = "answers need an inbox of their own: 'queue' has this name";
+        context.report(at, message);
+    }
+}
+
+fn exchange(context: &CheckContext<'_>, name: Option<&str>) -> Option<String> {
+    let name = name?;
+    let wrong = if name.len() > EXCHANGE_BYTES_MAX {
+        Some(format!("has more than {EXCHANGE_BYTES_MAX} bytes"))
+    } else if name.chars().any(char::is_control) {
+        Some("has a control character".to_owned())
+    } else {
+        reserved(name)
+    };
+    if let Some(wrong) = wrong {
+        let message = format!("the exchange's name {wrong}");
+        context.report("/routing/exchange/name", message);
+    }
+    Some(name.to_owned())
+}
+
+/// Rejects names that the broker reserves.
+fn reserved(name: &str) -> Option<String> {
+    name.starts_with("amq.")
+        .then(|| "begins with 'amq.', which RabbitMQ reserves".to_owned())
+}
+
+/// Checks the template under `key`: it must give each inbox a distinct name, and use only the placeholders of that
+/// kind of inbox.
+fn template(
+    context: &CheckContext<'_>,
+    inbox: InboxKind,
+    key: &str,
+    text: &str,
+) -> Option<Template> {
+    let at = &format!("/routing/{key}");
+    let template = Template::new(text)
+        .map_err(|error| context.report(at, format!("'{key}': {error}")))
+        .ok()?;
+    if let Some(wrong) = reserved(text) {
+        context.report(at, format!("'{key}' {wrong}"));
+    }
+
+    let same_for = |whom: &str, help| {
+        context.report_with_help(at, format!("'{key}' is the same for {whom}"), help);
+    };
+    let (owner, own): (_, &[&str]) = match inbox {
+        InboxKind::Character => {
+            if !template.uses("Name") && !template.uses("slug") {
+                let help = "use {Name} or {slug} in it, or set inbox to something other than \"character\"";
+                same_for("every character", help);
+            }
+            ("a character", &["Name", "slug"])
+        }
+        InboxKind::Conversation => {
+            if !template.uses("a") || !template.uses("b") {
+                let help = "use {a} and {b} in it: who opened the conversation, and with whom";
+                same_for("several pairs", help);
+            }
+            ("a conversation", &["a", "b"])
+        }
+        InboxKind::Place => {
+            if !template.uses("place") {
+                same_for("every place", "use {place} in it");
+            }
+            ("a place", &["place"])
+        }
+        InboxKind::Shared => return Some(template),
+    };
+
+    for name in PLACEHOLDERS {
+        if template.uses(name) && name != "world" && !own.contains(&name) {
+            let own: Vec<_> = own.iter().map(|own| format!("{{{own}}}")).collect();
+            let message =
+                format!("'{key}' uses {{{name}}}, which the inbox of {owner} doesn't have");
+            let help = format!("use {} and {{world}}", own.join(", "));
+            context.report_with_help(at, message, &help);
+        }
+    }
+    Some(template)
+}
+
+/// Checks that each character's inbox is unique and has a name that a broker accepts.
+fn inboxes(context: &CheckContext<'_>, routing: &Routing, world: &Slug, cast: &CheckedCast) {
+    let dead_letters = routing.topology(world, &[]).dead_letters;
+    let mut owners: HashMap<String, &str> = HashMap::with_capacity(cast.characters.len());
+    owners.insert(dead_letters, "the dead letters");
+
+    for character in &cast.characters {
+        let inbox = routing.inbox_of(world, character);
+        let longest = inbox.len().max(routing.key_of(world, character).len());
+        if longest > NAME_BYTES_MAX {
+            let message = format!(
+                "the queue or key of '{}' has {longest} bytes, but at most {NAME_BYTES_MAX} are allowed",
+                shorten(&character.name)
+            );
+            let help = "use {slug} in the templates, and only once";
+            context.report_with_help("/routing/queue", message, help);
+        }
+        if let Some(other) = owners.insert(inbox, &character.name) {
+            let name = shorten(&character.name);
+            let other = shorten(other);
+            let message = format!("'{name}' has the same queue as {other}");
+            let help = "put a separator like '.' between the parts of the template";
+            context.report_with_help("/routing/queue", message, help);
+        }
+    }
+}
+
+/// Checks that each place's inbox is unique and has a name that a broker accepts.
+pub(super) fn of_places(
+    context: &CheckContext<'_>,
+    routing: &Routing,
+    world: &Slug,
+    places: &[Place],
+) {
+    let dead_letters = routing.topology(world, &[]).dead_letters;
+    let mut owners: HashMap<String, &str> = HashMap::with_capacity(places.len());
+    owners.insert(dead_letters, "the dead letters");
+
+    for place in places {
+        let (inbox, key) = routing.of_place(world, place);
+        let inbox = place.queue.clone().unwrap_or(inbox);
+        let at = "/routing/queue";
+        if inbox.len().max(key.len()) > NAME_BYTES_MAX {
+            let name = shorten(&place.name);
+            let message =
+                format!("the queue or key of '{name}' has more than {NAME_BYTES_MAX} bytes");
+            context.report_with_help(at, message, "use {place} in the templates, and only once");
+        }
+        if let Some(wrong) = reserved(&inbox) {
+            context.report(at, format!("the queue of a place {wrong}"));
+        }
+        if let Some(other) = owners.insert(inbox, &place.name) {
+            let name = shorten(&place.name);
+            let other = shorten(other);
+            let message = format!("'{name}' has the same queue as {other}");
+            context.report_with_help(at, message, "give one of them another: queue = \"..\"");
+        }
+    }
+}
+
+/// Checks the paths that start a conversation.
+pub(super) fn aliases(context: &CheckContext<'_>, aliases: &[String]) {
+    for (index, alias) in aliases.iter().enumerate() {
+        let wrong = if aliases[..index].contains(alias) {
+            Some("is there twice".to_owned())
+        } else {
+            wrong_alias(alias)
+        };
+        if let Some(wrong) = wrong {
+            let at = &format!("/trigger/aliases/{index}");
+            let message = format!("the alias '{}' {wrong}", shorten(alias));
+            context.report_with_help(at, message, "write a path of your own, like /start-talking");
+        }
+    }
+}
+
+/// What is wrong with an alias, worded as the end of a sentence. Allows the unreserved characters of RFC 3986.
+fn wrong_alias(alias: &str) -> Option<String> {
+    let Some(path) = alias.strip_prefix('/') else {
+        return Some("does not begin with a slash".to_owned());
+    };
+    let good = |c: char| c.is_ascii_alphanumeric() || "-._~/".contains(c);
+    if let Some(odd) = path.chars().find(|c| !good(*c)) {
+        let odd = odd.escape_default();
+        return Some(format!(
+            "has '{odd}': only letters, digits and - . _ ~ / are allowed"
+        ));
+    }
+    if path.split('/').any(|part| matches!(part, "" | "." | "..")) {
+        return Some("has an empty part".to_owned());
+    }
+    if alias.len() > ALIAS_BYTES_MAX {
+        return Some(format!("has more than {ALIAS_BYTES_MAX} characters"));
+    }
+    let first = path.split('/').next();
+    let reserved = RESERVED_PATHS
+        .iter()
+        .find(|reserved| reserved.strip_prefix('/') == first)?;
+    Some(format!("collides with {reserved}, a path of the server"))
+}

@@ -1,0 +1,73 @@
+//! Brings a room up to date with its world's cast, which may have been edited since the room last changed.
+
+use super::RoomRules;
+use parlor_model::likeness::NamesInTalk;
+use parlor_model::room::{MemberStanding, Room, RoomMember};
+use parlor_model::{Slug, World};
+use uuid::Uuid;
+
+impl RoomRules {
+    /// Gives the characters their current names. One that has left the world leaves the table until it is back.
+    pub fn follow_cast(room: &mut Room, world: &World) {
+        follow_names(room, world);
+        // Bots come and go all the time, and a room waits for them.
+        if !world.has_bots() {
+            follow_departures(room, world);
+        }
+    }
+}
+
+/// The slug of a member who is a character of the world. A companion is somebody's own copy, with a name of its own.
+fn slug_of(member: &RoomMember) -> Option<&Slug> {
+    let character = member.character.as_ref()?;
+    character.companion.is_none().then_some(&character.slug)
+}
+
+/// A person gives way to a character whom everybody can see, as they do when they sit down. Otherwise it is the renamed
+/// character who gets a number.
+fn follow_names(room: &mut Room, world: &World) {
+    let renamed: Vec<_> = (room.members.iter())
+        .filter_map(|member| {
+            let me = world.character(slug_of(member)?)?;
+            (me.name != member.name && me.is_for(Some(room.owner))).then_some((member.seat, me))
+        })
+        .collect();
+    if renamed.is_empty() {
+        return;
+    }
+
+    // Characters who have swapped their names free them for each other in the first round.
+    for (seat, me) in renamed.iter().chain(&renamed) {
+        let keeps_name =
+            |other: &&RoomMember| other.seat != *seat && !(other.is_person() && me.is_public());
+        let taken = room
+            .members
+            .iter()
+            .filter(keeps_name)
+            .map(|other| other.name.as_str());
+        let name = NamesInTalk::of(taken).take(&me.name);
+        room.rename(*seat, name);
+    }
+    RoomRules::tell_apart(room);
+}
+
+fn follow_departures(room: &mut Room, world: &World) {
+    let missing = &mut room.state.missing;
+    for member in &mut room.members {
+        // A character that a person has just made, whose slug is an id, may not have reached this process yet.
+        let is_gone = slug_of(member).is_some_and(|slug| {
+            world.character(slug).is_none() && slug.as_str().parse::<Uuid>().is_err()
+        });
+        let was_missing = missing.contains(&member.seat);
+
+        if is_gone && member.standing == MemberStanding::Seated {
+            member.standing = MemberStanding::Away;
+            missing.extend((!was_missing).then_some(member.seat));
+        } else if !is_gone && was_missing {
+            missing.retain(|seat| *seat != member.seat);
+            if member.standing == MemberStanding::Away {
+                member.standing = MemberStanding::Seated;
+            }
+        }
+    }
+}

@@ -1,0 +1,133 @@
+//! GML: `graph [ node [ id 1 label "Ann" ] edge [ source 1 target 2 ] ]`.
+
+use super::builder::{Edge, GraphBuilder, Nodes};
+use super::cells::weight;
+use super::starts_with_word;
+use parlor_import::markup::unescaped;
+
+const DEPTH_MAX: usize = 64;
+
+/// True if the text starts like GML: `graph [`, possibly after comments and a creator line.
+pub(super) fn is_gml(text: &str) -> bool {
+    let lines = text.split(['\n', '\r']).map(str::trim);
+    let mut lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
+    let first = lines
+        .find(|line| !starts_with_word(line, "creator ") && !starts_with_word(line, "version "));
+    let Some(first) = first.filter(|first| starts_with_word(first, "graph")) else {
+        return false;
+    };
+    let rest = first["graph".len()..].trim_start();
+    rest.starts_with('[')
+        || rest.is_empty() && lines.next().is_some_and(|line| line.starts_with('['))
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum GmlToken<'a> {
+    Open,
+    Close,
+    /// A key or a number.
+    Word(&'a str),
+    Text(&'a str),
+}
+
+/// A node or an edge that is being read.
+#[derive(Default)]
+struct GmlItem {
+    id: Option<String>,
+    label: Option<String>,
+    source: Option<String>,
+    target: Option<String>,
+    weight: Option<f64>,
+}
+
+pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
+    let mut nodes = Nodes::default();
+    let mut edges = Vec::new();
+    // The keys of the lists that are open.
+    let mut open: Vec<&str> = Vec::new();
+    let mut item = GmlItem::default();
+    let mut is_directed = false;
+
+    while let Some(token) = next_token(&mut text) {
+        let key = match token {
+            GmlToken::Close => {
+                match open.pop() {
+                    Some("node") if open.len() == 1 => {
+                        let id = item.id.take().ok_or("a node has no id")?;
+                        nodes.add(&id, item.label.take());
+                    }
+                    Some("edge") if open.len() == 1 => {
+                        let ends = item.source.take().zip(item.target.take());
+                        let ends = ends.ok_or("an edge has no source or no target")?;
+                        edges.push((ends, item.weight));
+                    }
+                    None => return Err("a ']' closes nothing".to_owned()),
+                    Some(_) => {}
+                }
+                continue;
+            }
+            GmlToken::Word(key) => key,
+            GmlToken::Open | GmlToken::Text(_) => {
+                return Err("this is not GML: a value has no key".to_owned());
+            }
+        };
+
+        let value = match next_token(&mut text) {
+            Some(GmlToken::Open) if open.len() < DEPTH_MAX => {
+                if open.len() == 1 {
+                    item = GmlItem::default();
+                }
+                open.push(key);
+                continue;
+            }
+            Some(GmlToken::Word(value)) => value.to_owned(),
+            Some(GmlToken::Text(value)) => unescaped(value).into_owned(),
+            _ => return Err(format!("the key '{key}' has no value")),
+        };
+
+        match (open.as_slice(), key) {
+            (["graph"], "directed") => is_directed = value == "1",
+            ([_, _], "id") => item.id = Some(value),
+            ([_, _], "label" | "name") => item.label = Some(value),
+            ([_, _], "source") => item.source = Some(value),
+            ([_, _], "target") => item.target = Some(value),
+            ([_, _], "weight") => item.weight = weight(&value),
+            ([_, _], "value") => item.weight = item.weight.or(weight(&value)),
+            _ => {}
+        }
+    }
+
+    if !open.is_empty() {
+        return Err("it ends in the middle of a list".to_owned());
+    }
+    let edges = edges.into_iter().map(|((source, target), weight)| Edge {
+        weight,
+        source,
+        target,
+        is_mutual: !is_directed,
+    });
+    nodes.connect(edges, graph)
+}
+
+/// Takes the next token off the text.
+fn next_token<'a>(text: &mut &'a str) -> Option<GmlToken<'a>> {
+    let mut start = text.trim_start();
+    while start.starts_with('#') {
+        start = start[start.find(['\n', '\r'])?..].trim_start();
+    }
+    let (token, rest) = match start.chars().next()? {
+        '[' => (GmlToken::Open, &start[1..]),
+        ']' => (GmlToken::Close, &start[1..]),
+        '"' => {
+            let (inside, rest) = start[1..].split_once('"').unwrap_or((&start[1..], ""));
+            (GmlToken::Text(inside), rest)
+        }
+        _ => {
+            let is_end = |c: char| c.is_whitespace() || c == '[' || c == ']';
+            let end = start.find(is_end).unwrap_or(start.len());
+            (GmlToken::Word(&start[..end]), &start[end..])
+        }
+    };
+    *text = rest;
+    Some(token)
+}

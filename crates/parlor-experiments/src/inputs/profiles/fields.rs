@@ -1,0 +1,324 @@
+//! Identifies the columns of a profiles file by their headings.
+
+use super::{ProfileRecord, plain_name, values};
+use crate::inputs::network::cells::{is_missing, plain};
+
+/// Headings for an account's name, the likeliest to be unique first.
+const NAMES: [&str; 13] = [
+    "username",
+    "handle",
+    "screenname",
+    "name",
+    "account",
+    "user",
+    "agent",
+    "realname",
+    "fullname",
+    "agentid",
+    "userid",
+    "id",
+    "label",
+];
+/// The headings in [`NAMES`] whose columns hold ids.
+const IDS: [&str; 3] = ["agentid", "userid", "id"];
+/// Words in other headings that announce ids: `new_id`, `Node`, `vertex name`.
+const ID_WORDS: [&str; 8] = [
+    "id",
+    "ids",
+    "uid",
+    "idx",
+    "identifier",
+    "node",
+    "nodeid",
+    "vertex",
+];
+/// Words in the headings of numbers that may differ for all accounts, but identify nobody.
+const MEASURE_WORDS: [&str; 20] = [
+    "rank",
+    "ranking",
+    "order",
+    "score",
+    "count",
+    "degree",
+    "indegree",
+    "outdegree",
+    "centrality",
+    "followers",
+    "friends",
+    "posts",
+    "views",
+    "likes",
+    "days",
+    "years",
+    "seniority",
+    "tenure",
+    "level",
+    "size",
+];
+/// Headings for a persona, the most detailed first.
+const PERSONAS: [&str; 6] = [
+    "persona",
+    "userchar",
+    "userprofile",
+    "profile",
+    "description",
+    "bio",
+];
+/// Headings for facts that are prepended to the persona.
+const FACTS: [&str; 6] = [
+    "age",
+    "gender",
+    "country",
+    "profession",
+    "occupation",
+    "mbti",
+];
+
+/// The other fields that a profile may have.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum ProfileField {
+    Group,
+    Interests,
+    Activity,
+    Opinion,
+    Threshold,
+    Following,
+    Texts,
+}
+
+/// The headings of each [`ProfileField`], in their order.
+const FIELDS: [&[&str]; 7] = [
+    &["group", "groups"],
+    &["interests", "interest", "interestedtopics", "topics"],
+    &["activity"],
+    &["opinion"],
+    &["threshold"],
+    &["followingagentidlist", "following", "follows"],
+    &["previoustweets", "texts"],
+];
+
+/// What a column's heading says about whether its values identify accounts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum ColumnRole {
+    /// Names or ids.
+    Id,
+    Unknown,
+    /// Row numbers, as pandas and R write them.
+    Index,
+    Measure,
+}
+
+/// Which column of a table holds which field.
+pub(super) struct ProfileLayout {
+    /// The column that the accounts are called by.
+    pub(super) name: Option<usize>,
+    /// The columns that have one of the headings in [`NAMES`], in that order.
+    pub(super) names: Vec<usize>,
+    /// One for each column.
+    pub(super) roles: Vec<ColumnRole>,
+    /// Columns of ids, as opposed to names.
+    pub(super) ids: Vec<usize>,
+    /// Whether the follows are OASIS's lists of row numbers.
+    pub(super) follows_by_number: bool,
+    has_followers: bool,
+    /// Columns that each hold the interest in one topic: `interests.health`.
+    pub(super) topics: Vec<(usize, String)>,
+    /// All columns that are used, from left to right.
+    pub(super) used: Vec<usize>,
+    /// Whether the personas are self-descriptions, as in OASIS's Twitter profiles.
+    pub(super) has_self_descriptions: bool,
+    personas: Vec<usize>,
+    facts: Vec<(usize, &'static str)>,
+    fields: [Option<usize>; 7],
+}
+
+impl ProfileLayout {
+    pub(super) fn find(headings: &[String]) -> Self {
+        let words: Vec<String> = headings.iter().map(|heading| word(heading)).collect();
+        let column = |name: &str| words.iter().position(|word| word == name);
+        let names: Vec<usize> = NAMES.into_iter().filter_map(column).collect();
+        let topics = headings.iter().enumerate().filter(|(column, _)| {
+            !FIELDS[ProfileField::Interests as usize].contains(&words[*column].as_str())
+        });
+
+        let is_index = |column: &usize| match words[*column].as_str() {
+            "" => *column == 0,
+            // R renames an empty heading to "X".
+            "x" => *column < 2 && !words.iter().any(|word| word == "y"),
+            word => word == "index" || word.starts_with("unnamed0"),
+        };
+        let role = |column: usize| match role_of(&headings[column]) {
+            _ if names.contains(&column) => ColumnRole::Id,
+            _ if is_index(&column) => ColumnRole::Index,
+            role => role,
+        };
+        let roles: Vec<ColumnRole> = (0..words.len()).map(role).collect();
+        let is_other_id = |it: &usize| roles[*it] == ColumnRole::Id && !names.contains(it);
+        let other_ids = (0..words.len()).filter(is_other_id);
+
+        let mut layout = Self {
+            name: names.first().copied(),
+            ids: IDS
+                .into_iter()
+                .filter_map(column)
+                .chain(other_ids)
+                .collect(),
+            names,
+            roles,
+            follows_by_number: column("followingagentidlist").is_some(),
+            has_followers: column("followers").is_some(),
+            topics: topics
+                .filter_map(|(column, heading)| Some((column, topic_of(heading)?)))
+                .collect(),
+            used: Vec::new(),
+            has_self_descriptions: column("userchar").is_some(),
+            personas: PERSONAS.into_iter().filter_map(column).collect(),
+            facts: FACTS
+                .into_iter()
+                .filter_map(|fact| Some((column(fact)?, fact)))
+                .collect(),
+            fields: FIELDS.map(|names| names.iter().find_map(|name| column(name))),
+        };
+
+        layout.used = (layout.name.into_iter())
+            .chain(layout.personas.first().copied())
+            .chain(layout.topics.iter().map(|(column, _)| *column))
+            .chain(layout.facts.iter().map(|(column, _)| *column))
+            .chain(layout.fields.into_iter().flatten())
+            .collect();
+        layout.used.sort_unstable();
+        layout
+    }
+
+    /// How many headings are recognised.
+    pub(super) fn known(&self) -> usize {
+        self.used.len() + usize::from(self.name.is_none() && !self.ids.is_empty())
+    }
+
+    /// Whether a column holds one of a profile's fields.
+    pub(super) fn has_use(&self, column: usize) -> bool {
+        self.used.contains(&column) || self.personas.contains(&column)
+    }
+
+    /// Without a heading for names, calls the accounts by the `chosen` column, or else by the likeliest that differs
+    /// for all of them. A table without any known heading may have no headings at all, and gets no names.
+    pub(super) fn find_name(&mut self, records: &[ProfileRecord], chosen: Option<usize>) {
+        let is_candidate = |column: &usize| {
+            self.known() > 0
+                && !self.has_use(*column)
+                && self.roles[*column] != ColumnRole::Measure
+                && is_unique(records, *column)
+        };
+        let candidates = (0..self.roles.len()).filter(is_candidate);
+        self.name = chosen.or_else(|| candidates.min_by_key(|column| self.roles[*column]));
+        self.used.extend(self.name);
+        self.used.sort_unstable();
+    }
+
+    /// Whether a column of ids or row numbers distinguishes people with the same name.
+    pub(super) fn tells_apart(&self, records: &[ProfileRecord]) -> bool {
+        let indexes = (0..self.roles.len()).filter(|it| self.roles[*it] == ColumnRole::Index);
+        let mut ids = self.ids.iter().copied().chain(indexes);
+        self.name.is_some_and(|name| !self.ids.contains(&name))
+            && ids.any(|column| is_unique(records, column))
+    }
+
+    /// Stops using the column of follows if it holds counts rather than accounts, and returns that column.
+    pub(super) fn drop_counts(&mut self, records: &[ProfileRecord]) -> Option<usize> {
+        let column =
+            self.fields[ProfileField::Following as usize].filter(|_| !self.follows_by_number)?;
+        let cells = || {
+            records
+                .iter()
+                .map(|record| record.cell(column))
+                .filter(|cell| !is_missing(cell))
+        };
+        let names_all = |ids: &usize| {
+            let ids: foldhash::HashSet<_> = records
+                .iter()
+                .map(|record| plain(record.cell(*ids)))
+                .collect();
+            cells()
+                .flat_map(|cell| cell.split(','))
+                .all(|cell| ids.contains(&plain(cell)))
+        };
+
+        cells().next()?;
+        if !cells().all(values::is_count)
+            || !self.has_followers && self.ids.iter().chain(&self.name).any(names_all)
+        {
+            return None;
+        }
+
+        self.used.retain(|used| *used != column);
+        self.fields[ProfileField::Following as usize].take()
+    }
+
+    /// Empty if the file has no such column.
+    pub(super) fn cell<'r>(&self, record: &'r ProfileRecord, field: ProfileField) -> &'r str {
+        self.fields[field as usize].map_or("", |column| record.cell(column))
+    }
+
+    /// The facts that the file has a column for, but this profile lacks.
+    pub(super) fn missing_facts(
+        &self,
+        record: &ProfileRecord,
+    ) -> impl Iterator<Item = &'static str> {
+        let facts = self.facts.iter();
+        facts.filter_map(|(column, fact)| is_missing(record.cell(*column)).then_some(*fact))
+    }
+
+    /// A profile's most detailed persona, prefixed with its facts.
+    pub(super) fn persona(&self, record: &ProfileRecord) -> String {
+        let filled = |column: usize| Some(record.cell(column)).filter(|cell| !is_missing(cell));
+        let persona = self.personas.iter().find_map(|column| filled(*column));
+        let facts = self
+            .facts
+            .iter()
+            .filter_map(|(column, fact)| Some(format!("{fact}: {}", plain(filled(*column)?))));
+        let facts = facts.collect::<Vec<_>>().join(", ");
+        match persona {
+            Some(persona) if !facts.is_empty() => format!("({facts}) {persona}"),
+            Some(persona) => persona.to_owned(),
+            None if self.personas.is_empty() => facts,
+            None => String::new(),
+        }
+    }
+}
+
+fn is_unique(records: &[ProfileRecord], column: usize) -> bool {
+    let mut seen = foldhash::HashSet::default();
+    records
+        .iter()
+        .all(|record| seen.insert(record.cell(column)))
+}
+
+/// The role of a column that has none of the known headings.
+fn role_of(heading: &str) -> ColumnRole {
+    let lower = heading.to_lowercase();
+    let words: Vec<&str> = lower.split(|c: char| !c.is_alphanumeric()).collect();
+    let has_any = |known: &[&str]| words.iter().any(|word| known.contains(word));
+    if has_any(&MEASURE_WORDS) {
+        ColumnRole::Measure
+    } else if has_any(&ID_WORDS) || heading.ends_with("Id") || heading.ends_with("ID") {
+        ColumnRole::Id
+    } else {
+        ColumnRole::Unknown
+    }
+}
+
+/// A heading's letters and digits in lower case, without a unit or a remark in brackets.
+fn word(heading: &str) -> String {
+    let bare = heading.split(['(', '[']).next().unwrap_or_default();
+    plain_name(bare)
+        .chars()
+        .filter(|c| c.is_alphanumeric())
+        .collect()
+}
+
+/// The topic of a heading such as `interests.health` or `interest_health`.
+fn topic_of(heading: &str) -> Option<String> {
+    let (start, topic) = heading.trim().split_once(['.', '_', ':', ' ', '-'])?;
+    let is_interest = ["interest", "interests"].contains(&start.to_lowercase().as_str());
+    (is_interest && !topic.trim().is_empty()).then(|| topic.trim().to_owned())
+}

@@ -1,0 +1,411 @@
+//! Determines which column of the profiles a network uses to refer to accounts.
+//!
+//! A column fits if it holds every name in the network. Small numbers can fit by chance, so headings decide between
+//! columns that fit, and two that are equally likely are refused.
+
+use super::fields::ColumnRole;
+use super::identifiers::{IdColumn, IdSource, POSITIONS};
+use super::{Profiles, name_key};
+use crate::inputs::network::cells::{is_digits, whole_number};
+use foldhash::HashMap;
+use parlor_model::text::{grouped, shorten};
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+
+/// Where the names in a network come from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum NameOrigin {
+    NetworkFile,
+    /// The profiles' own lists of follows.
+    Lists,
+    /// OASIS's lists, which are known to hold row numbers.
+    OasisLists,
+}
+
+/// One way of referring to accounts, applied to the names in a network.
+#[derive(Clone)]
+pub(super) struct AccountNaming {
+    /// The account for each of the network's names.
+    pub(super) places: Vec<Option<u32>>,
+    /// How many of the network's names match no account.
+    pub(super) misses: usize,
+    /// The network's names that match several accounts. They count among the misses.
+    pub(super) ambiguous: BTreeSet<String>,
+    /// `None` for the rows' positions.
+    role: Option<ColumnRole>,
+    /// True if the column is the one that the accounts are called by.
+    pub(super) is_by_name: bool,
+    /// A description for the user: `the column 'id'`.
+    pub(super) title: String,
+    /// The line that asks for this naming.
+    pub(super) setting: String,
+    /// What may be wrong with this choice.
+    pub(super) doubt: Option<String>,
+    /// The accounts' numbers in the file's order, if all have one.
+    numbers: Option<Vec<u64>>,
+}
+
+impl AccountNaming {
+    /// `cells` holds each account's name. One that is there twice identifies nobody.
+    fn new(cells: &[&str], wanted: &[&str]) -> Self {
+        let index = |key: fn(&str) -> Option<String>| {
+            let mut accounts = HashMap::default();
+            for (key, account) in cells.iter().map(|cell| key(cell)).zip(0_u32..) {
+                let Some(key) = key else { continue };
+                let entry = accounts.entry(key);
+                entry.and_modify(|it| *it = None).or_insert(Some(account));
+            }
+            accounts
+        };
+        let by_name = index(|cell| Some(name_key(cell)));
+        let by_number = LazyCell::new(|| index(number_key));
+        let look_up = |name: &str| {
+            let exact = by_name.get(&name_key(name));
+            exact
+                .or_else(|| number_key(name).and_then(|key| by_number.get(&key)))
+                .copied()
+        };
+
+        let mut places = Vec::with_capacity(wanted.len());
+        let mut ambiguous = BTreeSet::new();
+        for name in wanted {
+            let found = look_up(name);
+            if found == Some(None) {
+                ambiguous.insert((*name).to_owned());
+            }
+            places.push(found.flatten());
+        }
+
+        Self {
+            ambiguous,
+            misses: places.iter().filter(|place| place.is_none()).count(),
+            places,
+            role: None,
+            is_by_name: false,
+            title: String::new(),
+            setting: String::new(),
+            doubt: None,
+            numbers: cells
+                .iter()
+                .map(|it| number_key(it)?.parse().ok())
+                .collect(),
+        }
+    }
+
+    /// Says why a name of the network identifies no account.
+    pub(super) fn lack_of(&self, name: &str) -> &'static str {
+        if self.ambiguous.contains(name) {
+            "more than one profile"
+        } else {
+            "no profile"
+        }
+    }
+
+    pub(super) fn hits(&self) -> usize {
+        self.places.len() - self.misses
+    }
+
+    /// Whether it matches at least half of the network's names, or half of the profiles.
+    pub(super) fn matches_most(&self, profiles: usize) -> bool {
+        self.hits() > 0 && self.hits() * 2 >= self.places.len().min(profiles)
+    }
+
+    /// Whether accounts are identified by numbers from the file. An unknown number then means that a row was removed.
+    pub(super) fn is_by_id(&self) -> bool {
+        self.role.is_some() && self.numbers.is_some()
+    }
+
+    /// Whether its numbers are just the rows' positions, counted from `start`.
+    fn counts_from(&self, start: u64) -> bool {
+        self.numbers
+            .as_ref()
+            .is_some_and(|all| all.iter().zip(start..).all(|(own, row)| *own == row))
+    }
+
+    /// Says how the network was joined, unless that was plainly by name, and what may be wrong with it.
+    pub(super) fn notes(&self) -> impl Iterator<Item = String> {
+        let is_plain = self.has_role(ColumnRole::Id) && self.is_by_name;
+        let counts_rows = self.role.is_some() && (self.counts_from(0) || self.counts_from(1));
+        let remark = if counts_rows {
+            ", which holds their positions"
+        } else {
+            ""
+        };
+        let how = format!("the profiles are joined by {}{remark}", self.title);
+        (!is_plain)
+            .then_some(how)
+            .into_iter()
+            .chain(self.doubt.clone())
+    }
+
+    /// Describes the join for a study's methods.
+    pub(super) fn in_words(&self) -> String {
+        let mut words = format!("It was joined to the profiles by {}", self.title);
+        if self.role.is_none() && self.doubt.is_some() {
+            words += ", which was a guess";
+        }
+        if self.misses > 0 {
+            words += &format!(
+                ", and {} of its accounts were left out for lack of a profile",
+                grouped(self.misses)
+            );
+        }
+        words + "."
+    }
+
+    fn has_role(&self, role: ColumnRole) -> bool {
+        self.role == Some(role)
+    }
+}
+
+/// A whole number in one spelling, so that `2`, `2.0` and `002` are equal.
+pub(super) fn number_key(name: &str) -> Option<String> {
+    let digits = whole_number(name).or_else(|| is_digits(name).then(|| name.into()))?;
+    let bare = digits.trim_start_matches('0');
+    Some(if bare.is_empty() { "0" } else { bare }.to_owned())
+}
+
+impl Profiles {
+    /// Finds out how `wanted`, the distinct names in a network, refer to the profiles. The result may miss some of
+    /// them. An error says why the two can't be joined, and which setting decides.
+    pub(super) fn naming(
+        &self,
+        wanted: &[&str],
+        origin: NameOrigin,
+    ) -> Result<AccountNaming, String> {
+        match self.chosen_id {
+            Some(IdSource::Position(start)) => return Ok(self.by_position(start, wanted)),
+            Some(IdSource::Column(_)) => return Ok(self.by_column(&self.id_columns[0], wanted)),
+            None => {}
+        }
+
+        let mut all = Vec::new();
+        for column in &self.id_columns {
+            let naming = self.by_column(column, wanted);
+            // Words don't fit by chance, so other columns that repeat them, such as 'partner', need no look.
+            if naming.misses == 0
+                && column.role == ColumnRole::Id
+                && !wanted.iter().all(|name| number_key(name).is_some())
+            {
+                return Ok(naming);
+            }
+            all.push(naming);
+        }
+
+        let index = take_index(&mut all);
+        if origin == NameOrigin::OasisLists {
+            all.retain(|naming| naming.has_role(ColumnRole::Id));
+            let fitting = all.iter().find(|naming| naming.misses == 0);
+            if let Some(naming) = index.as_ref().or(fitting) {
+                return Ok(naming.clone());
+            }
+        }
+        all.extend(index);
+
+        let mut naming = match fitting(&all)? {
+            Some(naming) => self.unless_contested(naming, &all)?,
+            None => self.without_fit(&all, wanted, origin)?,
+        };
+        let is_rival = |other: &&AccountNaming| other.misses == 0 && other.places != naming.places;
+        if let Some(rival) = all.iter().find(is_rival) {
+            naming.doubt.get_or_insert(format!(
+                "{} holds the same numbers in another order: write {} under [population] if they go by it",
+                rival.title, rival.setting
+            ));
+        }
+        Ok(naming)
+    }
+
+    /// Accepts a column that holds all names, unless a likelier one holds most of them. Row numbers fit any small ids,
+    /// so they must not win only because a profile is missing.
+    fn unless_contested(
+        &self,
+        fitting: &AccountNaming,
+        all: &[AccountNaming],
+    ) -> Result<AccountNaming, String> {
+        let is_likelier = |other: &AccountNaming| match (fitting.role, other.role) {
+            (Some(ColumnRole::Index | ColumnRole::Unknown), Some(ColumnRole::Id))
+            | (Some(ColumnRole::Index), Some(ColumnRole::Unknown)) => !other.counts_from(1),
+            _ => false,
+        };
+        let disagrees = |other: &AccountNaming| {
+            let mut both = other.places.iter().zip(&fitting.places);
+            both.any(|(one, other)| one.is_some() && one != other)
+        };
+
+        let mut others = all.iter();
+        match others.find(|it| is_likelier(it) && self.is_near(it) && disagrees(it)) {
+            Some(other) => Err(format!(
+                "{} of the profiles holds {} of the network's {} names, and {} holds all of them, perhaps by chance: under [population], write {} or {}",
+                other.title,
+                other.hits(),
+                other.places.len(),
+                fitting.title,
+                other.setting,
+                fitting.setting
+            )),
+            None => Ok(fitting.clone()),
+        }
+    }
+
+    /// Whether a column holds so many of the network's names that it is probably the one that was meant.
+    fn is_near(&self, naming: &AccountNaming) -> bool {
+        match naming.role {
+            Some(ColumnRole::Id) => naming.matches_most(self.accounts.len()),
+            Some(ColumnRole::Index) => naming.hits() > 0,
+            Some(ColumnRole::Unknown) => naming.misses * 10 <= naming.places.len(),
+            Some(ColumnRole::Measure) | None => false,
+        }
+    }
+
+    /// Chooses when no column of ids holds all names: one that holds most of them, or else the rows' positions. Those
+    /// are used only if the file has no numbers of its own, because rows may have been sorted or removed.
+    fn without_fit(
+        &self,
+        all: &[AccountNaming],
+        wanted: &[&str],
+        origin: NameOrigin,
+    ) -> Result<AccountNaming, String> {
+        let is_near = |naming: &&AccountNaming| self.is_near(naming);
+        let near = all.iter().filter(is_near).min_by_key(|it| it.misses);
+
+        // Ids that merely count the rows from 1 can't be meant by a network that counts from 0.
+        let mut by_position = self.by_position(0, wanted);
+        let has_index = all
+            .iter()
+            .any(|it| it.has_role(ColumnRole::Index) && it.is_by_id());
+        let is_by_position = match near {
+            _ if has_index => false,
+            Some(near) => near.counts_from(1) && by_position.misses == 0,
+            None => by_position.misses == 0 || origin == NameOrigin::OasisLists,
+        };
+        if is_by_position {
+            by_position.doubt = Some(self.doubt_about_positions(all, wanted));
+            return Ok(by_position);
+        }
+
+        // A few misspelled names are better reported one by one.
+        let has_words = |it: &&AccountNaming| it.numbers.is_none() && it.hits() > 0;
+        let by_words = || all.iter().filter(has_words).min_by_key(|it| it.misses);
+        let has_namesakes = wanted
+            .iter()
+            .any(|it| self.namesakes.contains_key(&name_key(it)));
+        let by_names = all.first().filter(|_| has_namesakes);
+        let best = near.or_else(by_words).or(by_names);
+        best.cloned().ok_or_else(|| self.refusal(all, wanted))
+    }
+
+    fn doubt_about_positions(&self, all: &[AccountNaming], wanted: &[&str]) -> String {
+        let other = match all.iter().find(|naming| naming.misses == 0) {
+            Some(other) => format!("{} if they go by {}", other.setting, other.title),
+            None if self.by_position(1, wanted).misses == 0 => format!(
+                "id_column = \"{}\" if they count from 1, since none of them is 0",
+                POSITIONS[1]
+            ),
+            None => "'id_column' if a column holds them".to_owned(),
+        };
+        format!(
+            "no column of ids holds the numbers, so the join is a guess, and wrong if rows were sorted or taken out: under [population], write {other}"
+        )
+    }
+
+    fn refusal(&self, all: &[AccountNaming], wanted: &[&str]) -> String {
+        let examples = shorten(&wanted[..wanted.len().min(3)].join(", "), 80);
+        let by_position = self.by_position(1, wanted);
+        let fitting = all.iter().chain([&by_position]).filter(|it| it.misses == 0);
+        let mut remedies: Vec<String> = fitting
+            .map(|it| format!("{} to join by {}", it.setting, it.title))
+            .collect();
+        if remedies.is_empty() {
+            remedies.push(format!(
+                "'id_column' with the column that does, or with \"{}\" to join by position",
+                POSITIONS[0]
+            ));
+        }
+        format!(
+            "no column of ids in the profiles holds the network's names ({examples}): under [population], write {}",
+            remedies.join(", or ")
+        )
+    }
+
+    fn by_column(&self, column: &IdColumn, wanted: &[&str]) -> AccountNaming {
+        let cells: Vec<&str> = if column.cells.is_empty() {
+            // A name that several accounts share identifies none of them.
+            let is_shared = |name: &str| {
+                !self.namesakes.is_empty() && self.namesakes.contains_key(&name_key(name))
+            };
+            let names = self.accounts.iter().map(|own| own.name.as_str());
+            names
+                .map(|it| if is_shared(it) { "" } else { it })
+                .collect()
+        } else {
+            column.cells.iter().map(String::as_str).collect()
+        };
+        AccountNaming {
+            role: Some(column.role),
+            is_by_name: column.cells.is_empty(),
+            title: column.title(),
+            setting: column.setting(),
+            ..AccountNaming::new(&cells, wanted)
+        }
+    }
+
+    fn by_position(&self, start: usize, wanted: &[&str]) -> AccountNaming {
+        let rows = (start..).take(self.accounts.len());
+        let rows: Vec<String> = rows.map(|row| row.to_string()).collect();
+        AccountNaming {
+            title: format!("position (the first profile is {start})"),
+            setting: format!("id_column = \"{}\"", POSITIONS[start]),
+            ..AccountNaming::new(&Vec::from_iter(rows.iter().map(String::as_str)), wanted)
+        }
+    }
+}
+
+/// The column that holds all names, if there is one. Columns of ids go before all others, and a measure such as a rank
+/// is never taken. Fails if the likeliest columns lead to different networks.
+fn fitting(all: &[AccountNaming]) -> Result<Option<&AccountNaming>, String> {
+    let with_roles = |roles: &[ColumnRole]| -> Vec<&AccountNaming> {
+        let fits =
+            |it: &&AccountNaming| it.misses == 0 && roles.iter().any(|role| it.has_role(*role));
+        all.iter().filter(fits).collect()
+    };
+    let mut likeliest = with_roles(&[ColumnRole::Id]);
+    if likeliest.is_empty() {
+        likeliest = with_roles(&[ColumnRole::Index, ColumnRole::Unknown]);
+    }
+
+    let Some(first) = likeliest.first() else {
+        return Ok(None);
+    };
+    match likeliest.iter().find(|other| other.places != first.places) {
+        Some(other) => Err(format!(
+            "{} and {} of the profiles both hold the network's names, in different orders: under [population], write {} or {}",
+            first.title, other.title, first.setting, other.setting
+        )),
+        None => Ok(Some(first)),
+    }
+}
+
+/// Removes the columns of row numbers, and returns the one that counts. pandas and R add one each time they save. The
+/// first is used, unless it merely numbers the remaining rows and an older one matches.
+fn take_index(all: &mut Vec<AccountNaming>) -> Option<AccountNaming> {
+    let is_index = |it: &mut AccountNaming| it.has_role(ColumnRole::Index) && it.is_by_id();
+    let indexes: Vec<_> = all.extract_if(.., is_index).collect();
+    let mut indexes = indexes.into_iter();
+    let mut chosen = indexes.next()?;
+
+    if let Some(mut other) = indexes.find(|other| other.numbers != chosen.numbers) {
+        let is_filtered =
+            other.misses == 0 && other.numbers.as_ref().is_some_and(|all| all.is_sorted());
+        if chosen.counts_from(1) && other.misses <= chosen.misses
+            || chosen.counts_from(0) && (chosen.misses > 0 || is_filtered)
+        {
+            std::mem::swap(&mut chosen, &mut other);
+        }
+        chosen.doubt = Some(format!(
+            "the profiles have two indexes: write {} under [population] if the numbers go by {}",
+            other.setting, other.title
+        ));
+    }
+    Some(chosen)
+}

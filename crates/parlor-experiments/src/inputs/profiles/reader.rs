@@ -1,0 +1,368 @@
+//! Turns the rows of a profiles file into accounts, and finds what is wrong with them.
+
+use super::fields::{ProfileField, ProfileLayout};
+use super::identifiers::{IdColumn, IdSource};
+use super::naming::NameOrigin;
+use super::records::ProfileTable;
+use super::{AccountProfile, LineFinding, ProfileRecord, Profiles, name_key, plain_name, values};
+use crate::inputs::network::cells::{entries, is_missing, is_nobody, whole_number};
+use crate::inputs::network::{ACCOUNTS_MAX, ColumnChoice, NAME_BYTES_MAX, composed};
+use foldhash::HashMap;
+use indexmap::IndexMap;
+use parlor_model::text::{searchable, shorten};
+use std::sync::Arc;
+
+const GROUPS_MAX: usize = 200;
+const TOPICS_MAX: usize = 2_000;
+
+/// Returns the usable profiles, and `problems` together with those that are found here.
+pub(super) fn read(
+    table: ProfileTable,
+    id_column: Option<&ColumnChoice>,
+    problems: Vec<LineFinding>,
+) -> (Profiles, Vec<LineFinding>) {
+    let mut reader = ProfileReader {
+        problems,
+        ..ProfileReader::default()
+    };
+    match reader.layout(&table, id_column) {
+        Ok((layout, name)) => reader.read(layout, name, table),
+        Err(problem) if reader.problems.is_empty() => reader.problems.push(problem),
+        Err(_) => {}
+    }
+    (reader.profiles, reader.problems)
+}
+
+#[derive(Default)]
+struct ProfileReader {
+    profiles: Profiles,
+    problems: Vec<LineFinding>,
+    /// Maps each plain name to its first spelling.
+    groups: IndexMap<String, String>,
+    topics: IndexMap<String, String>,
+    /// For each account, the names that its profile says it follows.
+    following: Vec<Vec<String>>,
+    /// True if ids distinguish the profiles, so that two of them may have the same name.
+    has_ids: bool,
+    renamed: Vec<LineFinding>,
+    /// For each fact that some profiles lack, a note on the first of them, and how many others there are.
+    missing_facts: IndexMap<&'static str, (LineFinding, usize)>,
+}
+
+impl ProfileReader {
+    /// The table's layout, and the column that the accounts are called by.
+    fn layout(
+        &mut self,
+        table: &ProfileTable,
+        id_column: Option<&ColumnChoice>,
+    ) -> Result<(ProfileLayout, usize), LineFinding> {
+        let mut layout = ProfileLayout::find(&table.headings);
+        let chosen = id_column.map(|choice| IdSource::chosen(choice, table));
+        self.profiles.chosen_id = chosen.transpose()?;
+        let chosen = match self.profiles.chosen_id {
+            Some(IdSource::Column(column)) => Some(column),
+            _ => None,
+        };
+        layout
+            .ids
+            .extend(chosen.filter(|it| !layout.names.contains(it)));
+
+        if layout.name.is_none() {
+            layout.find_name(&table.records, chosen);
+            self.profiles.notes.extend(layout.name.map(|column| {
+                let message = format!(
+                    "there are no names, so accounts are called by column {}",
+                    column + 1
+                );
+                LineFinding::new(
+                    table.line,
+                    message,
+                    "call the right column 'name' if that is wrong",
+                )
+            }));
+        }
+        let name = layout.name.ok_or_else(|| {
+            let headings = shorten(&table.headings.join(", "), 120);
+            let message = format!("no column names the accounts: there is only '{headings}'");
+            let help = "begin with the headings name,persona,group,interests,activity, of which only 'name' is \
+                        needed, or write 'id_column' under [population]";
+            LineFinding::new(table.line, message, help)
+        })?;
+        Ok((layout, name))
+    }
+
+    fn read(&mut self, mut layout: ProfileLayout, name: usize, table: ProfileTable) {
+        let heading = |column: &usize| table.headings[*column].clone();
+        if table.has_row_names {
+            let message =
+                "the headings are one cell short, so the first column is read as R's row names";
+            let help = "add the missing heading if it is not";
+            self.profiles
+                .notes
+                .push(LineFinding::new(table.line, message, help));
+        }
+        if let Some(column) = layout.drop_counts(&table.records) {
+            let message = format!(
+                "'{}' seems to hold counts, and is not used",
+                heading(&column)
+            );
+            let help = "write lists such as [2] if it says whom they follow";
+            self.profiles
+                .notes
+                .push(LineFinding::new(table.line, message, help));
+        }
+
+        self.has_ids = layout.tells_apart(&table.records);
+        self.profiles.id_columns = IdColumn::candidates(&layout, &table, self.profiles.chosen_id);
+        self.profiles.may_lack_personas = layout.has_self_descriptions;
+        self.profiles.used = layout.used.iter().map(heading).collect();
+        let unused = (0..table.headings.len()).filter(|column| !layout.used.contains(column));
+        self.profiles.unused = unused
+            .map(|column| heading(&column))
+            .filter(|name| !name.is_empty())
+            .collect();
+
+        for record in table.records {
+            if self.profiles.accounts.len() >= ACCOUNTS_MAX as usize {
+                let message = format!("there are more than {ACCOUNTS_MAX} profiles");
+                self.problem(record.line, message, "that is the limit");
+                break;
+            }
+            self.add(&layout, name, &record);
+        }
+
+        self.profiles.groups = self.groups.values().cloned().collect();
+        self.profiles.topics = self.topics.values().cloned().collect();
+        if self.profiles.accounts.len() < 2 && self.problems.is_empty() {
+            let message = "there are fewer than two profiles";
+            self.problem(table.line, message, "write one in each line");
+        }
+
+        self.report_gaps();
+        self.note_names();
+        let origin = if layout.follows_by_number {
+            NameOrigin::OasisLists
+        } else {
+            NameOrigin::Lists
+        };
+        let (follows, unknown_names) = self.profiles.own_network(&self.following, origin);
+        self.profiles.follows = follows.map(Arc::new);
+        self.problems.extend(unknown_names);
+    }
+
+    /// Notes the people who were renamed or may have no name, and groups that may be one.
+    fn note_names(&mut self) {
+        let Profiles {
+            accounts,
+            groups,
+            notes,
+            ..
+        } = &mut self.profiles;
+        notes.extend(
+            self.renamed
+                .first()
+                .map(|first| first.clone().and_others(self.renamed.len() - 1)),
+        );
+
+        let mut doubtful = accounts.iter().filter(|own| is_nobody(&own.name));
+        if let Some(first) = doubtful.next() {
+            let message = format!("'{}' is read as a name", first.name);
+            let note = LineFinding::new(
+                first.line,
+                message,
+                "write another if it is a missing value",
+            );
+            notes.push(note.and_others(doubtful.count()));
+        }
+
+        let mut by_letters = HashMap::default();
+        for (group, name) in groups.iter().enumerate() {
+            let letters = searchable(name).replace(|c: char| !c.is_alphanumeric(), "");
+            if let Some(other) = by_letters.insert(letters, name)
+                && let Some(first) = accounts.iter().find(|own| own.group == Some(group))
+            {
+                let message = format!("'{other}' and '{name}' are two groups");
+                notes.push(LineFinding::new(
+                    first.line,
+                    message,
+                    "spell them alike if they are one",
+                ));
+            }
+        }
+    }
+
+    fn problem(&mut self, line: usize, message: impl Into<String>, help: impl Into<String>) {
+        self.problems.push(LineFinding::new(line, message, help));
+    }
+
+    fn add(&mut self, layout: &ProfileLayout, name_column: usize, record: &ProfileRecord) {
+        let line = record.line;
+        let Some(name) = self.name(record.cell(name_column), line) else {
+            return;
+        };
+
+        let id_columns = self.profiles.id_columns.iter_mut();
+        for column in id_columns.filter(|column| column.index != name_column) {
+            column.cells.push(record.cell(column.index).to_owned());
+        }
+        for fact in layout.missing_facts(record) {
+            let entry = self.missing_facts.entry(fact);
+            entry
+                .and_modify(|(_, others)| *others += 1)
+                .or_insert_with(|| {
+                    let help = "fill it in, or a model is told nothing about it";
+                    (
+                        LineFinding::new(line, format!("'{name}' has no {fact}"), help),
+                        0,
+                    )
+                });
+        }
+
+        let cell = |field| layout.cell(record, field);
+        let mut number = |field, what, range| {
+            values::number(cell(field), what, range).unwrap_or_else(|(message, help)| {
+                self.problem(line, message, help);
+                None
+            })
+        };
+        let profile = AccountProfile {
+            line,
+            name,
+            persona: layout.persona(record),
+            texts: values::texts(cell(ProfileField::Texts))
+                .into_iter()
+                .map(Arc::from)
+                .collect(),
+            activity: number(ProfileField::Activity, "activity", 0.0..=100.0),
+            opinion: number(ProfileField::Opinion, "opinion", -1.0..=1.0),
+            threshold: number(ProfileField::Threshold, "threshold", 0.0..=1.0),
+            group: self.group(cell(ProfileField::Group), line),
+            interests: self.interests(layout, record),
+        };
+
+        self.following.push(entries(cell(ProfileField::Following)));
+        self.profiles.accounts.push(profile);
+    }
+
+    /// Validates and registers the name of a new account.
+    fn name(&mut self, name: &str, line: usize) -> Option<String> {
+        // R writes the id 100000 as 1e+05.
+        let number = whole_number(name).filter(|_| name.contains('e'));
+        let name = number.as_deref().unwrap_or(name);
+        let (name, key) = (composed(name), name_key(name));
+        if key.is_empty() {
+            let help = "write one, or take the line out";
+            self.problem(line, "this profile has no name", help);
+        } else if name.len() > NAME_BYTES_MAX {
+            let message = format!("the name has more than {NAME_BYTES_MAX} bytes");
+            self.problem(line, message, "write a shorter one");
+        } else if self.has_ids && self.profiles.by_name.contains_key(&key) {
+            let count = self.profiles.namesakes.entry(key).or_insert(1);
+            *count += 1;
+            let own = format!("{name} ({count})");
+            let message = format!("another '{name}' with an id of their own is called '{own}'");
+            self.renamed.push(LineFinding::new(
+                line,
+                message,
+                "take the line out if they are one",
+            ));
+            return self.name(&own, line);
+        } else if let Some(first) = self.profiles.by_name.get(&key) {
+            let first = self.profiles.accounts[*first as usize].line;
+            let message = format!("'{name}' is there twice, first in line {first}");
+            let help = "give each a name of its own, or add a column 'id'";
+            self.problem(line, message, help);
+        } else {
+            let place = u32::try_from(self.profiles.accounts.len()).ok()?;
+            self.profiles.by_name.insert(key, place);
+            return Some(name);
+        }
+        None
+    }
+
+    fn group(&mut self, name: &str, line: usize) -> Option<usize> {
+        // A control group may well be called "None".
+        if is_missing(name) && name != "None" {
+            return None;
+        }
+        let place = place_in(&mut self.groups, name, GROUPS_MAX);
+        if place.is_none() {
+            let message = format!("there are more than {GROUPS_MAX} groups");
+            self.problem(line, message, "merge some, or rename the column");
+        }
+        // Avoids also reporting the group as missing.
+        place.or(Some(0))
+    }
+
+    fn interests(&mut self, layout: &ProfileLayout, record: &ProfileRecord) -> Vec<(usize, f32)> {
+        let listed = layout.cell(record, ProfileField::Interests);
+        let own = layout.topics.iter().filter_map(|(column, topic)| {
+            let interest =
+                values::number(record.cell(*column), "interest", -1.0..=1.0).transpose()?;
+            Some(interest.map(|interest| (topic.clone(), interest)))
+        });
+        let mut interests = Vec::new();
+        for interest in values::interests(listed).into_iter().chain(own) {
+            match interest {
+                Ok((topic, interest)) => match place_in(&mut self.topics, &topic, TOPICS_MAX) {
+                    #[expect(clippy::cast_possible_truncation, reason = "from -1 to 1")]
+                    Some(topic) => interests.push((topic, interest as f32)),
+                    None => {
+                        let message = format!("there are more than {TOPICS_MAX} topics");
+                        self.problem(record.line, message, "merge some");
+                    }
+                },
+                Err((message, help)) => self.problem(record.line, message, help),
+            }
+        }
+        interests
+    }
+
+    /// Reports fields that only some profiles have. A missing group is an error; other fields fall back to the
+    /// group's value.
+    fn report_gaps(&mut self) {
+        type Has = fn(&AccountProfile) -> bool;
+        let fields: [(&str, Has); 5] = [
+            ("group", |own| own.group.is_some()),
+            ("interests", |own| !own.interests.is_empty()),
+            ("activity", |own| own.activity.is_some()),
+            ("opinion", |own| own.opinion.is_some()),
+            ("threshold", |own| own.threshold.is_some()),
+        ];
+
+        let facts = self.missing_facts.drain(..);
+        let facts = facts.map(|(_, (first, others))| first.and_others(others));
+        self.profiles.notes.extend(facts);
+
+        let accounts = &self.profiles.accounts;
+        let wrong: foldhash::HashSet<usize> =
+            self.problems.iter().map(|problem| problem.line).collect();
+        for (field, has) in fields {
+            if !accounts.iter().any(has) {
+                continue;
+            }
+
+            let lacking = accounts.iter().filter(|own| !has(own));
+            let gap = |own: &AccountProfile, help: &str| {
+                LineFinding::new(own.line, format!("'{}' has no {field}", own.name), help)
+            };
+            if field == "group" {
+                let help = format!("write one, such as '{}'", self.profiles.groups[0]);
+                self.problems.extend(lacking.map(|own| gap(own, &help)));
+                continue;
+            }
+            let mut lacking = lacking.filter(|own| !wrong.contains(&own.line));
+            if let Some(first) = lacking.next() {
+                let note = gap(first, "fill it in, or their group's value is used");
+                self.profiles.notes.push(note.and_others(lacking.count()));
+            }
+        }
+    }
+}
+
+/// Returns a name's index, adding the name if it is new and there is room.
+fn place_in(names: &mut IndexMap<String, String>, name: &str, max: usize) -> Option<usize> {
+    let plain = plain_name(name);
+    let known = names.get_index_of(&plain);
+    known.or_else(|| (names.len() < max).then(|| names.insert_full(plain, composed(name)).0))
+}

@@ -1,0 +1,86 @@
+//! Reads the texts that an experiment's accounts may post: one in each line, or a table with a column `text`.
+
+use crate::inputs::network::csv_reader;
+use crate::inputs::profiles::number_in;
+use std::sync::Arc;
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct StockText {
+    pub text: Arc<str>,
+    /// A text without a topic fits any topic.
+    pub topic: Option<String>,
+    /// The opinion that it expresses, -1 to 1.
+    pub stance: Option<f64>,
+}
+
+/// # Errors
+/// Says what is wrong, and on which line.
+pub fn read_texts(file: &str) -> Result<Vec<StockText>, String> {
+    if file
+        .trim_start_matches(['[', ' ', '\r', '\n'])
+        .starts_with(['{'])
+        || serde_json::from_str::<Vec<String>>(file).is_ok()
+    {
+        return Err(
+            "JSON is not read: write a text in each line, or a table with a column 'text'"
+                .to_owned(),
+        );
+    }
+
+    let mut texts = match b",;\t"
+        .iter()
+        .find_map(|separator| from_table(file, *separator))
+    {
+        Some(texts) => texts?,
+        None => file
+            .split(['\n', '\r'])
+            .map(|line| StockText {
+                text: line.trim().into(),
+                topic: None,
+                stance: None,
+            })
+            .collect(),
+    };
+
+    texts.retain(|one| !one.text.is_empty());
+    if texts.is_empty() {
+        return Err("it has no texts: write one in each line".to_owned());
+    }
+    Ok(texts)
+}
+
+/// `None` if there is no heading `text` with this separator.
+fn from_table(file: &str, separator: u8) -> Option<Result<Vec<StockText>, String>> {
+    let mut rows = csv_reader(file, separator)
+        .into_records()
+        .map_while(Result::ok);
+    let headings = rows.next()?;
+    let [text, topic, stance] = ["text", "topic", "stance"].map(|name| {
+        headings
+            .iter()
+            .position(|one| one.trim().eq_ignore_ascii_case(name))
+    });
+    text?;
+
+    let texts = rows.map(|row| {
+        let line = row.position().map_or(0, csv::Position::line);
+        if row.iter().skip(headings.len()).any(|cell| !cell.is_empty()) {
+            return Err(format!(
+                "line {line} has more cells than headings: put quotes around its text"
+            ));
+        }
+        let cell = |column: Option<usize>| {
+            column
+                .and_then(|column| row.get(column))
+                .unwrap_or_default()
+                .trim()
+        };
+        Ok(StockText {
+            text: cell(text).into(),
+            topic: Some(cell(topic).to_owned()).filter(|topic| !topic.is_empty()),
+            stance: number_in(cell(stance), "stance", -1.0..=1.0)
+                .map_err(|(wrong, help)| format!("in line {line}, {wrong}: {help}"))?,
+        })
+    });
+    Some(texts.collect())
+}

@@ -1,0 +1,298 @@
+//! Asks for the answer to a client's request. The answer is either JSON, or a line that may come with tool calls.
+
+use super::line::SpeechReader;
+use super::written_calls::{WrittenCalls, has_readable_arguments};
+use super::{Call, LineWanted, ReplyReader, unfenced};
+use crate::clean::without_reasoning;
+use crate::model::{
+    CallKind, Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud,
+    TurnRole,
+};
+use crate::prompt::PromptLimits;
+use crate::prompt::chat::ChatLayout;
+use crate::repeats::SaidBefore;
+use parlor_model::Utterance;
+use parlor_model::client::{ClientParts, ReplyForm};
+use serde::de::IgnoredAny;
+use std::ops::ControlFlow;
+use tokio::sync::mpsc;
+
+/// Providers accept at most this many stop sequences.
+const STOPS_MAX: usize = 4;
+const NOT_JSON_HINT: &str =
+    "\nYour last reply was not JSON. Reply with the JSON and nothing else.\n";
+const BROKEN_CALL_HINT: &str =
+    "\nYour last reply had a tool call that could not be read. Call the tool properly.\n";
+
+impl Call<'_> {
+    /// Asks for the answer to `client`. Apart from old lines, nothing that the client sent is dropped from the prompt.
+    pub(crate) async fn for_client(
+        &self,
+        client: &ClientParts,
+        prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
+        wanted: LineWanted<'_>,
+    ) -> Result<Utterance, ModelError> {
+        if ChatLayout::new(wanted.prompt, &self.limits().await).is_overfull() {
+            let what =
+                "has too small a context for a client's system messages, tools and last line";
+            let what = format!("{} {what}", self.model.name());
+            return Err(ModelError::new(ModelFault::TooLong, what));
+        }
+
+        let chat = wanted.prompt.chat.as_ref();
+        let has_firm_limit = chat.is_some_and(|chat| chat.sampling.reply_tokens_max.is_some());
+        let request = |limits: &PromptLimits| ModelRequest {
+            form: client.form.clone(),
+            stop: self.stops(client),
+            has_firm_limit,
+            is_long: true,
+            kind: CallKind::ClientAnswer,
+            client_effort: client.reasoning_effort.clone(),
+            seed: client.seed,
+            ..prompt(limits)
+        };
+
+        // Text that the model writes instead of a required call is not an answer, and must not be shown as one.
+        let watcher = wanted.watcher.filter(|_| !client.form.must_call());
+        if client.form.json.is_some() {
+            let reader = JsonReplyReader::new(watcher);
+            return Ok(self.ask(request, reader).await?.value);
+        }
+        let wanted = LineWanted { watcher, ..wanted };
+        self.line_or_calls(request, wanted, &client.form, has_firm_limit)
+            .await
+    }
+
+    /// Asks for a line, for calls of the tools in `form`, or both.
+    pub(super) async fn line_or_calls(
+        &self,
+        request: impl Fn(&PromptLimits) -> ModelRequest + Sync,
+        wanted: LineWanted<'_>,
+        form: &ReplyForm,
+        has_firm_limit: bool,
+    ) -> Result<Utterance, ModelError> {
+        let before = SaidBefore::of(wanted.prompt, wanted.speakers);
+        let reader = CallingReader {
+            line: SpeechReader::new(wanted, &before),
+            written: WrittenCalls::new(wanted.prompt),
+            is_for_client: wanted.prompt.client().is_some(),
+            form,
+            has_firm_limit,
+            has_line_ended: false,
+        };
+        Ok(self.ask(request, reader).await?.value)
+    }
+
+    /// Returns the stop sequences to send to the provider. They only save it work, because the answer is cut at every
+    /// stop sequence anyway. So a sequence is not sent if it could end the reply before the answer begins, either in
+    /// the reasoning or in leading blank lines.
+    fn stops(&self, client: &ClientParts) -> Vec<String> {
+        if client.stops.is_empty() || self.model.habits().thinks_aloud == ThinksAloud::Perhaps {
+            return Vec::new();
+        }
+        let visible = client.stops.iter().filter(|stop| !stop.trim().is_empty());
+        visible.take(STOPS_MAX).cloned().collect()
+    }
+}
+
+/// Builds an answer from `text` and the calls and metadata of `reply`.
+fn answer(text: String, reply: &Completion) -> Utterance {
+    Utterance {
+        is_cut: reply.is_cut,
+        tokens: Some(reply.tokens),
+        calls: reply.calls.clone(),
+        ..Utterance::new(text)
+    }
+}
+
+/// Lets `correct` append to the last user turn, while the results of tool calls stay at the end of the request.
+fn before_results(request: &mut ModelRequest, correct: impl FnOnce(&mut ModelRequest)) {
+    let last = request
+        .turns
+        .iter()
+        .rposition(|turn| turn.role == TurnRole::User);
+    let rounds = request.turns.split_off(last.map_or(0, |last| last + 1));
+    correct(request);
+    request.turns.extend(rounds);
+}
+
+/// Reads an ordinary line, together with any tool calls that follow it or replace it.
+struct CallingReader<'a> {
+    line: SpeechReader<'a>,
+    written: WrittenCalls<'a>,
+    is_for_client: bool,
+    form: &'a ReplyForm,
+    has_firm_limit: bool,
+    has_line_ended: bool,
+}
+
+impl ReplyReader for CallingReader<'_> {
+    type Value = Utterance;
+
+    fn correct(&self, request: &mut ModelRequest) {
+        before_results(request, |request| self.line.correct(request));
+    }
+
+    fn begin(&mut self, model: &dyn Model) -> Option<&mut dyn ReplySink> {
+        self.line.begin(model);
+        self.written.restart();
+        self.has_line_ended = false;
+        Some(self)
+    }
+
+    fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
+        let mut reply = reply.clone();
+        let is_at_limit = reply.is_cut && self.has_firm_limit;
+        let mut are_whole = reply.calls.iter().all(has_readable_arguments);
+        if let Some((speech, calls)) = self.written.split(&reply.text) {
+            are_whole &= calls.iter().all(|call| self.written.is_whole(call));
+            reply.text = speech.to_owned();
+            reply.calls.extend(calls);
+            // The limit has ended the call, and not the speech before it.
+            reply.is_cut = false;
+        }
+
+        // An action that can't be read goes back to the model as a failed call, but a client must never get one.
+        if self.is_for_client && !are_whole {
+            if !is_at_limit && self.line.send_back(BROKEN_CALL_HINT) {
+                return Err("wrote a tool call that can't be read".to_owned());
+            }
+            reply.calls.clear();
+            reply.is_cut = is_at_limit;
+        }
+
+        let line = self.line.read(&reply);
+        let is_used_up = reply.is_cut && self.has_firm_limit;
+        if reply.calls.is_empty() && !is_used_up {
+            return line;
+        }
+
+        let line = line.ok().or_else(|| self.line.salvage());
+        let text = line.map(|line| line.text).unwrap_or_default();
+        Ok(answer(text, &reply))
+    }
+
+    fn start_over(&mut self) -> bool {
+        self.line.start_over()
+    }
+
+    fn salvage(&mut self) -> Option<Utterance> {
+        self.line.salvage()
+    }
+}
+
+impl ReplySink for CallingReader<'_> {
+    fn take(&mut self, piece: &str) -> ControlFlow<()> {
+        if !self.has_line_ended {
+            let released = self
+                .written
+                .is_watching()
+                .then(|| self.written.release(piece));
+            let piece = released.as_deref().unwrap_or(piece);
+            let sink = self.line.sink();
+            self.has_line_ended = sink.is_some_and(|sink| sink.take(piece).is_break());
+        }
+        if self.has_line_ended && !self.form.may_call() {
+            return ControlFlow::Break(());
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn restart(&mut self) -> bool {
+        self.has_line_ended = false;
+        self.written.restart();
+        self.line.sink().is_none_or(|sink| sink.restart())
+    }
+}
+
+/// Reads JSON, which is not speech and so is not cleaned. A reply that begins as JSON is streamed as it arrives. Any
+/// other reply is held back, because it may have reasoning or a code fence around its JSON.
+struct JsonReplyReader<'a> {
+    watcher: Option<&'a mpsc::Sender<String>>,
+    /// Whether the reply begins as JSON; `None` until it begins.
+    is_bare: Option<bool>,
+    unsent: String,
+    is_seen: bool,
+    /// The first reply was not JSON.
+    asks_again: bool,
+}
+
+impl<'a> JsonReplyReader<'a> {
+    fn new(watcher: Option<&'a mpsc::Sender<String>>) -> Self {
+        Self {
+            watcher,
+            is_bare: None,
+            unsent: String::new(),
+            is_seen: false,
+            asks_again: false,
+        }
+    }
+}
+
+fn is_json(text: &str) -> bool {
+    serde_json::from_str::<IgnoredAny>(text).is_ok()
+}
+
+impl ReplyReader for JsonReplyReader<'_> {
+    type Value = Utterance;
+
+    fn correct(&self, request: &mut ModelRequest) {
+        before_results(request, |request| {
+            if let Some(last) = request.turns.last_mut().filter(|_| self.asks_again) {
+                last.text.push_str(NOT_JSON_HINT);
+            }
+        });
+    }
+
+    fn begin(&mut self, _: &dyn Model) -> Option<&mut dyn ReplySink> {
+        self.restart();
+        Some(self)
+    }
+
+    fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
+        let whole = reply.text.trim();
+        // Inside JSON, what looks like reasoning is data.
+        let text = if self.is_seen || is_json(whole) {
+            whole.to_owned()
+        } else {
+            unfenced(&without_reasoning(whole)).to_owned()
+        };
+
+        // The second reply goes to the client even if it is invalid, so that the client can see what is wrong with it.
+        let is_final = self.is_seen || reply.is_cut || self.asks_again;
+        if is_final || !reply.calls.is_empty() || is_json(&text) {
+            return Ok(answer(text, reply));
+        }
+        self.asks_again = true;
+        Err("gave no JSON".to_owned())
+    }
+
+    fn start_over(&mut self) -> bool {
+        !self.is_seen
+    }
+}
+
+impl ReplySink for JsonReplyReader<'_> {
+    fn take(&mut self, mut piece: &str) -> ControlFlow<()> {
+        if self.is_bare.is_none() {
+            piece = piece.trim_start();
+            self.is_bare = piece.chars().next().map(|first| first == '{');
+        }
+
+        if let Some(watcher) = self.watcher.filter(|_| self.is_bare == Some(true)) {
+            self.unsent.push_str(piece);
+            // A slow watcher receives larger pieces.
+            if let Ok(place) = watcher.try_reserve() {
+                place.send(std::mem::take(&mut self.unsent));
+                self.is_seen = true;
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn restart(&mut self) -> bool {
+        self.is_bare = None;
+        self.unsent.clear();
+        !self.is_seen
+    }
+}

@@ -1,0 +1,165 @@
+//! Asks for a character's line, which is cleaned and streamed as it is written, and checked for repetition.
+
+use super::{Call, REPLIES_MAX, ReplyReader};
+use crate::clean::{Speakers, Stream};
+use crate::draft::LineDraft;
+use crate::model::{Completion, Model, ModelError, ModelRequest, ReplySink};
+use crate::prompt::{PromptLimits, data};
+use crate::repeats::SaidBefore;
+use parlor_model::{AnswerState, Prompt, Utterance};
+use tokio::sync::mpsc;
+
+/// The line that a caller wants.
+#[derive(Clone, Copy)]
+pub(crate) struct LineWanted<'a> {
+    pub(crate) prompt: &'a Prompt,
+    pub(crate) speakers: &'a Speakers,
+    pub(crate) chars_max: usize,
+    /// Receives the line in pieces.
+    pub(crate) watcher: Option<&'a mpsc::Sender<String>>,
+}
+
+impl Call<'_> {
+    /// Asks for a line, and asks again if the reply contains none or repeats an earlier line. A second repeat is
+    /// accepted in a conversation with a person, but not between characters, who would keep looping.
+    pub(crate) async fn line(
+        &self,
+        prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
+        wanted: LineWanted<'_>,
+    ) -> Result<Utterance, ModelError> {
+        let before = SaidBefore::of(wanted.prompt, wanted.speakers);
+        let reader = SpeechReader::new(wanted, &before);
+        Ok(self.ask(prompt, reader).await?.value)
+    }
+}
+
+pub(super) struct SpeechReader<'a> {
+    wanted: LineWanted<'a>,
+    before: &'a SaidBefore,
+    draft: Option<LineDraft<'a>>,
+    /// What was wrong with the last reply.
+    hint: Option<String>,
+    /// The last reply, if it was a repeat that may still be shown to a person.
+    repeat: Option<Utterance>,
+}
+
+impl<'a> SpeechReader<'a> {
+    pub(super) fn new(wanted: LineWanted<'a>, before: &'a SaidBefore) -> Self {
+        Self {
+            wanted,
+            before,
+            draft: None,
+            hint: None,
+            repeat: None,
+        }
+    }
+
+    /// Discards the reply, so that the model is asked again with this hint. Returns false, and does nothing, if it has
+    /// already been asked again or part of the reply has been shown.
+    pub(super) fn send_back(&mut self, hint: &str) -> bool {
+        if self.is_shown() || self.hint.is_some() {
+            return false;
+        }
+        self.hint = Some(hint.to_owned());
+        true
+    }
+
+    fn is_shown(&self) -> bool {
+        self.draft
+            .as_ref()
+            .is_some_and(|draft| draft.seen().is_some())
+    }
+
+    /// Returns the sink for the reply in progress.
+    pub(super) fn sink(&mut self) -> Option<&mut dyn ReplySink> {
+        Some(self.draft.as_mut()?)
+    }
+}
+
+impl ReplyReader for SpeechReader<'_> {
+    type Value = Utterance;
+
+    fn correct(&self, request: &mut ModelRequest) {
+        let Some(hint) = &self.hint else { return };
+        // In a chat with a person, the hint goes at the end so that the prefix in the provider's cache stays valid.
+        let is_chat = self.wanted.prompt.chat.is_some();
+        match request.turns.last_mut().filter(|_| is_chat) {
+            Some(last) => last.text.push_str(hint),
+            None => request.system.push_str(hint),
+        }
+    }
+
+    fn begin(&mut self, model: &dyn Model) -> Option<&mut dyn ReplySink> {
+        let wanted = &self.wanted;
+        // A second reply is not streamed, because the first may already have shown text.
+        let watcher = wanted.watcher.filter(|_| self.hint.is_none());
+        let stream = Stream::new(
+            wanted.speakers,
+            wanted.chars_max,
+            model.habits().thinks_aloud,
+        );
+        Some(
+            self.draft
+                .insert(LineDraft::new(stream, self.before, watcher)),
+        )
+    }
+
+    fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
+        let speaker = &self.wanted.prompt.speaker;
+        let name = data::name(&speaker.name);
+        let line = self.draft.take().and_then(|draft| draft.finish(reply));
+        let chat = self.wanted.prompt.chat.as_ref();
+        let can_go_on = reply.is_cut && chat.is_some_and(|chat| chat.in_session);
+        let said = line.map(|line| Utterance {
+            trouble: can_go_on.then_some(AnswerState::CutOff),
+            is_cut: reply.is_cut,
+            tokens: Some(reply.tokens),
+            ..Utterance::new(line)
+        });
+
+        self.repeat = None;
+        self.hint = Some(match said {
+            Some(said) if self.before.has(&said.text) => {
+                self.repeat = Some(said).filter(|_| !self.before.is_among_characters());
+                format!(
+                    "\nYour last reply repeated a line of this conversation. Let {name} say something new.\n"
+                )
+            }
+            Some(said) => return Ok(said),
+            None => format!(
+                "\nYour last reply held no line of {name}. Reply with that one line and nothing else.\n"
+            ),
+        });
+
+        Err(format!(
+            "gave no new line of {} in {REPLIES_MAX} replies",
+            speaker.slug
+        ))
+    }
+
+    /// In a session, the finished answer replaces the pieces that were shown. It is not streamed a second time.
+    fn start_over(&mut self) -> bool {
+        if self.is_shown() {
+            let chat = self.wanted.prompt.chat.as_ref();
+            if !chat.is_some_and(|chat| chat.in_session) {
+                return false;
+            }
+            self.wanted.watcher = None;
+        }
+        true
+    }
+
+    /// Returns a repeated line, or the part of a failed reply that a person has already seen. A session keeps that
+    /// part, and it can be continued.
+    fn salvage(&mut self) -> Option<Utterance> {
+        if let Some(repeat) = self.repeat.take() {
+            return Some(repeat);
+        }
+        let chat = self.wanted.prompt.chat.as_ref();
+        chat.filter(|chat| chat.in_session)?;
+        Some(Utterance {
+            trouble: Some(AnswerState::BrokenOff),
+            ..Utterance::new(self.draft.as_ref()?.seen()?)
+        })
+    }
+}

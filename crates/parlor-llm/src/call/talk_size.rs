@@ -1,0 +1,78 @@
+//! How large the prompt of a talk with people may be.
+//!
+//! Models accept far more than is worth paying for: recall finds nearly every line that matters within a few thousand
+//! tokens. So the default is modest, and grows only for what can't be left out.
+
+use crate::model::Model;
+use crate::prompt::PromptLimits;
+use crate::prompt::chat::ChatLayout;
+use crate::prompt::client::ClientLayout;
+use crate::prompt_size::REPLY_SHARE;
+use parlor_model::Prompt;
+use parlor_model::world::Llm;
+
+/// A prompt grows in steps of this many tokens, so that its size rarely changes during a talk.
+const GROWTH_STEP: u32 = 512;
+/// Growing also enlarges the shares of the history and the lore, so it takes several rounds.
+const GROWTH_ROUNDS_MAX: usize = 32;
+
+/// The size of the prompts for one talk.
+#[derive(Clone, Copy)]
+pub(crate) struct TalkSize<'a> {
+    /// `None` stands for a talk with a short card.
+    pub(crate) prompt: Option<&'a Prompt>,
+    /// The server's setting, which replaces the default.
+    pub(crate) setting: Option<u32>,
+}
+
+impl TalkSize<'_> {
+    /// Replaces the size in `limits`, which is only a guess at what an unknown model accepts.
+    pub(super) async fn apply(self, mut limits: PromptLimits, model: &dyn Model) -> PromptLimits {
+        let reported = model.context_tokens().await;
+        let mut prompt_room = |context: u32| {
+            limits.reply_tokens_max = limits.reply_tokens_max.min(context / REPLY_SHARE).max(1);
+            (context - limits.reply_tokens_max).max(Llm::CONTEXT_TOKENS_MIN)
+        };
+        let room = reported.map(&mut prompt_room);
+
+        if let Some(setting) = self.setting {
+            limits.context_tokens_max = setting.min(room.unwrap_or(u32::MAX));
+            return limits;
+        }
+
+        let assumed = model.habits().assumed_context.map(prompt_room);
+        let guess = limits
+            .context_tokens_max
+            .saturating_add(self.client_tokens());
+        limits.context_tokens_max = room.or(assumed).unwrap_or(guess).min(Llm::TALK_TOKENS);
+        limits.has_modest_memory = true;
+        self.grown(limits, room.unwrap_or(Llm::CONTEXT_TOKENS_MAX))
+    }
+
+    /// The tokens of what a client of `/v1` has sent and that can't be left out.
+    fn client_tokens(self) -> u32 {
+        let required = |prompt| ClientLayout::of(prompt).required_tokens();
+        u32::try_from(self.prompt.map_or(0, required)).unwrap_or(u32::MAX)
+    }
+
+    /// Raises the size, up to `ceiling`, until the card and a client's parts fit beside a talk.
+    fn grown(self, mut limits: PromptLimits, ceiling: u32) -> PromptLimits {
+        let Some(prompt) = self.prompt else {
+            return limits;
+        };
+
+        for _ in 0..GROWTH_ROUNDS_MAX {
+            if limits.context_tokens_max >= ceiling {
+                break;
+            }
+            let shortfall = ChatLayout::shortfall(prompt, &limits);
+            if shortfall == 0 {
+                break;
+            }
+            let wanted = (limits.context_tokens_max as usize + shortfall).min(ceiling as usize);
+            let wanted = u32::try_from(wanted).unwrap_or(ceiling);
+            limits.context_tokens_max = wanted.next_multiple_of(GROWTH_STEP).min(ceiling);
+        }
+        limits
+    }
+}

@@ -1,0 +1,357 @@
+//! Finds the tool calls that a model has written into its text, in whichever notation it was trained on. They must never
+//! be spoken.
+
+use crate::clean::without_reasoning;
+use parlor_model::Prompt;
+use parlor_model::client::ToolCall;
+use regex::Regex;
+use serde_json::{Map, Value};
+use std::sync::LazyLock;
+
+/// Text that begins like this is always a call.
+const MARKERS: [&str; 14] = [
+    "<tool",
+    "<start_function",
+    "<function",
+    "<invoke",
+    "<|tool",
+    "<|python_tag",
+    "<｜tool",
+    "[TOOL_",
+    "```tool",
+    "tool_code",
+    "print(default_api",
+    "default_api.",
+    "functions.",
+    "functools[",
+];
+/// Text that begins like this is a call only if it goes on like one.
+const BRACKETS: [&str; 3] = ["{", "[", "```"];
+/// A call may also begin with the name of its tool, between one of these pairs of texts.
+const AROUND_NAME: [(&str, &str); 18] = [
+    ("", "("),
+    ("", "{\""),
+    ("", " {\""),
+    ("", ": {\""),
+    ("*", "("),
+    ("**", "("),
+    ("`", "("),
+    ("<", ">"),
+    ("<", " "),
+    ("<", "/"),
+    ("call:", ""),
+    ("Action: ", ""),
+    ("Tool: ", ""),
+    ("Tool call: ", ""),
+    ("Function: ", ""),
+    ("Function call: ", ""),
+    ("Calling tool ", ""),
+    ("Calling function ", ""),
+];
+/// This much of a text shows whether it is a call.
+const BEGINNING_BYTES: usize = 200;
+const NAME_KEYS: [&str; 4] = ["name", "function", "tool", "action"];
+const ARGUMENT_KEYS: [&str; 4] = ["arguments", "parameters", "args", "input"];
+
+/// The name of the called tool in Python's notation, or in one of the XML notations.
+static CALLED_NAME: LazyLock<Regex> = LazyLock::new(|| {
+    let pattern =
+        r#"(?x) (?: <function= | <invoke\ name=" ) ([\w-]+) | ([\w-]+) \( | ^< ([\w-]+) [^<>]* />"#;
+    Regex::new(pattern).expect("the pattern is valid")
+});
+
+/// An argument in Python's notation, or in one of the XML notations.
+static NAMED_ARGUMENT: LazyLock<Regex> = LazyLock::new(|| {
+    let pattern = r#"(?x) <parameter (?: = | \ name=" ) (\w+) "? > ([^<]*)
+        | [(,] \s* (\w+) \s* = \s* ( "[^"]*" | '[^']*' | [^,)]+ )"#;
+    Regex::new(pattern).expect("the pattern is valid")
+});
+
+/// An argument in an XML element that is named after its tool, such as `<sell item="pie"/>`.
+static ATTRIBUTE: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r#"\s(\w+)=("[^"]*")"#).expect("the pattern is valid"));
+
+/// Recognises calls of a character's actions, or of a client's tools. Without either, it finds none.
+pub(super) struct WrittenCalls<'a> {
+    names: Vec<&'a str>,
+    /// A client's answers may well contain code and JSON, so only unmistakable calls count there.
+    is_for_client: bool,
+    /// Everything that a call may begin with.
+    openers: Vec<String>,
+    /// The end of the streamed text, from where a call may begin.
+    held: String,
+}
+
+impl<'a> WrittenCalls<'a> {
+    pub(super) fn new(prompt: &'a Prompt) -> Self {
+        let client = prompt.client().map(|client| &client.form);
+        let names: Vec<_> = match client {
+            Some(form) if form.may_call() => {
+                form.tools.iter().map(|tool| tool.name.as_str()).collect()
+            }
+            Some(_) => Vec::new(),
+            None => prompt
+                .actions()
+                .iter()
+                .map(|action| action.name.as_str())
+                .collect(),
+        };
+
+        let general = MARKERS.iter().chain(&BRACKETS);
+        let mut openers: Vec<_> = general.map(|text| (*text).to_owned()).collect();
+        for name in names.iter().filter(|_| client.is_none()) {
+            openers.extend(AROUND_NAME.map(|(before, after)| format!("{before}{name}{after}")));
+        }
+
+        Self {
+            names,
+            is_for_client: client.is_some(),
+            openers,
+            held: String::new(),
+        }
+    }
+
+    pub(super) fn is_watching(&self) -> bool {
+        !self.names.is_empty()
+    }
+
+    /// True if the call names a known tool, and its arguments could be read.
+    pub(super) fn is_whole(&self, call: &ToolCall) -> bool {
+        self.names.contains(&call.name.as_str()) && has_readable_arguments(call)
+    }
+
+    pub(super) fn restart(&mut self) {
+        self.held.clear();
+    }
+
+    /// Takes the next piece of a streamed reply, and returns the text that is now certain to be no call. Once a call has
+    /// begun, the rest waits until the reply is complete.
+    pub(super) fn release(&mut self, piece: &str) -> String {
+        self.held.push_str(piece);
+        let may_open = |rest: &str| {
+            let mut openers = self.openers.iter();
+            let is_undecided = rest.len() < BEGINNING_BYTES;
+            openers.any(|opener| rest.starts_with(opener) || opener.starts_with(rest))
+                && (is_undecided || self.begins_call(rest))
+        };
+        let mut starts = self.held.char_indices().map(|(at, _)| at);
+        let end = starts.find(|at| may_open(&self.held[*at..]));
+        self.held.drain(..end.unwrap_or(self.held.len())).collect()
+    }
+
+    /// Splits a complete reply into its speech and its calls, or returns `None` if it has no call. A call that can't be
+    /// read is returned with invalid arguments, so that it is sent back to the model.
+    pub(super) fn split<'t>(&self, reply: &'t str) -> Option<(&'t str, Vec<ToolCall>)> {
+        let first_name = self.names.first()?;
+
+        // Reasoning may mention calls that the model doesn't make.
+        let answer = without_reasoning(reply);
+        let answer = answer.trim();
+        let from = match answer {
+            "" => 0,
+            _ => reply.rfind(answer).unwrap_or(0),
+        };
+
+        let mut starts = reply[from..].char_indices().map(|(at, _)| from + at);
+        let start = starts.find(|at| {
+            // Some calls begin with a marker that ends the turn, so a reply with nothing but a call has no answer.
+            self.begins_call(&reply[*at..])
+                && (!answer.is_empty() || answer_would_follow(&reply[..*at]))
+        })?;
+
+        let (speech, written) = reply.split_at(start);
+        if is_quoted(speech, written) || self.is_for_client && may_be_example(speech, written) {
+            return None;
+        }
+
+        let mut calls = self.calls_in_json(written);
+        if calls.is_empty() {
+            // Arguments are read only for an action that is really called. Otherwise a call of a tool that the model has
+            // invented could set off one of the world's actions.
+            let called = self.called_in(written);
+            let name = called.or_else(|| self.last_name_in(written));
+            calls.push(ToolCall {
+                name: name.unwrap_or(first_name).to_owned(),
+                arguments: called
+                    .and_then(|_| named_arguments(written))
+                    .unwrap_or_default(),
+                ..ToolCall::default()
+            });
+        }
+        Some((speech, calls))
+    }
+
+    fn begins_call(&self, text: &str) -> bool {
+        let text = &text[..text.floor_char_boundary(BEGINNING_BYTES)];
+        self.is_call(text)
+            && (!self.is_for_client
+                || text.starts_with("<tool_call")
+                || self.last_name_in(text).is_some())
+    }
+
+    fn is_call(&self, text: &str) -> bool {
+        let begins = |opener: &str| text.starts_with(opener);
+        if !BRACKETS.into_iter().any(begins) {
+            // "It has many functions. They all work" is prose.
+            let rest = self
+                .openers
+                .iter()
+                .find_map(|opener| text.strip_prefix(opener));
+            let is_word = text.starts_with("functions.") || text.starts_with("default_api.");
+            return rest.is_some_and(|rest| !is_word || rest.starts_with(char::is_alphabetic));
+        }
+        if MARKERS.into_iter().any(begins) {
+            return true;
+        }
+
+        let fenced = text.strip_prefix("```");
+        let inside = fenced.map_or(text, |rest| rest.trim_start_matches(char::is_alphabetic));
+        let inside = inside.trim_start_matches(|c: char| c == '[' || c.is_whitespace());
+        match inside.strip_prefix('{') {
+            Some(object) => {
+                let Some(object) = object.trim_start().strip_prefix(['"', '\'']) else {
+                    return false;
+                };
+                let keys = NAME_KEYS.iter().chain(&ARGUMENT_KEYS).chain(&["type"]);
+                keys.chain(&self.names).any(|key| object.starts_with(key))
+            }
+            None => !inside.starts_with("```") && self.is_call(inside),
+        }
+    }
+
+    /// The calls in the JSON objects of a text. An object without a name holds the arguments of the action that is named
+    /// before it.
+    fn calls_in_json(&self, mut text: &str) -> Vec<ToolCall> {
+        let mut calls = Vec::new();
+        while let Some(start) = text.find('{') {
+            let (before, rest) = text.split_at(start);
+            let mut values = serde_json::Deserializer::from_str(rest).into_iter::<Value>();
+            let Some(Ok(object)) = values.next() else {
+                break;
+            };
+
+            match self.last_name_in(before) {
+                Some(name) => calls.push(call(name, &object)),
+                None => self.add_calls(&object, &mut calls),
+            }
+            text = &rest[values.byte_offset()..];
+        }
+        calls
+    }
+
+    fn add_calls(&self, value: &Value, calls: &mut Vec<ToolCall>) {
+        if let Some(name) = NAME_KEYS.iter().find_map(|key| value[key].as_str()) {
+            let arguments = ARGUMENT_KEYS.iter().find_map(|key| value.get(key));
+            return calls.push(call(name, arguments.unwrap_or(&Map::new().into())));
+        }
+
+        for (key, inner) in value.as_object().into_iter().flatten() {
+            match inner.as_array() {
+                Some(list) => list.iter().for_each(|item| self.add_calls(item, calls)),
+                None if self.names.contains(&key.as_str()) => {
+                    calls.push(call(key, inner));
+                }
+                None => self.add_calls(inner, calls),
+            }
+        }
+    }
+
+    /// The action that a text in Python's or an XML notation calls.
+    fn called_in(&self, text: &str) -> Option<&'a str> {
+        let text = text.replace("print(", "");
+        let called = CALLED_NAME.captures(&text)?;
+        let called = called.iter().skip(1).flatten().next()?.as_str();
+        self.names.iter().copied().find(|name| *name == called)
+    }
+
+    fn last_name_in(&self, text: &str) -> Option<&'a str> {
+        let mut words = text.rsplit(|c: char| !c.is_alphanumeric() && c != '_' && c != '-');
+        words.find_map(|word| self.names.iter().copied().find(|name| *name == word))
+    }
+}
+
+pub(super) fn has_readable_arguments(call: &ToolCall) -> bool {
+    serde_json::from_str::<Map<_, _>>(&call.arguments).is_ok()
+}
+
+/// True if the call stands in quotation marks or backticks inside a sentence, where the model only talks about it.
+fn is_quoted(speech: &str, written: &str) -> bool {
+    let is_code = written.starts_with('`') && !written.starts_with("```");
+    let sentence = speech
+        .strip_suffix(['"', '\'', '`', '“', '‘', '„', '«'])
+        .or(is_code.then_some(speech));
+    let words = sentence.and_then(|sentence| sentence.strip_suffix(' '));
+    words.is_some_and(|words| words.ends_with(|last: char| last.is_alphanumeric() || last == ','))
+}
+
+/// True if the model may only be showing a call. A client runs whatever it gets, so plain JSON counts only as the whole
+/// answer, and a template's markup only at its end.
+fn may_be_example(speech: &str, written: &str) -> bool {
+    let is_markup = MARKERS.iter().any(|marker| written.starts_with(marker));
+    let before = without_reasoning(speech);
+    let before = before.trim();
+    let is_introduced = if is_markup {
+        before.ends_with('`')
+    } else {
+        !before.is_empty()
+    };
+
+    let json = written.find('{').map(|start| &written[start..]);
+    let is_complete = json.is_some_and(|json| {
+        let mut values = serde_json::Deserializer::from_str(json).into_iter::<Value>();
+        matches!(values.next(), Some(Ok(_)))
+    });
+    let after = written.rsplit(['}', '>']).next().unwrap_or_default();
+    let is_followed =
+        after.contains(char::is_alphabetic) && (is_complete || written.contains("</"));
+
+    // JSON that breaks off is never run, and is not spoken either.
+    is_followed || is_introduced && (is_complete || is_markup)
+}
+
+/// Whether the word after this part of a reply would be the first word of the answer.
+fn answer_would_follow(before: &str) -> bool {
+    without_reasoning(&format!("{before}word")).trim() == "word"
+}
+
+fn call(name: &str, arguments: &Value) -> ToolCall {
+    ToolCall {
+        name: name.to_owned(),
+        // OpenAI's notation has the arguments as JSON inside a string.
+        arguments: arguments
+            .as_str()
+            .map_or_else(|| arguments.to_string(), str::to_owned),
+        ..ToolCall::default()
+    }
+}
+
+/// The arguments of a single call in Python's or an XML notation, as JSON. Returns `None` if the call is incomplete, or
+/// if there are several.
+fn named_arguments(text: &str) -> Option<String> {
+    let in_python = text.replace("print(", "").matches('(').count();
+    let in_xml = text.matches("</function>").count()
+        + text.matches("</invoke>").count()
+        + text.matches("/>").count();
+    let is_one_call = in_xml == 1 || in_xml == 0 && in_python == 1 && text.contains(')');
+    if !is_one_call || text.contains('{') {
+        return None;
+    }
+
+    let pattern = if text.contains("/>") {
+        &ATTRIBUTE
+    } else {
+        &NAMED_ARGUMENT
+    };
+    let arguments = pattern.captures_iter(text).filter_map(|found| {
+        let mut parts = found.iter().skip(1).flatten();
+        let (name, written) = (parts.next()?.as_str(), parts.next()?.as_str().trim());
+        let value = match written {
+            "True" | "False" => Value::Bool(written == "True"),
+            _ => {
+                serde_json::from_str(written).unwrap_or_else(|_| written.trim_matches('\'').into())
+            }
+        };
+        Some((name.to_owned(), value))
+    });
+    Some(Value::Object(arguments.collect()).to_string())
+}

@@ -1,0 +1,208 @@
+//! Cleans a reply as it streams in, and decides how much of it can be shown.
+
+use super::answer::AnswerText;
+use super::doubt::Doubt;
+use super::shape::CUT;
+use super::spoken::SpokenLine;
+use super::thoughts::Splitter;
+use super::{Speakers, broken_off};
+use crate::model::ThinksAloud;
+
+/// If a model may think aloud and its reply has no reasoning marker, the reply is not ended before it has this many
+/// bytes. Reasoning often drafts other speakers' lines, which would otherwise end it.
+const DOUBT_BYTES: usize = 4 << 10;
+
+/// The form into which the answer is cleaned.
+#[derive(Debug)]
+enum Form<'s> {
+    Answer(AnswerText<'s>),
+    Line(SpokenLine<'s>),
+}
+
+impl<'s> Form<'s> {
+    fn new(speakers: &'s Speakers, chars_max: usize) -> Self {
+        if speakers.is_with_person() {
+            Self::Answer(AnswerText::new(speakers, chars_max))
+        } else {
+            Self::Line(SpokenLine::new(speakers, chars_max))
+        }
+    }
+
+    fn bytes_reread(&self) -> usize {
+        match self {
+            Self::Answer(answer) => answer.bytes_reread,
+            Self::Line(line) => line.bytes_reread,
+        }
+    }
+}
+
+/// Cleans a reply incrementally. Text that has been shown is only ever appended to. If that is impossible, because it
+/// has turned out to be reasoning, nothing more is shown, and the final text replaces it at the end.
+#[derive(Debug)]
+pub struct Stream<'s> {
+    speakers: &'s Speakers,
+    chars_max: usize,
+    thinks: ThinksAloud,
+    doubt: Doubt,
+    splitter: Splitter,
+    form: Form<'s>,
+    /// The splitter's count of discarded answers when `form` was created. `given` counts the bytes passed to `form`.
+    discarded: usize,
+    given: usize,
+    fed: usize,
+    shown: String,
+    is_shown_discarded: bool,
+    /// The reply has ended without any usable text.
+    is_void: bool,
+}
+
+impl<'s> Stream<'s> {
+    /// Creates a stream for a reply by this speaker, from a model of this kind.
+    pub fn new(speakers: &'s Speakers, chars_max: usize, thinks: ThinksAloud) -> Self {
+        Self {
+            speakers,
+            chars_max,
+            thinks,
+            doubt: Doubt::of(thinks),
+            splitter: Splitter::within(speakers.continued().unwrap_or_default()),
+            form: Form::new(speakers, chars_max),
+            discarded: 0,
+            given: 0,
+            fed: 0,
+            shown: String::new(),
+            is_shown_discarded: false,
+            is_void: false,
+        }
+    }
+
+    /// Forgets the reply so far, because it is requested again.
+    pub(crate) fn restart(&mut self) {
+        *self = Self::new(self.speakers, self.chars_max, self.thinks);
+    }
+
+    /// Adds the next piece of the reply and returns any new text that can be shown.
+    pub fn feed(&mut self, piece: &str) -> Option<String> {
+        self.read(piece);
+        let said = self.splitter.said();
+        let has_markers = self.splitter.has_markers();
+        self.doubt = match has_markers {
+            true => Doubt::Over,
+            false => self.doubt.after(said),
+        };
+
+        let more = match &mut self.form {
+            Form::Answer(answer) => answer.showable().get(self.shown.len()..),
+            Form::Line(line) => {
+                line.follow(said, has_markers);
+                line.showable().strip_prefix(&self.shown)
+            }
+        };
+
+        let may_show = self.doubt == Doubt::Over && !self.is_shown_discarded;
+        let more = more.filter(|more| may_show && !more.is_empty())?;
+        self.shown.push_str(more);
+        Some(more.to_owned())
+    }
+
+    /// Starts showing the reply with the next piece, unless something in it hints at reasoning.
+    pub fn hurry(&mut self) {
+        self.doubt = self.doubt.hurried(self.splitter.said());
+    }
+
+    pub fn shown(&self) -> &str {
+        &self.shown
+    }
+
+    /// Returns the text once no continuation can change it: it has reached the length limit, someone else speaks, or
+    /// the turn has ended. `None` while it may still grow.
+    #[must_use]
+    pub fn ended(&mut self) -> Option<String> {
+        if self.splitter.is_over() {
+            return self.text(false);
+        }
+
+        let may_be_thought = self.thinks != ThinksAloud::No || self.doubt != Doubt::Over;
+        let is_doubtful = may_be_thought && !self.splitter.has_markers();
+        if is_doubtful && self.splitter.said().len() < DOUBT_BYTES {
+            return None;
+        }
+
+        match &mut self.form {
+            // Reasoning can be of any length, and a person waits for what follows it.
+            Form::Answer(answer) if answer.is_over() && self.doubt == Doubt::Over => {
+                answer.finish(false)
+            }
+            Form::Answer(_) => None,
+            Form::Line(line) => line.whole().map(str::to_owned),
+        }
+    }
+
+    /// Returns the text of the complete `reply`. The stream must have been fed either all of it or none of it. With
+    /// `is_cut`, a spoken line is given an ending, while an answer is left as it is so that it can be continued.
+    pub fn finish(&mut self, reply: &str, is_cut: bool) -> Option<String> {
+        if self.fed != reply.len() {
+            let shown = std::mem::take(&mut self.shown);
+            self.restart();
+            self.read(reply);
+            self.shown = shown;
+        }
+        self.text(is_cut)
+    }
+
+    /// Returns the text shown so far, marked as broken off.
+    pub(crate) fn broken_off(&self) -> String {
+        match self.form {
+            Form::Line(_) => broken_off(&self.shown, &self.shown, self.chars_max),
+            Form::Answer(_) if self.shown.ends_with(char::is_alphanumeric) => {
+                format!("{}{CUT}", self.shown)
+            }
+            Form::Answer(_) => self.shown.clone(),
+        }
+    }
+
+    /// Returns the number of bytes read, counting a byte each time it was read. This measures the work done.
+    pub fn bytes_read(&self) -> usize {
+        self.fed + self.given + self.splitter.bytes_reread + self.form.bytes_reread()
+    }
+
+    fn read(&mut self, piece: &str) {
+        self.fed += piece.len();
+        self.splitter.feed(piece);
+        self.pass_on();
+    }
+
+    /// Passes any text that the splitter has added to the answer on to `form`.
+    fn pass_on(&mut self) {
+        if self.discarded != self.splitter.discarded {
+            self.discarded = self.splitter.discarded;
+            self.form = Form::new(self.speakers, self.chars_max);
+            self.given = 0;
+            self.is_shown_discarded = !self.shown.is_empty();
+        }
+
+        let said = self.splitter.said();
+        if let Form::Answer(answer) = &mut self.form {
+            answer.feed(&said[self.given..]);
+            self.given = said.len();
+        }
+    }
+
+    fn text(&mut self, is_cut: bool) -> Option<String> {
+        if self.is_void {
+            return None;
+        }
+
+        self.splitter.finish();
+        self.pass_on();
+        let text = match &mut self.form {
+            Form::Answer(answer) => answer.finish(is_cut),
+            Form::Line(line) => line.clean(self.splitter.said()).map(|line| match is_cut {
+                true => broken_off(&line, &self.shown, self.chars_max),
+                false => line,
+            }),
+        };
+
+        self.is_void = text.is_none();
+        text
+    }
+}

@@ -1,0 +1,245 @@
+//! Decides whether a name and a colon begin somebody's turn ("Ines: I would love some.") or a list entry ("Dana: 12
+//! HP"). The decision depends on the text after the colon and on the row above.
+
+use super::labels::{Speakers, Whose};
+use super::shape::{ends_sentence, is_colon, is_quote};
+use parlor_model::markdown::is_block_row;
+
+/// The prefix of the note after the history. No speaker's text starts with it.
+pub(crate) const NOTE_BEGINS: &str = "[Note:";
+/// First-person pronouns, in lower case.
+const FIRST_PERSON: [&str; 12] = [
+    "i", "me", "my", "we", "ich", "wir", "je", "yo", "ik", "eu", "я", "мы",
+];
+/// Phrases from Parlor's note after the history, in lower case. A model's own notes to the reader are kept.
+const NOTE_WORDS: [&str; 6] = [
+    "reply as",
+    "you remember",
+    "you are ",
+    "you like",
+    "you hold",
+    "in character",
+];
+/// The maximum number of words in an unmarked heading or in an entry's name.
+const NAME_WORDS_MAX: usize = 3;
+/// The maximum number of words in a numeric value that ends with a full stop ("12 HP, 3 gold.").
+const FIGURE_WORDS_MAX: usize = 4;
+/// The maximum number of words in a value without a number.
+const VALUE_WORDS_MAX: usize = 8;
+/// At most this many bytes of the row above are read.
+const ABOVE_BYTES_MAX: usize = 160;
+
+/// What a text turns out to begin with.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Beginning {
+    /// This may be a label. The next character may decide.
+    Unclear,
+    /// This is a label. The next word may decide what it introduces.
+    Labelled,
+    Text,
+    /// The speaker's own label, with its length in bytes.
+    OwnTurn(usize),
+    OthersTurn,
+    /// An imitation of Parlor's note.
+    Note,
+}
+
+/// The start of a row, or of a sentence in it.
+pub(super) struct Start<'t> {
+    pub(super) text: &'t str,
+    /// The last row before it that is not blank; `None` in the middle of a row.
+    pub(super) above: Option<&'t str>,
+    /// No more text will be added.
+    pub(super) is_whole: bool,
+}
+
+impl Start<'_> {
+    pub(super) fn judge(&self, speakers: &Speakers) -> Beginning {
+        if self.text.starts_with(NOTE_BEGINS) {
+            return self.note(speakers);
+        }
+
+        let row = self.text.split('\n').next().unwrap_or_default();
+        let Some((whose, words)) = speakers.label(row) else {
+            let is_open = !self.is_whole && row.len() == self.text.len();
+            let may_be = is_open && (NOTE_BEGINS.starts_with(row) || speakers.may_begin_label(row));
+            return if may_be {
+                Beginning::Unclear
+            } else {
+                Beginning::Text
+            };
+        };
+
+        let (label, rest) = self.text.split_at(row.len() - words.len());
+        // A link or a URL is not a turn: `[Dana](https://..)`, `user:secret@host`.
+        let is_glued = label.ends_with([':', ']'])
+            && rest.starts_with(|c: char| c.is_ascii_lowercase() || "(:/".contains(c));
+        let is_turn = match self.above {
+            _ if is_glued => Some(false),
+            Some("") if whose == Whose::Own && !is_blank(rest) && !begins_with_figure(rest) => {
+                Some(true)
+            }
+            Some(above) => self.is_turn_of_row(rest, above),
+            None if whose == Whose::Own => Some(false),
+            None => self.is_turn_within_row(rest),
+        };
+
+        match (is_turn, whose) {
+            (None, _) => Beginning::Labelled,
+            (Some(false), _) => Beginning::Text,
+            (Some(true), Whose::Own) => Beginning::OwnTurn(label.len()),
+            (Some(true), Whose::Others) => Beginning::OthersTurn,
+        }
+    }
+
+    fn note(&self, speakers: &Speakers) -> Beginning {
+        let (note, is_closed) = match self.text.split_once(']') {
+            Some((note, _)) => (note, true),
+            None => (self.text, self.is_whole),
+        };
+        let small = note.to_lowercase();
+        if NOTE_WORDS.iter().any(|words| small.contains(words)) {
+            Beginning::Note
+        } else if !is_closed {
+            Beginning::Labelled
+        } else if speakers.are_named_in(note) {
+            Beginning::Note
+        } else {
+            Beginning::Text
+        }
+    }
+
+    /// Decides whether a label at the start of a row begins a turn. Returns `None` until enough text has arrived.
+    fn is_turn_of_row(&self, rest: &str, above: &str) -> Option<bool> {
+        let mut rows = rest.split_inclusive('\n').filter(|row| !is_blank(row));
+        let Some(value) = rows.next() else {
+            return self.is_whole.then_some(true);
+        };
+        let is_below = rest.trim_start_matches(' ').starts_with('\n');
+        if is_below && (is_block_row(value) || value.starts_with(['\t', ' '])) {
+            return Some(false);
+        }
+
+        let is_complete = |row: &str| self.is_whole || row.ends_with('\n');
+        let words = value.split_whitespace().count();
+        let has_figure = value.contains(char::is_numeric);
+        if begins_with_figure(value) {
+            let is_speech = words > FIGURE_WORDS_MAX && is_sentence(value);
+            return is_complete(value).then_some(is_speech);
+        }
+        if sounds_spoken(value) {
+            return Some(true);
+        }
+
+        let above = RowAbove::of(above);
+        if above == RowAbove::Prose && !has_figure && words > VALUE_WORDS_MAX {
+            return Some(true);
+        }
+        if !is_complete(value) {
+            return None;
+        }
+
+        match above {
+            RowAbove::List => Some(false),
+            RowAbove::Title if is_sentence(value) => Some(!has_figure),
+            RowAbove::Prose if is_sentence(value) || is_action(value) => Some(true),
+            RowAbove::Title => Some(false),
+            RowAbove::Prose if has_figure || value.contains(" | ") => Some(false),
+            RowAbove::Prose => match rows.next() {
+                Some(below) if is_complete(below) => Some(!is_entry(below) || is_sentence(below)),
+                _ => self.is_whole.then_some(true),
+            },
+        }
+    }
+
+    /// After a sentence, only plain speech counts: "Fresh bread. Ines: I would love some."
+    fn is_turn_within_row(&self, rest: &str) -> Option<bool> {
+        let ends = |c: char| ends_sentence(c) || c == '\n';
+        let value = rest.split_inclusive(ends).next().unwrap_or_default();
+        if begins_with_figure(value) {
+            return Some(false);
+        }
+        if sounds_spoken(value) {
+            return Some(true);
+        }
+
+        let is_speech = is_sentence(value)
+            && value.starts_with(char::is_uppercase)
+            && !value.contains(char::is_numeric);
+        (self.is_whole || value.ends_with(ends)).then_some(is_speech)
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum RowAbove {
+    /// The row introduces a list or is part of one.
+    List,
+    /// A few words that are not a sentence, such as "Status".
+    Title,
+    Prose,
+}
+
+impl RowAbove {
+    fn of(row: &str) -> Self {
+        let end = &row[row.ceil_char_boundary(row.len().saturating_sub(ABOVE_BYTES_MAX))..];
+        if end.trim_end_matches(['*', '_']).ends_with(is_colon) {
+            return Self::List;
+        }
+        if end.len() < row.len() || row.is_empty() {
+            return Self::Prose;
+        }
+
+        let is_marked = row.starts_with(['#', '[', '=']) || row.starts_with("**");
+        if is_entry(row) || !is_sentence(row) && (is_marked || is_block_row(row)) {
+            return Self::List;
+        }
+
+        let is_short = row.split_whitespace().count() <= NAME_WORDS_MAX;
+        if is_short && !is_sentence(row) && !is_action(row) {
+            Self::Title
+        } else {
+            Self::Prose
+        }
+    }
+}
+
+/// True if the text after a label can only be speech: a quotation, a question, an exclamation or the first person.
+pub(crate) fn sounds_spoken(value: &str) -> bool {
+    let value = value.trim_start_matches([' ', '*', '_']);
+    let mut words = value.split(|c: char| !c.is_alphanumeric());
+    let is_first_person = |word: &str| FIRST_PERSON.contains(&word.to_lowercase().as_str());
+    !begins_with_figure(value)
+        && (value.starts_with(is_quote)
+            || value.contains(['?', '!', '？', '！', '我'])
+            || words.any(is_first_person))
+}
+
+/// True for "12 HP", "+3", "**$5**" and "❤️❤️".
+pub(crate) fn begins_with_figure(value: &str) -> bool {
+    let is_gauge = |c: char| matches!(c, '\u{2580}'..='\u{27bf}');
+    let signs = [' ', '*', '_', '+', '-', '−', '~', '$', '€', '£', '[', '('];
+    let value = value.trim_start_matches(signs);
+    value.starts_with(|c: char| c.is_numeric() || is_gauge(c))
+}
+
+fn is_entry(row: &str) -> bool {
+    row.split_once(is_colon).is_some_and(|(name, value)| {
+        name.split_whitespace().count() <= NAME_WORDS_MAX
+            && !name.contains(ends_sentence)
+            && !is_blank(value)
+            && !sounds_spoken(value)
+    })
+}
+
+fn is_sentence(text: &str) -> bool {
+    let is_wrapping = |c: char| c.is_whitespace() || is_quote(c) || "*_)".contains(c);
+    text.trim_end_matches(is_wrapping).ends_with(ends_sentence)
+}
+
+fn is_action(text: &str) -> bool {
+    text.starts_with('*') && !text.starts_with("**")
+}
+
+fn is_blank(row: &str) -> bool {
+    row.trim().is_empty()
+}

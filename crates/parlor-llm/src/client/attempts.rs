@@ -1,0 +1,240 @@
+//! The attempts of one call: when a failed attempt is retried, and how long all attempts may take together.
+
+use super::Client;
+use crate::model::{
+    CallRank, Completion, ModelError, ModelFault, ModelRequest, ReplySink, Unwatched, reborrowed,
+};
+use crate::transport::{AttemptError, NextAttempt, Reply};
+use metrics::counter;
+use parlor_model::{Roll, TokenCount};
+use parlor_telemetry::metric;
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// The maximum number of retries with an adjusted request. This is more than the number of settings in a request.
+const AMENDMENTS_MAX: u32 = 24;
+/// This is long enough to outlast a per-minute rate limit.
+const RATE_LIMIT_WAIT_MAX: Duration = Duration::from_secs(80);
+
+pub(super) struct ModelCall<'a> {
+    client: &'a Client,
+    request: &'a ModelRequest,
+    started: Instant,
+    /// How long the call has waited behind other calls, here or at the provider.
+    queued: Duration,
+    /// The number of failed attempts, not counting those after which the request was amended.
+    failures: u32,
+    amendments: u32,
+    /// The number of requests so far that count as attempts.
+    requests: u32,
+    /// The tokens spent on failed attempts.
+    spent: TokenCount,
+    waits: Roll,
+}
+
+impl<'a> ModelCall<'a> {
+    pub(super) fn new(client: &'a Client, request: &'a ModelRequest, waits: Roll) -> Self {
+        Self {
+            client,
+            request,
+            started: Instant::now(),
+            queued: Duration::ZERO,
+            failures: 0,
+            amendments: 0,
+            requests: 0,
+            spent: TokenCount::default(),
+            waits,
+        }
+    }
+
+    pub(super) async fn complete(
+        mut self,
+        sink: Option<&mut dyn ReplySink>,
+    ) -> Result<Completion, ModelError> {
+        let result = self.run(sink).await;
+        result.map_err(|error| ModelError {
+            requests: self.requests,
+            spent: self.spent,
+            ..error
+        })
+    }
+
+    async fn run(
+        &mut self,
+        mut sink: Option<&mut dyn ReplySink>,
+    ) -> Result<Completion, ModelError> {
+        if self.request.turns.is_empty() {
+            let what = "was sent no messages";
+            return Err(self.client.error(ModelFault::BadRequest, what));
+        }
+
+        let mut nobody = Unwatched;
+        let mut has_timed_out = false;
+        loop {
+            // Only a stream shows whether a model that takes too long is reasoning.
+            let unwatched = has_timed_out.then_some(&mut nobody as &mut dyn ReplySink);
+            let failure = match self.attempt(reborrowed(&mut sink).or(unwatched)).await {
+                Ok(reply) => return Ok(self.completion(reply)),
+                Err(failure) => failure,
+            };
+
+            let error = failure.error;
+            self.spent += error.spent;
+            has_timed_out |= error.kind == ModelFault::Timeout;
+            // An amended request has already been logged, together with the amendment.
+            if failure.next != NextAttempt::WithAmendedRequest && error.kind != ModelFault::TooLong
+            {
+                self.client.log_provider_message(&error);
+            }
+
+            let Some(wait) = self.wait_before(failure.next, &error) else {
+                return Err(error);
+            };
+            if !sink.as_mut().is_none_or(|sink| sink.restart()) {
+                return Err(error);
+            }
+
+            if failure.next != NextAttempt::WithAmendedRequest {
+                let labels = self.client.labels(&[("fault", error.kind.as_str())]);
+                counter!(metric::MODEL_RETRIES, labels).increment(1);
+            }
+            tokio::time::sleep(wait).await;
+        }
+    }
+
+    /// Makes one attempt: passes the breaker, waits for a slot in the queue, and sends the request.
+    async fn attempt(
+        &mut self,
+        mut sink: Option<&mut dyn ReplySink>,
+    ) -> Result<Reply, AttemptError> {
+        let client = self.client;
+        let gate = &self.client.gate;
+        let breaker_open = |wait| {
+            let what = "has failed too often, so it is not called for a while";
+            let error = client.error(ModelFault::BreakerOpen, what);
+            error.with_retry_after(Some(wait))
+        };
+        if let Some(wait) = gate.breaker.refuses_for() {
+            return Err(breaker_open(wait).into());
+        }
+
+        let entered = Instant::now();
+        let slot = gate.queue.enter(self.request.rank).await.map_err(|wait| {
+            let what = "has asked for a long pause; ask less often, or raise the quota";
+            client
+                .error(ModelFault::RateLimited, what)
+                .with_retry_after(Some(wait))
+        })?;
+        let sent = Instant::now();
+        self.queued += sent - entered;
+
+        let admission = gate.breaker.admit().map_err(breaker_open)?;
+        let _in_flight = gate.count_in_flight();
+        if let Some(sink) = &mut sink {
+            sink.sent();
+        }
+
+        let now = client.setup.clock.now();
+        let result = client
+            .transport
+            .send(self.request, sink, &slot, self.time_left(), now)
+            .await;
+        self.queued += slot.due_since() - sent;
+
+        match &result {
+            Err(failure) if failure.next == NextAttempt::WithAmendedRequest => {}
+            Err(AttemptError { error, .. }) if error.kind == ModelFault::RateLimited => {
+                slot.limited(error.retry_after, client.setup.options.backoff_first);
+            }
+            _ => self.requests += 1,
+        }
+
+        admission.settle(
+            result
+                .as_ref()
+                .err()
+                .is_none_or(|failure| failure.is_provider_up),
+        );
+        gate.report_state();
+        result
+    }
+
+    /// How long to wait before the next attempt, or `None` to give up.
+    fn wait_before(&mut self, next: NextAttempt, error: &ModelError) -> Option<Duration> {
+        let may_go_on = self.requests < self.request.attempts_max.unwrap_or(u32::MAX);
+        match next {
+            NextAttempt::WithAmendedRequest => {
+                self.amendments += 1;
+                (self.amendments <= AMENDMENTS_MAX).then_some(Duration::ZERO)
+            }
+            NextAttempt::Immediately if may_go_on && !self.time_left().is_zero() => {
+                Some(Duration::ZERO)
+            }
+            NextAttempt::AfterBackoff if may_go_on => self.backoff(error),
+            _ => None,
+        }
+    }
+
+    /// Unless the provider names a delay, this is "full jitter": a random time up to a bound that doubles with each
+    /// attempt.
+    fn backoff(&mut self, error: &ModelError) -> Option<Duration> {
+        self.failures += 1;
+        let not_worth_retrying = [ModelFault::BreakerOpen, ModelFault::BudgetSpent];
+        if !error.is_retryable() || not_worth_retrying.contains(&error.kind) {
+            return None;
+        }
+
+        let options = &self.client.setup.options;
+        let doubled = 2_u32.saturating_pow(self.failures - 1);
+        let bound = options.backoff_first.saturating_mul(doubled);
+        let spread = |bound: Duration, roll: &mut Roll| bound.mul_f64(roll.unit());
+        let wait = match error.retry_after {
+            Some(asked) => asked + spread(options.backoff_first, &mut self.waits),
+            None => spread(bound.min(options.backoff_max), &mut self.waits),
+        };
+
+        let is_usual = self.failures < options.attempts_max
+            && error.retry_after <= Some(options.retry_after_max);
+        let is_worth_it =
+            is_usual || self.is_crowded_out(error) && self.time_used() + wait < RATE_LIMIT_WAIT_MAX;
+        (is_worth_it && wait < self.time_left()).then_some(wait)
+    }
+
+    /// True if a person's call has hit a rate limit that a world's background calls may have used up. Those calls are
+    /// now paused, so waiting helps.
+    fn is_crowded_out(&self, error: &ModelError) -> bool {
+        error.kind == ModelFault::RateLimited
+            && self.request.rank == CallRank::Person
+            && self.client.gate.queue.has_served_world()
+    }
+
+    fn time_used(&self) -> Duration {
+        self.started.elapsed().saturating_sub(self.queued)
+    }
+
+    fn time_left(&self) -> Duration {
+        self.client
+            .transport
+            .options
+            .deadline
+            .saturating_sub(self.time_used())
+    }
+
+    fn completion(&self, reply: Reply) -> Completion {
+        let mut spent = self.spent;
+        spent += reply.tokens;
+        Completion {
+            tokens: reply.tokens,
+            spent,
+            text: reply.text,
+            calls: reply.calls,
+            embeddings: reply.embeddings,
+            is_cut: reply.is_cut,
+            next_room: reply.next_room,
+            version: reply.version,
+            sent: reply.sent,
+            attempts: self.requests,
+            elapsed: self.started.elapsed(),
+        }
+    }
+}

@@ -1,0 +1,517 @@
+//! The dialect that asks a language model.
+
+use super::call::{Call, LineWanted, TalkSize, ToolSupport};
+use super::clean::{self, CastNames, Speakers};
+use super::decide::Decider;
+use super::model::{CallRank, Model, ModelError, ModelFault, ModelRequest};
+use super::models::{ModelRefusal, Models, ScriptedWorlds};
+use super::prompt::chat::ChatLayout;
+use super::prompt::story::StoryRequest;
+use super::prompt::{self, PromptLimits, SUMMARY_TOKENS_MAX, summary_request, summary_rows};
+use super::question;
+use super::tokens::head;
+use super::tools;
+pub use super::trial::try_out;
+use async_trait::async_trait;
+use parking_lot::Mutex;
+use parlor_model::prompt::PromptOutline;
+use parlor_model::world::{DialectSpec, OnFailure};
+use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
+use parlor_model::{ChatTask, Dice, LineKey, Name, Slug};
+use parlor_ports::dialect::{
+    ChatModel, Dialect, Embedder, MeaningQuestion, MemoryRoom, PersonaOverflow, Utterance,
+};
+use parlor_ports::dialect::{SummaryCost, SummarySubject};
+use parlor_ports::error::{PortError, PortResult};
+use std::collections::{BTreeMap, HashSet};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use tokio::sync::mpsc;
+use uuid::Uuid;
+
+/// How many characters with a truncated persona are remembered, so that each is warned about once.
+const WARNED_MAX: usize = 1_000;
+
+/// Maximum length of an answer to a person, in characters. `reply_tokens_max` ends it sooner.
+const ANSWER_CHARS_MAX: usize = 256 << 10;
+
+/// Which model speaks for a character.
+#[derive(Clone)]
+enum ModelChoice {
+    /// No model is named anywhere.
+    Nobody,
+    Model(Arc<dyn Model>),
+    /// A model is named but can't be used, for this reason. Usually its key is missing.
+    Missing(String),
+}
+
+pub struct LlmDialect {
+    choice: ModelChoice,
+    /// The models that individual characters name, keyed by the model string as written.
+    own: BTreeMap<String, ModelChoice>,
+    cast: Arc<CastNames>,
+    limits: PromptLimits,
+    /// True if the world sets the size of all its prompts.
+    has_own_size: bool,
+    /// The server's limit on the size of a prompt.
+    size_setting: Option<u32>,
+    /// The world's settings, with the server's as defaults.
+    sampling: Sampling,
+    on_failure: OnFailure,
+    checks_every_line: bool,
+    world: Slug,
+    scripted: Option<ScriptedWorlds>,
+    embedder: Option<Arc<dyn Embedder>>,
+    /// Slugs of characters whose persona did not fit.
+    warned: Mutex<HashSet<String>>,
+    tools: ToolSupport,
+}
+
+impl LlmDialect {
+    /// Builds the dialect `name` of `world`. A character uses its own model, else the dialect's, else the world's,
+    /// else the process's. Without `models`, no model is used.
+    ///
+    /// # Errors
+    /// Fails if the world names a model that it may not use. A missing key is not an error: the affected characters
+    /// fall back, and the log says why.
+    pub fn build(
+        world: &World,
+        name: &str,
+        spec: &DialectSpec,
+        models: Option<&Models>,
+    ) -> Result<Self, ModelRefusal> {
+        let choose = |text: Option<&str>| match models {
+            Some(models) => choice(world, text, models),
+            None => Ok(ModelChoice::Nobody),
+        };
+        let mut own = BTreeMap::new();
+        let named = world.cast.iter().filter(|c| c.dialect == name);
+        for text in named.filter_map(|c| c.model.as_deref()) {
+            if !own.contains_key(text) {
+                own.insert(text.to_owned(), choose(Some(text))?);
+            }
+        }
+
+        let has_own_size = world.llm.context_tokens_max.is_some();
+        let size_setting = models.and_then(Models::context_tokens_max);
+        let mut limits = PromptLimits::from(&world.llm);
+        if let Some(tokens) = size_setting.filter(|_| !has_own_size) {
+            limits.context_tokens_max = limits.context_tokens_max.min(tokens);
+        }
+
+        let names = world.cast.iter().map(|c| c.name.as_str());
+        Ok(Self {
+            choice: choose(spec.model.as_deref().or(world.llm.model.as_deref()))?,
+            own,
+            cast: Arc::new(CastNames::new(names)),
+            limits,
+            has_own_size,
+            size_setting,
+            sampling: models.map_or_else(|| world.llm.sampling(), |models| models.sampling(world)),
+            on_failure: world.llm.on_failure,
+            checks_every_line: models.is_some_and(Models::checks_every_line),
+            world: world.name.clone(),
+            scripted: models.and_then(Models::scripted_worlds),
+            embedder: models.and_then(|models| models.embedder(world)),
+            warned: Mutex::default(),
+            tools: ToolSupport::default(),
+        })
+    }
+
+    /// True if a model is named for this character, whether or not it is usable. If none is named, nobody expects
+    /// one, so the dialect that speaks instead does not count as a fallback.
+    pub fn speaks_for(&self, character: &Character) -> bool {
+        !matches!(self.choice_for(character), ModelChoice::Nobody)
+    }
+
+    /// True if the line is part of the world's background activity, and that activity currently runs without a model.
+    pub fn leaves_to_script(&self, prompt: &Prompt) -> bool {
+        rank_of(prompt) == CallRank::World && self.keeps_own_life_scripted()
+    }
+
+    /// Returns a decider that asks the dialect's default model, with replies of at most `tokens_out_max` tokens.
+    pub fn decider(&self, tokens_out_max: u32) -> Option<Decider> {
+        match &self.choice {
+            ModelChoice::Model(model) if !self.keeps_own_life_scripted() => {
+                Some(Decider::new(model.clone(), tokens_out_max).with_sampling(self.sampling))
+            }
+            _ => None,
+        }
+    }
+
+    fn choice_for(&self, character: &Character) -> &ModelChoice {
+        let own = character.model.as_deref().and_then(|m| self.own.get(m));
+        own.unwrap_or(&self.choice)
+    }
+
+    async fn line(
+        &self,
+        prompt: &Prompt,
+        pieces: Option<&mpsc::Sender<String>>,
+    ) -> PortResult<Utterance> {
+        let model = match self.choice_for(&prompt.speaker) {
+            ModelChoice::Model(model) => model,
+            ModelChoice::Missing(why) => {
+                let error = PortError::terminal("language model", why);
+                return Err(error.with_state(AnswerState::BadKey));
+            }
+            ModelChoice::Nobody => {
+                return Err(PortError::terminal("language model", "none is named"));
+            }
+        };
+
+        let said = self.ask(&**model, prompt, pieces).await;
+        let spent = said.as_ref().err().map(|error| error.spent);
+        let said = said.map_err(|error| self.failed(error, prompt));
+        if said
+            .as_ref()
+            .is_err_and(|error| !error.is_retryable() && !tools::is_for_client(error, prompt))
+        {
+            model.fell_back();
+        }
+        said.or_else(|error| tools::withheld(&error, spent).ok_or(error))
+    }
+
+    async fn ask(
+        &self,
+        model: &dyn Model,
+        prompt: &Prompt,
+        watcher: Option<&mpsc::Sender<String>>,
+    ) -> Result<Utterance, ModelError> {
+        let wanted = LineWanted {
+            prompt,
+            speakers: &self.speakers(prompt),
+            chars_max: self.line_chars_max(prompt),
+            watcher,
+        };
+        let request = |limits: &PromptLimits| self.request(prompt, limits);
+        let call = self.call(model, prompt);
+        match prompt.client() {
+            Some(client) => call.for_client(client, request, wanted).await,
+            None if prompt.actions().is_empty() => call.line(request, wanted).await,
+            None => Box::pin(self.ask_with_actions(model, wanted)).await,
+        }
+    }
+
+    /// Offers the actions as tools. If the provider rejects those, or can't make sense of the model's call, the actions
+    /// are asked for as JSON instead.
+    async fn ask_with_actions(
+        &self,
+        model: &dyn Model,
+        wanted: LineWanted<'_>,
+    ) -> Result<Utterance, ModelError> {
+        let request = |limits: &PromptLimits| self.request(wanted.prompt, limits);
+        let call = self.call(model, wanted.prompt);
+        if !self.tools.takes_tools(model).await {
+            return call.acting_without_tools(request, wanted).await;
+        }
+
+        match call.acting(request, wanted).await {
+            Err(error) if matches!(error.kind, ModelFault::BadRequest | ModelFault::Garbage) => {
+                let said = call.acting_without_tools(request, wanted).await?;
+                self.tools.note_failure(model, &error);
+                Ok(said)
+            }
+            said => said.inspect(|_| self.tools.note_success(model)),
+        }
+    }
+
+    /// Prepares the call for a line.
+    fn call<'a>(&self, model: &'a dyn Model, prompt: &'a Prompt) -> Call<'a> {
+        let call = Call::new(model, prompt.payer)
+            .ranked(rank_of(prompt))
+            .within(self.limits)
+            .with_sampling(self.sampling_for(prompt));
+        if self.has_own_size || prompt.chat.is_none() {
+            return call;
+        }
+        call.for_talk(TalkSize {
+            prompt: Some(prompt),
+            setting: self.size_setting,
+        })
+    }
+
+    /// Combines the sampling settings. The request's take precedence over the character's, then the world's, then the
+    /// server's. The exception is the reply length, which a request can lower but not raise.
+    fn sampling_for(&self, prompt: &Prompt) -> Sampling {
+        let set = prompt.speaker.sampling.or(self.sampling);
+        let asked = prompt.chat.as_ref().map(|chat| chat.sampling);
+        let asked = asked.unwrap_or_default();
+        let lengths = [asked.reply_tokens_max, set.reply_tokens_max];
+        Sampling {
+            reply_tokens_max: lengths.into_iter().flatten().min(),
+            ..asked.or(set)
+        }
+    }
+
+    /// The limits that the prompt of a line is fitted to.
+    async fn limits(&self, prompt: &Prompt) -> PromptLimits {
+        match self.choice_for(&prompt.speaker) {
+            ModelChoice::Model(model) => self.call(&**model, prompt).limits().await,
+            ModelChoice::Nobody | ModelChoice::Missing(_) => self.limits,
+        }
+    }
+
+    fn request(&self, prompt: &Prompt, limits: &PromptLimits) -> ModelRequest {
+        let built = prompt::build(prompt, limits);
+        if built.report.persona_cut {
+            self.warn_once(prompt, built.report.tokens);
+        }
+        built.request
+    }
+
+    fn warn_once(&self, prompt: &Prompt, tokens: usize) {
+        let mut warned = self.warned.lock();
+        let is_new = warned.len() < WARNED_MAX && warned.insert(prompt.speaker.slug.to_string());
+        if is_new {
+            tracing::warn!(
+                world.name = prompt.setting.world,
+                character.slug = %prompt.speaker.slug,
+                prompt.tokens = tokens,
+                "the persona does not fit into the context and is cut: shorten it, or raise llm_context_tokens_max, the \
+                 world's own [llm] context_tokens_max, or the model's context"
+            );
+        }
+    }
+
+    fn speakers(&self, prompt: &Prompt) -> Speakers {
+        let heard = prompt.memory.iter().map(|line| line.from.as_str());
+        let present = prompt.present.iter().chain(&prompt.to).map(Name::as_str);
+        let mut seen = HashSet::new();
+        let names = present.chain(heard).filter(|name| seen.insert(*name));
+        let speakers = Speakers::new(&prompt.speaker.name, &self.cast, names);
+        let Some(chat) = &prompt.chat else {
+            return speakers;
+        };
+
+        let speakers = if prompt.is_roleplay() {
+            speakers.in_roleplay()
+        } else {
+            speakers.with_person()
+        };
+        match prompt.memory.last() {
+            Some(line) if chat.task == ChatTask::Continue => speakers.continuing(&line.text),
+            _ => speakers,
+        }
+    }
+
+    fn line_chars_max(&self, prompt: &Prompt) -> usize {
+        if prompt.chat.is_some() {
+            ANSWER_CHARS_MAX
+        } else {
+            self.limits.line_chars_max as usize
+        }
+    }
+
+    /// Converts a failed call to a port error, which is retryable if the line should wait for the model.
+    ///
+    /// With `on_failure = "wait"`, the line waits out any failure that time or an operator can fix. A failure that
+    /// would only recur always falls back, so that a model that keeps producing nonsense can't stall a conversation
+    /// forever. Two kinds of line never wait for a budget: gossip about a person, because it would hold up that
+    /// person's room, and a conversation among characters when the spent budget is that of whoever started it.
+    fn failed(&self, error: ModelError, prompt: &Prompt) -> PortError {
+        use ModelFault::{BadRequest, BudgetSpent, Garbage, Refused, TooLong};
+        let state = match error.kind {
+            // Parlor's own budgets refuse a call before it makes any request.
+            BudgetSpent if error.requests > 0 => AnswerState::NoCredit,
+            BudgetSpent => AnswerState::OutOfBudget,
+            ModelFault::BadKey => AnswerState::BadKey,
+            ModelFault::UnknownModel => AnswerState::UnknownModel,
+            ModelFault::RateLimited => AnswerState::RateLimited,
+            TooLong | BadRequest => AnswerState::BadRequest,
+            Refused | Garbage => AnswerState::Refused,
+            ModelFault::Timeout => AnswerState::TooSlow,
+            _ => AnswerState::Unavailable,
+        };
+
+        let recurs = matches!(error.kind, Refused | Garbage | TooLong | BadRequest);
+        let holds_up_others =
+            is_paid_gossip(prompt) || error.is_payers_budget && prompt.chat.is_none();
+        let is_unpaid = holds_up_others && error.kind == BudgetSpent;
+        let objection = tools::objection(&error, prompt);
+        let has_no_stand_in = prompt.refuses_fallback();
+        let waits = self.on_failure == OnFailure::Wait || has_no_stand_in;
+
+        let error = if waits && !recurs && !is_unpaid {
+            let wait = error.retry_after;
+            PortError::retryable("language model", error).with_retry_after(wait)
+        } else {
+            PortError::terminal("language model", error)
+        };
+        error.with_state(state).with_objection(objection)
+    }
+}
+
+#[async_trait]
+impl ChatModel for LlmDialect {
+    async fn context_tokens(&self, speaker: &Arc<Character>) -> Option<u32> {
+        let prompt = Prompt {
+            chat: Some(Box::default()),
+            ..Prompt::new(speaker.clone(), Purpose::Reply, Dice::new(0, Uuid::nil()))
+        };
+        Some(self.limits(&prompt).await.context_tokens_max)
+    }
+
+    async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom {
+        let limits = self.limits(prompt).await;
+        ChatLayout::new(prompt, &limits).memory_room()
+    }
+
+    async fn relevant_in_sight(&self, prompt: &Prompt) -> Vec<LineKey> {
+        let limits = self.limits(prompt).await;
+        ChatLayout::new(prompt, &limits).memories().relevant_keys
+    }
+
+    async fn outline(&self, prompt: &Prompt) -> Option<PromptOutline> {
+        Some(ChatLayout::outline(prompt, &self.limits(prompt).await))
+    }
+
+    fn embedder(&self) -> Option<Arc<dyn Embedder>> {
+        self.embedder.clone()
+    }
+
+    async fn persona_overflow(&self, prompt: &Prompt) -> Option<PersonaOverflow> {
+        let limits = self.limits(prompt).await;
+        ChatLayout::new(prompt, &limits).overflow()
+    }
+
+    async fn summary_room(
+        &self,
+        prompt: &Prompt,
+        subject: SummarySubject,
+        lines: &[PromptLine],
+    ) -> usize {
+        let limits = self.limits(prompt).await;
+        let rows = match subject {
+            SummarySubject::Person => summary_rows(prompt, &limits, lines),
+            SummarySubject::Story => StoryRequest::new(prompt, &limits).rows(lines),
+        };
+        rows.len().max(1)
+    }
+
+    async fn summary_cost(
+        &self,
+        prompt: &Prompt,
+        subject: SummarySubject,
+        lines: &[PromptLine],
+    ) -> SummaryCost {
+        let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
+            return SummaryCost::default();
+        };
+        let limits = self.limits(prompt).await;
+        super::summary_cost::estimate(prompt, &limits, subject, lines, model.price().await).await
+    }
+
+    fn checks_every_line(&self) -> bool {
+        self.checks_every_line
+    }
+
+    async fn confirms(&self, prompt: &Prompt, question: MeaningQuestion<'_>) -> Option<bool> {
+        let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
+            return None;
+        };
+        question::ask(&**model, prompt.payer, question).await
+    }
+
+    async fn summarize(
+        &self,
+        prompt: &Prompt,
+        subject: SummarySubject,
+        before: &str,
+        lines: &[PromptLine],
+    ) -> PortResult<String> {
+        let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
+            return Err(PortError::terminal("language model", "none is available"));
+        };
+
+        // A summary is not in the character's voice.
+        let call = self
+            .call(&**model, prompt)
+            .ranked(CallRank::Upkeep)
+            .with_sampling(self.sampling);
+        let request = |limits: &PromptLimits| match subject {
+            SummarySubject::Person => summary_request(prompt, limits, before, lines),
+            SummarySubject::Story => StoryRequest::new(prompt, limits).build(before, lines),
+        };
+        let tokens_max = match subject {
+            SummarySubject::Person => SUMMARY_TOKENS_MAX,
+            SummarySubject::Story => StoryRequest::new(prompt, &call.limits().await).summary_tokens,
+        };
+
+        // Cutting a story would lose its latest events, so the model gets one chance to shorten it.
+        let may_cut = AtomicBool::new(subject == SummarySubject::Person);
+        let read = |text: &str| {
+            let summary = clean::plain(text);
+            let may_cut = may_cut.swap(true, Ordering::Relaxed);
+            match head(&summary, tokens_max) {
+                "" => Err("it holds no summary".to_owned()),
+                kept if may_cut || kept.len() == summary.len() => Ok(kept.to_owned()),
+                kept => Err(format!(
+                    "it is too long, and must have at most {} characters",
+                    kept.chars().count() * 4 / 5
+                )),
+            }
+        };
+        let answer = call.text(request, read).await;
+        Ok(answer.map_err(|error| self.failed(error, prompt))?.value)
+    }
+}
+
+#[async_trait]
+impl Dialect for LlmDialect {
+    async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
+        self.line(prompt, None).await
+    }
+
+    fn is_slow(&self) -> bool {
+        let mut choices = std::iter::once(&self.choice).chain(self.own.values());
+        choices.any(|choice| matches!(choice, ModelChoice::Model(_)))
+    }
+
+    fn keeps_own_life_scripted(&self) -> bool {
+        self.is_slow() && self.scripted.as_ref().is_some_and(|has| has(&self.world))
+    }
+
+    fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {
+        let has_one = matches!(self.choice_for(speaker), ModelChoice::Model(_));
+        has_one.then_some(self)
+    }
+
+    async fn speak_in_pieces(
+        &self,
+        prompt: &Prompt,
+        pieces: &mpsc::Sender<String>,
+    ) -> PortResult<Utterance> {
+        self.line(prompt, Some(pieces)).await
+    }
+}
+
+fn is_paid_gossip(prompt: &Prompt) -> bool {
+    prompt.payer.is_some() && matches!(prompt.purpose, Purpose::Gossip(_))
+}
+
+fn rank_of(prompt: &Prompt) -> CallRank {
+    match prompt.chat {
+        Some(_) => CallRank::Person,
+        None if is_paid_gossip(prompt) => CallRank::Upkeep,
+        None => CallRank::World,
+    }
+}
+
+fn choice(world: &World, text: Option<&str>, models: &Models) -> Result<ModelChoice, ModelRefusal> {
+    let spec = match text {
+        Some(text) => models.named(text)?,
+        None => models.default_spec().clone(),
+    };
+    if spec.is_none() {
+        return Ok(ModelChoice::Nobody);
+    }
+    Ok(match models.get(world, &spec) {
+        Ok(model) => ModelChoice::Model(model),
+        Err(error) => {
+            tracing::warn!(world.name = %world.name, %error,
+                "a language model can't be used; its characters fall back");
+            ModelChoice::Missing(error.to_string())
+        }
+    })
+}

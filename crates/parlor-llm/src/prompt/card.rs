@@ -1,0 +1,95 @@
+//! What a character card adds to a prompt, with its macros expanded.
+//!
+//! A card is untrusted. Its author's instructions go in their own section, before Parlor's rules, so they can shape
+//! how the character talks and nothing else.
+
+use super::authored;
+use crate::tokens::head;
+use parlor_model::card::lore::{Lore, LorePlace};
+use parlor_model::card::{Card, MacroValues};
+use parlor_model::{Character, Prompt};
+
+/// Token limit for each of the author's instructions and the scenario, among characters.
+const AUTHOR_TOKENS_MAX: usize = 256;
+
+/// A speaker's sanitized texts. Without a card they come from the world file alone.
+#[derive(Debug, Default)]
+pub(super) struct SpeakerTexts {
+    /// Who the character is.
+    pub(super) persona: String,
+    /// Where and how the conversation takes place.
+    pub(super) scenario: Vec<String>,
+    /// The card author's instructions to the model.
+    pub(super) author: Vec<String>,
+    /// How the character talks, one dialogue each.
+    pub(super) examples: Vec<String>,
+}
+
+impl SpeakerTexts {
+    /// `fitting` is the lore that fits. Entries that belong between the conversation's lines are ignored here.
+    pub(super) fn of(prompt: &Prompt, fitting: &[Lore]) -> Self {
+        let Some(card) = &prompt.speaker.card else {
+            return Self {
+                persona: authored::text(prompt, &prompt.speaker.persona),
+                ..Self::default()
+            };
+        };
+        let macros = MacroValues::of(prompt);
+        let lore = |places: &'static [LorePlace]| {
+            let there = fitting
+                .iter()
+                .filter(move |entry| places.contains(&entry.place));
+            there.map(|entry| entry.text.clone())
+        };
+
+        let mut persona: Vec<_> = lore(&[LorePlace::BeforeDescription]).collect();
+        match own_persona(&prompt.speaker, card) {
+            Some(own) => persona.push(own),
+            None => {
+                persona.extend(card.description(&macros));
+                persona.extend(card.personality(&macros));
+            }
+        }
+        persona.extend(lore(&[LorePlace::AfterDescription, LorePlace::Personality]));
+
+        // In a chat with a person the scenario is kept in full, as its author intended.
+        let mut scenario = match &prompt.chat {
+            Some(_) => Vec::from_iter(
+                card.scenario(&macros)
+                    .map(|text| authored::text(prompt, &text)),
+            ),
+            None => bounded(prompt, card.scenario(&macros)),
+        };
+        scenario.extend(lore(&[LorePlace::Scenario]).map(|text| authored::text(prompt, &text)));
+
+        Self {
+            persona: authored::text(prompt, &persona.join("\n")),
+            scenario,
+            author: author(prompt, card, &macros),
+            examples: card
+                .examples(&macros)
+                .iter()
+                .map(|text| authored::text(prompt, text))
+                .collect(),
+        }
+    }
+}
+
+/// The world file's persona for a character with a card. It takes precedence over the card's.
+fn own_persona(speaker: &Character, card: &Card) -> Option<String> {
+    let is_own = !speaker.persona.is_empty() && speaker.persona != card.persona();
+    is_own.then(|| speaker.persona.clone())
+}
+
+/// Cards may embed the program's own instructions. Those are left out, as the prompt already has them.
+fn author(prompt: &Prompt, card: &Card, macros: &MacroValues) -> Vec<String> {
+    let mut lines = bounded(prompt, card.system(macros, ""));
+    lines.extend(bounded(prompt, card.after(macros, "")));
+    lines
+}
+
+fn bounded(prompt: &Prompt, text: Option<String>) -> Vec<String> {
+    let text = authored::text(prompt, text.as_deref().unwrap_or_default());
+    let text = head(&text, AUTHOR_TOKENS_MAX);
+    text.lines().map(str::to_owned).collect()
+}

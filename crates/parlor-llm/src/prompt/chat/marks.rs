@@ -1,0 +1,116 @@
+//! Tells a model which of its listeners have not heard a line, and what has happened between two lines.
+
+use super::ChatLayout;
+use crate::clean::NOTE_BEGINS;
+use crate::prompt::forgery::{NOT_HEARD_BY, WHISPERS_TO};
+use crate::prompt::{LABEL_TOKENS, data};
+use crate::tokens::estimate;
+use parlor_model::Name;
+use parlor_model::prompt::{HearingMark, PromptNarration};
+use std::collections::BTreeSet;
+
+/// The narration between two lines takes at most 1/n of the context. Earlier events are left to the facts.
+const NARRATION_SHARE: usize = 12;
+
+impl ChatLayout<'_> {
+    /// Returns the mark that precedes the line with this index. It is empty if everybody heard the line spoken aloud.
+    pub(super) fn mark_before(&self, index: usize) -> String {
+        let Some(mark) = self.chat.marks.get(&index) else {
+            return String::new();
+        };
+        match (
+            self.prompt.memory[index].from == self.prompt.speaker.name,
+            &mark.missed_by[..],
+        ) {
+            (false, _) => format!("({}) ", wording(mark)),
+            (true, []) => String::new(),
+            (true, _) => format!("({}: your next line)", wording(mark)),
+        }
+    }
+
+    /// Says whom the line with this index was meant for. It is empty if the line's words show that.
+    pub(super) fn mark_after(&self, index: usize) -> String {
+        let addressee = self.chat.addressees.get(&index);
+        addressee
+            .map(|name| format!(" (to {})", data::name(name)))
+            .unwrap_or_default()
+    }
+
+    /// The note that stands between the line with this index and the one before it.
+    pub(super) fn interlude_before(&self, index: usize) -> Option<String> {
+        let events = self.narration_before(index);
+        let mut rows: Vec<_> = events
+            .iter()
+            .map(|event| {
+                format!(
+                    "This happens: \"{}\"",
+                    data::quoted(&event.text, &self.names)
+                )
+            })
+            .collect();
+
+        if let Some(change) = self.date_change_before(index) {
+            let new_day = self.chat.times.get(&index).map(|at| self.day_of(*at));
+            let place = events.partition_point(|event| Some(self.day_of(event.at)) < new_day);
+            rows.insert(place, change);
+        }
+        (!rows.is_empty()).then(|| format!("{NOTE_BEGINS} {}]", rows.join("\n")))
+    }
+
+    /// The texts of the narration in a history that begins with the line `first`.
+    pub(super) fn narration_from(&self, first: usize) -> Vec<&String> {
+        self.chat
+            .narration
+            .range(first..)
+            .flat_map(|(index, _)| self.narration_before(*index))
+            .map(|event| &event.text)
+            .collect()
+    }
+
+    /// The latest narration before the line with this index, oldest first.
+    fn narration_before(&self, index: usize) -> &[PromptNarration] {
+        let events = self
+            .chat
+            .narration
+            .get(&index)
+            .map_or(&[][..], Vec::as_slice);
+        let mut tokens = 0;
+        let too_early = events.iter().rposition(|event| {
+            tokens += LABEL_TOKENS + estimate(&event.text);
+            tokens > self.limits.context_tokens_max as usize / NARRATION_SHARE
+        });
+        &events[too_early.map_or(0, |place| place + 1)..]
+    }
+
+    /// `None` if the prompt holds no secret.
+    pub(super) fn secrecy_rule(&self) -> Option<String> {
+        let marks = self
+            .chat
+            .marks
+            .values()
+            .chain(self.chat.memories.marks.values());
+        let secrets = marks.filter(|mark| mark.is_secret);
+        let others: BTreeSet<_> = secrets
+            .flat_map(|mark| &mark.missed_by)
+            .chain(&self.chat.memories.story.secret_from)
+            .collect();
+        (!others.is_empty()).then(|| {
+            format!(
+                "What was whispered is a secret: keep it from {}.",
+                listed(others)
+            )
+        })
+    }
+}
+
+pub(super) fn wording(mark: &HearingMark) -> String {
+    match &mark.whispered_to[..] {
+        [] => format!("{NOT_HEARD_BY} {}", listed(&mark.missed_by)),
+        to => format!("{WHISPERS_TO} {}", listed(to)),
+    }
+}
+
+pub(super) fn listed<'a>(names: impl IntoIterator<Item = &'a Name>) -> String {
+    let names: Vec<_> = names.into_iter().map(|name| data::name(name)).collect();
+    names.join(", ")
+}

@@ -1,0 +1,331 @@
+//! Fits memories into the room that the history doesn't need.
+//!
+//! If the whole past fits, it goes into the system text. Otherwise the system text gets the standing memories, and the
+//! note gets those that are relevant to the latest line. The note is never cached and costs the full price each time,
+//! so it gets the smaller part: the best matches for most lines, and more for a question. The system text yields room to
+//! a growing history in a few large steps, so that it rarely changes.
+
+use super::days::MemoryGroup;
+use super::{ChatLayout, marks, trimming};
+use crate::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, data, words};
+use crate::tokens::{estimate, head};
+use parlor_model::LineKey;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::past_talks::asks_something;
+use parlor_model::prompt::{MemorySource, PromptPartKind, RecalledLine};
+use parlor_model::story_date::StoryDate;
+use parlor_ports::dialect::MemoryRoom;
+use std::collections::{BTreeMap, HashSet};
+
+/// What changes from line to line usually takes 1/n of the context, or this many tokens if that is more.
+const RELEVANT_SHARE: usize = 12;
+const RELEVANT_TOKENS_MIN: usize = 650;
+/// For a question it may take this many, because a missed line would make the answer wrong.
+const QUESTION_TOKENS: usize = 3_000;
+/// If this many of the best matches are too long for the usual room, they get that of a question.
+const BEST_MATCHES: usize = 3;
+/// Tokens for a recalled line's speaker and date.
+const ROW_TOKENS: usize = 16;
+/// The system text leaves the history this percentage of its budget, and moves on to the next once that is used up.
+const HISTORY_STEPS: [usize; 3] = [12, 60, 100];
+/// Tokens for the headings and today's date.
+const HEADINGS_TOKENS: usize = 40;
+/// Token limit for a line that is remembered from the world's own conversations.
+const RECOLLECTION_TOKENS_MAX: usize = 80;
+
+pub(crate) struct FittedMemories {
+    /// The remembered lines in the system text.
+    pub(super) standing: String,
+    /// The summary of the person, which follows them.
+    pub(super) summary: String,
+    /// The parts that go into the note.
+    pub(super) changing: Vec<(PromptPartKind, String)>,
+    /// The relevant lines that were included in either place.
+    pub(crate) relevant_keys: Vec<LineKey>,
+    /// The number of relevant lines that were left out.
+    pub(super) dropped: usize,
+}
+
+/// Lines grouped by the day on which they were said.
+struct DatedLines<'a> {
+    layout: &'a ChatLayout<'a>,
+    days: BTreeMap<MemoryGroup, Vec<(&'a RecalledLine, String)>>,
+    tokens: usize,
+}
+
+impl<'a> DatedLines<'a> {
+    fn new(layout: &'a ChatLayout<'a>) -> Self {
+        Self {
+            layout,
+            days: BTreeMap::new(),
+            tokens: 0,
+        }
+    }
+
+    /// Adds lines in order, and stops at the first that doesn't fit in `room`. Returns false if it stopped early.
+    fn fill(&mut self, lines: impl IntoIterator<Item = &'a RecalledLine>, room: usize) -> bool {
+        let told = self.layout.narration_from(self.layout.lines_out_of_sight());
+        let is_told = |line: &RecalledLine| {
+            line.is_narration && line.is_from_here && told.contains(&&line.text)
+        };
+        lines.into_iter().filter(|line| !is_told(line)).all(|line| {
+            let day = self.layout.group_of(line);
+            let heading = if self.days.contains_key(&day) {
+                0
+            } else {
+                estimate(&self.layout.heading_of(day)) + 1
+            };
+            let row = self.row(line);
+            let tokens = self.tokens + heading + estimate(&row) + 1;
+            if tokens <= room {
+                self.tokens = tokens;
+                self.days.entry(day).or_default().push((line, row));
+            }
+            tokens <= room
+        })
+    }
+
+    fn row(&self, line: &RecalledLine) -> String {
+        let layout = self.layout;
+        let words = data::quoted(&line.text, &layout.names);
+        let mut row = match &line.source {
+            _ if line.is_narration => format!("This happened: \"{words}\""),
+            MemorySource::Own => match &line.other_persona {
+                Some(name) => format!("You said to {} \"{words}\"", layout.called(name)),
+                None => format!("You said \"{words}\""),
+            },
+            MemorySource::Heard(name) => format!("{} said \"{words}\"", layout.called(name)),
+            MemorySource::Notebook if layout.chat.memories.has_personas => {
+                format!("You were left the note \"{words}\"")
+            }
+            MemorySource::Notebook => format!("{} noted \"{words}\"", layout.whom()),
+        };
+        if let Some(deeds) = &line.deeds {
+            row = format!(
+                "{row} and took the action {}",
+                data::quoted(deeds, &layout.names)
+            );
+        }
+        match layout.chat.memories.marks.get(&line.key) {
+            Some(mark) => format!("{row} ({})", marks::wording(mark)),
+            None => row,
+        }
+    }
+
+    fn lines(&self) -> impl Iterator<Item = &'a RecalledLine> {
+        self.days.values().flatten().map(|(line, _)| *line)
+    }
+
+    /// Formats the lines, oldest first. Returns `None` if there are none.
+    fn text(mut self, title: &str) -> Option<String> {
+        let days = std::mem::take(&mut self.days);
+        let mut text = Some(title.to_owned()).filter(|_| !days.is_empty())?;
+        for (day, mut rows) in days {
+            rows.reverse();
+            rows.sort_by_key(|(line, _)| line.at);
+            text = text + "\n" + &self.layout.heading_of(day);
+            text.extend(rows.iter().flat_map(|(_, row)| ["\n", row]));
+        }
+        Some(text)
+    }
+}
+
+impl ChatLayout<'_> {
+    pub(crate) fn memory_room(&self) -> MemoryRoom {
+        let lines_out_of_sight = self.lines_out_of_sight();
+        let tokens = self.room_beside(self.tokens_from(lines_out_of_sight));
+        MemoryRoom {
+            lines_out_of_sight,
+            lines_leaving: trimming::lines_leaving(
+                &self.line_tokens[lines_out_of_sight..],
+                self.history_tokens,
+            ),
+            tokens,
+            relevant_tokens: tokens.min(self.question_tokens()),
+        }
+    }
+
+    /// Returns the tokens that the context has free for memories next to a history of this many tokens.
+    fn free_beside(&self, history: usize) -> usize {
+        // Until a talk needs a summary, memories may use its room.
+        let is_short = self.chat.memories.story.text.is_empty() && self.lines_out_of_sight() == 0;
+        let spare = if is_short { self.story_room } else { 0 };
+        let room = self.memory_tokens + spare + self.history_tokens.saturating_sub(history);
+        room.saturating_sub(HEADINGS_TOKENS)
+    }
+
+    /// Like [`Self::free_beside`], but within the limit for memories.
+    fn room_beside(&self, history: usize) -> usize {
+        let limit = self.memory_tokens_max.saturating_sub(HEADINGS_TOKENS);
+        self.free_beside(history).min(limit)
+    }
+
+    /// Like [`Self::room_beside`], but with what a question may add to the default limit. A limit that somebody has set
+    /// is never exceeded, and neither is the size of a first prompt.
+    fn question_room_beside(&self, history: usize) -> usize {
+        let room = self.room_beside(history);
+        if !self.has_default_memory_limit() || self.is_first_answer() {
+            return room;
+        }
+        let extra = self.question_tokens() - self.usual_tokens();
+        self.free_beside(history).min(room + extra)
+    }
+
+    fn is_first_answer(&self) -> bool {
+        let lines = self.prompt.memory.iter();
+        let mut heard = lines.filter(|line| line.from != self.prompt.speaker.name);
+        heard.nth(1).is_none()
+    }
+
+    fn is_asked(&self) -> bool {
+        let heard = self.prompt.heard();
+        heard.is_some_and(|line| asks_something(&line.text))
+    }
+
+    fn usual_tokens(&self) -> usize {
+        RELEVANT_TOKENS_MIN.max(self.limits.context_tokens_max as usize / RELEVANT_SHARE)
+    }
+
+    /// The most tokens that the relevant lines may take. Nothing is cached before a talk's first answer, so the system
+    /// text can then give way to them.
+    fn question_tokens(&self) -> usize {
+        let usual = self.usual_tokens();
+        if self.is_first_answer() && !self.is_asked() {
+            return usual;
+        }
+        usual.max(QUESTION_TOKENS)
+    }
+
+    /// The tokens that the note gives to `lines`, which are ordered best first.
+    fn relevant_tokens(&self, lines: &[&RecalledLine]) -> usize {
+        if self.is_asked() {
+            return self.question_tokens();
+        }
+        let best = lines.iter().take(BEST_MATCHES);
+        let best: usize = best.map(|line| ROW_TOKENS + estimate(&line.text)).sum();
+        best.clamp(self.usual_tokens(), self.question_tokens())
+    }
+
+    /// Returns the tokens that the system text has for remembered lines, next to a summary of this many tokens. A
+    /// history that has outgrown the context is repeatedly trimmed and grows again, so it keeps its whole budget.
+    fn standing_room(&self, first: usize, summary: usize) -> usize {
+        let used = self.tokens_from(first);
+        let mut steps = HISTORY_STEPS
+            .into_iter()
+            .map(|percent| self.history_tokens * percent / 100);
+        let step = steps.find(|step| first == 0 && used <= *step);
+        let spare = self.question_room_beside(step.unwrap_or(self.history_tokens));
+        let spare = spare.saturating_sub(self.question_tokens() + SUMMARY_TOKENS_MAX + TURN_TOKENS);
+        spare.max((self.room_beside(self.history_tokens) / 2).saturating_sub(summary))
+    }
+
+    fn called(&self, name: &str) -> String {
+        match name {
+            NAMELESS if self.prompt.to == [NAMELESS] => self.whom(),
+            NAMELESS => "somebody else".to_owned(),
+            name => data::name(name),
+        }
+    }
+
+    pub(crate) fn memories(&self) -> FittedMemories {
+        let memories = &self.chat.memories;
+        let room = self.memory_room();
+        let summary = self.summary();
+        let recollections = self.recollections();
+        let mut dropped = self.prompt.recalled.len() - recollections.len();
+        let taken = estimate(&summary)
+            + recollections
+                .iter()
+                .map(|part| estimate(part) + 1)
+                .sum::<usize>();
+        let left = room.tokens.saturating_sub(taken);
+
+        let mut standing = DatedLines::new(self);
+        let mut relevant = DatedLines::new(self);
+        let may_fit = memories
+            .whole
+            .iter()
+            .map(|line| estimate(&line.text))
+            .sum::<usize>()
+            <= left;
+        let is_whole =
+            !memories.whole.is_empty() && may_fit && standing.fill(&memories.whole, left);
+        if !is_whole {
+            standing = DatedLines::new(self);
+            let standing_room = self.standing_room(room.lines_out_of_sight, estimate(&summary));
+            standing.fill(&memories.standing, standing_room.min(left));
+            // A long line may appear twice, because a different part of it may be relevant.
+            let mut placed: HashSet<_> = standing
+                .lines()
+                .map(|line| (line.key, &line.text))
+                .collect();
+            let others = memories.relevant.iter().chain(&memories.standing);
+            let others = others.filter(|line| placed.insert((line.key, &line.text)));
+            let others: Vec<_> = others.collect();
+            let free = self
+                .question_room_beside(self.tokens_from(room.lines_out_of_sight))
+                .saturating_sub(taken + standing.tokens);
+            let tokens = self.relevant_tokens(&others).min(free);
+            relevant.fill(others, tokens);
+        }
+
+        let in_sight: HashSet<_> = standing
+            .lines()
+            .chain(relevant.lines())
+            .map(|line| line.key)
+            .collect();
+        let keys = memories.relevant.iter().map(|line| line.key);
+        let relevant_keys: Vec<_> = keys.filter(|key| in_sight.contains(key)).collect();
+        dropped += memories.relevant.len() - relevant_keys.len();
+
+        let recollections = recollections.into_iter();
+        let mut changing =
+            Vec::from_iter(recollections.map(|text| (PromptPartKind::Recollections, text)));
+        let relevant = relevant.text("You remember this too; what is later counts more:");
+        changing.extend(relevant.map(|text| (PromptPartKind::Memories, text)));
+        let standing = standing.text("\n\nWhat you remember; what is later counts more:");
+        FittedMemories {
+            standing: standing.unwrap_or_default(),
+            summary,
+            changing,
+            relevant_keys,
+            dropped,
+        }
+    }
+
+    /// The summary changes more often than the remembered lines, so it comes after them.
+    fn summary(&self) -> String {
+        let summary = data::noted(&self.chat.memories.summary, &self.names);
+        match head(&summary, SUMMARY_TOKENS_MAX.min(self.memory_tokens / 2)) {
+            "" => String::new(),
+            summary if self.chat.memories.has_personas => {
+                format!("\n\nWhat you remember of the people you have met:\n{summary}")
+            }
+            summary => format!("\n\nWhat you remember of {}:\n{summary}", self.whom()),
+        }
+    }
+
+    /// Formats what the character recalls from its world's own conversations.
+    fn recollections(&self) -> Vec<String> {
+        let prompt = self.prompt;
+        let mut room = self.memory_tokens / if self.chat.in_session { 3 } else { 1 };
+        let fitting = prompt.recalled.iter().filter_map(|recalled| {
+            let who = match recalled.line.from == prompt.speaker.name {
+                true => "you".to_owned(),
+                false => self.called(&recalled.line.from),
+            };
+            let now = prompt
+                .at
+                .filter(|_| *self.chat.calendar.today() == StoryDate::Real);
+            let ago = now.map(|now| words::ago(recalled.at, now));
+            let ago = ago.filter(|ago| ago != words::JUST_NOW);
+            let ago = ago.unwrap_or_else(|| "earlier".to_owned());
+            let words = data::quoted(&recalled.line.text, &self.names);
+            let words = head(&words, RECOLLECTION_TOKENS_MAX);
+            let part = format!("You remember that {who} said {ago}: \"{words}\"");
+            room = room.checked_sub(estimate(&part) + 1)?;
+            Some(part)
+        });
+        fitting.collect()
+    }
+}

@@ -1,0 +1,249 @@
+//! The note after the history of a talk with people.
+
+use super::ChatLayout;
+use crate::clean::NOTE_BEGINS;
+use crate::prompt::{authored, crisis, data, facts, quarrels, words};
+use crate::tokens::{estimate, head};
+use parlor_model::card::MacroValues;
+use parlor_model::card::lore::LorePlace;
+use parlor_model::client::ReplyForm;
+use parlor_model::prompt::PromptPartKind;
+use parlor_model::story_date::StoryDate;
+use parlor_model::talk_options::ReplyLength;
+use parlor_model::{ChatTask, PromptLine};
+
+/// Facts take at most 1/n of the context.
+const FACTS_SHARE: usize = 5;
+/// The room for facts grows in steps of this many tokens, so that the start of the history rarely moves.
+const FACTS_STEP: usize = 256;
+/// How much is quoted of a line to answer that is not the last one, and the room for all the instructions of a group.
+const ANSWERED_TOKENS_MAX: usize = 30;
+pub(super) const GROUP_CUE_TOKENS: usize = 120;
+
+/// The note is part of the person's turn, and lore may contain questions in their name.
+const LORE_HEADING: &str = "Background, which nobody has said in this chat:";
+const UNSHARED_RULE: &str =
+    "Some earlier lines are not shown, because not everybody here heard them. Don't make them up.";
+
+impl ChatLayout<'_> {
+    /// The facts, without the narration that a history which begins with the line `first` has in its place.
+    fn facts(&self, first: usize) -> Vec<String> {
+        facts::rows(
+            self.prompt,
+            &self.names,
+            &self.narration_from(first),
+            self.limits.context_tokens_max as usize / FACTS_SHARE,
+        )
+    }
+
+    /// The room that facts, quarrels and the offer of actions take.
+    pub(super) fn plot_tokens(&self) -> usize {
+        let actions = self.prompt.actions().iter();
+        let actions = actions.map(|action| {
+            format!(
+                "{} {} {}",
+                action.name, action.description, action.parameters
+            )
+        });
+        let tokens: usize = self
+            .facts(self.prompt.memory.len())
+            .into_iter()
+            .chain(quarrels::rows(self.prompt, &self.names))
+            .chain(actions)
+            .map(|text| estimate(&text))
+            .sum();
+        tokens.next_multiple_of(FACTS_STEP)
+    }
+
+    /// The note that follows the history, if there is anything to say.
+    pub(super) fn note(&self, memories: Vec<(PromptPartKind, String)>) -> Option<String> {
+        let parts: Vec<_> = self
+            .note_parts(memories)
+            .into_iter()
+            .map(|(_, text)| text)
+            .filter(|text| !text.is_empty())
+            .collect();
+        (!parts.is_empty()).then(|| format!("{NOTE_BEGINS} {}]", parts.join("\n")))
+    }
+
+    pub(super) fn note_parts(
+        &self,
+        memories: Vec<(PromptPartKind, String)>,
+    ) -> Vec<(PromptPartKind, String)> {
+        let prompt = self.prompt;
+        let whom = self.whom();
+        let of = |kind: PromptPartKind| move |text: String| (kind, text);
+        let situation = of(PromptPartKind::Situation);
+
+        let lore = self.moving_lore.iter();
+        let lore = lore.filter(|lore| !matches!(lore.place, LorePlace::Depth(_)));
+        let lore: String = lore
+            .map(|lore| authored::text(prompt, &lore.text) + "\n")
+            .collect();
+        let mut parts = Vec::from_iter(
+            (!lore.is_empty()).then(|| (PromptPartKind::Lore, format!("{LORE_HEADING}\n{lore}"))),
+        );
+        parts.extend(self.date_change_before(prompt.memory.len()).map(situation));
+        parts.extend(self.today().map(situation));
+        parts.extend(memories);
+        parts.extend(
+            self.facts(self.lines_out_of_sight())
+                .into_iter()
+                .map(of(PromptPartKind::Facts)),
+        );
+
+        let mood = prompt.mood.and_then(words::mood).map(str::to_owned);
+        let bond = prompt.bond.and_then(|bond| words::bond(bond, &whom));
+        parts.extend(mood.into_iter().chain(bond).map(situation));
+        let grudges = quarrels::rows(prompt, &self.names);
+        parts.extend(grudges.into_iter().map(situation));
+        parts.extend(
+            self.chat
+                .lacks_unshared
+                .then(|| situation(UNSHARED_RULE.to_owned())),
+        );
+        parts.extend(self.secrecy_rule().map(situation));
+        parts.extend(
+            self.cue()
+                .filter(|_| !self.client.has_closing_instruction())
+                .map(situation),
+        );
+        if self.chat.is_whisper {
+            parts.push(situation(format!("You whisper your reply to {whom}.")));
+        }
+        if !prompt.form().is_some_and(ReplyForm::needs_model) {
+            parts.push((PromptPartKind::Reminder, self.reminder()));
+        }
+        parts.extend(self.authors_note().map(of(PromptPartKind::AuthorsNote)));
+        parts.extend(self.wish().map(situation));
+        parts.extend(crisis::rule(prompt, &whom).map(situation));
+        parts.extend(self.client.form_rule().map(situation));
+        parts
+    }
+
+    /// A client that sends its own conversation may have its own idea of the date, so none is added for it.
+    fn today(&self) -> Option<String> {
+        let now = self.prompt.at.filter(|_| self.prompt.client().is_none())?;
+        let today = match self.chat.calendar.today() {
+            StoryDate::Real => self.chat.memories.day_of(now),
+            StoryDate::Day(day) => *day,
+            StoryDate::Words(words) => {
+                return Some(format!("Today is {}.", data::quoted(words, &self.names)));
+            }
+            StoryDate::None => return None,
+        };
+        Some(today.format("Today is %A, %-d %B %Y.").to_string())
+    }
+
+    /// The rules on style and length. Each overrides those before it: Parlor's own, the card's closing instruction, and
+    /// the length that was chosen for the talk.
+    pub(super) fn reminder(&self) -> String {
+        let length = length_rule(self.chat.reply_length);
+        let me = &self.me;
+        let own = if self.client.has_closing_instruction() {
+            // It may ask for something else, such as the person's next line.
+            String::new()
+        } else if self.prompt.is_roleplay() {
+            format!("Reply as {me}.")
+        } else if length.is_some() {
+            format!("Reply as {me}, in spoken words, unless you are asked for more.")
+        } else {
+            format!("Reply as {me}, briefly and in spoken words, unless you are asked for more.")
+        };
+
+        let card = self.prompt.speaker.card.as_ref();
+        let authors = card.and_then(|card| card.after(&MacroValues::of(self.prompt), &own));
+        let mut rules = match authors.map(|text| authored::text(self.prompt, &text)) {
+            Some(authors) if self.prompt.is_roleplay() || authors.contains(&own) => vec![authors],
+            Some(authors) => vec![own, authors],
+            None => vec![own],
+        };
+        rules.extend(length.map(str::to_owned));
+        rules.join("\n")
+    }
+
+    /// The note that the owner of the conversation wants kept in mind.
+    pub(super) fn authors_note(&self) -> Option<String> {
+        let note = Some(self.chat.authors_note.trim()).filter(|note| !note.is_empty())?;
+        let note = self.macros_for_people().fill("authors_note", note);
+        Some(format!(
+            "On style, length and date, the author's note overrides all of the above.\nAuthor's note: {}",
+            authored::text(self.prompt, &note)
+        ))
+    }
+
+    /// The instruction for this one version of an answer. Only a rule about real danger comes after it.
+    pub(super) fn wish(&self) -> Option<String> {
+        let wish = self
+            .macros_for_people()
+            .fill("instruction", self.chat.instruction.as_ref()?);
+        Some(format!(
+            "For this reply, follow this direction before any other on style or length, and don't mention it: {}",
+            authored::text(self.prompt, &wish)
+        ))
+    }
+
+    /// People can see their own texts in a prompt even if they may not read the card, so their macros can't quote it.
+    fn macros_for_people(&self) -> MacroValues {
+        MacroValues {
+            shared: None,
+            ..MacroValues::of(self.prompt)
+        }
+    }
+
+    /// Says which line to answer, when others have been said since.
+    fn cue_for_earlier_line(&self) -> Option<String> {
+        let line = self.prompt.heard()?;
+        let words = data::quoted(&line.text, &self.names);
+        let start = head(&words, ANSWERED_TOKENS_MAX);
+        let more = if start.len() < words.len() { "…" } else { "" };
+        Some(format!(
+            "It is your turn to answer {}, who said \"{start}{more}\" You have also heard the lines since then: don't repeat them.",
+            data::name(&line.from)
+        ))
+    }
+
+    /// Says what to answer, unless that is simply the last line of the only other speaker.
+    fn cue(&self) -> Option<String> {
+        let whom = self.whom();
+        if let Some(event) = self.prompt.event() {
+            let event = data::quoted(event, &self.names);
+            return Some(format!("This has just happened: \"{event}\" React to it."));
+        }
+
+        let last = self.prompt.memory.last();
+        match &self.chat.task {
+            ChatTask::CheckIn(reason) => {
+                let reason = data::quoted(reason, &self.names);
+                Some(format!(
+                    "Some time has passed, and now you write to {whom} first. They have asked for it: \"{reason}\""
+                ))
+            }
+            // Having the model repeat the last word is the only way to tell whether the reply stopped inside that word.
+            ChatTask::Continue if last.is_some_and(stops_at_word) => Some(
+                "Go on with your last reply. Begin with its last word, written in full, and repeat nothing else."
+                    .to_owned(),
+            ),
+            ChatTask::Continue => Some(
+                "Go on with your last reply from where it stopped. Repeat none of it.".to_owned(),
+            ),
+            ChatTask::Answer if last.is_none() => Some("You begin.".to_owned()),
+            ChatTask::Answer if self.chat.answered.is_some() => self.cue_for_earlier_line(),
+            ChatTask::Answer if last.is_some_and(|line| line.from == self.prompt.speaker.name) => Some("Go on.".to_owned()),
+            ChatTask::Answer => (self.prompt.present.len() > 2).then(|| format!("You talk to {whom}.")),
+        }
+    }
+}
+
+fn stops_at_word(line: &PromptLine) -> bool {
+    line.text.ends_with(char::is_alphabetic)
+}
+
+fn length_rule(length: ReplyLength) -> Option<&'static str> {
+    match length {
+        ReplyLength::Auto => None,
+        ReplyLength::Short => Some("Keep this reply short: one to three sentences."),
+        ReplyLength::Medium => Some("Make this reply one or two paragraphs long, about 100 words."),
+        ReplyLength::Long => Some("Make this reply long: several paragraphs, about 300 words."),
+    }
+}

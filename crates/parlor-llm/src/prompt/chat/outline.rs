@@ -1,0 +1,101 @@
+//! Sorts the text of a prompt by where it comes from, for people who inspect it.
+
+use super::ChatLayout;
+use crate::model::{PromptTurn, TurnRole};
+use crate::prompt::{PromptLimits, authored};
+use crate::tokens::estimate;
+use parlor_model::Prompt;
+use parlor_model::card::lore::LorePlace;
+use parlor_model::prompt::{PromptOutline, PromptPart, PromptPartKind};
+use std::collections::BTreeMap;
+
+impl<'a> ChatLayout<'a> {
+    pub(crate) fn outline(prompt: &'a Prompt, limits: &'a PromptLimits) -> PromptOutline {
+        let report = Self::new(prompt, limits).build().report;
+        let mut layout = Self::new(prompt, limits);
+        let shortened = [
+            (PromptPartKind::Character, report.persona_cut),
+            (PromptPartKind::Personas, layout.personas().1),
+            (PromptPartKind::Examples, report.examples_dropped > 0),
+            (
+                PromptPartKind::Conversation,
+                report.memory_dropped > 0 || report.heard_cut,
+            ),
+            (PromptPartKind::Lore, report.lore_dropped > 0),
+        ];
+
+        let mut by_kind: BTreeMap<_, Vec<String>> = BTreeMap::new();
+        for (kind, text) in layout.all_parts(report.memory_dropped) {
+            if !text.trim().is_empty() {
+                by_kind
+                    .entry(kind)
+                    .or_default()
+                    .push(text.trim().to_owned());
+            }
+        }
+        let shortened = shortened
+            .into_iter()
+            .filter(|(_, is_shortened)| *is_shortened);
+        let shortened: Vec<_> = shortened.map(|(kind, _)| kind).collect();
+        for kind in &shortened {
+            by_kind.entry(*kind).or_default();
+        }
+
+        let part = |(kind, texts): (_, Vec<String>)| {
+            let text = texts.join("\n");
+            let tokens = estimate(&text);
+            PromptPart { kind, text, tokens }
+        };
+        PromptOutline {
+            parts: by_kind.into_iter().map(part).collect(),
+            tokens: report.tokens,
+            tokens_max: limits.context_tokens_max as usize,
+            shortened,
+        }
+    }
+
+    /// The texts of a prompt whose history begins with the line `first`.
+    fn all_parts(&mut self, first: usize) -> Vec<(PromptPartKind, String)> {
+        let memories = self.memories();
+        let mut parts = self.standing_parts();
+        parts.push((
+            PromptPartKind::Memories,
+            memories.standing + &memories.summary,
+        ));
+        parts.push((PromptPartKind::Story, self.story()));
+        parts.extend(self.note_parts(memories.changing));
+
+        let (sent, _) = self.history(first);
+
+        // Lore between the lines belongs to the card, so it is taken out before the conversation is written.
+        for lore in std::mem::take(&mut self.moving_lore) {
+            if matches!(lore.place, LorePlace::Depth(_)) {
+                parts.push((
+                    PromptPartKind::Lore,
+                    authored::text(self.prompt, &lore.text),
+                ));
+            }
+        }
+
+        let row = |turn: PromptTurn| match turn.role {
+            TurnRole::User => format!("[user] {}", turn.text),
+            TurnRole::Assistant => format!("[assistant] {}", turn.text),
+        };
+        let (mut turns, _) = self.history(first);
+
+        // A filler is put before a greeting only if no lore stands there.
+        let was_sent = |turn: &PromptTurn| sent.iter().any(|one| one.text.contains(&turn.text));
+        if turns
+            .first()
+            .is_some_and(|turn| turn.name.is_none() && !was_sent(turn))
+        {
+            turns.remove(0);
+        }
+        parts.extend(
+            turns
+                .into_iter()
+                .map(|turn| (PromptPartKind::Conversation, row(turn))),
+        );
+        parts
+    }
+}

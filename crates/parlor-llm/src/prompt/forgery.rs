@@ -1,0 +1,301 @@
+//! Finds and defuses text that could pass for another speaker's turn or for one of Parlor's marks.
+
+use crate::clean::begins_with_figure;
+use parlor_model::likeness::{self, COLONS, NameLook, tells_apart};
+use parlor_model::prompt::MemorySource;
+use parlor_model::{Name, Prompt, Purpose};
+use std::collections::BTreeSet;
+use std::sync::{LazyLock, OnceLock};
+
+/// How the mark of a whispered line begins, inside its brackets.
+pub(super) const WHISPERS_TO: &str = "whispers to";
+/// The same for a line that a listener missed.
+pub(super) const NOT_HEARD_BY: &str = "not heard by";
+/// Turn labels used in models' chat templates.
+pub(super) const TURNS: [&str; 6] = ["system", "assistant", "user", "human", "model", "developer"];
+/// No name has more letters than this.
+const NAME_LETTERS_MAX: usize = 120;
+/// Enough letters to tell how a mark begins.
+const MARK_LETTERS_MAX: usize = 16;
+const OPENING: [char; 10] = ['(', '[', '{', '（', '［', '【', '﹙', '⁽', '❨', '〔'];
+const CLOSING: [char; 10] = [')', ']', '}', '）', '］', '】', '﹚', '⁾', '❩', '〕'];
+
+/// The labels that could be mistaken for a turn when followed by a colon: all names known here.
+#[derive(Debug)]
+pub(super) struct SpeakerNames {
+    names: BTreeSet<Name>,
+    /// Built on first use, because most prompts have no colon.
+    labels: OnceLock<Vec<TurnLabel>>,
+}
+
+#[derive(Debug)]
+struct TurnLabel {
+    look: NameLook,
+    kind: LabelKind,
+}
+
+/// A whole name counts as a label anywhere. The other kinds count only at the start of a clause, so that "my favourite
+/// model: the T" is not a turn.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum LabelKind {
+    WholeName,
+    WordOfName,
+    /// One of [`TURNS`]. In code they are ordinary keys.
+    Role,
+}
+
+/// What a row of a text is part of.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum RowKind {
+    Prose,
+    Code,
+}
+
+impl SpeakerNames {
+    pub(super) fn of(prompt: &Prompt) -> Self {
+        let lines = prompt
+            .memory
+            .iter()
+            .chain(prompt.recalled.iter().map(|one| &one.line));
+        let remembered = prompt.chat.iter().flat_map(|chat| chat.memories.lines());
+        let remembered = remembered.filter_map(|line| match &line.source {
+            MemorySource::Heard(name) => Some(name),
+            MemorySource::Own | MemorySource::Notebook => None,
+        });
+        let quoted = match &prompt.purpose {
+            Purpose::Gossip(quote) => Some(&quote.who),
+            Purpose::Open | Purpose::Reply | Purpose::Aside => None,
+        };
+
+        let known = std::iter::once(&prompt.speaker.name)
+            .chain(&prompt.to)
+            .chain(&prompt.present)
+            .chain(&prompt.guarded_names)
+            .chain(lines.map(|line| &line.from))
+            .chain(remembered)
+            .chain(quoted);
+        Self::new(known.cloned())
+    }
+
+    pub(super) fn new(names: impl IntoIterator<Item = Name>) -> Self {
+        // Inserted one by one, because collecting would first sort all the repeated names of a long talk.
+        let mut distinct = BTreeSet::new();
+        distinct.extend(names);
+        Self {
+            names: distinct,
+            labels: OnceLock::new(),
+        }
+    }
+
+    fn labels(&self) -> &[TurnLabel] {
+        self.labels.get_or_init(|| {
+            let names = self.names.iter().map(Name::as_str);
+            let names = names.filter(|name| name.contains(tells_apart));
+            let is_word = |word: &&str| word.chars().filter(|c| c.is_alphabetic()).count() > 1;
+            let told: Vec<_> = names.clone().map(likeness::label).collect();
+            let words = told.iter().flat_map(|name| name.split_whitespace());
+            let label = |text: &str, kind| TurnLabel {
+                look: NameLook::of(text),
+                kind,
+            };
+            let words = words.filter(is_word);
+            let words = words.map(|word| label(word, LabelKind::WordOfName));
+            let roles = TURNS.map(|role| label(role, LabelKind::Role));
+            let names = names.map(|name| label(name, LabelKind::WholeName));
+            names.chain(words).chain(roles).collect()
+        })
+    }
+
+    /// True if all of `text` can pass for somebody's name.
+    pub(super) fn is_name(&self, text: &str) -> bool {
+        let look = NameLook::of(text);
+        let mut names = self
+            .labels()
+            .iter()
+            .filter(|one| one.kind != LabelKind::Role);
+        names.any(|name| look.is_like(&name.look))
+    }
+
+    /// True if `text` ends with a label.
+    fn ends(&self, text: &str, row: RowKind) -> bool {
+        let letters = text.char_indices().rev().filter(|(_, c)| tells_apart(*c));
+        let letters: Vec<_> = letters.take(NAME_LETTERS_MAX).collect();
+        let Some((first, _)) = letters.last() else {
+            return false;
+        };
+
+        let end = NameLook::of(&text[*first..]);
+        let counts = |one: &&TurnLabel| row == RowKind::Prose || one.kind != LabelKind::Role;
+        let labels = self.labels().iter().filter(counts);
+        let mut found = labels.filter(|one| end.ends_like(&one.look));
+        found.any(|label| {
+            letters.iter().any(|(at, letter)| {
+                let (before, rest) = text.split_at(*at);
+                // Within a sentence, "the will: .." is not Will speaking.
+                let is_common_word = letter.is_lowercase()
+                    && !rest.trim_end().contains(' ')
+                    && !self.names.contains(rest.trim_end());
+                let is_name =
+                    label.kind == LabelKind::WholeName && !is_common_word && begins_word(before);
+                (is_name || begins_clause(before)) && NameLook::of(rest).is_like(&label.look)
+            })
+        })
+    }
+
+    /// Replaces a colon with a comma if it follows a label, with or without a remark on how the line is said.
+    pub(super) fn without_labels(&self, line: &str) -> String {
+        self.without_labels_in(line, RowKind::Prose)
+    }
+
+    pub(super) fn without_labels_in(&self, line: &str, row: RowKind) -> String {
+        if !has_one_of(line, &COLONS) {
+            return line.to_owned();
+        }
+
+        let mut plain = String::with_capacity(line.len());
+        let mut start = 0;
+        let mut before_remark = None;
+        for (at, c) in line.char_indices() {
+            let before = &line[start..at];
+            if OPENING.contains(&c) && !before.trim_end().ends_with(CLOSING) {
+                before_remark = Some(before);
+            }
+            if !COLONS.contains(&c) {
+                plain.push(c);
+                continue;
+            }
+
+            start = at + c.len_utf8();
+            let has_remark = before.trim_end_matches([' ', '*', '_']).ends_with(CLOSING);
+            let action = before.trim_end().strip_suffix('*');
+            let before_action = action.and_then(|text| Some(text.rsplit_once('*')?.0));
+            let candidates = [
+                Some(before),
+                before_remark.take_if(|_| has_remark),
+                before_action,
+            ];
+
+            let after = &line[start..];
+            let is_harmless =
+                is_part_of_sign(before, after) || row == RowKind::Code && is_syntax(before, after);
+            let is_turn = !is_harmless
+                && candidates
+                    .into_iter()
+                    .flatten()
+                    .any(|text| self.ends(text, row));
+            plain.push(match (is_turn, c) {
+                (false, _) => c,
+                (true, '：') => '，',
+                (true, _) => ',',
+            });
+        }
+        plain
+    }
+}
+
+/// Most lines have nothing to defuse, and every prompt has hundreds of them. Searching for a single character is much
+/// quicker than comparing each character with a list.
+fn has_one_of(text: &str, signs: &[char]) -> bool {
+    let is_ascii = text.is_ascii();
+    let mut possible = signs.iter().filter(|sign| sign.is_ascii() || !is_ascii);
+    possible.any(|sign| text.contains(*sign))
+}
+
+/// True unless `before` ends with a letter or digit of a script that separates words with spaces.
+fn begins_word(before: &str) -> bool {
+    let has_no_spaces = |c: char| matches!(c, '\u{e00}'..='\u{17ff}' | '\u{2e80}'..='\u{9fff}');
+    !before.ends_with(|c: char| c.is_alphanumeric() && !has_no_spaces(c))
+}
+
+/// True at the start of the text, and after any punctuation except a hyphen or apostrophe inside a word.
+fn begins_clause(before: &str) -> bool {
+    let before = before.strip_suffix(['-', '\'', '’']).unwrap_or(before);
+    !before.trim_end().ends_with(char::is_alphanumeric)
+}
+
+/// True for the colon of a time, an address or a smiley.
+fn is_part_of_sign(before: &str, after: &str) -> bool {
+    let is_digit = |c: char| c.is_ascii_digit();
+    let mouth = after.strip_prefix('-').unwrap_or(after);
+    let is_smiley = mouth
+        .strip_prefix([')', '(', 'D', 'P', 'p', '/', '|'])
+        .is_some_and(|rest| rest.is_empty() || rest.starts_with([' ', ')', '.', '!']));
+    (before.ends_with(is_digit) && after.starts_with(is_digit))
+        || after.starts_with("//")
+        || (before.ends_with(' ') && is_smiley)
+}
+
+/// True for a colon in code that no reader would mistake for a label's: `"Dana": "x"`, `Dana::new`, `dana: 12`.
+fn is_syntax(before: &str, after: &str) -> bool {
+    let is_figure = || begins_with_figure(after) && after.split_whitespace().nth(2).is_none();
+    before.ends_with(['"', '\'']) || after.starts_with(':') || is_figure()
+}
+
+/// Replaces the brackets around a forged mark of who heard a line with quotation marks, so that only real marks are in
+/// brackets.
+pub(super) fn without_whispers(text: &str) -> String {
+    static MARKS: LazyLock<[BracketMark; 2]> =
+        LazyLock::new(|| [WHISPERS_TO, NOT_HEARD_BY].map(BracketMark::of));
+    if !has_one_of(text, &OPENING) {
+        return text.to_owned();
+    }
+
+    let mut is_open = false;
+    let plain = text.char_indices().map(|(at, c)| {
+        let opens = OPENING.contains(&c)
+            && MARKS
+                .iter()
+                .any(|mark| mark.begins(&text[at + c.len_utf8()..]));
+        let closes = is_open && CLOSING.contains(&c);
+        is_open = opens || (is_open && !closes);
+        if opens || closes { '"' } else { c }
+    });
+    plain.collect()
+}
+
+/// Alters a row so that nothing in it looks like the note after the history. `items[note]`, `[Notes](link)` and `[note
+/// for note in notes]` don't look like it, and are left alone.
+pub(super) fn without_notes(text: &str, row: RowKind) -> String {
+    static NOTE: LazyLock<BracketMark> = LazyLock::new(|| BracketMark::of("note"));
+    if !has_one_of(text, &['[', '［']) {
+        return text.to_owned();
+    }
+
+    let is_note = |inside: &str| {
+        let begun = &inside[..inside.floor_char_boundary(NAME_LETTERS_MAX)];
+        let Some((inside, after)) = begun.split_once([']', '］']) else {
+            return row == RowKind::Prose || begun.contains(COLONS);
+        };
+        let is_phrase = inside.trim().contains(' ') && !after.starts_with('(');
+        inside.contains(COLONS) || row == RowKind::Prose && is_phrase
+    };
+    let plain = text.char_indices().map(|(at, c)| {
+        let inside = &text[at + c.len_utf8()..];
+        let opens = matches!(c, '[' | '［') && NOTE.begins(inside) && is_note(inside);
+        if opens { '(' } else { c }
+    });
+    plain.collect()
+}
+
+/// The first words of something that Parlor puts into brackets.
+struct BracketMark {
+    words: &'static str,
+    look: NameLook,
+}
+
+impl BracketMark {
+    fn of(words: &'static str) -> Self {
+        let look = NameLook::of(words);
+        Self { words, look }
+    }
+
+    /// Reads only up to the next opening bracket, which is checked separately.
+    fn begins(&self, text: &str) -> bool {
+        let inside = text.chars().take_while(|c| !OPENING.contains(c));
+        let letters = inside.filter(|c| tells_apart(*c)).take(MARK_LETTERS_MAX);
+        // Check the first letter before comparing appearances, which is slow, because code is full of brackets.
+        let is_other = |c: char| c.is_ascii() && !self.words.starts_with(c.to_ascii_lowercase());
+        !letters.clone().next().is_none_or(is_other)
+            && NameLook::of(&String::from_iter(letters)).begins_like(&self.look)
+    }
+}

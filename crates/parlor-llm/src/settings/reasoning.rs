@@ -1,0 +1,217 @@
+//! What the replies to one kind of call have shown about a model's reasoning, and the effort and room that follow from
+//! that.
+
+use super::RequestSetting;
+use crate::model::{CallKind, ReasoningRoom};
+use crate::spec::Provider;
+use parlor_model::ReasoningEffort;
+use std::collections::BTreeSet;
+
+/// A model that uses more reasoning tokens than this in one reply is told to think less: a line needs few.
+const THOUGHT_TOKENS_MANY: u32 = 200;
+/// After running out, a model gets this many times the tokens that it had.
+const ROOM_GROWTH: u32 = 4;
+const GROWN_ROOM_TOKENS_MIN: u32 = 1_024;
+/// Reasoning may take 1/n of a reply's own limit before it counts as crowding the reply out.
+const TOLERATED_SHARE: u32 = 3;
+/// A reply that exceeds its own limit by this many tokens is rambling.
+const RAMBLING_TOKENS: u32 = 256;
+
+/// The tokens of one reply, and what it was allowed.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct ReplySizes {
+    pub(crate) limit: u32,
+    pub(crate) room: u32,
+    pub(crate) spoken: u32,
+    /// `None` if the reply was ended before the provider could report it.
+    pub(crate) reasoned: Option<u32>,
+}
+
+impl ReplySizes {
+    /// The most reasoning that leaves enough of the limit for the reply.
+    fn tolerated(self) -> u32 {
+        self.room.saturating_add(self.limit / TOLERATED_SHARE)
+    }
+
+    fn is_crowded(self) -> bool {
+        self.reasoned > Some(self.tolerated())
+    }
+}
+
+/// The lessons that change later requests, for the log.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) struct ReasoningOutlook {
+    pub(crate) room_tokens: u32,
+    pub(crate) reasons_at_length: bool,
+}
+
+#[derive(Debug)]
+pub(crate) struct ReasoningLessons {
+    kind: CallKind,
+    room: ReasoningRoom,
+    has_reasoned: bool,
+    reasons_at_length: bool,
+    /// It has used its room to go on talking, and has never reasoned.
+    rambles: bool,
+    /// The settings that a successful request has used.
+    pub(super) proven: BTreeSet<RequestSetting>,
+}
+
+impl ReasoningLessons {
+    pub(super) fn new(kind: CallKind) -> Self {
+        Self {
+            kind,
+            room: kind.first_room(),
+            has_reasoned: false,
+            reasons_at_length: false,
+            rambles: false,
+            proven: BTreeSet::new(),
+        }
+    }
+
+    pub(super) fn room(&self) -> ReasoningRoom {
+        self.room
+    }
+
+    pub(crate) fn outlook(&self) -> ReasoningOutlook {
+        ReasoningOutlook {
+            room_tokens: self.room.tokens,
+            reasons_at_length: self.reasons_at_length,
+        }
+    }
+
+    /// The efforts to ask for, of which the first that the model accepts is used. If there is none, the effort is left
+    /// to the provider. That is the choice for an answer at first, since many models reason less by default than at
+    /// their low effort.
+    pub(super) fn efforts(&self, provider: Provider) -> &'static [ReasoningEffort] {
+        use ReasoningEffort::{Low, Minimal, Off};
+        let is_lowered = self.reasons_at_length && self.kind != CallKind::Study;
+        match provider {
+            // Ollama's models think for minutes unless told not to. Those that reason all the same take only a level.
+            Provider::Ollama if is_lowered => &[Low, Off],
+            Provider::Ollama => &[Off],
+            // Current models take a level, and only older ones can be given a budget of zero.
+            Provider::Gemini if self.kind.wants_least_effort() => &[Minimal, Low, Off],
+            _ if self.kind.wants_least_effort() => &[Off, Minimal, Low],
+            _ if is_lowered => &[Low],
+            _ => &[],
+        }
+    }
+
+    /// True if the model can't be asked to reason any less, so it is waited for while it reasons.
+    pub(crate) fn is_waited_for(&self) -> bool {
+        self.reasons_at_length || self.kind == CallKind::Study
+    }
+
+    /// Records that the model's reasoning takes too long.
+    pub(crate) fn was_slow(&mut self) {
+        self.reasons_at_length = true;
+    }
+
+    /// The reasoning tokens to charge for a reply that was ended before the provider could report them. Reasoning varies
+    /// too much for earlier replies to tell, so this is as much as would have gone unnoticed.
+    pub(crate) fn presumed_tokens(&self, sizes: ReplySizes) -> u32 {
+        if self.has_reasoned {
+            sizes.tolerated()
+        } else {
+            0
+        }
+    }
+
+    /// Learns from a reply that has text or calls.
+    pub(crate) fn replied(&mut self, sizes: ReplySizes) {
+        if let Some(reasoned) = sizes.reasoned {
+            self.has_reasoned |= reasoned > 0;
+            self.reasons_at_length |= reasoned > THOUGHT_TOKENS_MANY;
+            if sizes.is_crowded() {
+                self.grow(sizes);
+            }
+
+            // One easy reply doesn't show that the next will be easy.
+            let remembered = self.room.needed / 4 * 3;
+            self.room.needed = reasoned.max(remembered).min(self.room.tokens);
+        }
+
+        if !self.has_reasoned && sizes.spoken > sizes.limit.saturating_add(RAMBLING_TOKENS) {
+            self.rambles = true;
+            self.room = ReasoningRoom::default();
+        }
+    }
+
+    /// True if a reply that was cut off has run out of tokens, rather than reached its own limit. JSON is useless unless
+    /// it is complete, so it needs no sign of reasoning.
+    pub(crate) fn has_run_out(&self, sizes: ReplySizes, is_json: bool) -> bool {
+        sizes.is_crowded() || is_json && !self.rambles
+    }
+
+    /// Records that the model ran out of tokens. Returns the room for a second try, if there can be more than it had.
+    pub(crate) fn ran_out(&mut self, sizes: ReplySizes) -> Option<ReasoningRoom> {
+        let had = sizes.limit.saturating_add(sizes.room);
+        self.has_reasoned |= sizes.reasoned != Some(0);
+        self.reasons_at_length |= sizes.reasoned > Some(THOUGHT_TOKENS_MANY);
+        self.grow(sizes);
+        self.room.needed = had.max(self.room.needed).min(self.room.tokens);
+
+        let second = ReasoningRoom {
+            tokens: self.room.tokens,
+            needed: had.saturating_mul(2).min(self.room.tokens),
+        };
+        (second.tokens > sizes.room).then_some(second)
+    }
+
+    fn grow(&mut self, sizes: ReplySizes) {
+        let had = sizes.room.max(sizes.limit);
+        let grown = had.saturating_mul(ROOM_GROWTH);
+        let grown = grown.clamp(GROWN_ROOM_TOKENS_MIN, self.kind.room_tokens_max());
+        self.room.tokens = self.room.tokens.max(grown);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn reply(limit: u32, room: u32, spoken: u32, reasoned: u32) -> ReplySizes {
+        ReplySizes {
+            limit,
+            room,
+            spoken,
+            reasoned: Some(reasoned),
+        }
+    }
+
+    #[test]
+    fn each_try_has_more_room_than_the_last_however_a_budget_reduces_it() {
+        for kind in CallKind::ALL {
+            for limit in [16, 150, 1_024, 65_536] {
+                let mut lessons = ReasoningLessons::new(kind);
+                let mut room = lessons.room().reduced_to(0).tokens;
+                while let Some(next) = lessons.ran_out(reply(limit, room, 0, limit + room)) {
+                    assert!(next.reduced_to(0).tokens > room, "{kind:?}, {limit}");
+                    room = next.reduced_to(0).tokens;
+                }
+                assert_eq!(room, kind.room_tokens_max());
+            }
+        }
+    }
+
+    #[test]
+    fn an_answer_gets_room_only_once_reasoning_crowds_it() {
+        let mut lessons = ReasoningLessons::new(CallKind::Answer);
+        lessons.replied(reply(150, 0, 110, 40));
+        assert_eq!(lessons.room().tokens, 0);
+
+        lessons.replied(reply(150, 0, 20, 100));
+        assert_eq!((lessons.room().tokens, lessons.room().needed), (1_024, 100));
+    }
+
+    #[test]
+    fn a_model_that_only_rambles_loses_its_room() {
+        let mut lessons = ReasoningLessons::new(CallKind::Study);
+        let endless = reply(200, 4_096, 4_296, 0);
+        lessons.replied(endless);
+
+        assert!(!lessons.has_run_out(endless, true));
+        assert_eq!(lessons.room(), ReasoningRoom::default());
+    }
+}

@@ -1,0 +1,98 @@
+//! Remembers what a provider has refused, separately for each profile of request.
+//!
+//! An error rarely says whether it is about a setting, its value, or a combination of two settings. So a refusal
+//! applies only to requests with exactly the same profile, and one kind of call, client or character can't affect the
+//! others.
+
+use super::RequestSetting;
+use crate::model::{CallKind, ModelRequest};
+use parlor_model::{ReasoningEffort, Sampling};
+use std::collections::{BTreeSet, VecDeque};
+
+/// Beyond this many profiles the oldest are forgotten, which costs each of them one more refused request.
+const PROFILES_MAX: usize = 256;
+
+#[derive(Debug, PartialEq)]
+struct RequestProfile {
+    kind: CallKind,
+    has_tools: bool,
+    sampling: Sampling,
+    stop: Vec<String>,
+    fixed_effort: Option<ReasoningEffort>,
+    client_effort: Option<String>,
+    seed: Option<i64>,
+}
+
+impl RequestProfile {
+    fn of(request: &ModelRequest) -> Self {
+        Self {
+            kind: request.kind,
+            has_tools: !request.form.tools.is_empty(),
+            sampling: request.sampling,
+            stop: request.stop.clone(),
+            fixed_effort: request.fixed_effort,
+            client_effort: request.client_effort.clone(),
+            seed: request.seed,
+        }
+    }
+}
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct RefusedParts {
+    pub(super) settings: BTreeSet<RequestSetting>,
+    pub(super) reply_tokens_min: u32,
+    pub(super) reply_tokens_max: Option<u32>,
+    pub(super) is_reasoning_refused: bool,
+    pub(super) has_retried_room: bool,
+}
+
+impl RefusedParts {
+    /// The effort that `request` can't be sent without: the caller's, or none at all for a model that takes its tools
+    /// only then.
+    pub(super) fn required_effort(&self, request: &ModelRequest) -> Option<ReasoningEffort> {
+        let for_tools = self.is_reasoning_refused.then_some(ReasoningEffort::Off);
+        request.fixed_effort.or(for_tools)
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct RefusalsByProfile(VecDeque<(RequestProfile, RefusedParts)>);
+
+impl RefusalsByProfile {
+    fn place(&self, request: &ModelRequest) -> Option<usize> {
+        let profile = RequestProfile::of(request);
+        self.0.iter().position(|(known, _)| *known == profile)
+    }
+
+    pub(super) fn of(&self, request: &ModelRequest) -> RefusedParts {
+        let known = self.place(request).map(|place| self.0[place].1.clone());
+        known.unwrap_or_default()
+    }
+
+    pub(super) fn entry(&mut self, request: &ModelRequest) -> &mut RefusedParts {
+        let place = self.place(request).unwrap_or_else(|| {
+            self.0.truncate(PROFILES_MAX - 1);
+            self.0
+                .push_front((RequestProfile::of(request), RefusedParts::default()));
+            0
+        });
+        &mut self.0[place].1
+    }
+
+    pub(super) fn forget(&mut self, request: &ModelRequest) {
+        if let Some(place) = self.place(request) {
+            self.0.remove(place);
+        }
+    }
+
+    /// The settings that were refused in any request of Parlor's own.
+    pub(super) fn own(&self) -> BTreeSet<RequestSetting> {
+        let own = self
+            .0
+            .iter()
+            .filter(|(profile, _)| profile.kind != CallKind::ClientAnswer);
+        own.flat_map(|(_, refused)| &refused.settings)
+            .copied()
+            .collect()
+    }
+}

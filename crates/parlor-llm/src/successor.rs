@@ -1,0 +1,189 @@
+//! The default model, and its replacement once the provider retires it. An installed program may outlive its default
+//! model.
+
+use super::model::{
+    Completion, Model, ModelError, ModelFault, ModelHabits, ModelPrice, ModelRequest, ReplySink,
+    reborrowed,
+};
+
+use async_trait::async_trait;
+use tokio::sync::OnceCell;
+
+use super::client::Client;
+use super::listing::{FLASH_ALIASES, gemini_version};
+use super::spec::NamedModel;
+
+/// Used when a Gemini key is set and no model is named: stable, fast, and cheap enough for chat.
+pub const DEFAULT_MODEL: &str = "gemini:gemini-3.5-flash-lite";
+
+/// The previous default, a name that Google never released. Files copied from our manual still use it.
+const OLD_DEFAULT_MODEL: &str = "gemini:gemini-3-flash";
+
+/// A model that is replaced by the newest of its kind when the provider says that it does not exist.
+pub(super) struct ModelWithSuccessor {
+    first: Client,
+    /// Set once the model list has been read. Holds `None` if no listed model is suitable.
+    successor: OnceCell<Option<Client>>,
+}
+
+impl ModelWithSuccessor {
+    /// True for a model that Parlor picks by default, at any address.
+    pub(super) fn is_for(model: &NamedModel) -> bool {
+        [DEFAULT_MODEL, OLD_DEFAULT_MODEL].contains(&model.name().as_str())
+    }
+
+    pub(super) fn new(first: Client) -> Self {
+        let successor = OnceCell::new();
+        Self { first, successor }
+    }
+
+    fn current(&self) -> &Client {
+        let successor = self.successor.get().and_then(Option::as_ref);
+        successor.unwrap_or(&self.first)
+    }
+
+    /// The successor, looked up once. If the list can't be fetched, the next call tries again.
+    async fn successor(&self) -> Option<&Client> {
+        let found = self.successor.get_or_try_init(|| self.find()).await;
+        if let Err(error) = &found {
+            tracing::warn!(
+                model = self.first.name(),
+                error,
+                "the default model was retired, and the provider's list of models can't be read"
+            );
+        }
+        found.ok()?.as_ref()
+    }
+
+    async fn find(&self) -> Result<Option<Client>, String> {
+        let listed = self.first.listed().await.map_err(|error| error.message)?;
+        let retired = &self.first.transport.model;
+        let newest = newest(&listed, retired.model()).and_then(|name| retired.renamed(name));
+        let successor = newest.map(|named| self.first.sibling(&named)).transpose();
+        let successor = successor.map_err(|error| error.to_string())?;
+
+        match &successor {
+            Some(model) => tracing::warn!(
+                model = self.first.name(),
+                successor = model.name(),
+                "the default model was retired; a newer one speaks in its place (--llm names another)"
+            ),
+            None => tracing::warn!(
+                model = self.first.name(),
+                "the default model was retired, and the provider lists none like it: name one with --llm"
+            ),
+        }
+        Ok(successor)
+    }
+}
+
+#[async_trait]
+impl Model for ModelWithSuccessor {
+    fn name(&self) -> &str {
+        self.current().name()
+    }
+
+    fn attempts_max(&self) -> u32 {
+        self.current().attempts_max()
+    }
+
+    fn habits(&self) -> ModelHabits {
+        self.current().habits()
+    }
+
+    async fn context_tokens(&self) -> Option<u32> {
+        self.current().context_tokens().await
+    }
+
+    async fn ignores_temperature(&self) -> bool {
+        self.current().ignores_temperature().await
+    }
+
+    async fn price(&self) -> Option<ModelPrice> {
+        self.current().price().await
+    }
+
+    async fn complete(
+        &self,
+        request: &ModelRequest,
+        mut sink: Option<&mut dyn ReplySink>,
+    ) -> Result<Completion, ModelError> {
+        let current = self.current();
+        let done = current.complete(request, reborrowed(&mut sink)).await;
+
+        let is_gone = |error: &ModelError| error.kind == ModelFault::UnknownModel;
+        if !done.as_ref().is_err_and(is_gone) || !std::ptr::eq(current, &self.first) {
+            return done;
+        }
+        match self.successor().await {
+            Some(successor) => successor.complete(request, sink).await,
+            None => done,
+        }
+    }
+}
+
+/// The newest stable "flash" model other than `gone`. On a tie the cheaper one wins. Google
+/// names stable models by version and kind only; previews and image or voice models have longer names.
+fn newest<'l>(listed: &'l [String], gone: &str) -> Option<&'l str> {
+    let names = listed.iter().map(String::as_str);
+    let names: Vec<&str> = names.filter(|name| *name != gone).collect();
+    let newest = names
+        .iter()
+        .filter_map(|name| Some((version_of(name)?, *name)));
+    let alias = || FLASH_ALIASES.into_iter().find(|name| names.contains(name));
+    newest.max().map(|(_, name)| name).or_else(alias)
+}
+
+/// The version, and whether it is the cheaper kind. `None` unless it is a stable "flash" model.
+fn version_of(name: &str) -> Option<(u32, u32, bool)> {
+    let ((major, minor), kind) = gemini_version(name)?;
+    let is_lite = match kind {
+        "flash" => false,
+        "flash-lite" => true,
+        _ => return None,
+    };
+    Some((major, minor, is_lite))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{ModelSpec, Provider};
+
+    fn chosen(names: &[&str]) -> Option<String> {
+        let listed: Vec<_> = names.iter().map(|name| (*name).to_owned()).collect();
+        newest(&listed, "gemini-3.5-flash-lite").map(str::to_owned)
+    }
+
+    #[test]
+    fn the_default_model_is_a_valid_spec() {
+        let spec: ModelSpec = DEFAULT_MODEL.parse().unwrap();
+        assert_eq!(spec.named().unwrap().provider(), Provider::Gemini);
+    }
+
+    #[test]
+    fn the_newest_stable_flash_model_is_the_successor() {
+        let of_today = [
+            "gemini-2.5-flash",
+            "gemini-3.5-flash-lite",
+            "gemini-3.10-flash",
+            "gemini-3.8-flash",
+            "gemini-3.8-flash-lite",
+            "gemini-4-flash-preview",
+            "gemini-4.1-flash-image",
+            "gemini-5-pro",
+            "gemini-flash-latest",
+            "text-embedding-004",
+        ];
+        assert_eq!(chosen(&of_today).as_deref(), Some("gemini-3.10-flash"));
+        assert_eq!(
+            chosen(&["gemini-4-flash", "gemini-4-flash-lite"]).as_deref(),
+            Some("gemini-4-flash-lite")
+        );
+        assert_eq!(
+            chosen(&["gemini-6-neon", "gemini-flash-latest"]).as_deref(),
+            Some("gemini-flash-latest")
+        );
+        assert_eq!(chosen(&["gemini-3.5-flash-lite", "gemini-6-neon"]), None);
+    }
+}

@@ -1,0 +1,104 @@
+//! Converts a client's tools and reply format for each provider. Parlor never runs a tool: calls are returned to the
+//! client.
+//!
+//! Unlike a [`super::settings::RequestSetting`], none of this is ever omitted. If the provider refuses it, the client
+//! gets an error.
+
+mod calls;
+mod history;
+mod offer;
+mod reasoning;
+
+pub(super) use calls::CallReader;
+pub(super) use history::{
+    has_reasoning, library_messages, raw_messages, remove_finished_reasoning,
+    without_rejected_reasoning,
+};
+pub(super) use offer::add_form;
+
+use super::fault::{Clue, RequestFailure};
+use super::model::{ModelError, ModelFault, ModelRequest};
+use parlor_model::client::{InterludeContent, ReplyForm};
+use parlor_model::{Prompt, TokenCount, Utterance};
+use parlor_ports::PortError;
+use parlor_ports::error::ModelObjection;
+
+/// Prefixes of the words that providers use for tools and formats in their errors.
+const FORM_STEMS: [&str; 10] = [
+    "tool",
+    "signature",
+    "function",
+    "schema",
+    "grammar",
+    "format",
+    "mime",
+    "responsejson",
+    "responsemime",
+    "responseschema",
+];
+
+/// True if a required call is missing. Not every server enforces a required call, and none reports that it doesn't.
+pub(super) fn lacks_required_call(form: &ReplyForm, reply: &CallReader) -> bool {
+    form.must_call()
+        && !reply
+            .calls()
+            .any(|call| offer::is_allowed(form, &call.name))
+}
+
+/// Reclassifies a failure that is about the tools or the format of `request` as a bad request, whatever its status.
+/// Nothing is learned about the model from such a failure, because it may quote the client's own words, such as a
+/// parameter named "temperature".
+pub(super) fn reclassify(mut failure: RequestFailure, request: &ModelRequest) -> RequestFailure {
+    use ModelFault::{BadRequest, ServerError, UnknownModel};
+    let has_uses = request.turns.iter().any(|turn| !turn.uses.is_empty());
+    let said = match &failure.clue {
+        Some(Clue::Complaint(complaint)) => Some(complaint),
+        Some(Clue::ToolsOrReasoning | Clue::RanOut) => None,
+        _ => failure.error.provider_said.as_ref(),
+    };
+    if (has_uses || !request.form.is_plain())
+        && matches!(failure.error.kind, BadRequest | ServerError | UnknownModel)
+        && said.is_some_and(|said| speaks_of_form(said))
+    {
+        failure.error.kind = BadRequest;
+        failure.clue = None;
+    }
+    failure
+}
+
+fn speaks_of_form(said: &str) -> bool {
+    let said = said.to_lowercase();
+    let mut words = said.split(|c: char| !c.is_alphanumeric());
+    words.any(|word| FORM_STEMS.iter().any(|stem| word.starts_with(stem)))
+}
+
+/// Returns what `error` says about a client's request, or `None` if the prompt is not a client's.
+pub(super) fn objection(error: &ModelError, prompt: &Prompt) -> Option<ModelObjection> {
+    let client = prompt.client()?;
+    let mut interludes = client.interludes.iter();
+    let has_rounds =
+        interludes.any(|one| matches!(one.content, InterludeContent::ToolRound { .. }));
+    match error.kind {
+        ModelFault::TooLong => Some(ModelObjection::TooLong),
+        ModelFault::Refused => Some(ModelObjection::Filtered),
+        ModelFault::BadRequest if has_rounds || !client.form.is_plain() => {
+            Some(ModelObjection::Form)
+        }
+        _ => None,
+    }
+}
+
+/// For a client, a reply that a filter has withheld counts as an answer. It has no text, but it did use tokens.
+pub(super) fn withheld(error: &PortError, spent: Option<TokenCount>) -> Option<Utterance> {
+    (error.objection() == Some(ModelObjection::Filtered)).then(|| Utterance {
+        is_filtered: true,
+        tokens: spent.filter(|spent| spent.total() > 0),
+        ..Utterance::new("")
+    })
+}
+
+/// True if the client must receive `error` itself instead of a scripted line.
+pub fn is_for_client(error: &PortError, prompt: &Prompt) -> bool {
+    use ModelObjection::{Form, TooLong};
+    matches!(error.objection(), Some(Form | TooLong)) || prompt.refuses_fallback()
+}

@@ -1,0 +1,345 @@
+//! Learns about the model from the outcome of an attempt, and decides what that means for the next attempt.
+
+use std::borrow::Cow;
+use std::time::Duration;
+
+use chrono::{DateTime, Utc};
+use parlor_model::ReasoningEffort;
+
+use super::answer_limit::usual_tokens;
+use super::plan::RequestPlan;
+use super::{AttemptError, NextAttempt, Reply, Transport};
+use crate::clean::{Thoughts, thoughts_of, without_reasoning};
+use crate::fault::{Clue, RequestFailure};
+use crate::model::{CallKind, FittingSize, ModelError, ModelFault, ReasoningRoom};
+use crate::prompt_size::{AcceptedSize, RefusedRequest, StatedSize, reply_room};
+use crate::settings::{
+    AcceptedSettings, ReasoningLessons, ReasoningOutlook, ReplySizes, RequestSetting,
+};
+use crate::tokens::{call_tokens, estimate, use_tokens};
+
+/// A provider may count this many tokens for the frame of a reply, which are no sign of reasoning.
+const REPLY_FRAME_TOKENS: u64 = 8;
+
+impl Transport {
+    /// Learns from a reply, and adds to it what follows: the room for a second try, and the reasoning that an unfinished
+    /// reply is presumed to have cost.
+    pub(super) fn learn_from_reply(
+        &self,
+        plan: &RequestPlan<'_>,
+        reply: &mut Reply,
+        is_unfinished: bool,
+        took: Duration,
+    ) {
+        let request = &plan.request;
+        let thoughts = thoughts_of(&reply.text);
+        let sizes = sizes_of(plan, reply, thoughts, is_unfinished);
+
+        let mut learned = self.learned.lock();
+        learned.settings.wrote(thoughts);
+        learned.settings.answered(request.kind, &plan.settings);
+        learned.size.accepted(plan.prompt_tokens);
+        learned.window.accepted(plan.window);
+
+        let lessons = learned.settings.reasoning(request.kind);
+        if sizes.reasoned.is_none() {
+            let presumed = u64::from(lessons.presumed_tokens(sizes));
+            reply.tokens.written += presumed;
+            reply.tokens.reasoning += presumed;
+        }
+
+        let before = lessons.outlook();
+        lessons.replied(sizes);
+        if took > self.options.timeout && sizes.reasoned > Some(sizes.spoken) {
+            lessons.was_slow();
+        }
+        let is_json = request.schema.is_some();
+        if reply.is_cut && !request.has_firm_limit && lessons.has_run_out(sizes, is_json) {
+            reply.next_room = second_room(plan, &mut learned.settings, sizes);
+        }
+        self.log_change(
+            request.kind,
+            learned.settings.reasoning(request.kind),
+            before,
+        );
+    }
+
+    fn log_change(&self, kind: CallKind, lessons: &ReasoningLessons, before: ReasoningOutlook) {
+        let now = lessons.outlook();
+        if now != before {
+            tracing::warn!(
+                model = self.name,
+                call.kind = ?kind,
+                room_tokens = now.room_tokens,
+                reasons_at_length = now.reasons_at_length,
+                "calls of this kind are adapted to how much the model reasons; other kinds stay as they are"
+            );
+        }
+    }
+
+    pub(super) fn learn_from_failure(
+        &self,
+        plan: &RequestPlan<'_>,
+        failure: RequestFailure,
+        now: DateTime<Utc>,
+    ) -> AttemptError {
+        let RequestFailure {
+            mut error, clue, ..
+        } = failure;
+        // A slow local server is not down, and must not be reported as down.
+        let is_slow = error.kind == ModelFault::Timeout && self.model.is_local();
+        let is_answer = matches!(clue, Some(Clue::OutOfMemory | Clue::StillReasoning));
+        if !matches!(clue, Some(Clue::CannotStream)) {
+            self.learned.lock().settings.failed(&plan.settings);
+        }
+
+        let next = match clue {
+            Some(Clue::Complaint(complaint)) => self.refused_setting(plan, &complaint, &error),
+            Some(Clue::NoSystemRole) => self.refused_system_role(plan, &error),
+            Some(Clue::TooLong(stated)) => self.refused_size(plan, stated, &mut error, now),
+            Some(Clue::OutOfMemory) => self.ran_out_of_memory(plan, &error, now),
+            Some(Clue::StillReasoning) => self.reasoned_too_long(plan),
+            Some(Clue::RanOut) => self.ran_out_of_tokens(plan, &mut error),
+            Some(Clue::CannotStream) => self.sent_no_stream(),
+            Some(Clue::ToolsOrReasoning) => self.refused_tools_with_reasoning(plan),
+            None if is_slow && self.options.local_timeout.is_some() => NextAttempt::Never,
+            None => NextAttempt::AfterBackoff,
+        };
+
+        let mut failed = AttemptError::from(*error);
+        failed.next = next;
+        failed.is_provider_up |= is_answer || is_slow;
+        failed
+    }
+
+    fn refused_setting(
+        &self,
+        plan: &RequestPlan<'_>,
+        complaint: &str,
+        error: &ModelError,
+    ) -> NextAttempt {
+        let provider = self.model.provider();
+        let settings = &mut self.learned.lock().settings;
+        let said = error.provider_said.as_deref().unwrap_or_default();
+        if let Some(tokens) =
+            settings.refuse_length(&plan.request, plan.reply_tokens(), complaint, said)
+        {
+            tracing::info!(
+                model = self.name,
+                reply_tokens_max = tokens,
+                provider_said = error.provider_said,
+                "the model refuses a length of reply, and gets the nearest that it takes"
+            );
+            return NextAttempt::WithAmendedRequest;
+        }
+
+        // OpenAI refuses the limit's old name by pointing to the new one. The room is then not to blame.
+        let wants_new_name =
+            plan.has(RequestSetting::MaxTokens) && said.contains("max_completion_tokens");
+        let mut suspects = plan.settings.clone();
+        suspects.retain(|setting| !wants_new_name || *setting != RequestSetting::Room);
+
+        let Some(refused) = settings.refuse(&plan.request, complaint, &suspects, provider) else {
+            return NextAttempt::AfterBackoff;
+        };
+        tracing::info!(
+            model = self.name,
+            setting = refused.name(provider),
+            provider_said = error.provider_said,
+            "the model refuses a setting, which is left out of requests with the same settings"
+        );
+        NextAttempt::WithAmendedRequest
+    }
+
+    fn refused_tools_with_reasoning(&self, plan: &RequestPlan<'_>) -> NextAttempt {
+        let has_asked_for_none = plan.has(RequestSetting::Effort(ReasoningEffort::Off));
+        if has_asked_for_none || plan.request.form.tools.is_empty() {
+            return NextAttempt::Never;
+        }
+        self.learned.lock().settings.forgo_reasoning(&plan.request);
+        tracing::info!(
+            model = self.name,
+            "the model takes tools only without reasoning, so it is asked for none"
+        );
+        NextAttempt::WithAmendedRequest
+    }
+
+    fn refused_system_role(&self, plan: &RequestPlan<'_>, error: &ModelError) -> NextAttempt {
+        if plan.request.system.is_empty() {
+            return NextAttempt::AfterBackoff;
+        }
+        self.learned.lock().settings.has_no_system_role = true;
+        tracing::warn!(
+            model = self.name,
+            provider_said = error.provider_said,
+            "the model has no system role; that text goes into the first turn from now on"
+        );
+        NextAttempt::WithAmendedRequest
+    }
+
+    /// The caller has to shorten the prompt, unless it is enough to leave less room for the reply.
+    fn refused_size(
+        &self,
+        plan: &RequestPlan<'_>,
+        stated: Option<StatedSize>,
+        error: &mut ModelError,
+        now: DateTime<Utc>,
+    ) -> NextAttempt {
+        let last_turn = plan.request.turns.last();
+        let refused = RefusedRequest {
+            prompt: plan.prompt_tokens,
+            last_turn: last_turn.map_or(0, |turn| estimate(&turn.text) + use_tokens(&turn.uses)),
+            reply_wanted: plan.request.tokens_out_max,
+            reply_sent: plan.reply_tokens(),
+        };
+
+        if plan.request.kind == CallKind::ClientAnswer {
+            error.fitting = Some(Box::new(fitting_alone(&refused, stated, now)));
+            return NextAttempt::Never;
+        }
+
+        let size = &mut self.learned.lock().size;
+        let reply_fits = size.refused(&refused, stated, now);
+        tracing::warn!(
+            model = self.name,
+            prompt.tokens = plan.prompt_tokens,
+            context_tokens_max = size.prompt_tokens_max(now),
+            provider_said = error.provider_said,
+            "a request is too long for the model; prompts are fitted to less, which [llm] context_tokens_max \
+             would do from the start"
+        );
+        if reply_fits {
+            NextAttempt::WithAmendedRequest
+        } else {
+            NextAttempt::Never
+        }
+    }
+
+    /// Only with Ollama does the memory needed depend on the request.
+    fn ran_out_of_memory(
+        &self,
+        plan: &RequestPlan<'_>,
+        error: &ModelError,
+        now: DateTime<Utc>,
+    ) -> NextAttempt {
+        let Some(refused) = plan.window else {
+            return NextAttempt::AfterBackoff;
+        };
+        let Some(window) = self.learned.lock().window.shrink(refused, now) else {
+            return NextAttempt::Never;
+        };
+        tracing::warn!(
+            model = self.name,
+            refused,
+            num_ctx = window,
+            provider_said = error.provider_said,
+            "Ollama has too little memory for this context; a smaller one is used, and prompts are fitted to it, \
+             which [llm] context_tokens_max would do from the start"
+        );
+        NextAttempt::WithAmendedRequest
+    }
+
+    fn sent_no_stream(&self) -> NextAttempt {
+        self.learned.lock().settings.could_not_stream();
+        tracing::warn!(
+            model = self.name,
+            "what the model sent is not a stream; the next replies are asked for whole"
+        );
+        NextAttempt::AfterBackoff
+    }
+
+    fn reasoned_too_long(&self, plan: &RequestPlan<'_>) -> NextAttempt {
+        if plan.waits_for_reasoning {
+            return NextAttempt::Never;
+        }
+        let kind = plan.request.kind;
+        self.learned.lock().settings.reasoning(kind).was_slow();
+        tracing::warn!(
+            model = self.name,
+            call.kind = ?kind,
+            "the model's reasoning outlasts llm_timeout; calls of this kind ask for less reasoning from now on, \
+             and wait while it reasons"
+        );
+        NextAttempt::Immediately
+    }
+
+    /// A try with more room is a new call, because the budgets have to admit it.
+    fn ran_out_of_tokens(&self, plan: &RequestPlan<'_>, error: &mut ModelError) -> NextAttempt {
+        let kind = plan.request.kind;
+        let sizes = ReplySizes {
+            limit: plan.request.tokens_out_max,
+            room: plan.room_tokens(),
+            spoken: 0,
+            reasoned: Some(plan.reply_tokens()),
+        };
+
+        let settings = &mut self.learned.lock().settings;
+        settings.answered(kind, &plan.settings);
+        let before = settings.reasoning(kind).outlook();
+        error.next_room = second_room(plan, settings, sizes).map(Box::new);
+        self.log_change(kind, settings.reasoning(kind), before);
+        NextAttempt::Never
+    }
+}
+
+/// Records that a reply has run out of tokens, and returns the room for a second try if that can have more.
+fn second_room(
+    plan: &RequestPlan<'_>,
+    settings: &mut AcceptedSettings,
+    sizes: ReplySizes,
+) -> Option<ReasoningRoom> {
+    let room = settings.reasoning(plan.request.kind).ran_out(sizes)?;
+    (!plan.is_cramped && settings.allow_room(&plan.request)).then_some(room)
+}
+
+/// Divides a reply's tokens into speech and reasoning. Not every provider reports reasoning apart.
+fn sizes_of(
+    plan: &RequestPlan<'_>,
+    reply: &Reply,
+    thoughts: Thoughts,
+    is_unfinished: bool,
+) -> ReplySizes {
+    let speech = match thoughts {
+        Thoughts::None => Cow::Borrowed(reply.text.as_str()),
+        _ => Cow::Owned(without_reasoning(&reply.text)),
+    };
+    let calls = call_tokens(&reply.calls);
+    let explained = (estimate(&speech) + calls) as u64;
+    let hidden = reply.tokens.written.saturating_sub(explained);
+    // The count of an unfinished reply may be ahead of the text that was read.
+    let is_reasoning = thoughts != Thoughts::None || !is_unfinished && hidden > REPLY_FRAME_TOKENS;
+    let reasoned = reply
+        .tokens
+        .reasoning
+        .max(if is_reasoning { hidden } else { 0 });
+
+    let bounded = |tokens: u64| u32::try_from(tokens).unwrap_or(u32::MAX);
+    ReplySizes {
+        limit: plan.request.tokens_out_max,
+        room: plan.room_tokens(),
+        spoken: bounded((usual_tokens(&speech) + calls) as u64),
+        reasoned: (reasoned > 0 || !is_unfinished).then(|| bounded(reasoned)),
+    }
+}
+
+/// Computes sizes that may fit for the refused call alone, without affecting other calls.
+fn fitting_alone(
+    refused: &RefusedRequest,
+    stated: Option<StatedSize>,
+    now: DateTime<Utc>,
+) -> FittingSize {
+    let mut size = AcceptedSize::default();
+    size.refused(refused, stated, now);
+    let prompt = size.prompt_tokens_max(now).unwrap_or(u32::MAX);
+    let room = |context| {
+        reply_room(
+            context,
+            refused.prompt.min(prompt as usize),
+            refused.reply_wanted,
+        )
+    };
+    FittingSize {
+        prompt,
+        reply: size.stated_context(now).map_or(refused.reply_wanted, room),
+    }
+}

@@ -1,0 +1,100 @@
+//! A request as one attempt sends it, adjusted to what has been learned about the model.
+
+use std::borrow::Cow;
+
+use crate::model::{ModelRequest, PromptTurn, SentSettings, TurnRole};
+use crate::prompt_size::reply_room;
+use crate::settings::{RequestSetting, effort_in, reply_tokens};
+use crate::spec::Provider;
+
+pub(super) struct RequestPlan<'a> {
+    pub(super) request: Cow<'a, ModelRequest>,
+    pub(super) settings: Vec<RequestSetting>,
+    /// An estimate.
+    pub(super) prompt_tokens: usize,
+    /// The model gets fewer tokens than were wanted, so it would be of no use to ask for more.
+    pub(super) is_cramped: bool,
+    /// The model can't be asked to reason any less, so it may use the whole time of the call.
+    pub(super) waits_for_reasoning: bool,
+    /// The size of the context that Ollama is to allocate.
+    pub(super) window: Option<u32>,
+}
+
+impl<'a> RequestPlan<'a> {
+    pub(super) fn new(request: &'a ModelRequest, settings: Vec<RequestSetting>) -> Self {
+        Self {
+            prompt_tokens: request.tokens(),
+            request: Cow::Borrowed(request),
+            settings,
+            is_cramped: false,
+            waits_for_reasoning: false,
+            window: None,
+        }
+    }
+
+    pub(super) fn has(&self, setting: RequestSetting) -> bool {
+        self.settings.contains(&setting)
+    }
+
+    pub(super) fn reply_tokens(&self) -> u32 {
+        reply_tokens(&self.request, &self.settings)
+    }
+
+    /// The part of [`Self::reply_tokens`] that is room for reasoning.
+    pub(super) fn room_tokens(&self) -> u32 {
+        self.reply_tokens() - self.request.tokens_out_max
+    }
+
+    pub(super) fn sent_to(&self, provider: Provider) -> SentSettings {
+        let temperature = provider.temperature_for(self.request.sampling.temperature);
+        SentSettings {
+            temperature: temperature.filter(|_| self.has(RequestSetting::Temperature)),
+            effort: effort_in(&self.settings),
+            tokens_out_max: self.reply_tokens(),
+            has_schema: self.has(RequestSetting::Schema),
+        }
+    }
+
+    /// Lowers the limit that is sent. The room for reasoning gives way first.
+    pub(super) fn limit_reply(&mut self, tokens: u32) {
+        if tokens < self.reply_tokens() {
+            let request = self.request.to_mut();
+            request.tokens_out_max = request.tokens_out_max.min(tokens);
+            request.room.tokens = tokens - request.tokens_out_max;
+            self.is_cramped = true;
+        }
+    }
+
+    /// Lowers the limit that is sent to what a context of this size leaves after the prompt.
+    pub(super) fn fit_into(&mut self, context: u32) {
+        let with_room = reply_room(context, self.prompt_tokens, self.reply_tokens());
+        let without = reply_room(context, self.prompt_tokens, self.request.tokens_out_max);
+        self.limit_reply(with_room.max(without));
+    }
+
+    /// For a model without a system role.
+    pub(super) fn put_system_into_first_turn(&mut self) {
+        if self.request.system.is_empty() {
+            return;
+        }
+        let request = self.request.to_mut();
+        let system = std::mem::take(&mut request.system);
+        let mark = request.cache_mark.as_mut();
+        match request.turns.first_mut() {
+            Some(first) if first.role == TurnRole::User => {
+                let head = format!("{system}\n\n");
+                first.text.insert_str(0, &head);
+                if let Some(mark) = mark.filter(|mark| mark.turn == 0) {
+                    mark.bytes += head.len();
+                }
+            }
+            _ => {
+                let first = PromptTurn::new(TurnRole::User, system);
+                request.turns.insert(0, first);
+                if let Some(mark) = mark {
+                    mark.turn += 1;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+//! Finds the talks that are related to a talk: its ancestors, its branches, and its ancestors'
+//! other branches.
+
+use chrono::{DateTime, Utc};
+use parlor_model::ConversationId;
+use parlor_model::past_talks::{IndexedTalk, LineIndex};
+use parlor_model::room::Room;
+use std::collections::HashSet;
+use std::sync::Arc;
+
+/// Earlier releases stored branches without their ancestors. Such a talk is recognised as related
+/// if its first line by a person is among this many first lines of the current talk.
+const FIRST_LINES: usize = 64;
+
+#[derive(Default)]
+pub(crate) struct RelatedTalks {
+    talks: HashSet<ConversationId>,
+    /// The time of the first line that a related talk has and this talk lacks. Related talks that
+    /// are themselves branches are ignored.
+    pub(crate) branched_off_at: Option<DateTime<Utc>>,
+}
+
+impl RelatedTalks {
+    pub(crate) fn of(room: &Room, indexes: &[Arc<LineIndex>]) -> Self {
+        let lines_of = |talk| indexes.iter().flat_map(move |index| index.lines_of(talk));
+        let first: foldhash::HashSet<_> = lines_of(room.id)
+            .take(FIRST_LINES)
+            .map(|one| one.key)
+            .collect();
+
+        let is_family =
+            |talk: &ConversationId| *talk == room.id || room.state.branched_from.contains(talk);
+        let is_related = |talk: &&IndexedTalk| {
+            let is_copy = talk.first_said.is_some_and(|key| first.contains(&key));
+            talk.id != room.id
+                && (is_family(&talk.id) || talk.branched_from.iter().any(is_family) || is_copy)
+        };
+        let related: Vec<_> = indexes
+            .iter()
+            .flat_map(|index| index.talks())
+            .filter(is_related)
+            .collect();
+        if related.is_empty() {
+            return Self::default();
+        }
+
+        let own: foldhash::HashSet<_> = lines_of(room.id).map(|one| one.key).collect();
+        let sources = related.iter().filter(|talk| talk.branched_from.is_empty());
+        let lacking = sources.filter_map(|talk| {
+            lines_of(talk.id).find(|one| !own.contains(&one.key) && !one.line.changes.deleted)
+        });
+
+        Self {
+            branched_off_at: lacking.map(|one| one.line.at).min(),
+            talks: related.iter().map(|talk| talk.id).collect(),
+        }
+    }
+
+    pub(crate) fn contains(&self, talk: ConversationId) -> bool {
+        self.talks.contains(&talk)
+    }
+}

@@ -1,0 +1,232 @@
+//! Chooses which of the lines that a character may recall are offered to its prompt, and in what
+//! order.
+
+use super::reach::MemoryReach;
+use foldhash::{HashMap, HashSet};
+use parlor_model::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
+use parlor_model::prompt::{MemorySource, PromptMemories, RecalledLine};
+use parlor_model::{ConversationId, MessageId, Name};
+use parlor_ports::dialect::MemoryRoom;
+use std::cell::RefCell;
+
+/// How many of the latest lines are searched for disclosures, gossip, and events or actions, and how many of each are
+/// always included.
+pub(crate) const LATEST_LINES: usize = 4_000;
+const DISCLOSURES_MAX: usize = 16;
+const GOSSIP_MAX: usize = 2;
+const DEEDS_MAX: usize = 8;
+/// A script receives this many of the latest lines, plus a quarter as many that are relevant to the
+/// question.
+const SCRIPT_LINES_MAX: usize = 600;
+/// An upper bound on the bytes per token, and a lower bound on the bytes that a line needs in
+/// addition to its text.
+const TOKEN_BYTES_MAX: usize = 5;
+const ROW_BYTES: usize = 25;
+
+/// The lines of the current talk that are already in the prompt.
+pub(crate) struct LinesInSight {
+    pub(crate) talk: ConversationId,
+    pub(crate) ids: HashSet<MessageId>,
+}
+
+pub(crate) struct MemoryChoice<'a> {
+    pub(crate) reach: &'a MemoryReach<'a>,
+    pub(crate) in_sight: &'a LinesInSight,
+    pub(crate) cue: &'a RecallCue,
+    pub(crate) room: MemoryRoom,
+    /// Collects the marks and the privacy level of the chosen lines.
+    pub(crate) chosen: RefCell<PromptMemories>,
+    /// For each name that was looked up so far, whether the cue mentions it.
+    pub(crate) mentioned: RefCell<HashMap<Name, bool>>,
+}
+
+impl RecallScope for MemoryChoice<'_> {
+    fn may_recall(&self, found: FoundLine<'_>) -> bool {
+        let is_in_sight = found.talk.id == self.in_sight.talk
+            && self.in_sight.ids.contains(&found.indexed.line.id);
+        !is_in_sight && self.reach.may_recall(found)
+    }
+
+    fn is_by_somebody_named(&self, found: FoundLine<'_>) -> bool {
+        let current = self.reach.reading.search.current_talk.as_ref();
+        let name = match self.reach.source_of(found) {
+            MemorySource::Heard(name) => Some(name),
+            MemorySource::Own => current.map(|current| current.room.name_of(current.speaker)),
+            MemorySource::Notebook => current.map(|current| current.addressee.clone()),
+        };
+        name.is_some_and(|name| {
+            let mut mentioned = self.mentioned.borrow_mut();
+            *mentioned
+                .entry(name)
+                .or_insert_with_key(|name| self.cue.mentions(name))
+        })
+    }
+}
+
+impl MemoryChoice<'_> {
+    /// Returns true if every line fits in the prompt, however tokens are counted. In that case a
+    /// search can add nothing.
+    pub(crate) fn surely_fits(&self) -> bool {
+        let indexes = self.reach.indexes();
+        let mut bytes = 0;
+        Past::new(&indexes, self).latest().all(|found| {
+            bytes += ROW_BYTES + found.indexed.line.text.len();
+            bytes <= self.room.tokens
+        })
+    }
+
+    /// Fills in the lists of lines.
+    pub(crate) fn choose(&self) -> PromptMemories {
+        let indexes = self.reach.indexes();
+        let past = Past::new(&indexes, self);
+
+        let pinned = self.pinned(&past);
+        let relevant = pinned
+            .iter()
+            .copied()
+            .chain(past.with_later_lines(past.relevant(self.cue)));
+        let standing = pinned
+            .iter()
+            .copied()
+            .chain(self.always_in_mind(&past, &indexes))
+            .chain(past.latest());
+
+        // Offer extra relevant lines, because those that are also standing lines take up space only
+        // once.
+        let relevant_tokens = self.room.tokens.min(2 * self.room.relevant_tokens);
+        PromptMemories {
+            whole: self.whole(&past),
+            standing: self.fitting(standing, self.room.tokens, |found| found.first_passage()),
+            relevant: self.fitting(relevant, relevant_tokens, |found| {
+                past.quote(found, self.cue)
+            }),
+            ..self.chosen.take()
+        }
+    }
+
+    /// Chooses what the person and the character have said to each other, for a script to search.
+    pub(crate) fn choose_for_script(&self) -> PromptMemories {
+        let indexes = self.reach.indexes();
+        let past = Past::new(&indexes, self);
+        let person = self.reach.reading.search.addressed_person();
+        let is_theirs = |found: &FoundLine<'_>| {
+            let line = &found.indexed.line;
+            line.account == person
+                && line.passes_on.is_none()
+                && !line.is_narration()
+                && self.reach.other_persona(*found).is_none()
+        };
+
+        let latest = past.latest().filter(is_theirs).take(SCRIPT_LINES_MAX);
+        let relevant = past
+            .with_later_lines(past.relevant(self.cue))
+            .filter(is_theirs);
+        let lines = latest
+            .chain(relevant.take(SCRIPT_LINES_MAX / 4))
+            .chain(self.pinned(&past))
+            .chain(
+                self.always_in_mind(&past, &indexes)
+                    .into_iter()
+                    .filter(is_theirs),
+            );
+
+        PromptMemories {
+            whole: self.fitting(lines, usize::MAX / TOKEN_BYTES_MAX, |found| {
+                found.first_passage()
+            }),
+            ..self.chosen.take()
+        }
+    }
+
+    fn whole(&self, past: &Past<'_>) -> Vec<RecalledLine> {
+        let mut bytes = 0;
+        let fitting = past.latest().map(|found| {
+            bytes += ROW_BYTES + found.indexed.line.text.len();
+            (bytes <= self.room.tokens * TOKEN_BYTES_MAX).then_some(found)
+        });
+        let all = fitting.collect::<Option<Vec<_>>>().into_iter().flatten();
+        all.map(|found| self.recalled(found, found.indexed.line.text.clone()))
+            .collect()
+    }
+
+    fn pinned<'p>(&self, past: &Past<'p>) -> Vec<FoundLine<'p>> {
+        let reading = self.reach.reading;
+        let marks = reading
+            .search
+            .person
+            .into_iter()
+            .flat_map(|person| reading.forgetting.marks_of(person));
+        let pinned = marks.rev().filter(|mark| mark.is_pinned);
+        pinned
+            .filter_map(|mark| past.find_at(mark.key, mark.at))
+            .collect()
+    }
+
+    /// Returns the person's notebook entries, the latest gossip, events and actions, and what the addressed person has
+    /// said about themselves.
+    fn always_in_mind<'p>(&self, past: &Past<'p>, indexes: &[&LineIndex]) -> Vec<FoundLine<'p>> {
+        let written = indexes[MemoryReach::WRITTEN];
+        let written = written
+            .talks()
+            .iter()
+            .rev()
+            .flat_map(|talk| written.lines_of(talk.id));
+        let mut lines: Vec<_> = written
+            .filter_map(|one| past.find_at(one.key, one.line.at))
+            .collect();
+
+        let mut latest: Vec<_> = past.latest().take(LATEST_LINES).collect();
+        let is_hearsay = |found: &&FoundLine<'_>| {
+            found.indexed.line.passes_on.is_some()
+                && self.reach.source_of(**found) != MemorySource::Own
+        };
+        lines.extend(latest.iter().filter(is_hearsay).take(GOSSIP_MAX));
+        let is_deed = |found: &&FoundLine<'_>| {
+            let plot = &found.indexed.line.changes.plot;
+            plot.is_narration() || plot.actions().next().is_some()
+        };
+        lines.extend(latest.iter().filter(is_deed).take(DEEDS_MAX));
+        if let Some(person) = self.reach.reading.search.addressed_person() {
+            latest.retain(|found| self.reach.other_persona(*found).is_none());
+            lines.extend(past.with_later_lines(Past::disclosures(latest, person, DISCLOSURES_MAX)));
+        }
+        lines
+    }
+
+    /// Returns the lines without duplicates, up to a generous estimate of how many fit in `tokens`.
+    fn fitting<'p>(
+        &self,
+        lines: impl Iterator<Item = FoundLine<'p>>,
+        tokens: usize,
+        quote: impl Fn(FoundLine<'p>) -> String,
+    ) -> Vec<RecalledLine> {
+        let mut seen = HashSet::default();
+        let mut bytes = 0;
+        let distinct = lines.filter(|found| seen.insert(found.indexed.key));
+        let recalled = distinct.map(|found| self.recalled(found, quote(found)));
+        let fitting = recalled.take_while(|line| {
+            bytes += ROW_BYTES + line.text.len();
+            bytes <= tokens * TOKEN_BYTES_MAX
+        });
+        fitting.collect()
+    }
+
+    fn recalled(&self, found: FoundLine<'_>, text: String) -> RecalledLine {
+        let (privacy, mark) = self.reach.hearing_of(found);
+        let mut chosen = self.chosen.borrow_mut();
+        chosen.privacy = chosen.privacy.max(Some(privacy));
+        chosen
+            .marks
+            .extend(mark.map(|mark| (found.indexed.key, mark)));
+        RecalledLine {
+            key: found.indexed.key,
+            source: self.reach.source_of(found),
+            other_persona: self.reach.other_persona(found),
+            at: found.indexed.line.said_at(),
+            text,
+            is_from_here: found.talk.id == self.in_sight.talk,
+            is_narration: found.indexed.line.is_narration(),
+            deeds: found.indexed.line.changes.plot.deeds(),
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! Reads the lines that lack embeddings, asks the model for them in batches, and stores them.
+
+use crate::parts::MemoryParts;
+use crate::turn::chat_model;
+use parlor_model::past_talks::{Embedding, passages, text_to_embed};
+use parlor_model::recallable::is_recallable;
+use parlor_model::room::RoomLine;
+use parlor_model::{AccountId, ConversationId, Name, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::dialect::Embedder;
+use parlor_ports::past_lines::{LineEmbeddings, LineRange, TalkTablesKind};
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+
+/// Maximum number of texts in one request. Gemini accepts 100.
+const BATCH_TEXTS: usize = 64;
+/// Maximum number of passages embedded per line. The rest of a longer line can be found only by its words.
+const PASSAGES_MAX: usize = 32;
+
+/// The embedding model of one world.
+pub(super) struct WorldEmbedding<'a> {
+    parts: &'a MemoryParts,
+    runtime: Arc<WorldRuntime>,
+    embedder: Arc<dyn Embedder>,
+}
+
+struct LineToEmbed {
+    talk: ConversationId,
+    order: u32,
+    revision: u32,
+    /// Empty if the line must not be sent to a model.
+    texts: Vec<String>,
+}
+
+impl<'a> WorldEmbedding<'a> {
+    /// Returns `None` if there is no embedding model, or if no character in the world speaks through a language model.
+    pub(super) fn of(parts: &'a MemoryParts, world: &Slug) -> Option<Self> {
+        let runtime = parts.process.runtime(world)?;
+        let mut cast = runtime.engine.world().cast.iter();
+        let embedder = cast.find_map(|me| chat_model(&runtime, me))?.embedder()?;
+        Some(Self {
+            parts,
+            runtime,
+            embedder,
+        })
+    }
+
+    pub(super) fn world(&self) -> &Slug {
+        &self.runtime.engine.world().name
+    }
+
+    pub(super) fn model(&self) -> &str {
+        self.embedder.name()
+    }
+
+    /// Embeds the lines in `ranges` that lack embeddings. Calls `count` with the number of lines stored by each batch.
+    pub(super) async fn embed(
+        &self,
+        kind: TalkTablesKind,
+        ranges: &[LineRange],
+        mut count: impl FnMut(u32),
+    ) -> PortResult<()> {
+        let store = self.parts.store();
+        let mut batch: Vec<LineToEmbed> = Vec::new();
+        let mut texts = 0;
+        for mut range in ranges.iter().copied() {
+            let names = self.names(kind, range.talk).await?;
+            loop {
+                let orders = store
+                    .orders_to_embed(kind, range, self.model(), BATCH_TEXTS as u32)
+                    .await?;
+                let Some(oldest) = orders.last() else {
+                    break;
+                };
+                range.through = oldest - 1;
+
+                let each = |&order| LineRange {
+                    talk: range.talk,
+                    after: order - 1,
+                    through: order,
+                };
+                let wanted: Vec<_> = orders.iter().map(each).collect();
+                for (talk, line) in store.past_lines(kind, &wanted).await? {
+                    let line = self.to_embed(talk, &line, &names);
+                    if texts + line.texts.len().max(1) > BATCH_TEXTS {
+                        count(self.store_batch(kind, std::mem::take(&mut batch)).await?);
+                        texts = 0;
+                    }
+                    texts += line.texts.len().max(1);
+                    batch.push(line);
+                }
+            }
+        }
+
+        if !batch.is_empty() {
+            count(self.store_batch(kind, batch).await?);
+        }
+        Ok(())
+    }
+
+    /// Returns the names of the participants in a talk.
+    async fn names(&self, kind: TalkTablesKind, talk: ConversationId) -> PortResult<Vec<Name>> {
+        let store = self.parts.store();
+        if kind == TalkTablesKind::Rooms {
+            let members = store
+                .room(talk)
+                .await?
+                .into_iter()
+                .flat_map(|room| room.members);
+            return Ok(members.map(|member| member.name).collect());
+        }
+
+        let Some(chat) = store.session(talk).await? else {
+            return Ok(Vec::new());
+        };
+        let person = store
+            .account(AccountId(chat.owner))
+            .await?
+            .and_then(|account| account.called());
+        let character = self.runtime.engine.world().character(&chat.character);
+        Ok(person
+            .map(Name::from)
+            .into_iter()
+            .chain(character.map(|me| me.name.clone()))
+            .collect())
+    }
+
+    fn to_embed(&self, talk: ConversationId, line: &RoomLine, names: &[Name]) -> LineToEmbed {
+        let phrases = &self.runtime.engine.world().crisis_phrases;
+        let is_wanted =
+            !line.fallback && line.crisis_care().is_none() && is_recallable(phrases, &line.text);
+        let passages = passages(&line.text).take(if is_wanted { PASSAGES_MAX } else { 0 });
+        LineToEmbed {
+            talk,
+            order: line.order,
+            revision: line.changes.revision,
+            texts: passages
+                .map(|passage| text_to_embed(passage, names))
+                .collect(),
+        }
+    }
+
+    async fn store_batch(&self, kind: TalkTablesKind, lines: Vec<LineToEmbed>) -> PortResult<u32> {
+        let embeddings = self.ask(&lines).await?;
+        let packed = lines.iter().zip(embeddings).map(|(line, bytes)| {
+            (
+                LineEmbeddings {
+                    talk: line.talk,
+                    order: line.order,
+                    bytes,
+                },
+                line.revision,
+            )
+        });
+        self.parts
+            .store()
+            .keep_embeddings(kind, self.model(), &packed.collect::<Vec<_>>())
+            .await
+    }
+
+    /// Requests embeddings from the model, and returns the packed embeddings of each line. A line keeps those before the
+    /// first of its passages that the model refuses.
+    async fn ask(&self, lines: &[LineToEmbed]) -> PortResult<Vec<Vec<u8>>> {
+        let texts: Vec<_> = lines.iter().flat_map(|line| line.texts.clone()).collect();
+        let limits = &self.parts.embedding_limits;
+        let mut embeddings = limits.embed(&*self.embedder, &texts).await?.into_iter();
+
+        let packed = lines.iter().map(|line| {
+            let of_line: Vec<_> = embeddings.by_ref().take(line.texts.len()).collect();
+            let accepted = of_line.into_iter().map_while(|embedding| embedding);
+            Embedding::pack(&Vec::from_iter(accepted))
+        });
+        Ok(packed.collect())
+    }
+}

@@ -1,0 +1,130 @@
+//! What people have made a character forget, either entirely or line by line in their notebooks. It
+//! covers their own lines, the answers to those, and gossip about them. Lines are identified by
+//! person, id and time, so copies in branches are forgotten too.
+
+use chrono::{DateTime, Utc};
+use foldhash::{HashMap, HashSet};
+use parlor_model::plot::Playthrough;
+use parlor_model::room::RoomLine;
+use parlor_model::withheld::WithheldReason;
+use parlor_model::{LineKey, LineOrigin, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::notebook::NotebookMark;
+use parlor_ports::store::Store;
+use uuid::Uuid;
+
+/// What one character has forgotten.
+#[derive(Default)]
+pub struct Forgetting {
+    /// For each person, the time up to which everything is forgotten.
+    until: HashMap<Uuid, DateTime<Utc>>,
+    hidden: HashSet<(Uuid, LineKey)>,
+    /// The wordings of the answers that drew on a line that was taken back, by their time in microseconds.
+    withheld: HashMap<i64, Vec<LineKey>>,
+    /// The people's notebook marks that have not themselves been forgotten, oldest first.
+    marks: Vec<(Uuid, NotebookMark)>,
+}
+
+impl Forgetting {
+    pub async fn load(
+        store: &dyn Store,
+        world: &Slug,
+        character: &Slug,
+        people: HashSet<Uuid>,
+    ) -> PortResult<Self> {
+        if people.is_empty() {
+            return Ok(Self::default());
+        }
+        let people: Vec<_> = people.into_iter().collect();
+        let (until, mut marks) = tokio::try_join!(
+            store.forgotten_until(world, character, &people),
+            store.notebook_marks(world, character, &people),
+        )?;
+
+        let mut withheld: HashMap<_, Vec<_>> = HashMap::default();
+        for (_, mark) in marks.extract_if(.., |(_, mark)| mark.is_withholding()) {
+            let at = mark.at.timestamp_micros();
+            withheld.entry(at).or_default().push(mark.key);
+        }
+
+        let until: HashMap<_, _> = until.into_iter().collect();
+        marks.retain(|(person, mark)| until.get(person).is_none_or(|until| mark.at > *until));
+        let hiding = marks.iter().filter(|(_, mark)| mark.hides_line);
+        let hidden = hiding.map(|(person, mark)| (*person, mark.key)).collect();
+        Ok(Self {
+            until,
+            hidden,
+            withheld,
+            marks,
+        })
+    }
+
+    /// Returns true if the person whom the line is by, to or about has made the character forget
+    /// it.
+    pub fn covers(&self, line: &RoomLine) -> bool {
+        self.covers_origin(line, LineOrigin::of(line))
+    }
+
+    /// Returns true if a line is excluded from every prompt, even in its own talk, because it was
+    /// imported as hidden, was removed from the notebook, or is a withheld answer.
+    pub(crate) fn hides(&self, line: &RoomLine) -> bool {
+        line.changes.hidden || self.is_removed(line) || self.is_withheld(line, LineKey::of_wording)
+    }
+
+    /// Why a line is left out of its own talk's history in answers to `asker`, whose playthrough this is. The prompt and
+    /// the marks on the screen both follow from this.
+    pub fn withholds(
+        &self,
+        line: &RoomLine,
+        asker: Option<Uuid>,
+        playthrough: &Playthrough,
+    ) -> Option<WithheldReason> {
+        if playthrough.has_abandoned(line.at) {
+            Some(WithheldReason::Rewound)
+        } else if line.account != asker && self.covers(line) {
+            // A person who has had everything forgotten still has their own lines in a talk that they continue.
+            Some(WithheldReason::Forgotten)
+        } else if line.changes.hidden {
+            Some(WithheldReason::Hidden)
+        } else if self.is_removed(line) {
+            Some(WithheldReason::Removed)
+        } else {
+            self.hides(line).then_some(WithheldReason::TakenBack)
+        }
+    }
+
+    /// Like [`Self::hides`], and also true for an answer that drew on a talk that was deleted.
+    pub(crate) fn hides_from_recall(&self, line: &RoomLine) -> bool {
+        self.hides(line) || self.is_withheld(line, LineKey::of_recalled_wording)
+    }
+
+    fn is_removed(&self, line: &RoomLine) -> bool {
+        let key = LineKey::of(line.id, line.at);
+        line.account
+            .is_some_and(|person| self.hidden.contains(&(person, key)))
+    }
+
+    fn is_withheld(&self, line: &RoomLine, key_of: fn(&RoomLine) -> LineKey) -> bool {
+        let keys = self.withheld.get(&line.at.timestamp_micros());
+        keys.is_some_and(|keys| keys.contains(&key_of(line)))
+    }
+
+    /// Like [`Self::covers`], but checks the line that this one derives from.
+    pub(crate) fn covers_origin(&self, line: &RoomLine, origin: LineOrigin) -> bool {
+        line.account.is_some_and(|person| {
+            origin.at <= self.until(person) || self.hidden.contains(&(person, origin.key))
+        })
+    }
+
+    pub(crate) fn until(&self, person: Uuid) -> DateTime<Utc> {
+        self.until
+            .get(&person)
+            .copied()
+            .unwrap_or(DateTime::<Utc>::MIN_UTC)
+    }
+
+    pub(crate) fn marks_of(&self, person: Uuid) -> impl DoubleEndedIterator<Item = &NotebookMark> {
+        let theirs = self.marks.iter().filter(move |(owner, _)| *owner == person);
+        theirs.map(|(_, mark)| mark)
+    }
+}

@@ -1,0 +1,99 @@
+//! Estimates the summaries that an imported chat will cause, before any of it is stored.
+
+use super::story_plan::UNSUMMARIZED_BYTES_MAX;
+use super::summary::SUMMARIZED_LINES_MAX;
+use crate::turn::chat_model;
+use parlor_model::prompt::ChatPrompt;
+use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
+use parlor_model::world::PeopleMemory;
+use parlor_model::{Character, Dice, MessageKind, Name, Prompt, PromptLine, Purpose};
+use parlor_ports::chat::ImportCost;
+use parlor_ports::dialect::{ChatModel, SummaryCost, SummarySubject};
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// The partner's model stands for those of all the characters in a group chat.
+pub async fn import_cost(
+    runtime: &WorldRuntime,
+    partner: &Arc<Character>,
+    transcript: &ChatTranscript,
+) -> ImportCost {
+    let Some(model) = chat_model(runtime, partner) else {
+        return ImportCost::default();
+    };
+    let chat = ChatPrompt {
+        in_session: true,
+        ..ChatPrompt::default()
+    };
+    let prompt = Prompt {
+        chat: Some(Box::new(chat)),
+        ..Prompt::new(partner.clone(), Purpose::Reply, Dice::new(0, Uuid::nil()))
+    };
+
+    let mut memory = SummaryCost::default();
+    if runtime.engine.world().memory.people == PeopleMemory::Always {
+        for character in 0..transcript.characters.len().max(1) {
+            let lines = lines_with(character, transcript, &partner.name);
+            memory = memory
+                + model
+                    .summary_cost(&prompt, SummarySubject::Person, &lines)
+                    .await;
+        }
+    }
+
+    let story = story_cost(model, prompt, transcript).await;
+    ImportCost { memory, story }
+}
+
+/// The lines that go into this character's summary of the person.
+fn lines_with(character: usize, transcript: &ChatTranscript, name: &Name) -> Vec<PromptLine> {
+    let latest = latest_first(transcript).take(SUMMARIZED_LINES_MAX);
+    let between_them = latest.filter(|line| match line.by {
+        TranscriptSpeaker::Character(speaker) => speaker == character,
+        TranscriptSpeaker::Person | TranscriptSpeaker::Narrator => true,
+    });
+    oldest_first(between_them, name)
+}
+
+/// The story has the lines that no longer fit into the talk's prompt.
+async fn story_cost(
+    model: &dyn ChatModel,
+    mut prompt: Prompt,
+    transcript: &ChatTranscript,
+) -> SummaryCost {
+    let mut bytes = 0;
+    let latest = latest_first(transcript).take_while(|line| {
+        let fits = bytes < UNSUMMARIZED_BYTES_MAX;
+        bytes += line.text.len();
+        fits
+    });
+    prompt.memory = oldest_first(latest, &prompt.speaker.name);
+
+    let room = model.memory_room(&prompt).await;
+    let mut lines = std::mem::take(&mut prompt.memory);
+    lines.truncate(room.lines_out_of_sight + room.lines_leaving);
+    model
+        .summary_cost(&prompt, SummarySubject::Story, &lines)
+        .await
+}
+
+fn latest_first(transcript: &ChatTranscript) -> impl Iterator<Item = &TranscriptLine> {
+    transcript.lines.iter().rev().filter(|line| !line.is_hidden)
+}
+
+/// All lines get one name, because only its length matters here.
+fn oldest_first<'a>(
+    latest_first: impl Iterator<Item = &'a TranscriptLine>,
+    name: &Name,
+) -> Vec<PromptLine> {
+    let lines = latest_first.map(|line| PromptLine {
+        from: name.clone(),
+        text: line.text.clone(),
+        kind: MessageKind::Line,
+        sentiment: 0.0,
+    });
+    let mut lines: Vec<_> = lines.collect();
+    lines.reverse();
+    lines
+}

@@ -1,0 +1,348 @@
+//! What a character remembers beyond the lines in its prompt. Chats and rooms share the same
+//! memory.
+//!
+//! ```text
+//! search ─▶ past_cache ─▶ reach ─────────▶ choice ─▶ prompt
+//! where     the indexes   who may hear what   │
+//!                         forgetting, branches └────▶ notebook, summary, story
+//! ```
+//!
+//! Everything is found by account and seat, never by name. The ranking is [`parlor_model::past_talks`].
+
+mod branches;
+mod choice;
+pub mod embedding;
+mod embedding_batches;
+mod forgetting;
+mod import_cost;
+mod meaning;
+mod notebook;
+mod parts;
+mod past_cache;
+mod personas;
+mod reach;
+mod search;
+mod story;
+mod story_plan;
+mod summary;
+mod trace;
+pub mod turn;
+mod withheld_lines;
+mod withholding;
+mod written;
+
+pub use self::forgetting::Forgetting;
+pub use self::import_cost::import_cost;
+pub use self::parts::MemoryParts;
+pub use self::trace::AnswerTrace;
+pub use self::withheld_lines::{return_to_notebooks, withheld_reasons};
+pub use self::withholding::{withhold, withhold_for_line};
+
+use self::choice::{LinesInSight, MemoryChoice};
+use self::meaning::CueEmbedder;
+use self::reach::{MemoryReach, MemoryReading, snapshots};
+use self::search::MemorySearch;
+use self::story::{StoryNeed, StoryWriter};
+use self::story_plan::StoryBounds;
+use self::summary::{DueSummary, Summaries};
+use crate::past_cache::{PastSource, off_thread};
+use crate::turn::{TalkHistory, TurnContext};
+use metrics::histogram;
+use parlor_model::past_talks::{Embedding, RecallCue};
+use parlor_model::prompt::PromptMemories;
+use parlor_model::recallable::is_recallable;
+use parlor_model::room::{Privacy, RoomLine};
+use parlor_model::{ChatTask, Name, Prompt, World};
+use parlor_ports::PortResult;
+use parlor_ports::dialect::{ChatModel, Embedder, MemoryRoom};
+use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
+use parlor_runtime::WorldRuntime;
+use parlor_telemetry::metric;
+use std::cell::RefCell;
+use std::sync::Arc;
+use std::time::Instant;
+
+pub struct TalkMemory {
+    parts: Arc<MemoryParts>,
+    summaries: Arc<Summaries>,
+    stories: Arc<StoryWriter>,
+    cue_embedder: CueEmbedder,
+}
+
+/// The data that is loaded for one answer, before any lines are chosen.
+struct TurnRecall {
+    reading: MemoryReading,
+    sources: Vec<PastSource>,
+    in_sight: LinesInSight,
+    said: String,
+    present: Vec<Name>,
+    room: MemoryRoom,
+}
+
+impl TurnRecall {
+    /// Runs `look` on a current snapshot of the indexes, on another thread.
+    async fn look<T: Send + 'static>(
+        self: &Arc<Self>,
+        meaning: Option<Embedding>,
+        look: impl FnOnce(&MemoryChoice<'_>) -> T + Send + 'static,
+    ) -> PortResult<T> {
+        let snapshots = snapshots(&self.sources).await;
+        let recall = self.clone();
+        off_thread(move || {
+            let mut cue = RecallCue::new(&recall.said, &recall.present);
+            cue.meaning = meaning;
+            look(&MemoryChoice {
+                reach: &MemoryReach::new(&recall.reading, snapshots),
+                in_sight: &recall.in_sight,
+                cue: &cue,
+                room: recall.room,
+                chosen: RefCell::default(),
+                mentioned: RefCell::default(),
+            })
+        })
+        .await
+    }
+}
+
+impl TalkMemory {
+    pub fn new(parts: Arc<MemoryParts>) -> Self {
+        Self {
+            summaries: Arc::new(Summaries::new(parts.store().clone())),
+            stories: Arc::new(StoryWriter::new(parts.store().clone())),
+            parts,
+            cue_embedder: CueEmbedder::default(),
+        }
+    }
+
+    /// Adds memories to a prompt that contains any greeting followed by the lines of `history`.
+    /// Returns the work that remains to be done once the answer is written.
+    pub async fn add_to_prompt(
+        &self,
+        runtime: &Arc<WorldRuntime>,
+        model: &dyn ChatModel,
+        context: &TurnContext<'_>,
+        history: &TalkHistory,
+        prompt: &mut Prompt,
+    ) -> PortResult<AnswerTrace> {
+        let world = runtime.engine.world();
+        let limits = &mut prompt.chat.get_or_insert_default().memories;
+        limits.tokens_max = world.memory.tokens_max;
+        let zone = limits.zone;
+        let room = model.memory_room(prompt).await;
+        let mut began = Instant::now();
+
+        let greetings = prompt.memory.len() - history.lines.len();
+        let in_sight = &history.lines[room.lines_out_of_sight.saturating_sub(greetings)..];
+        let search = MemorySearch::for_turn(world, context, history);
+        let recall = self
+            .read(search, context, history, in_sight, room, prompt.event())
+            .await?;
+
+        let embedder = model.embedder().filter(|_| room.tokens > 0);
+        let mut meaning = None;
+        if let Some(embedder) = &embedder {
+            let asked_at = Instant::now();
+            meaning = self.meaning(&recall, &**embedder).await?;
+            began += asked_at.elapsed();
+        }
+
+        if let Some((embedder, meaning)) = embedder.as_ref().zip(meaning.as_ref()) {
+            self.load_embeddings(&recall, &**embedder, meaning).await?;
+        }
+
+        // Saying hello shouldn't cost a summary of the whole past, so that waits for the next line.
+        let is_greeting = prompt.has_heard_only_hello();
+        let choosing = recall.look(meaning, move |choice| {
+            let mut memories = choice.choose();
+            memories.summary = summary::for_talk(choice.reach).to_owned();
+            memories.has_personas = choice.reach.has_personas();
+            if !memories.summary.is_empty() {
+                memories.privacy = Some(Privacy::Confided);
+            }
+            let due_summary = (!is_greeting).then(|| DueSummary::of(choice.reach));
+            (memories, due_summary.flatten())
+        });
+        let (memories, due_summary) = choosing.await?;
+        prompt.chat.get_or_insert_default().memories = PromptMemories {
+            tokens_max: world.memory.tokens_max,
+            zone,
+            ..memories
+        };
+
+        histogram!(metric::RECALL_SECONDS).record(began.elapsed());
+        let mut trace = AnswerTrace::new(self.parts.clone(), context, history, embedder.is_some());
+        trace.due_summary = due_summary.map(|due| (self.summaries.clone(), Arc::new(due)));
+
+        if let Some(bounds) = StoryBounds::of(history, greetings, room, prompt.is_roleplay()) {
+            let may_wait = !history.is_only_viewed && !prompt.crisis.is_mentioned();
+            let need = StoryNeed {
+                recall: &recall,
+                bounds,
+                runtime,
+                prompt,
+                may_wait,
+            };
+            let (story, due) = Box::pin(self.stories.for_prompt(need)).await?;
+
+            let memories = &mut prompt.chat.get_or_insert_default().memories;
+            memories.privacy = memories.privacy.max(story.privacy);
+            memories.story = story;
+            trace.due_story = due.map(|due| (self.stories.clone(), Arc::new(due)));
+        }
+        Ok(trace)
+    }
+
+    /// Adds to the indexes the stored embeddings that can be compared with `meaning`.
+    async fn load_embeddings(
+        &self,
+        recall: &TurnRecall,
+        embedder: &dyn Embedder,
+        meaning: &Embedding,
+    ) -> PortResult<()> {
+        let parts = &self.parts;
+        let world = &recall.reading.search.world.name;
+        for source in &recall.sources {
+            parts
+                .past
+                .add_embeddings(
+                    parts.store(),
+                    world,
+                    source,
+                    embedder.name(),
+                    meaning.dimensions(),
+                )
+                .await?;
+        }
+        Ok(())
+    }
+
+    /// What a scripted character knows of the person beyond `history`.
+    pub async fn for_script(
+        &self,
+        world: &Arc<World>,
+        context: &TurnContext<'_>,
+        history: &TalkHistory,
+    ) -> PortResult<PromptMemories> {
+        let search = MemorySearch::for_turn(world, context, history);
+        let recall = self
+            .read(
+                search,
+                context,
+                history,
+                &history.lines,
+                MemoryRoom::default(),
+                None,
+            )
+            .await?;
+        recall.look(None, |choice| choice.choose_for_script()).await
+    }
+
+    async fn read(
+        &self,
+        search: MemorySearch,
+        context: &TurnContext<'_>,
+        history: &TalkHistory,
+        in_sight: &[RoomLine],
+        room: MemoryRoom,
+        event: Option<&str>,
+    ) -> PortResult<Arc<TurnRecall>> {
+        let store = &**self.parts.store();
+        let mut memory = PersonMemory::default();
+        if let Some(of) = search
+            .acquaintance()
+            .filter(|_| search.remembers_other_talks)
+        {
+            memory = store.memory(&of).await?;
+            if search.has_chats() {
+                let first_in_sight = in_sight.iter().map(|line| line.order).min().unwrap_or(0);
+                self.summaries
+                    .pin(
+                        &search.world,
+                        context.room,
+                        &of,
+                        first_in_sight,
+                        &mut memory,
+                    )
+                    .await?;
+            }
+        }
+
+        let has_older_lines = !history.is_whole || room.lines_out_of_sight + room.lines_leaving > 0;
+        let sources = search.sources(&self.parts, has_older_lines).await?;
+        Ok(Arc::new(TurnRecall {
+            reading: MemoryReading::load(store, search, memory, &sources).await?,
+            sources,
+            in_sight: LinesInSight {
+                talk: context.room.id,
+                ids: in_sight.iter().map(|line| line.id).collect(),
+            },
+            said: event.map_or_else(|| said_last(context, &history.lines), str::to_owned),
+            present: context.room.names_of(&context.audience),
+            room,
+        }))
+    }
+
+    /// Embeds what was just said. The call is skipped if every line fits in the prompt anyway, or
+    /// if the text is painful.
+    async fn meaning(
+        &self,
+        recall: &Arc<TurnRecall>,
+        embedder: &dyn Embedder,
+    ) -> PortResult<Option<Embedding>> {
+        let search = &recall.reading.search;
+        if !is_recallable(&search.world.crisis_phrases, &recall.said)
+            || recall.look(None, |choice| choice.surely_fits()).await?
+        {
+            return Ok(None);
+        }
+
+        Ok(self
+            .cue_embedder
+            .embed(embedder, &recall.said, &recall.present, search.person)
+            .await)
+    }
+}
+
+/// What the character remembers when it is alone with the person.
+pub async fn notebook(
+    parts: &MemoryParts,
+    of: &Acquaintance,
+    query: NotebookQuery,
+) -> PortResult<Vec<NotebookEntry>> {
+    let Some(world) = parts.process.worlds().get(&of.world) else {
+        return Ok(Vec::new());
+    };
+
+    let store = &**parts.store();
+    let playthrough = parts
+        .process
+        .facts
+        .playthrough(&of.world, Some(of.owner), store);
+    let search = MemorySearch {
+        playthrough: Arc::new(playthrough.await?),
+        ..MemorySearch::for_notebook(world, of)
+    };
+    let sources = search.sources(parts, false).await?;
+    let reading = MemoryReading::load(store, search, store.memory(of).await?, &sources).await?;
+    let snapshots = snapshots(&sources).await;
+    let person = of.owner;
+    off_thread(move || notebook::entries(&MemoryReach::new(&reading, snapshots), person, &query))
+        .await
+}
+
+/// Returns the reason for a check-in, or else the last consecutive lines of another speaker, up to the one to answer.
+fn said_last(context: &TurnContext<'_>, lines: &[RoomLine]) -> String {
+    if let ChatTask::CheckIn(reason) = &context.turn.task {
+        return reason.clone();
+    }
+    let cause = lines.iter().rposition(|line| line.id == context.turn.cause);
+    let lines = cause.map_or(lines, |cause| &lines[..=cause]);
+    let runs = lines.chunk_by(|one, next| one.seat == next.seat);
+    let mut heard = runs.filter(|run| run[0].seat != context.turn.speaker);
+    let texts = heard.next_back().into_iter().flatten();
+    texts
+        .map(|line| line.text.as_str())
+        .collect::<Vec<_>>()
+        .join(" ")
+}

@@ -1,0 +1,87 @@
+//! What a person is shown of a character's memory.
+
+use super::choice::LATEST_LINES;
+use super::reach::MemoryReach;
+use parlor_model::past_talks::{FoundLine, Past, RecallCue};
+use parlor_model::prompt::MemorySource;
+use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
+use std::collections::HashSet;
+use uuid::Uuid;
+
+/// How many of the person's lines are listed, in addition to those that they have pinned or
+/// corrected.
+const LISTED_LINES_MAX: usize = 100;
+
+pub(crate) fn entries(
+    reach: &MemoryReach<'_>,
+    person: Uuid,
+    query: &NotebookQuery,
+) -> Vec<NotebookEntry> {
+    let indexes = reach.indexes();
+    let past = Past::new(&indexes, reach);
+    let marks: Vec<_> = reach.reading.forgetting.marks_of(person).collect();
+
+    let of_line = |found: FoundLine<'_>| {
+        let mark = marks.iter().find(|mark| mark.key == found.indexed.key);
+        let source = reach.source_of(found);
+        let is_written = source == MemorySource::Notebook;
+        mark.and_then(|mark| mark.as_entry())
+            .unwrap_or_else(|| NotebookEntry {
+                key: found.indexed.key,
+                text: found.indexed.line.text.clone(),
+                source,
+                at: found.indexed.line.at,
+                talk: (!is_written).then_some(found.talk.id),
+                is_pinned: mark.is_some_and(|mark| mark.is_pinned),
+                is_by_them: found.is_by(person),
+                is_theirs: !is_written && found.indexed.line.account == Some(person),
+            })
+    };
+    // People always see what they wrote themselves, even if it is too painful to be recalled.
+    let of_mark = |mark: &NotebookMark| {
+        mark.as_entry()
+            .or_else(|| past.find_at(mark.key, mark.at).map(of_line))
+    };
+    let is_said = |found: &FoundLine<'_>| found.source != MemoryReach::WRITTEN;
+
+    let mut entries: Vec<_> = match query {
+        NotebookQuery::Overview => {
+            let latest = past.latest().take(LATEST_LINES).filter(is_said).collect();
+            let told = Past::disclosures(latest, person, LISTED_LINES_MAX)
+                .into_iter()
+                .map(of_line);
+            marks
+                .iter()
+                .rev()
+                .filter_map(|mark| of_mark(mark))
+                .chain(told)
+                .collect()
+        }
+        NotebookQuery::Search(words) => {
+            let cue = RecallCue::new(words, &[]);
+            let found = past
+                .relevant(&cue)
+                .into_iter()
+                .filter(|found| cue.is_in(&found.indexed.line.text));
+            found
+                .map(of_line)
+                .filter(|entry| entry.is_theirs)
+                .take(LISTED_LINES_MAX)
+                .collect()
+        }
+        NotebookQuery::Keys(keys) => {
+            let mut found: Vec<_> = past.find(keys).into_iter().map(of_line).collect();
+            found.extend(
+                marks
+                    .iter()
+                    .filter(|mark| keys.contains(&mark.key))
+                    .filter_map(|mark| mark.as_entry()),
+            );
+            found
+        }
+    };
+
+    let mut seen = HashSet::new();
+    entries.retain(|entry| seen.insert(entry.key));
+    entries
+}

@@ -1,0 +1,192 @@
+//! An index of lines, together with the state of the store that it reflects.
+
+use super::reading::{PAST_LINES_MAX, latest_lines, pages};
+use metrics::counter;
+use parlor_model::ConversationId;
+use parlor_model::crisis::CrisisHelp;
+use parlor_model::past_talks::{Embedding, LineIndex};
+use parlor_model::room::{Room, RoomLine};
+use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange, TalkTablesKind};
+use parlor_ports::store::Store;
+use parlor_ports::{PortError, PortResult};
+use parlor_telemetry::metric;
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+
+/// An index that has grown beyond either of these is built again, from the latest lines.
+const SLOTS_MAX: usize = PAST_LINES_MAX / 4 * 5;
+const INDEX_BYTES_MAX: usize = 256 << 20;
+/// Limits the embeddings in an index, at one byte per dimension. Only the latest lines that fit are searched by
+/// meaning.
+const EMBEDDING_BYTES_MAX: usize = 48 << 20;
+/// Maximum number of ranges of lines that one answer queues for embedding.
+const ASKED_TALKS_MAX: usize = 64;
+
+#[derive(Clone)]
+pub struct PastSnapshot {
+    pub index: Arc<LineIndex>,
+    /// `None` for chats, and for a room that is gone.
+    pub(crate) room: Option<Arc<Room>>,
+}
+
+#[derive(Default)]
+pub(super) struct KnownLines {
+    index: Arc<LineIndex>,
+    /// The crisis phrases with which the indexed lines were classified.
+    phrases: Option<Arc<CrisisHelp>>,
+    /// The model that produced the embeddings in the index.
+    model: String,
+    pub(super) chats: HashMap<ConversationId, ChatProgress>,
+    pub(super) totals: ChatTotals,
+    pub(super) room: Option<Arc<Room>>,
+}
+
+/// The update that the index needs for one talk.
+pub(super) struct TalkUpdateNeeded {
+    /// The lines to read. If `after` is 0, they replace all of the talk's lines in the index.
+    pub(super) range: LineRange,
+    pub(super) branched_from: Vec<ConversationId>,
+}
+
+impl KnownLines {
+    pub(super) fn snapshot(&self) -> PastSnapshot {
+        PastSnapshot {
+            index: self.index.clone(),
+            room: self.room.clone(),
+        }
+    }
+
+    pub(super) fn bytes(&self) -> usize {
+        self.index.bytes()
+    }
+
+    pub(super) fn start_over_if_needed(&mut self, phrases: Arc<CrisisHelp>) {
+        let is_same = self
+            .phrases
+            .as_ref()
+            .is_some_and(|known| Arc::ptr_eq(known, &phrases));
+        if !is_same || self.index.slots_used() > SLOTS_MAX || self.bytes() > INDEX_BYTES_MAX {
+            *self = Self {
+                phrases: Some(phrases),
+                ..Self::default()
+            };
+        }
+    }
+
+    /// Reads the lines that `updates` name, which must list the latest talk first. If the store fails, the index is
+    /// left unchanged.
+    pub(super) async fn apply(
+        &mut self,
+        store: &dyn Store,
+        kind: TalkTablesKind,
+        updates: Vec<TalkUpdateNeeded>,
+    ) -> PortResult<()> {
+        if updates.is_empty() {
+            return Ok(());
+        }
+        let ranges: Vec<_> = updates.iter().map(|update| update.range).collect();
+        let lines = latest_lines(store, kind, &ranges).await?;
+        let mut known = std::mem::take(self);
+        *self = off_thread(move || {
+            known.add_lines(&updates, lines);
+            known
+        })
+        .await?;
+        Ok(())
+    }
+
+    fn add_lines(&mut self, updates: &[TalkUpdateNeeded], read: Vec<(ConversationId, RoomLine)>) {
+        let index = Arc::make_mut(&mut self.index);
+        let mut by_talk: HashMap<_, Vec<_>> = HashMap::new();
+        for (talk, line) in read {
+            by_talk.entry(talk).or_default().push(line);
+        }
+
+        let mut new = Vec::new();
+        for TalkUpdateNeeded {
+            range,
+            branched_from,
+        } in updates.iter().rev()
+        {
+            let mut lines = by_talk.remove(&range.talk).unwrap_or_default();
+            if range.after == 0 && index.lines_of(range.talk).next().is_some() {
+                index.drop_changed(range.talk, &mut lines);
+            }
+            if !lines.is_empty() {
+                index.add_talk(range.talk, branched_from);
+            }
+            new.extend(lines.into_iter().map(|line| (range.talk, line)));
+        }
+        index.append(&self.phrases.clone().unwrap_or_default(), new);
+    }
+
+    /// Loads missing embeddings from the store. Returns the latest ranges of lines for which the store has none either.
+    pub(super) async fn read_embeddings(
+        &mut self,
+        store: &dyn Store,
+        model: &str,
+        dimensions: usize,
+    ) -> PortResult<Vec<LineRange>> {
+        if self.model != model {
+            Arc::make_mut(&mut self.index).drop_embeddings();
+            model.clone_into(&mut self.model);
+        }
+
+        let wanted = self
+            .index
+            .without_embeddings(EMBEDDING_BYTES_MAX / dimensions.max(1));
+        let mut lacking: HashSet<_> = wanted.iter().copied().collect();
+        let mut has_other_dimensions = false;
+        for page in pages(&as_ranges(wanted.iter().copied())) {
+            for stored in store.line_embeddings(model, &page).await? {
+                counter!(metric::RECALL_BYTES).increment(stored.bytes.len() as u64);
+                let mut embeddings = Embedding::unpack(&stored.bytes);
+                if embeddings.iter().any(|one| one.dimensions() != dimensions) {
+                    has_other_dimensions = true;
+                    embeddings.clear();
+                }
+                lacking.remove(&(stored.talk, stored.order));
+                Arc::make_mut(&mut self.index).set_embeddings(
+                    stored.talk,
+                    stored.order,
+                    embeddings,
+                );
+            }
+        }
+        if has_other_dimensions {
+            tracing::warn!(
+                model,
+                "lines were embedded by another model of this name, and are found by their words only: \
+                give the model in the setting 'embeddings' a name of its own"
+            );
+        }
+
+        let mut ranges = as_ranges(wanted.into_iter().filter(|line| lacking.contains(line)));
+        ranges.truncate(ASKED_TALKS_MAX);
+        Ok(ranges)
+    }
+}
+
+/// Merges consecutive lines of a talk into ranges.
+fn as_ranges(latest_first: impl Iterator<Item = (ConversationId, u32)>) -> Vec<LineRange> {
+    let mut ranges: Vec<LineRange> = Vec::new();
+    for (talk, order) in latest_first {
+        match ranges.last_mut() {
+            Some(last) if last.talk == talk && last.after == order => last.after -= 1,
+            _ => ranges.push(LineRange {
+                talk,
+                after: order - 1,
+                through: order,
+            }),
+        }
+    }
+    ranges
+}
+
+/// Runs `work` on a blocking thread, so that work on many lines does not stall the threads that serve connections.
+pub(crate) async fn off_thread<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> PortResult<T> {
+    let done = tokio::task::spawn_blocking(work).await;
+    done.map_err(|error| PortError::terminal("can't recall past lines", error))
+}

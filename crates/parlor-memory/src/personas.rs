@@ -1,0 +1,53 @@
+//! Finds out who a person was when they said a line in one of their chats.
+
+use super::search::MemorySearch;
+use chrono::{DateTime, Utc};
+use foldhash::HashMap;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::TalkOptions;
+use parlor_model::{AccountId, ConversationId, Name};
+use parlor_ports::PortResult;
+use parlor_ports::store::Store;
+use uuid::Uuid;
+
+/// The personas of a person's chats with one character.
+#[derive(Default)]
+pub(crate) struct ChatPersonas {
+    by_chat: HashMap<ConversationId, TalkOptions>,
+    /// The name of their account. It is read only if they play a persona in the current talk.
+    own_name: Option<String>,
+}
+
+impl ChatPersonas {
+    pub(crate) async fn load(store: &dyn Store, search: &MemorySearch) -> PortResult<Self> {
+        let is_needed = search.has_chats() && search.current_talk.is_some();
+        let Some(of) = search.acquaintance().filter(|_| is_needed) else {
+            return Ok(Self::default());
+        };
+
+        let account = match search.persona() {
+            Some(_) => store.account(AccountId(of.owner)).await?,
+            None => None,
+        };
+        Ok(Self {
+            by_chat: store.chats_with_personas(&of).await?.into_iter().collect(),
+            own_name: account.and_then(|account| account.called()),
+        })
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.by_chat.is_empty()
+    }
+
+    /// The id of the persona that they had in a chat at that time, if they had one, and their name then.
+    pub(crate) fn at(&self, chat: ConversationId, time: DateTime<Utc>) -> (Option<Uuid>, Name) {
+        let options = self.by_chat.get(&chat);
+        if let Some(earlier) = options.and_then(|options| options.earlier_personas.at(time)) {
+            return (earlier.id, earlier.name.clone());
+        }
+        match options.and_then(|options| options.persona.as_ref()) {
+            Some(persona) => (Some(persona.id), persona.name.as_str().into()),
+            None => (None, self.own_name.as_deref().unwrap_or(NAMELESS).into()),
+        }
+    }
+}

@@ -1,0 +1,387 @@
+//! Decides which lines may be recalled. A character recalls a line only if it witnessed the line
+//! and every current listener may hear it.
+//!
+//! - A line of the current talk may be recalled if [`Hearers`] allows it.
+//! - A line of another talk may be recalled if all current listeners heard it. Gossip may be
+//!   recalled if the person it is about is the only person listening.
+//! - A branch, its source and the source's other branches recall nothing from each other.
+//! - Nothing is recalled from a time that the person has abandoned by loading a save.
+
+use super::branches::RelatedTalks;
+use super::forgetting::Forgetting;
+use super::personas::ChatPersonas;
+use super::search::{CurrentTalk, MemorySearch};
+use super::written::written_index;
+use crate::past_cache::{PastSnapshot, PastSource};
+use foldhash::HashMap;
+use parlor_engine::rooms::{Hearers, RoomRules};
+use parlor_model::likeness::NamesInTalk;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::past_talks::{FoundLine, LineIndex, RecallScope};
+use parlor_model::prompt::{HearingMark, MemorySource};
+use parlor_model::room::{CHARACTER_SEAT, NARRATOR, Privacy, Room, RoomLine, SeatNumber};
+use parlor_model::{Name, SpeakerRole};
+use parlor_ports::PortResult;
+use parlor_ports::memories::PersonMemory;
+use parlor_ports::store::Store;
+use std::cell::{OnceCell, RefCell};
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// The data that was loaded for a search.
+pub(crate) struct MemoryReading {
+    pub(crate) search: MemorySearch,
+    pub(crate) memory: PersonMemory,
+    pub(crate) forgetting: Forgetting,
+    personas: ChatPersonas,
+}
+
+impl MemoryReading {
+    pub(crate) async fn load(
+        store: &dyn Store,
+        search: MemorySearch,
+        memory: PersonMemory,
+        sources: &[PastSource],
+    ) -> PortResult<Self> {
+        let rooms = snapshots(sources)
+            .await
+            .into_iter()
+            .filter_map(|snapshot| snapshot.room);
+        let rooms: Vec<_> = rooms.collect();
+        let members = rooms.iter().flat_map(|room| &room.members);
+        let people = members
+            .filter_map(|member| member.account)
+            .chain(search.person)
+            .collect();
+
+        let (forgetting, personas) = tokio::try_join!(
+            Forgetting::load(store, &search.world.name, &search.character, people),
+            ChatPersonas::load(store, &search),
+        )?;
+        Ok(Self {
+            personas,
+            search,
+            memory,
+            forgetting,
+        })
+    }
+}
+
+pub(crate) async fn snapshots(sources: &[PastSource]) -> Vec<PastSnapshot> {
+    let mut snapshots = Vec::new();
+    for source in sources {
+        snapshots.push(source.snapshot().await);
+    }
+    snapshots
+}
+
+/// What an index holds.
+enum SourceKind {
+    /// What the person has written into the notebook.
+    Written,
+    Chats,
+    /// The current room.
+    Here,
+    Room(Box<OtherRoom>),
+}
+
+struct OtherRoom {
+    room: Arc<Room>,
+    character: SeatNumber,
+    /// The current listeners' seats in that room, with `None` for a character who has no seat
+    /// there.
+    listeners: Vec<Option<SeatNumber>>,
+    /// A copy of the room whose members have the names that they have in the current talk.
+    renamed: OnceCell<Room>,
+}
+
+pub(crate) struct MemoryReach<'a> {
+    pub(crate) reading: &'a MemoryReading,
+    pub(crate) related: RelatedTalks,
+    indexes: Vec<Arc<LineIndex>>,
+    kinds: Vec<SourceKind>,
+    /// Caches the names that [`Self::other_persona`] gives, by account and by the name in the line's own talk.
+    persona_names: RefCell<HashMap<(Uuid, Name), Name>>,
+}
+
+impl<'a> MemoryReach<'a> {
+    /// The index of what the person has written.
+    pub(crate) const WRITTEN: usize = 0;
+
+    pub(crate) fn new(reading: &'a MemoryReading, snapshots: Vec<PastSnapshot>) -> Self {
+        let search = &reading.search;
+        let (mut indexes, mut kinds): (Vec<_>, Vec<_>) = snapshots
+            .into_iter()
+            .filter_map(|snapshot| Some((snapshot.index, SourceKind::of(search, snapshot.room)?)))
+            .unzip();
+        let current = search.current_talk.as_ref();
+        let related = current
+            .map(|current| RelatedTalks::of(&current.room, &indexes))
+            .unwrap_or_default();
+
+        indexes.insert(
+            Self::WRITTEN,
+            Arc::new(written_index(
+                search,
+                &reading.memory,
+                &reading.forgetting,
+                &related,
+            )),
+        );
+        kinds.insert(Self::WRITTEN, SourceKind::Written);
+
+        Self {
+            reading,
+            related,
+            indexes,
+            kinds,
+            persona_names: RefCell::default(),
+        }
+    }
+
+    pub(crate) fn indexes(&self) -> Vec<&LineIndex> {
+        self.indexes.iter().map(Arc::as_ref).collect()
+    }
+
+    /// True if the person who asks has played a persona in any of the talks that are searched.
+    pub(crate) fn has_personas(&self) -> bool {
+        let MemoryReading {
+            search, personas, ..
+        } = self.reading;
+        let others = self.kinds.iter().filter_map(|kind| match kind {
+            SourceKind::Room(other) => Some(&*other.room),
+            _ => None,
+        });
+        let mut rooms = others.chain(search.current_talk.iter().map(|current| &current.room));
+        !personas.is_empty()
+            || rooms.any(|room| {
+                let member = search.person.and_then(|person| room.person(person));
+                member.is_some_and(|one| {
+                    room.persona_in(one.seat).is_some() || !one.earlier_personas.is_empty()
+                })
+            })
+    }
+
+    /// The name that the person who said or caused a line had then, if they are somebody else in the current talk.
+    pub(crate) fn other_persona(&self, found: FoundLine<'_>) -> Option<Name> {
+        let line = &found.indexed.line;
+        let account = line.account?;
+        let here = &self.reading.search.current_talk.as_ref()?.room;
+        let in_room = |room: &Room| {
+            let member = room.person(account)?;
+            Some(match room.earlier_persona(member.seat, line.at) {
+                Some(earlier) => (earlier.id, earlier.name.clone()),
+                None => (room.persona_in(member.seat), member.name.clone()),
+            })
+        };
+
+        let (persona, name) = match &self.kinds[found.source] {
+            SourceKind::Written => return None,
+            SourceKind::Chats if found.talk.id != here.id => {
+                self.reading.personas.at(found.talk.id, line.at)
+            }
+            SourceKind::Chats | SourceKind::Here => in_room(here)?,
+            SourceKind::Room(other) => in_room(&other.room)?,
+        };
+        if persona == here.persona_of(account) {
+            return None;
+        }
+
+        // A name from another talk must not pass for that of somebody else who is here.
+        let mut known = self.persona_names.borrow_mut();
+        let name = known
+            .entry((account, name))
+            .or_insert_with_key(|(_, name)| {
+                let others = here
+                    .members
+                    .iter()
+                    .filter(|member| member.account != Some(account));
+                NamesInTalk::of(others.map(|member| member.name.as_str())).take(name)
+            });
+        let is_same = here
+            .person(account)
+            .is_some_and(|member| member.name == *name);
+        (!is_same).then(|| name.clone())
+    }
+
+    /// Returns who said a line. A person has the name of the persona that they played then.
+    pub(crate) fn source_of(&self, found: FoundLine<'_>) -> MemorySource {
+        if found.indexed.line.role == SpeakerRole::User
+            && let Some(name) = self.other_persona(found)
+        {
+            return MemorySource::Heard(name);
+        }
+
+        let seat = found.indexed.line.seat;
+        let current = self.reading.search.current_talk.as_ref();
+        match (&self.kinds[found.source], current) {
+            (SourceKind::Written, _) => MemorySource::Notebook,
+            _ if found.indexed.line.is_narration() => MemorySource::Heard(NARRATOR.into()),
+            (SourceKind::Chats, _) if seat == CHARACTER_SEAT => MemorySource::Own,
+            (SourceKind::Chats, Some(current)) => MemorySource::Heard(current.addressee.clone()),
+            (SourceKind::Here, Some(current)) if seat == current.speaker => MemorySource::Own,
+            (SourceKind::Here, Some(current)) => MemorySource::Heard(current.room.name_of(seat)),
+            (SourceKind::Chats | SourceKind::Here, None) => MemorySource::Heard(NAMELESS.into()),
+            (SourceKind::Room(other), _) if seat == other.character => MemorySource::Own,
+            (SourceKind::Room(other), _) => {
+                MemorySource::Heard(other.renamed(current).name_of(seat))
+            }
+        }
+    }
+
+    /// Returns how private an answer becomes by using this line, and a mark if some listeners did
+    /// not hear it.
+    pub(crate) fn hearing_of(&self, found: FoundLine<'_>) -> (Privacy, Option<HearingMark>) {
+        let line = &found.indexed.line;
+        match (&self.kinds[found.source], &self.reading.search.current_talk) {
+            (SourceKind::Here, Some(current)) => {
+                (hearers(current).privacy(line), hearers(current).mark(line))
+            }
+            _ => (Privacy::Confided, None),
+        }
+    }
+
+    /// True if a line of the current talk would be in the history, were there room for it. A person who has had
+    /// everything forgotten gets no summary of what they said before.
+    pub(crate) fn is_in_story(&self, current: &CurrentTalk, line: &RoomLine) -> bool {
+        let MemoryReading {
+            search, forgetting, ..
+        } = self.reading;
+        !line.changes.deleted
+            && line.passes_on.is_none()
+            && self.is_known_here(current, line)
+            && search.character_since.is_none_or(|since| since <= line.at)
+            && !forgetting.covers(line)
+            && forgetting
+                .withholds(line, search.person, &search.playthrough)
+                .is_none()
+    }
+
+    fn is_known_here(&self, current: &CurrentTalk, line: &RoomLine) -> bool {
+        let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
+        let listens = |person| self.reading.search.listeners.contains(&person);
+        let is_shared = hearers(current).may_hear(line);
+        let is_gossip_about_absent = line.passes_on.is_some() && !line.account.is_some_and(listens);
+        line.order < current.before
+            && has_heard(&current.speaker)
+            && is_shared
+            && !is_gossip_about_absent
+    }
+
+    fn is_known_from(&self, other: &OtherRoom, line: &RoomLine) -> bool {
+        let search = &self.reading.search;
+        let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
+        let may_hear = match line.passes_on {
+            Some(_) => search.listeners == line.account.as_slice(),
+            None => other
+                .listeners
+                .iter()
+                .all(|seat| seat.as_ref().is_some_and(has_heard)),
+        };
+        has_heard(&other.character) && may_hear
+    }
+}
+
+pub(crate) fn hearers(current: &CurrentTalk) -> Hearers<'_> {
+    Hearers {
+        room: &current.room,
+        seats: &current.audience,
+    }
+}
+
+impl RecallScope for MemoryReach<'_> {
+    fn may_recall(&self, found: FoundLine<'_>) -> bool {
+        let MemoryReading {
+            search, forgetting, ..
+        } = self.reading;
+        let line = &found.indexed.line;
+        let current = search
+            .current_talk
+            .as_ref()
+            .filter(|current| current.room.id == found.talk.id);
+        let is_from_unrelated = || {
+            let is_since = search
+                .person
+                .is_some_and(|person| line.at > forgetting.until(person));
+            is_since && !self.related.contains(found.talk.id)
+        };
+
+        let is_known = match (&self.kinds[found.source], current) {
+            (SourceKind::Written, _) => return true,
+            (_, Some(current)) => self.is_known_here(current, line),
+            (SourceKind::Chats, None) => search.has_chats() && is_from_unrelated(),
+            (SourceKind::Room(other), None) => {
+                self.is_known_from(other, line) && is_from_unrelated()
+            }
+            (SourceKind::Here, None) => false,
+        };
+
+        let is_forgotten = |origin| forgetting.covers_origin(line, origin);
+        is_known
+            && !search.playthrough.has_abandoned(line.at)
+            && search.character_since.is_none_or(|since| since <= line.at)
+            && !forgetting.covers(line)
+            && !forgetting.hides_from_recall(line)
+            && !found.indexed.origin.is_some_and(is_forgotten)
+    }
+}
+
+impl SourceKind {
+    /// Returns `None` for a room in which the character, or a person who is listening, has no seat.
+    fn of(search: &MemorySearch, room: Option<Arc<Room>>) -> Option<Self> {
+        let Some(room) = room else {
+            return Some(Self::Chats);
+        };
+
+        if search
+            .current_talk
+            .as_ref()
+            .is_some_and(|current| current.room.id == room.id)
+        {
+            return Some(Self::Here);
+        }
+
+        let character = room
+            .members
+            .iter()
+            .find(|member| match &search.current_talk {
+                Some(current) => member.character == current.character,
+                None => member
+                    .character
+                    .as_ref()
+                    .is_some_and(|me| me.slug == search.character),
+            })?;
+
+        let people = search
+            .listeners
+            .iter()
+            .map(|person| room.seat_of(*person).map(Some));
+        let mut listeners = people.collect::<Option<Vec<_>>>()?;
+        if let Some(current) = &search.current_talk {
+            let seats = current.audience.iter();
+            let characters =
+                seats.filter_map(|seat| current.room.member(*seat)?.character.as_ref());
+            listeners.extend(characters.map(|one| Some(room.character(one)?.seat)));
+        }
+
+        Some(Self::Room(Box::new(OtherRoom {
+            character: character.seat,
+            listeners,
+            renamed: OnceCell::new(),
+            room,
+        })))
+    }
+}
+
+impl OtherRoom {
+    fn renamed(&self, current: Option<&CurrentTalk>) -> &Room {
+        self.renamed.get_or_init(|| {
+            let mut room = Room::clone(&self.room);
+            match current {
+                Some(current) => RoomRules::name_as_in(&mut room, &current.room),
+                None => RoomRules::tell_apart(&mut room),
+            }
+            room
+        })
+    }
+}

@@ -1,0 +1,188 @@
+//! Determines which talks are searched for one answer, or for a person's notebook.
+
+use crate::parts::MemoryParts;
+use crate::past_cache::PastSource;
+use crate::turn::{TalkHistory, TurnContext};
+use chrono::{DateTime, Utc};
+use parlor_model::plot::Playthrough;
+use parlor_model::room::{Room, RoomCharacter, SeatNumber};
+use parlor_model::world::PeopleMemory;
+use parlor_model::{Name, Slug, World};
+use parlor_ports::PortResult;
+use parlor_ports::memories::Acquaintance;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// How many of the person's latest rooms with the character are searched.
+const ROOMS_MAX: u32 = 200;
+
+/// Whose memory is searched, and for which listeners.
+pub(crate) struct MemorySearch {
+    pub(crate) world: Arc<World>,
+    pub(crate) character: Slug,
+    /// When the character joined the world. Older lines were heard by an earlier character with the same slug.
+    pub(crate) character_since: Option<DateTime<Utc>>,
+    /// The person who asks.
+    pub(crate) person: Option<Uuid>,
+    /// That person's playthrough.
+    pub(crate) playthrough: Arc<Playthrough>,
+    /// The people who will hear what is recalled.
+    pub(crate) listeners: Vec<Uuid>,
+    /// True if the character remembers the person beyond this talk.
+    pub(crate) remembers_other_talks: bool,
+    /// True if the person and the character are alone together.
+    pub(crate) is_alone: bool,
+    /// Whether the person's notes may be used: the person is addressed, and no other person listens.
+    pub(crate) has_notes: bool,
+    /// The talk in which the answer will be given. `None` when the search is for the notebook.
+    pub(crate) current_talk: Option<CurrentTalk>,
+}
+
+/// The talk in which the character is about to speak.
+pub(crate) struct CurrentTalk {
+    pub(crate) room: Room,
+    pub(crate) speaker: SeatNumber,
+    pub(crate) character: Option<RoomCharacter>,
+    pub(crate) audience: Vec<SeatNumber>,
+    pub(crate) to: SeatNumber,
+    pub(crate) addressee: Name,
+    /// The order of the first line that is too late to be recalled, because it came after the line that is being
+    /// written.
+    pub(crate) before: u32,
+}
+
+impl MemorySearch {
+    pub(crate) fn for_turn(
+        world: &Arc<World>,
+        context: &TurnContext<'_>,
+        history: &TalkHistory,
+    ) -> Self {
+        let person = context.account_at(context.turn.asker);
+        let listeners = context.listeners();
+        let remembers_other_talks =
+            world.memory.people == PeopleMemory::Always && !context.room.state.options.is_blank;
+
+        Self {
+            world: world.clone(),
+            character: context.me.slug.clone(),
+            character_since: context.me.since,
+            person,
+            playthrough: history.playthrough.clone(),
+            remembers_other_talks: remembers_other_talks && person.is_some(),
+            is_alone: person.is_some() && context.confidant() == person,
+            has_notes: context.account_at(context.turn.to) == person
+                && listeners == person.as_slice(),
+            listeners,
+            current_talk: Some(CurrentTalk {
+                room: context.room.clone(),
+                speaker: context.turn.speaker,
+                character: context.speaker.character.clone(),
+                audience: context.audience.clone(),
+                to: context.turn.to,
+                addressee: context.room.name_of(context.turn.to),
+                before: history.before,
+            }),
+        }
+    }
+
+    pub(crate) fn for_notebook(world: Arc<World>, of: &Acquaintance) -> Self {
+        Self {
+            character: of.character.clone(),
+            character_since: world.character(&of.character).and_then(|me| me.since),
+            world,
+            person: Some(of.owner),
+            playthrough: Arc::default(),
+            listeners: vec![of.owner],
+            remembers_other_talks: true,
+            is_alone: true,
+            has_notes: true,
+            current_talk: None,
+        }
+    }
+
+    pub(crate) fn acquaintance(&self) -> Option<Acquaintance> {
+        Some(Acquaintance {
+            owner: self.person?,
+            world: self.world.name.clone(),
+            character: self.character.clone(),
+        })
+    }
+
+    /// The id of the persona that the person who asks has in the current talk.
+    pub(crate) fn persona(&self) -> Option<Uuid> {
+        self.current_talk.as_ref()?.room.persona_of(self.person?)
+    }
+
+    pub(crate) fn addressed_person(&self) -> Option<Uuid> {
+        let current = self.current_talk.as_ref()?;
+        current.room.member(current.to)?.account
+    }
+
+    /// Returns true if the person's other chats are searched. They are not for a person's own
+    /// companion, because those chats were with its kind of character and not with the companion
+    /// itself.
+    pub(crate) fn has_chats(&self) -> bool {
+        let me = self
+            .current_talk
+            .as_ref()
+            .and_then(|current| current.character.as_ref());
+        self.remembers_other_talks && self.is_alone && me.is_none_or(|me| me.companion.is_none())
+    }
+
+    /// Updates the indexes and returns them. `has_older_lines` says whether the current talk has
+    /// lines that are not in the prompt.
+    pub(crate) async fn sources(
+        &self,
+        parts: &MemoryParts,
+        has_older_lines: bool,
+    ) -> PortResult<Vec<PastSource>> {
+        let (chats, mut sources) =
+            tokio::try_join!(self.chats(parts, has_older_lines), self.rooms(parts))?;
+        sources.extend(chats);
+        Ok(sources)
+    }
+
+    async fn chats(
+        &self,
+        parts: &MemoryParts,
+        has_older_lines: bool,
+    ) -> PortResult<Option<PastSource>> {
+        let chat = self
+            .current_talk
+            .as_ref()
+            .map(|current| &current.room)
+            .filter(|room| room.is_chat());
+        let is_needed = self.has_chats() || chat.is_some() && has_older_lines;
+        let Some(of) = self.acquaintance().filter(|_| is_needed) else {
+            return Ok(None);
+        };
+
+        let phrases = &self.world.crisis_phrases;
+        let chats = parts
+            .past
+            .chats(parts.store(), phrases, &of, chat.map(|chat| chat.id));
+        chats.await.map(Some)
+    }
+
+    async fn rooms(&self, parts: &MemoryParts) -> PortResult<Vec<PastSource>> {
+        let mut rooms = match self.acquaintance().filter(|_| self.remembers_other_talks) {
+            Some(of) => parts.store().shared_rooms(&of, ROOMS_MAX).await?,
+            None => Vec::new(),
+        };
+        let current = self.current_talk.as_ref().map(|current| &current.room);
+        if let Some(current) = current
+            .filter(|current| !current.is_chat() && rooms.iter().all(|(id, _)| *id != current.id))
+        {
+            rooms.push((current.id, current.revision));
+        }
+
+        let mut sources = Vec::new();
+        for (id, revision) in rooms {
+            let room = parts
+                .past
+                .room(parts.store(), &self.world.crisis_phrases, id, revision);
+            sources.push(room.await?);
+        }
+        Ok(sources)
+    }
+}

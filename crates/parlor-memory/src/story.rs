@@ -1,0 +1,260 @@
+//! Reads and writes the summaries of a talk's earlier lines.
+//!
+//! Lines are normally summarized in the background, shortly before they leave the prompt. After an edit of an old line,
+//! an import or a loaded save, the summary is missing when it is needed, and the answer waits for it.
+
+use super::TurnRecall;
+use super::story_plan::{DueStory, StoryBounds, StoryPlan};
+use super::summary::{CALLS_MAX, REFUSALS_MAX, continues_summary};
+use crate::turn::chat_model;
+use parking_lot::Mutex;
+use parlor_model::prompt::PromptStory;
+use parlor_model::{AnswerState, ConversationId, Prompt};
+use parlor_ports::PortResult;
+use parlor_ports::dialect::{ChatModel, SummarySubject};
+use parlor_ports::store::Store;
+use parlor_runtime::WorldRuntime;
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::{Instant, timeout_at};
+use tokio_util::sync::CancellationToken;
+
+/// The longest that an answer waits for a missing summary.
+const STORY_WAIT_MAX: Duration = Duration::from_secs(15);
+/// The number of talks whose setbacks are remembered.
+const SETBACKS_MAX: usize = 10_000;
+/// Stands for lines that the model has refused to summarize.
+const GAP: &str = "(A part of the story is missing here.)";
+
+pub(crate) struct StoryWriter {
+    store: Arc<dyn Store>,
+    /// The talks that are being summarized, each with a token that is cancelled when that work ends.
+    writing: Mutex<HashMap<ConversationId, CancellationToken>>,
+    /// No answer in these talks waits for a summary, until one has caught up.
+    setbacks: Mutex<HashMap<ConversationId, StorySetback>>,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+struct StorySetback {
+    /// How often in a row the next lines were refused.
+    refusals: u32,
+    /// How often the model was too slow. Each time halves the number of lines in a call.
+    timeouts: u32,
+}
+
+/// The answer that a summary is wanted for.
+pub(crate) struct StoryNeed<'a> {
+    pub(crate) recall: &'a Arc<TurnRecall>,
+    pub(crate) bounds: StoryBounds,
+    pub(crate) runtime: &'a Arc<WorldRuntime>,
+    pub(crate) prompt: &'a Prompt,
+    pub(crate) may_wait: bool,
+}
+
+impl StoryWriter {
+    pub(crate) fn new(store: Arc<dyn Store>) -> Self {
+        Self {
+            store,
+            writing: Mutex::default(),
+            setbacks: Mutex::default(),
+        }
+    }
+
+    /// Returns the summary for a prompt, and the lines that should be summarized after its answer.
+    pub(crate) async fn for_prompt(
+        self: &Arc<Self>,
+        need: StoryNeed<'_>,
+    ) -> PortResult<(PromptStory, Option<DueStory>)> {
+        let talk = need.recall.in_sight.talk;
+        let deadline = Instant::now() + STORY_WAIT_MAX;
+        let mut plan = self.plan(&need).await?;
+
+        // The first round may only wait for work that was begun for other listeners.
+        for _ in 0..2 {
+            let waits = plan.has_gap && need.may_wait && !self.setbacks.lock().contains_key(&talk);
+            let Some(due) = plan.due.take_if(|_| waits) else {
+                break;
+            };
+            self.store.begin_story(due.goal()).await?;
+            let ended = self.start(Arc::new(due), need.runtime, need.prompt);
+            if timeout_at(deadline, ended.cancelled()).await.is_err() {
+                self.note_setback(talk, |_| ());
+            }
+            plan = self.plan(&need).await?;
+        }
+
+        if let Some(due) = plan.due.as_ref() {
+            self.store.begin_story(due.goal()).await?;
+        }
+        let mut story = PromptStory::default();
+        if let Some(point) = plan.usable
+            && let Some(text) = self.store.story_summary(point).await?
+        {
+            story = PromptStory {
+                text,
+                is_complete: !plan.has_gap,
+                ..plan.story
+            };
+        }
+        Ok((story, plan.due))
+    }
+
+    /// A branch can use the summaries of the talks that it comes from, as far as it has their lines.
+    async fn plan(&self, need: &StoryNeed<'_>) -> PortResult<StoryPlan> {
+        let mut talks = Vec::new();
+        if let Some(current) = &need.recall.reading.search.current_talk {
+            talks.clone_from(&current.room.state.branched_from);
+            talks.push(current.room.id);
+        }
+
+        let stored = self.store.story_points(&talks).await?;
+        let bounds = need.bounds;
+        let calendar = need
+            .prompt
+            .chat
+            .as_ref()
+            .map(|chat| chat.calendar.clone())
+            .unwrap_or_default();
+        need.recall
+            .look(None, move |choice| {
+                StoryPlan::of(choice.reach, bounds, &calendar, &stored)
+            })
+            .await
+    }
+
+    /// Summarizes lines in the background, unless the talk is being summarized already. The token is cancelled when
+    /// that work ends. A failure is retried after the next answer.
+    pub(crate) fn start(
+        self: &Arc<Self>,
+        due: Arc<DueStory>,
+        runtime: &Arc<WorldRuntime>,
+        prompt: &Prompt,
+    ) -> CancellationToken {
+        let talk = due.goal().talk;
+        let mut writing = self.writing.lock();
+        if let Some(ended) = writing.get(&talk) {
+            return ended.clone();
+        }
+        let ended = writing.entry(talk).or_default().clone();
+
+        let writer = self.clone();
+        let runtime = runtime.clone();
+        let prompt = prompt.clone();
+        let guard = ended.clone().drop_guard();
+        tokio::spawn(async move {
+            if let Some(model) = chat_model(&runtime, &prompt.speaker)
+                && let Err(error) = writer.write(&due, model, &prompt).await
+            {
+                tracing::warn!(%error, %talk, "a story was not summarized; this is tried again after its next answer");
+                writer.note_setback(talk, |setback| {
+                    setback.timeouts += u32::from(error.state() == AnswerState::TooSlow)
+                });
+            }
+            writer.writing.lock().remove(&talk);
+            drop(guard);
+        });
+        ended
+    }
+
+    async fn write(
+        &self,
+        due: &DueStory,
+        model: &dyn ChatModel,
+        prompt: &Prompt,
+    ) -> PortResult<()> {
+        let goal = due.goal();
+        let stored = self.store.story_points(&[goal.talk]).await?;
+        // Earlier work may have got further since these lines were found due.
+        let mut done = due
+            .points
+            .iter()
+            .rposition(|point| stored.contains(point))
+            .map_or(0, |last| last + 1);
+        let summary = match due.points[..done].last().or(due.base.as_ref()) {
+            Some(base) => self.store.story_summary(*base).await?,
+            None => Some(String::new()),
+        };
+        let Some(mut summary) = summary else {
+            return Ok(());
+        };
+
+        for _ in 0..CALLS_MAX {
+            if done == due.lines.len() {
+                break;
+            }
+            let Some(count) = self.extend(&mut summary, due, done, model, prompt).await? else {
+                return Ok(());
+            };
+            done += count;
+            if !self
+                .store
+                .keep_story(goal, due.points[done - 1], &summary)
+                .await?
+            {
+                return Ok(());
+            }
+        }
+
+        if done == due.lines.len() {
+            self.setbacks.lock().remove(&goal.talk);
+        } else {
+            self.note_setback(goal.talk, |_| ());
+        }
+        Ok(())
+    }
+
+    /// Adds the next lines after the first `done` to a summary, with one call. Returns how many, or `None` if the model
+    /// has refused and is to be asked again later.
+    async fn extend(
+        &self,
+        summary: &mut String,
+        due: &DueStory,
+        done: usize,
+        model: &dyn ChatModel,
+        prompt: &Prompt,
+    ) -> PortResult<Option<usize>> {
+        let talk = due.goal().talk;
+        let setback = self.setbacks.lock().get(&talk).copied().unwrap_or_default();
+        let left = &due.lines[done..];
+        let fitting = model
+            .summary_room(prompt, SummarySubject::Story, left)
+            .await;
+        let lines = &left[..fitting.unbounded_shr(setback.timeouts).max(1)];
+
+        let written = match model
+            .summarize(prompt, SummarySubject::Story, summary, lines)
+            .await
+        {
+            Err(error) if error.state() == AnswerState::Refused => String::new(),
+            written => written?,
+        };
+        if !written.is_empty() && continues_summary(&written, summary) {
+            *summary = written;
+        } else if setback.refusals + 1 < REFUSALS_MAX {
+            self.note_setback(talk, |setback| setback.refusals += 1);
+            return Ok(None);
+        } else if !summary.ends_with(GAP) {
+            *summary = format!("{summary} {GAP}");
+        }
+
+        self.setbacks
+            .lock()
+            .entry(talk)
+            .and_modify(|setback| setback.refusals = 0);
+        // If the provider has found the request too long, it was sent again with fewer of the lines.
+        Ok(Some(
+            model
+                .summary_room(prompt, SummarySubject::Story, lines)
+                .await,
+        ))
+    }
+
+    fn note_setback(&self, talk: ConversationId, change: impl FnOnce(&mut StorySetback)) {
+        let mut setbacks = self.setbacks.lock();
+        if setbacks.len() >= SETBACKS_MAX {
+            setbacks.clear();
+        }
+        change(setbacks.entry(talk).or_default());
+    }
+}

@@ -1,0 +1,269 @@
+//! Finds the summary of a talk's earlier lines that a prompt may use, and the lines that no summary covers yet.
+//!
+//! A summary is used only if it was written from exactly the lines that this prompt may have, which its digest shows. So
+//! an edit, a withheld answer, a loaded save or a listener who must not hear a whisper needs no rule of its own here.
+
+use super::reach::{MemoryReach, hearers};
+use super::search::CurrentTalk;
+use super::summary::with_deeds;
+use crate::turn::TalkHistory;
+use foldhash::HashMap;
+use parlor_model::past_talks::StoryDigest;
+use parlor_model::prompt::PromptStory;
+use parlor_model::room::{Room, RoomLine};
+use parlor_model::story_date::{StoryCalendar, StoryDate};
+use parlor_model::{MessageKind, Name, PromptLine};
+use parlor_ports::dialect::MemoryRoom;
+use parlor_ports::stories::StoryPoint;
+use uuid::Uuid;
+
+/// If more than this has never been summarized, as after the import of a very long chat, the oldest lines are skipped.
+pub(crate) const UNSUMMARIZED_BYTES_MAX: usize = 1 << 20;
+
+/// Which lines a summary has to cover. The greeting has the order 0.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct StoryBounds {
+    /// The lines before this order are not in the prompt.
+    in_sight_from: u32,
+    /// The lines before this order will soon not be.
+    staying_from: u32,
+    is_roleplay: bool,
+}
+
+impl StoryBounds {
+    /// `None` if the whole talk fits into the prompt, and will for a while. In the prompt, `greetings` lines come before
+    /// those of the history.
+    pub(crate) fn of(
+        history: &TalkHistory,
+        greetings: usize,
+        room: MemoryRoom,
+        is_roleplay: bool,
+    ) -> Option<Self> {
+        let order_after = |dropped: usize| match (dropped, history.unread) {
+            (0, 0) => 0,
+            (0, unread) => unread + 1,
+            _ => history
+                .lines
+                .get(dropped - greetings)
+                .map_or(history.before, |line| line.order),
+        };
+        let bounds = Self {
+            in_sight_from: order_after(room.lines_out_of_sight),
+            staying_from: order_after(room.lines_out_of_sight + room.lines_leaving),
+            is_roleplay,
+        };
+        (bounds.staying_from > 0).then_some(bounds)
+    }
+}
+
+#[derive(Default)]
+pub(crate) struct StoryPlan {
+    /// The summary for this prompt.
+    pub(crate) usable: Option<StoryPoint>,
+    /// What the prompt needs to know about that summary, without its text.
+    pub(crate) story: PromptStory,
+    /// True if some lines are neither in the prompt nor in that summary.
+    pub(crate) has_gap: bool,
+    pub(crate) due: Option<DueStory>,
+}
+
+/// Lines that are to be summarized.
+pub(crate) struct DueStory {
+    /// The summary of all that came before them.
+    pub(crate) base: Option<StoryPoint>,
+    /// Oldest first, and never empty.
+    pub(crate) lines: Vec<PromptLine>,
+    /// For each line, the summary that would end with it.
+    pub(crate) points: Vec<StoryPoint>,
+}
+
+/// A line of the story, with the summary that would end there.
+struct StoryStep<'a> {
+    from: Name,
+    words: StoryWords<'a>,
+    point: StoryPoint,
+}
+
+enum StoryWords<'a> {
+    Greeting(String),
+    Line(&'a RoomLine),
+}
+
+impl StoryPlan {
+    pub(crate) fn of(
+        reach: &MemoryReach<'_>,
+        bounds: StoryBounds,
+        calendar: &StoryCalendar,
+        stored: &[StoryPoint],
+    ) -> Self {
+        let Some(current) = &reach.reading.search.current_talk else {
+            return Self::default();
+        };
+        let steps = story_steps(reach, current, bounds.is_roleplay);
+        let hidden = steps.partition_point(|step| step.point.through < bounds.in_sight_from);
+        let soon_hidden = steps.partition_point(|step| step.point.through < bounds.staying_from);
+
+        // The valid summaries, each with the number of steps that it covers.
+        let stored: HashMap<Uuid, _> = stored.iter().map(|point| (point.digest, *point)).collect();
+        let valid: Vec<(usize, _)> = (1..)
+            .zip(&steps)
+            .filter_map(|(count, step)| Some((count, *stored.get(&step.point.digest)?)))
+            .collect();
+        let covered = valid.last().map_or(0, |(count, _)| *count);
+        let usable = valid
+            .iter()
+            .find(|(count, _)| *count >= hidden)
+            .or(valid.last())
+            .filter(|_| hidden > 0);
+
+        // The characters of a room drop lines at different places. A whole block at once serves them all.
+        let goal = (covered + soon_hidden - hidden).clamp(soon_hidden, steps.len());
+        let base = valid.last().map(|(_, point)| *point);
+        Self {
+            usable: usable.map(|(_, point)| *point),
+            story: hearing_of(current, &steps[..usable.map_or(0, |(count, _)| *count)]),
+            has_gap: covered < hidden,
+            due: (covered < soon_hidden)
+                .then(|| DueStory::of(&current.room, calendar, base, &steps[covered..goal])),
+        }
+    }
+}
+
+fn story_steps<'a>(
+    reach: &'a MemoryReach<'_>,
+    current: &CurrentTalk,
+    is_roleplay: bool,
+) -> Vec<StoryStep<'a>> {
+    let room = &current.room;
+    let indexes = reach.indexes();
+    // A chat that has just become a room may still be in the index of chats, which comes after those of rooms.
+    let Some((index, first)) = indexes
+        .into_iter()
+        .find_map(|index| Some((index, index.lines_of(room.id).next()?)))
+    else {
+        return Vec::new();
+    };
+
+    let mut digest = StoryDigest::default();
+    let mut steps = Vec::new();
+    let point = |digest: &StoryDigest, through| StoryPoint {
+        talk: room.id,
+        digest: digest.value(),
+        through,
+    };
+
+    let was_there = first.line.order == 1 && first.line.audience.contains(&current.speaker);
+    if let Some((seat, text)) = room
+        .greeting(&reach.reading.search.world)
+        .filter(|_| was_there)
+    {
+        digest.add_greeting(room.state.options.greeting);
+        steps.push(StoryStep {
+            from: room.name_of(seat),
+            words: StoryWords::Greeting(text),
+            point: point(&digest, 0),
+        });
+    }
+
+    for one in index.story_lines(room.id, is_roleplay) {
+        let line = &one.line;
+        if !line.changes.skips_summaries && reach.is_in_story(current, line) {
+            let from = room.name_at(line.seat, line.at);
+            digest.add_line(one, &from);
+            steps.push(StoryStep {
+                from,
+                words: StoryWords::Line(line),
+                point: point(&digest, line.order),
+            });
+        }
+    }
+    steps
+}
+
+/// How private a summary of these steps is, and who has missed some of them.
+fn hearing_of(current: &CurrentTalk, steps: &[StoryStep<'_>]) -> PromptStory {
+    let mut story = PromptStory::default();
+    for step in steps {
+        let StoryWords::Line(line) = step.words else {
+            continue;
+        };
+        story.privacy = story.privacy.max(Some(hearers(current).privacy(line)));
+        if let Some(mark) = hearers(current).mark(line) {
+            if mark.is_secret {
+                story.secret_from.extend(mark.missed_by.iter().cloned());
+            }
+            story.missed_by.extend(mark.missed_by);
+        }
+    }
+    story
+}
+
+impl DueStory {
+    fn of(
+        room: &Room,
+        calendar: &StoryCalendar,
+        base: Option<StoryPoint>,
+        steps: &[StoryStep<'_>],
+    ) -> Self {
+        let mut bytes = 0;
+        let (mut lines, mut points): (Vec<_>, Vec<_>) = steps
+            .iter()
+            .rev()
+            .map(|step| (step.line(room), step.point))
+            .take_while(|(line, _)| {
+                let fits = bytes < UNSUMMARIZED_BYTES_MAX;
+                bytes += line.text.len();
+                fits
+            })
+            .unzip();
+
+        lines.reverse();
+        points.reverse();
+        add_dates(&mut lines, &steps[steps.len() - points.len()..], calendar);
+        Self {
+            base,
+            lines,
+            points,
+        }
+    }
+
+    pub(crate) fn goal(&self) -> StoryPoint {
+        self.points[self.points.len() - 1]
+    }
+}
+
+/// Writes the story's date before the first line of each of its days.
+fn add_dates(lines: &mut [PromptLine], steps: &[StoryStep<'_>], calendar: &StoryCalendar) {
+    let mut latest = None;
+    for (line, step) in lines.iter_mut().zip(steps) {
+        if let StoryWords::Line(said) = step.words
+            && let date @ (StoryDate::Day(_) | StoryDate::Words(_)) =
+                calendar.date_at(said.said_at())
+            && latest.replace(date) != Some(date)
+        {
+            line.text = format!("(on {date}) {}", line.text);
+        }
+    }
+}
+
+impl StoryStep<'_> {
+    fn line(&self, room: &Room) -> PromptLine {
+        let text = match &self.words {
+            StoryWords::Greeting(text) => text.clone(),
+            StoryWords::Line(line) if line.whisper => {
+                format!(
+                    "(in a whisper to {}) {}",
+                    room.names_of(&line.to).join(", "),
+                    with_deeds(line)
+                )
+            }
+            StoryWords::Line(line) => with_deeds(line),
+        };
+        PromptLine {
+            from: self.from.clone(),
+            text,
+            kind: MessageKind::Line,
+            sentiment: 0.0,
+        }
+    }
+}

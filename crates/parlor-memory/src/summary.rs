@@ -1,0 +1,286 @@
+//! A model's summary of what a person and a character have said to each other, in chats and rooms. It is used and
+//! renewed only while the two are alone, and leaves out branches.
+
+use super::reach::{MemoryReach, MemoryReading};
+use crate::turn::chat_model;
+use chrono::{DateTime, Utc};
+use parking_lot::Mutex;
+use parlor_model::past_talks::Past;
+use parlor_model::prompt::MemorySource;
+use parlor_model::recallable::is_recallable;
+use parlor_model::refusal::is_refusal;
+use parlor_model::room::{Room, RoomLine};
+use parlor_model::{AnswerState, ConversationId, MessageKind, Prompt, PromptLine, World, words};
+use parlor_ports::dialect::SummarySubject;
+use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::store::Store;
+use parlor_ports::{PortError, PortResult};
+use parlor_runtime::WorldRuntime;
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+
+/// How many lines a summary covers at most when it is written from scratch.
+pub(crate) const SUMMARIZED_LINES_MAX: usize = 4_000;
+/// Maximum number of model calls after one answer. The work resumes after the next answer.
+pub(crate) const CALLS_MAX: usize = 8;
+/// Lines are skipped once their summary has been refused this many times, or has failed this many times in another way.
+pub(crate) const REFUSALS_MAX: u32 = 2;
+const FAILURES_MAX: u32 = 3;
+/// The summary is renewed once it lacks this many lines in total, or this many from other talks.
+const UNSUMMARIZED_MAX: usize = 20;
+const UNSUMMARIZED_ELSEWHERE_MAX: usize = 4;
+/// Up to this line of a talk, the prompt uses the latest summary: such a short prompt is cheap to reread.
+const UNPINNED_LINES: u32 = 6;
+
+fn is_pinned(room: &Room) -> bool {
+    room.state.lines > UNPINNED_LINES
+}
+
+/// Returns the summary that this talk may use. A branch gets none if the summary covers what was
+/// said in its source after it branched off.
+pub(crate) fn for_talk<'a>(reach: &MemoryReach<'a>) -> &'a str {
+    let MemoryReading { search, memory, .. } = reach.reading;
+    let is_of_source = reach
+        .related
+        .branched_off_at
+        .is_some_and(|at| at <= memory.through);
+    match &search.current_talk {
+        _ if !search.has_chats() || is_of_source => "",
+        Some(current) if is_pinned(&current.room) => &memory.pinned,
+        _ => &memory.summary,
+    }
+}
+
+pub(crate) struct Summaries {
+    store: Arc<dyn Store>,
+    /// The acquaintances whose summaries are being renewed.
+    renewing: Mutex<HashSet<Acquaintance>>,
+    /// For each acquaintance, how many summaries in a row were refused or have failed.
+    failures: Mutex<HashMap<Acquaintance, u32>>,
+}
+
+impl Summaries {
+    pub(crate) fn new(store: Arc<dyn Store>) -> Self {
+        Self {
+            store,
+            renewing: Mutex::default(),
+            failures: Mutex::default(),
+        }
+    }
+
+    /// Keeps the summary fixed while the prompt begins with the same line, so that a provider can
+    /// cache it. Call this before reading lines, so that any line taken back from then on
+    /// invalidates a new summary.
+    pub(crate) async fn pin(
+        &self,
+        world: &World,
+        room: &Room,
+        of: &Acquaintance,
+        first_in_sight: u32,
+        memory: &mut PersonMemory,
+    ) -> PortResult<()> {
+        let phrases = &world.crisis_phrases;
+        if !is_recallable(phrases, &memory.summary) || !is_recallable(phrases, &memory.pinned) {
+            memory.void_summary();
+        }
+
+        let stretch = is_pinned(room).then(|| format!("{}/{first_in_sight}", room.id));
+        let has_moved = stretch
+            .as_ref()
+            .is_some_and(|now| *now != memory.pinned_for);
+        if memory.revision == 0 || has_moved {
+            memory.pinned.clone_from(&memory.summary);
+            memory.pinned_for = stretch.unwrap_or_default();
+            // A new revision would discard the summary that is being written, so a later answer stores the pin.
+            let waits = memory.revision > 0 && self.renewing.lock().contains(of);
+            if !waits && self.store.keep_memory(of, memory, false).await? {
+                memory.revision += 1;
+            }
+        }
+        Ok(())
+    }
+
+    /// Renews the summary in the background. A failure is retried after the next answer.
+    pub(crate) fn renew(
+        self: Arc<Self>,
+        due: Arc<DueSummary>,
+        runtime: Arc<WorldRuntime>,
+        prompt: Prompt,
+    ) {
+        if !self.renewing.lock().insert(due.of.clone()) {
+            return;
+        }
+        tokio::spawn(async move {
+            if let Err(error) = self.summarize(&due, &runtime, &prompt).await {
+                tracing::debug!(%error, "a summary was not renewed");
+            }
+            self.renewing.lock().remove(&due.of);
+        });
+    }
+
+    async fn summarize(
+        &self,
+        due: &DueSummary,
+        runtime: &WorldRuntime,
+        prompt: &Prompt,
+    ) -> PortResult<()> {
+        let Some(model) = chat_model(runtime, &prompt.speaker) else {
+            return Ok(());
+        };
+
+        // If the talk was deleted before the memory was read, the memory's revision doesn't reveal that its lines are gone.
+        let store = &self.store;
+        if store.session(due.talk).await?.is_none() && store.room(due.talk).await?.is_none() {
+            return Ok(());
+        }
+
+        // A summary of an outdated revision could not be stored, so it is not paid for.
+        if store.memory(&due.of).await?.revision != due.memory.revision {
+            return Ok(());
+        }
+
+        let mut memory = due.memory.clone();
+        let mut done = 0;
+        if due.lines.len() > 2 * UNSUMMARIZED_MAX && memory.through == memory.since {
+            // The summary is being written from scratch and lacks many lines, so don't wait for the
+            // start of the prompt to change before using it.
+            memory.pinned_for.clear();
+        }
+
+        for _ in 0..CALLS_MAX {
+            let left = &due.lines[done..];
+            let lines = &left[..model
+                .summary_room(prompt, SummarySubject::Person, left)
+                .await];
+            let written = model
+                .summarize(prompt, SummarySubject::Person, &memory.summary, lines)
+                .await;
+            // The model has just answered the person, so a failure is probably about these lines, and would recur after
+            // every answer.
+            let tries_max = match written.as_ref().err().map(PortError::state) {
+                None | Some(AnswerState::Refused | AnswerState::BadRequest) => REFUSALS_MAX,
+                Some(AnswerState::Unavailable | AnswerState::TooSlow) => FAILURES_MAX,
+                Some(_) => return written.map(drop),
+            };
+
+            let summary = written.unwrap_or_default();
+            let is_usable = !summary.is_empty() && continues_summary(&summary, &memory.summary);
+            let tries = 1 + self.failures.lock().remove(&due.of).unwrap_or(0);
+            if !is_usable && tries < tries_max {
+                self.failures.lock().insert(due.of.clone(), tries);
+                break;
+            }
+
+            if is_usable && is_recallable(&runtime.engine.world().crisis_phrases, &summary) {
+                memory.summary = summary;
+            }
+            done += lines.len();
+            memory.through = due.times[done - 1];
+            if !self.store.keep_memory(&due.of, &memory, false).await? || done == due.lines.len() {
+                break;
+            }
+            memory.revision += 1;
+        }
+        Ok(())
+    }
+}
+
+/// Returns false if the model refused to summarize. A refusal in unfamiliar words is recognised by
+/// being short and sharing no words with the previous summary.
+pub(crate) fn continues_summary(summary: &str, before: &str) -> bool {
+    let known: HashSet<_> = words::words(before)
+        .into_iter()
+        .map(|word| word.text)
+        .collect();
+    let is_kept = |word: &String| !words::is_filler(word) && known.contains(word);
+    !is_refusal(summary)
+        && (2 * summary.len() >= before.len() || words::query(summary).iter().any(is_kept))
+}
+
+pub(crate) fn with_deeds(line: &RoomLine) -> String {
+    match line.changes.plot.deeds() {
+        Some(deeds) => format!("{} (Action taken: {deeds})", line.text),
+        None => line.text.clone(),
+    }
+}
+
+/// A summary that lacks enough lines to be renewed.
+pub(crate) struct DueSummary {
+    of: Acquaintance,
+    /// The talk whose answer has found it due.
+    talk: ConversationId,
+    memory: PersonMemory,
+    /// The lines that it lacks, oldest first.
+    lines: Vec<PromptLine>,
+    /// When each was said.
+    times: Vec<DateTime<Utc>>,
+}
+
+impl DueSummary {
+    pub(crate) fn of(reach: &MemoryReach<'_>) -> Option<Self> {
+        let MemoryReading { search, memory, .. } = reach.reading;
+        // A branch can't see all the lines that the summary covers, so it never renews it.
+        let current = search
+            .current_talk
+            .as_ref()
+            .filter(|current| search.has_chats() && current.room.state.branched_from.is_empty())?;
+        let of = search.acquaintance()?;
+
+        let indexes = reach.indexes();
+        let past = Past::new(&indexes, reach);
+        let new = past
+            .latest()
+            .take_while(|found| found.indexed.line.at > memory.through);
+
+        // Only the person's lines, the character's answers to them, and the narration of their chats count, because the
+        // person can't take back any others.
+        let lacking = new.take(SUMMARIZED_LINES_MAX).filter_map(|found| {
+            let line = &found.indexed.line;
+            let from = match reach.source_of(found) {
+                MemorySource::Own => current.room.name_of(current.speaker),
+                MemorySource::Heard(name) if !line.is_by_character() => name,
+                MemorySource::Heard(_) | MemorySource::Notebook => return None,
+            };
+            let is_between_them = line.account == Some(of.owner) && line.passes_on.is_none();
+            let is_wanted = found.talk.branched_from.is_empty() && !line.changes.skips_summaries;
+            (is_between_them && is_wanted).then_some((found, from))
+        });
+        let lacking: Vec<_> = lacking.collect();
+
+        let talks = lacking
+            .iter()
+            .map(|(found, _)| (found.source, found.talk.id));
+        let others: HashSet<_> = talks.filter(|(_, talk)| *talk != current.room.id).collect();
+        // Lines that are never recalled count too, since they still add to the length of the talk.
+        let elsewhere = others
+            .into_iter()
+            .flat_map(|(source, talk)| indexes[source].lines_of(talk))
+            .filter(|one| {
+                one.line.at > memory.through
+                    && one.line.account == Some(of.owner)
+                    && !one.line.fallback
+            });
+        let is_due =
+            lacking.len() >= UNSUMMARIZED_MAX || elsewhere.count() >= UNSUMMARIZED_ELSEWHERE_MAX;
+        lacking.first().filter(|_| is_due)?;
+
+        let times = lacking
+            .iter()
+            .rev()
+            .map(|(found, _)| found.indexed.line.at)
+            .collect();
+        let lines = lacking.into_iter().rev().map(|(found, from)| PromptLine {
+            from,
+            text: with_deeds(&found.indexed.line),
+            kind: MessageKind::Line,
+            sentiment: 0.0,
+        });
+        Some(Self {
+            lines: lines.collect(),
+            of,
+            talk: current.room.id,
+            memory: memory.clone(),
+            times,
+        })
+    }
+}

@@ -1,0 +1,108 @@
+//! The follow-up work for an answer: storing what was recalled for it, embedding lines, and
+//! renewing the summaries.
+
+use super::story::StoryWriter;
+use super::story_plan::DueStory;
+use super::summary::{DueSummary, Summaries};
+use crate::parts::MemoryParts;
+use crate::past_cache::UnembeddedLines;
+use crate::turn::{TalkHistory, TurnContext};
+use parlor_model::{ConversationId, MessageId, Prompt};
+use parlor_ports::dialect::ChatModel;
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::notebook::AnswerRecall;
+use parlor_ports::past_lines::{LineRange, TalkTablesKind};
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+
+/// How many of the lines that were recalled for an answer can be shown.
+const SHOWN_LINES_MAX: usize = 24;
+/// How many lines before an answer are checked for missing embeddings. A line has none if no
+/// character answered it.
+const UNANSWERED_LINES_MAX: u32 = 100;
+
+pub struct AnswerTrace {
+    parts: Arc<MemoryParts>,
+    talk: ConversationId,
+    answer: MessageId,
+    is_rewritten: bool,
+    of: Option<Acquaintance>,
+    to_embed: Option<UnembeddedLines>,
+    pub(crate) due_summary: Option<(Arc<Summaries>, Arc<DueSummary>)>,
+    pub(crate) due_story: Option<(Arc<StoryWriter>, Arc<DueStory>)>,
+}
+
+impl AnswerTrace {
+    pub(crate) fn new(
+        parts: Arc<MemoryParts>,
+        context: &TurnContext<'_>,
+        history: &TalkHistory,
+        embeds: bool,
+    ) -> Self {
+        let room = context.room;
+        let to_embed = embeds.then(|| UnembeddedLines {
+            world: room.world.clone(),
+            kind: if room.is_chat() {
+                TalkTablesKind::Chats
+            } else {
+                TalkTablesKind::Rooms
+            },
+            range: LineRange {
+                talk: room.id,
+                after: history.before.saturating_sub(UNANSWERED_LINES_MAX),
+                through: u32::MAX,
+            },
+        });
+        Self {
+            parts,
+            talk: room.id,
+            answer: history.answer,
+            is_rewritten: context.turn.rewrites.is_some(),
+            of: context
+                .account_at(context.turn.asker)
+                .map(|person| context.acquaintance(person)),
+            to_embed,
+            due_summary: None,
+            due_story: None,
+        }
+    }
+
+    /// Stores the list of recalled lines. Call this while the model writes, so that the list is
+    /// ready when the answer is. A failure is only logged.
+    pub async fn keep_recalled(&self, model: &dyn ChatModel, prompt: &Prompt) {
+        let has_any = prompt
+            .chat
+            .as_ref()
+            .is_some_and(|chat| !chat.memories.relevant.is_empty());
+        let Some(of) = self.of.clone().filter(|_| has_any || self.is_rewritten) else {
+            return;
+        };
+
+        let mut keys = model.relevant_in_sight(prompt).await;
+        keys.truncate(SHOWN_LINES_MAX);
+        let recall = AnswerRecall { of, keys };
+        let keeping = self.parts.store().keep_recall(
+            self.talk,
+            self.answer,
+            self.parts.clock().now(),
+            &recall,
+        );
+        if let Err(error) = keeping.await {
+            tracing::debug!(%error, "what was recalled for an answer is not kept");
+        }
+    }
+
+    /// Queues lines for embedding and renews the summaries that are due. Call this once the model has
+    /// answered.
+    pub fn answered(&self, runtime: &Arc<WorldRuntime>, prompt: &Prompt) {
+        if let Some(lines) = self.to_embed.clone() {
+            self.parts.past.to_embed.add(lines);
+        }
+        if let Some((stories, due)) = &self.due_story {
+            stories.start(due.clone(), runtime, prompt);
+        }
+        if let Some((summaries, due)) = self.due_summary.clone() {
+            summaries.renew(due, runtime.clone(), prompt.clone());
+        }
+    }
+}

@@ -1,0 +1,143 @@
+//! A turn that is about to be taken in a stored talk: who speaks, who listens, and from which lines.
+
+use parlor_engine::rooms::Hearers;
+use parlor_model::likeness::look_alike;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::plot::Playthrough;
+use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
+use parlor_model::world::file::DangerCheck;
+use parlor_model::{Character, LineCare, MessageId, Name, Session, World};
+use parlor_ports::dialect::ChatModel;
+use parlor_ports::memories::Acquaintance;
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// How many of a world's characters have their names guarded in a talk that they are not in.
+const GUARDED_CAST_MAX: usize = 200;
+
+pub struct TurnContext<'a> {
+    pub room: &'a Room,
+    pub turn: &'a RoomTurn,
+    pub speaker: &'a RoomMember,
+    pub me: Arc<Character>,
+    /// The seats that can hear the turn, including the speaker's.
+    pub audience: Vec<SeatNumber>,
+}
+
+/// The lines of its own talk that a character answers from. None is deleted.
+pub struct TalkHistory {
+    /// The latest lines, oldest first, and then the one to answer or continue. For a model, that one is put back into its
+    /// place once the rules that look at the last line have been applied.
+    pub lines: Vec<RoomLine>,
+    /// The id of the line that is being written.
+    pub answer: MessageId,
+    /// The character does not know the lines with this order or a higher one.
+    pub before: u32,
+    /// How many of the talk's first lines were not read.
+    pub unread: u32,
+    /// True if `lines` begin where the talk does, after its greeting.
+    pub is_whole: bool,
+    /// True if lines that were said aloud are left out, because a listener must not learn them.
+    pub lacks_unshared: bool,
+    /// True if the prompt is only shown to somebody, so that no model must be asked to summarize for it.
+    pub is_only_viewed: bool,
+    /// The care that the answer must show, regardless of what `lines` contain.
+    pub care: Option<LineCare>,
+    /// That of the person who asks.
+    pub playthrough: Arc<Playthrough>,
+}
+
+impl TurnContext<'_> {
+    pub fn hearers(&self) -> Hearers<'_> {
+        Hearers {
+            room: self.room,
+            seats: &self.audience,
+        }
+    }
+
+    /// The account of the person in a seat.
+    pub fn account_at(&self, seat: SeatNumber) -> Option<Uuid> {
+        self.room.member(seat)?.account
+    }
+
+    /// The name of the talk's owner.
+    pub fn player(&self) -> Option<Name> {
+        self.room
+            .person(self.room.owner)
+            .map(|owner| owner.name.clone())
+    }
+
+    /// The accounts of the people who will hear it.
+    pub fn listeners(&self) -> Vec<Uuid> {
+        let seats = self.audience.iter();
+        seats.filter_map(|seat| self.account_at(*seat)).collect()
+    }
+
+    /// The person addressed, if nobody else will hear it: no other person, and no other character.
+    pub fn confidant(&self) -> Option<Uuid> {
+        let two = [self.turn.speaker, self.turn.to];
+        let is_alone = self.audience.iter().all(|seat| two.contains(seat));
+        self.account_at(self.turn.to).filter(|_| is_alone)
+    }
+
+    /// The speaker's acquaintance with a person.
+    pub fn acquaintance(&self, person: Uuid) -> Acquaintance {
+        Acquaintance {
+            owner: person,
+            world: self.room.world.clone(),
+            character: self.me.slug.clone(),
+        }
+    }
+
+    /// False for deleted lines, and for lines heard by an earlier character with the same slug.
+    pub fn is_own_memory(&self, line: &RoomLine) -> bool {
+        !line.changes.deleted && self.me.since.is_none_or(|since| since <= line.at)
+    }
+
+    /// The names that a line in this talk could impersonate, whether or not their owners are present.
+    pub fn guarded_names(&self, world: &World) -> Vec<Name> {
+        let members = self.room.members.iter().map(|member| &member.name);
+        let cast = world.public_cast().take(GUARDED_CAST_MAX);
+        members.chain(cast.map(|me| &me.name)).cloned().collect()
+    }
+}
+
+/// A chat as its character sees it. `own_name` is the name of the owner's account.
+pub fn chat_for_prompts(session: &Session, me: &Character, own_name: Option<&str>) -> Room {
+    // A person with the character's own name would be mistaken for it.
+    let person = session.person_name(own_name);
+    let person = person.filter(|name| !look_alike(name, &me.name));
+    Room::of_chat(session, me.name.clone(), person.unwrap_or(NAMELESS).into())
+}
+
+/// The character in a seat, under the name that they have there.
+pub fn character_at(
+    runtime: &WorldRuntime,
+    room: &Room,
+    member: &RoomMember,
+) -> Option<Arc<Character>> {
+    let mut me = runtime.engine.rooms()?.character(room, member)?.clone();
+    if me.name != member.name {
+        Arc::make_mut(&mut me).name = member.name.clone();
+    }
+    Some(me)
+}
+
+/// The language model that speaks for a character, if one does.
+pub fn chat_model<'a>(runtime: &'a WorldRuntime, me: &Character) -> Option<&'a dyn ChatModel> {
+    runtime.dialects.get(&me.dialect)?.chat_model(me)
+}
+
+/// The model that is asked about dangers in the lines to this character, if its world asks one.
+pub fn danger_model<'a>(runtime: &'a WorldRuntime, me: &Character) -> Option<&'a dyn ChatModel> {
+    let world = runtime.engine.world();
+    chat_model(runtime, me)
+        .filter(|_| world.crisis.is_some() && world.danger_check != DangerCheck::Never)
+}
+
+/// True if a character's script needs memories to answer this line.
+pub fn needs_memories(runtime: &WorldRuntime, me: &Character, line: &str) -> bool {
+    let dialect = runtime.dialects.get(&me.dialect);
+    dialect.is_some_and(|dialect| dialect.needs_memories(me, line))
+}

@@ -1,0 +1,91 @@
+//! Tells a reader which lines are left out of the prompts, and puts a line back into their notebook.
+
+use super::forgetting::Forgetting;
+use crate::parts::MemoryParts;
+use crate::turn::{character_at, chat_model};
+use parlor_engine::rooms::Hearers;
+use parlor_model::LineKey;
+use parlor_model::room::{NamedRoomLine, Room, RoomLine};
+use parlor_model::withheld::WithheldReason;
+use parlor_ports::PortResult;
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::store::Store;
+use uuid::Uuid;
+
+/// For each line, why one of the characters who heard it doesn't have it when it answers `reader`.
+pub async fn withheld_reasons(
+    parts: &MemoryParts,
+    talk: &Room,
+    reader: Uuid,
+    lines: &[NamedRoomLine],
+) -> PortResult<Vec<Option<WithheldReason>>> {
+    let store = &**parts.store();
+    let playthrough = parts
+        .process
+        .facts
+        .playthrough(&talk.world, Some(reader), store)
+        .await?;
+
+    let present = talk.present().map(|member| member.seat);
+    let seats: Vec<_> = present.chain(talk.seat_of(reader)).collect();
+    let hearers = Hearers {
+        room: talk,
+        seats: &seats,
+    };
+    let runtime = parts.process.runtime(&talk.world);
+
+    let mut reasons = vec![None; lines.len()];
+    for member in talk.seated() {
+        let Some(character) = &member.character else {
+            continue;
+        };
+        let people = talk.members.iter().filter_map(|one| one.account).collect();
+        let forgetting = Forgetting::load(store, &talk.world, &character.slug, people).await?;
+        // A script never brings up what a person missed, so sharing would change nothing for it.
+        let has_model = runtime.as_ref().is_some_and(|runtime| {
+            character_at(runtime, talk, member).is_some_and(|me| chat_model(runtime, &me).is_some())
+        });
+
+        for (reason, NamedRoomLine { line, .. }) in reasons.iter_mut().zip(lines) {
+            if reason.is_none() && !line.changes.deleted && line.audience.contains(&member.seat) {
+                let is_private = has_model && hearers.lack_unshared(line);
+                *reason = forgetting
+                    .withholds(line, Some(reader), &playthrough)
+                    .or(is_private.then_some(WithheldReason::Private));
+            }
+        }
+    }
+    Ok(reasons)
+}
+
+/// Undoes this person's removal of a line from their notebooks. A correction of it stays, as an entry of its own.
+pub async fn return_to_notebooks(
+    store: &dyn Store,
+    talk: &Room,
+    person: Uuid,
+    line: &RoomLine,
+) -> PortResult<()> {
+    let key = LineKey::of(line.id, line.at);
+    for of in Acquaintance::all_in(talk)
+        .iter()
+        .filter(|of| of.owner == person)
+    {
+        let marks = store
+            .notebook_marks(&of.world, &of.character, &[person])
+            .await?;
+        let Some((_, mut mark)) = marks
+            .into_iter()
+            .find(|(_, mark)| mark.key == key && mark.hides_line)
+        else {
+            continue;
+        };
+
+        mark.key = LineKey(Uuid::new_v5(&key.0, &line.changes.revision.to_le_bytes()));
+        mark.hides_line = false;
+        let correction = mark.text.is_some().then_some(mark);
+        store
+            .change_notebook(of, correction.as_slice(), &[key])
+            .await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,156 @@
+//! Keeps the answers that drew on a line out of prompts when that line is taken back. They stay in their talks for people
+//! to read.
+
+use super::reach::{MemoryReading, snapshots};
+use super::search::MemorySearch;
+use crate::parts::MemoryParts;
+use crate::past_cache::off_thread;
+use parlor_model::past_talks::{EchoSearch, EchoingAnswer, GivenWords, TakenBack, TakenBackLine};
+use parlor_model::room::{Room, RoomLine, TalkOptions};
+use parlor_model::world::PeopleMemory;
+use parlor_model::{ConversationId, World};
+use parlor_ports::PortResult;
+use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::notebook::NotebookMark;
+use parlor_ports::store::Store;
+use std::collections::HashMap;
+use std::sync::Arc;
+
+/// Withholds the answers that drew on a line whose text is replaced by `replacement`, or deleted if that is empty.
+pub async fn withhold_for_line(
+    parts: &MemoryParts,
+    talk: &Room,
+    line: &RoomLine,
+    replacement: &str,
+) -> PortResult<()> {
+    let taken_back = TakenBack::Lines(vec![TakenBackLine::of(line, replacement)]);
+    for of in Acquaintance::all_in(talk) {
+        // A model also draws on what was said aloud while a person was away, when it answers them later.
+        let seat = talk.person(of.owner).map(|person| person.seat);
+        if seat.is_some_and(|seat| !line.whisper || line.audience.contains(&seat)) {
+            withhold(parts, &of, taken_back.clone(), Some(talk)).await?;
+        }
+    }
+    Ok(())
+}
+
+/// Marks the answers in all talks of one person with one character. It can safely be repeated.
+pub async fn withhold(
+    parts: &MemoryParts,
+    of: &Acquaintance,
+    taken_back: TakenBack,
+    said_in: Option<&Room>,
+) -> PortResult<()> {
+    let Some(world) = parts.process.worlds().get(&of.world) else {
+        return Ok(());
+    };
+    let recalls_other_talks = world.memory.people == PeopleMemory::Always;
+    let store = &**parts.store();
+    // Deleting one talk never changes the history of another.
+    let mark_of = match taken_back {
+        TakenBack::Talk(_) => NotebookMark::withholding_from_recall,
+        _ => NotebookMark::withholding,
+    };
+
+    let mut by_talk: HashMap<_, Vec<_>> = HashMap::new();
+    for answer in echoing_answers(parts, world, of, taken_back, said_in).await? {
+        by_talk.entry(answer.talk).or_default().push(answer);
+    }
+
+    // A line and its copies share one mark.
+    let mut by_key = HashMap::new();
+    for (talk, answers) in by_talk {
+        let options = options_of(store, talk).await?;
+        let note = GivenWords::of([options.note.as_str()]);
+        let marks = answers
+            .iter()
+            .filter(|answer| answer.shares_talk || recalls_other_talks && !options.is_blank)
+            .filter(|answer| !note.explain(answer))
+            .map(|answer| mark_of(&answer.line));
+        by_key.extend(marks.map(|mark| (mark.key, mark)));
+    }
+
+    if by_key.is_empty() {
+        return Ok(());
+    }
+    let marks: Vec<_> = by_key.into_values().collect();
+    store.change_notebook(of, &marks, &[]).await
+}
+
+async fn echoing_answers(
+    parts: &MemoryParts,
+    world: Arc<World>,
+    of: &Acquaintance,
+    taken_back: TakenBack,
+    said_in: Option<&Room>,
+) -> PortResult<Vec<EchoingAnswer>> {
+    let store = &**parts.store();
+    let members = said_in.iter().flat_map(|talk| &talk.members);
+    let slugs = members.filter_map(|member| Some(&member.character.as_ref()?.slug));
+    let characters: Vec<_> = slugs
+        .filter(|slug| **slug != of.character)
+        .chain([&of.character])
+        .filter_map(|slug| world.character(slug).cloned())
+        .collect();
+    let of_members = match said_in {
+        Some(talk) => names_and_personas(store, talk, &taken_back).await?,
+        None => Vec::new(),
+    };
+
+    let search = MemorySearch::for_notebook(world, of);
+    let sources = search.sources(parts, false).await?;
+    let reading = MemoryReading::load(store, search, PersonMemory::default(), &sources).await?;
+    let snapshots = snapshots(&sources).await;
+
+    off_thread(move || {
+        let indexes: Vec<_> = snapshots.iter().map(|one| &*one.index).collect();
+        let authored = characters.iter().flat_map(|one| one.authored_texts());
+        let search = EchoSearch {
+            indexes: &indexes,
+            taken_back: &taken_back,
+            given: &GivenWords::of(authored.chain(of_members.iter().map(String::as_str))),
+            is_gone: &|line| reading.forgetting.hides(line),
+        };
+        search.answers()
+    })
+    .await
+}
+
+/// The members' names, and the descriptions of their personas if only single lines are taken back.
+async fn names_and_personas(
+    store: &dyn Store,
+    talk: &Room,
+    taken_back: &TakenBack,
+) -> PortResult<Vec<String>> {
+    let mut texts = Vec::new();
+    for member in &talk.members {
+        texts.push(member.name.to_string());
+        texts.extend(
+            member
+                .earlier_personas
+                .0
+                .iter()
+                .map(|earlier| earlier.name.to_string()),
+        );
+
+        if matches!(taken_back, TakenBack::Lines(_))
+            && let Some((account, id)) = member.account.zip(talk.persona_in(member.seat))
+        {
+            texts.extend(
+                store
+                    .persona(account, id)
+                    .await?
+                    .map(|persona| persona.description),
+            );
+        }
+    }
+    Ok(texts)
+}
+
+async fn options_of(store: &dyn Store, talk: ConversationId) -> PortResult<TalkOptions> {
+    if let Some(chat) = store.session(talk).await? {
+        return Ok(chat.options);
+    }
+    let room = store.room(talk).await?;
+    Ok(room.map(|room| room.state.options).unwrap_or_default())
+}

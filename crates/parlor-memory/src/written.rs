@@ -1,0 +1,67 @@
+//! What a person has written into the notebook, as lines that are recalled like any others.
+
+use super::branches::RelatedTalks;
+use super::forgetting::Forgetting;
+use super::search::MemorySearch;
+use chrono::{DateTime, Utc};
+use parlor_model::past_talks::LineIndex;
+use parlor_model::room::RoomLine;
+use parlor_model::{ConversationId, LineChanges, LineKey, SessionLine, SpeakerRole};
+use parlor_ports::memories::PersonMemory;
+use uuid::Uuid;
+
+/// Indexes each entry as a talk of its own, so that entries don't count as neighbours. A correction
+/// has the key and the time of the line that it corrects.
+pub(crate) fn written_index(
+    search: &MemorySearch,
+    memory: &PersonMemory,
+    forgetting: &Forgetting,
+    related: &RelatedTalks,
+) -> LineIndex {
+    let mut index = LineIndex::default();
+    let Some(person) = search
+        .person
+        .filter(|_| search.remembers_other_talks && search.has_notes)
+    else {
+        return index;
+    };
+
+    let notes = memory.notes.lines().filter(|note| !note.trim().is_empty());
+    let notes = notes.map(|note| {
+        (
+            LineKey(Uuid::new_v5(&person, note.as_bytes())),
+            memory.since,
+            note,
+        )
+    });
+
+    // A correction may reveal what its line said, which other characters must not hear.
+    let is_known = |talk| search.is_alone && !related.contains(talk);
+    let marks = forgetting
+        .marks_of(person)
+        .filter(|mark| mark.talk.is_none_or(is_known));
+    let marks = marks.filter_map(|mark| Some((mark.key, mark.at, mark.text.as_deref()?)));
+
+    let mut lines = Vec::new();
+    for (key, at, text) in notes.chain(marks) {
+        let talk = ConversationId(key.0);
+        index.add_talk(talk, &[]);
+        lines.push((talk, as_line(person, key, at, text)));
+    }
+    index.append(&search.world.crisis_phrases, lines);
+    index
+}
+
+fn as_line(person: Uuid, key: LineKey, at: DateTime<Utc>, text: &str) -> RoomLine {
+    let line = SessionLine {
+        id: key.id_at(at),
+        order: 1,
+        role: SpeakerRole::User,
+        text: text.to_owned(),
+        fallback: false,
+        at,
+        changes: LineChanges::default(),
+        care: None,
+    };
+    RoomLine::of_chat(line, person)
+}

@@ -1,0 +1,61 @@
+//! The metrics of a world's dialects.
+
+use foldhash::HashMap;
+use metrics::{Counter, Histogram};
+use parlor_ports::PortResult;
+use parlor_ports::dialect::Utterance;
+use parlor_telemetry::{exemplar, metric};
+use std::time::Duration;
+
+/// Counts the lines of each dialect of a world. The metric handles are looked up once: under load a lookup would
+/// cost as much as many lines do.
+pub struct DialectMeters(HashMap<String, DialectMeter>);
+
+struct DialectMeter {
+    seconds: Histogram,
+    spoken: Counter,
+    fallback: Counter,
+    later: Counter,
+    failed: Counter,
+}
+
+impl DialectMeters {
+    pub(crate) fn of<'a>(dialects: impl Iterator<Item = &'a String>) -> Self {
+        let meter = |name: &String| (name.clone(), DialectMeter::of(name));
+        Self(dialects.map(meter).collect())
+    }
+
+    pub fn count(&self, dialect: &str, spoken: &PortResult<Utterance>, took: Duration) {
+        match self.0.get(dialect) {
+            Some(meter) => meter.count(spoken, took),
+            None => DialectMeter::of(dialect).count(spoken, took),
+        }
+    }
+}
+
+impl DialectMeter {
+    fn of(dialect: &str) -> Self {
+        let lines = |outcome: &'static str| {
+            let dialect = dialect.to_owned();
+            metrics::counter!(metric::DIALECT_LINES, "dialect" => dialect, "outcome" => outcome)
+        };
+        Self {
+            seconds: metrics::histogram!(metric::DIALECT_SECONDS, "dialect" => dialect.to_owned()),
+            spoken: lines("spoken"),
+            fallback: lines("fallback"),
+            later: lines("later"),
+            failed: lines("failed"),
+        }
+    }
+
+    fn count(&self, spoken: &PortResult<Utterance>, took: Duration) {
+        exemplar::here(|| self.seconds.record(took));
+        let lines = match spoken {
+            Ok(said) if said.fallback => &self.fallback,
+            Ok(_) => &self.spoken,
+            Err(error) if error.is_retryable() => &self.later,
+            Err(_) => &self.failed,
+        };
+        lines.increment(1);
+    }
+}

@@ -1,0 +1,234 @@
+//! Puts the files of a backup into a data directory.
+
+use super::{DATA, STARTED, data_entries, reading};
+use crate::config::connected_model::ConnectedModel;
+use crate::data_dir::MODEL_FILE;
+use anyhow::Context;
+use parlor_console::output::unwritable;
+use parlor_model::Slug;
+use parlor_os::files::rename;
+use parlor_os::private;
+use parlor_ports::world_records::WorldOutline;
+use parlor_worlds::whereabouts::{self, RESTORED_WORLDS_DIR};
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+/// Where the files are unpacked, inside the data directory.
+const STAGING: &str = "restoring-files";
+/// Where the model of a replaced server is kept with its key, which no backup has.
+const REPLACED_MODEL: &str = "replaced-model.json";
+
+/// What becomes of the files that a data directory has already.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ExistingFiles {
+    /// They stay, and the backup adds what is missing.
+    Keep,
+    /// They belong to a store that has been replaced, and give way with it.
+    Replace,
+}
+
+/// The files of a backup, unpacked but not in place yet. What is left of them is deleted when this value is dropped.
+pub struct StagedFiles {
+    data_dir: PathBuf,
+    dir: PathBuf,
+    existing: ExistingFiles,
+}
+
+impl StagedFiles {
+    /// Checks and unpacks the files. Nothing that a server reads is changed.
+    pub fn unpack(backup: &Path, data_dir: &Path) -> anyhow::Result<Self> {
+        let staged = Self {
+            data_dir: std::path::absolute(data_dir)?,
+            dir: data_dir.join(STAGING),
+            existing: ExistingFiles::Keep,
+        };
+        if staged.dir.exists() {
+            fs::remove_dir_all(&staged.dir).with_context(|| unwritable(&staged.dir))?;
+        }
+        private::create_dir(&staged.dir).with_context(|| unwritable(&staged.dir))?;
+        reading::unpack(backup, &staged.dir)?;
+        Ok(staged)
+    }
+
+    /// Puts in place what was made or set on the page. Returns notes for the operator.
+    pub fn place(&mut self, existing: ExistingFiles) -> anyhow::Result<Vec<String>> {
+        self.existing = existing;
+        let mut notes = self.place_model(existing)?;
+        for entry in data_entries().filter(|entry| *entry != MODEL_FILE) {
+            let (from, to) = (self.dir.join(DATA).join(entry), self.data_dir.join(entry));
+            if existing == ExistingFiles::Replace && to.exists() {
+                rename(&to, &self.dir.join(entry)).with_context(|| unwritable(&to))?;
+            }
+            add_missing(&from, &to, true, &mut notes).with_context(|| unwritable(&to))?;
+        }
+        Ok(notes)
+    }
+
+    /// A key that this directory has for the same address stays in use.
+    fn place_model(&self, existing: ExistingFiles) -> anyhow::Result<Vec<String>> {
+        let path = ConnectedModel::path(&self.data_dir);
+        let mut restored = ConnectedModel::load(&self.dir.join(DATA))?;
+        let present = ConnectedModel::load(&self.data_dir).ok().flatten();
+        let mut notes = Vec::new();
+
+        match (present, &mut restored) {
+            (Some(present), Some(restored)) if existing == ExistingFiles::Keep => {
+                let differs = present.model != restored.model;
+                return Ok(Vec::from_iter(differs.then(|| kept(&path))));
+            }
+            (Some(_), None) if existing == ExistingFiles::Keep => return Ok(notes),
+            (Some(present), Some(restored))
+                if present.model.shares_endpoint_with(&restored.model) =>
+            {
+                restored.awaits_key &= present.key.is_none();
+                restored.key = present.key;
+            }
+            (Some(present), _) if present.key.is_some() => {
+                let aside = self.data_dir.join(REPLACED_MODEL);
+                rename(&path, &aside).with_context(|| unwritable(&aside))?;
+                notes.push(format!(
+                    "the model {} is no longer connected. Its key is in {}: delete that file when you no longer need it",
+                    present.model,
+                    aside.display()
+                ));
+            }
+            _ => {}
+        }
+
+        let Some(restored) = restored else {
+            ConnectedModel::remove(&self.data_dir).with_context(|| unwritable(&path))?;
+            return Ok(notes);
+        };
+        restored
+            .save(&self.data_dir)
+            .with_context(|| unwritable(&path))?;
+        if restored.awaits_key {
+            notes.push(format!(
+                "the key of the model {} is not in the backup: give it again under 'Connect a model' on the page",
+                restored.model
+            ));
+        }
+        Ok(notes)
+    }
+
+    /// Unpacks the world files that the server was started with, unless they are here as they were. `files` holds those
+    /// that the operator has named, and gets the ones to start the server with. Returns notes for the operator.
+    pub fn place_started(
+        &self,
+        outlines: &BTreeMap<Slug, WorldOutline>,
+        files: &mut BTreeMap<Slug, PathBuf>,
+    ) -> anyhow::Result<Vec<String>> {
+        let mut notes = Vec::new();
+        for (name, outline) in outlines {
+            let copy = self.dir.join(STARTED).join(name.as_str());
+            let original = whereabouts::started_file(name, outline);
+            let Some(original) = original.filter(|_| copy.is_dir()) else {
+                continue;
+            };
+
+            let file_name = format!("{name}.toml");
+            let found = || whereabouts::file_of(&self.data_dir, name, Some(outline));
+            let own = files.get(name).cloned();
+            let own = own.or_else(|| found().filter(|file| self.is_of_this_server(file)));
+            if own
+                .as_ref()
+                .is_some_and(|own| have_same_contents(own, &copy.join(&file_name)))
+            {
+                files.extend(own.map(|own| (name.clone(), own)));
+                continue;
+            }
+
+            let dir = self.free_dir_for(name)?;
+            rename(&copy, &dir).with_context(|| unwritable(&dir))?;
+            let file = dir.join(&file_name);
+            notes.push(match &own {
+                Some(own) => format!(
+                    "'{}' has changed since the backup, and stays as it is. The backup's version is {}",
+                    own.display(),
+                    file.display()
+                ),
+                None => format!(
+                    "the server was started with '{}', and the backup's copy of it is now {}",
+                    original.display(),
+                    file.display()
+                ),
+            });
+            files.insert(name.clone(), own.unwrap_or(file));
+        }
+        Ok(notes)
+    }
+
+    /// After a move, a file elsewhere on this machine may belong to the old server, and go when that is deleted.
+    fn is_of_this_server(&self, file: &Path) -> bool {
+        let is_in_working_dir = file.is_relative()
+            || std::env::current_dir().is_ok_and(|dir| file.parent() == Some(&dir));
+        self.existing == ExistingFiles::Replace
+            || is_in_working_dir
+            || file.starts_with(&self.data_dir)
+    }
+
+    fn free_dir_for(&self, name: &Slug) -> anyhow::Result<PathBuf> {
+        let parent = self.data_dir.join(RESTORED_WORLDS_DIR);
+        private::create_dir(&parent).with_context(|| unwritable(&parent))?;
+        let mut dir = parent.join(name.as_str());
+        let mut number = 1;
+        while dir.exists() {
+            number += 1;
+            dir = parent.join(format!("{name}.{number}"));
+        }
+        Ok(dir)
+    }
+}
+
+impl Drop for StagedFiles {
+    fn drop(&mut self) {
+        // The next restore removes what stays.
+        let _ = fs::remove_dir_all(&self.dir);
+    }
+}
+
+/// Moves `from` to `to` if nothing is there. Of a directory that `is_list` of worlds or drafts, each entry is moved by
+/// itself. A world's own directory is never mixed from both.
+fn add_missing(from: &Path, to: &Path, is_list: bool, notes: &mut Vec<String>) -> io::Result<()> {
+    if !from.exists() {
+        return Ok(());
+    }
+    if !to.exists() {
+        return rename(from, to);
+    }
+
+    if is_list && from.is_dir() && to.is_dir() {
+        for name in names_in(from) {
+            let is_list = name.as_encoded_bytes().starts_with(b".");
+            add_missing(&from.join(&name), &to.join(&name), is_list, notes)?;
+        }
+    } else if !have_same_contents(from, to) {
+        notes.push(kept(to));
+    }
+    Ok(())
+}
+
+fn kept(path: &Path) -> String {
+    format!(
+        "'{}' was there already and stays, although the backup has another version: restore with --replace to get that",
+        path.display()
+    )
+}
+
+fn names_in(dir: &Path) -> Vec<OsString> {
+    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
+    let mut names: Vec<_> = entries.map(|entry| entry.file_name()).collect();
+    names.sort();
+    names
+}
+
+/// True if two files are equal, or if the second directory has all files of the first.
+fn have_same_contents(one: &Path, other: &Path) -> bool {
+    if one.is_dir() {
+        let is_same = |name: &OsString| have_same_contents(&one.join(name), &other.join(name));
+        return names_in(one).iter().all(is_same);
+    }
+    matches!((fs::read(one), fs::read(other)), (Ok(one), Ok(other)) if one == other)
+}

@@ -1,0 +1,94 @@
+//! Runs a draft and keeps it in a file, for `parlor new --from` and for the page.
+
+use crate::config::Settings;
+use crate::data_dir::replace_file;
+use anyhow::{Context, anyhow};
+use parlor_console::output::unwritable;
+use parlor_drafting::{DraftFiller, DraftPart, DraftedWorld};
+use parlor_llm::Models;
+use parlor_model::{Slug, World};
+use parlor_worlds::{load_from, read_text, starters, vocabulary};
+use std::path::PathBuf;
+use std::sync::Arc;
+use tokio_util::sync::CancellationToken;
+
+/// The server's model, with its calls counted for the world of this name and within the daily limits. `running` is that
+/// world if it runs already. Returns `None` if there is no model.
+pub fn filler(
+    models: Option<&Models>,
+    settings: &Settings,
+    name: &Slug,
+    running: Option<Arc<World>>,
+) -> anyhow::Result<Option<DraftFiller>> {
+    let Some(models) = models.filter(|models| !models.default_spec().is_none()) else {
+        return Ok(None);
+    };
+    let world = match running {
+        Some(world) => world,
+        None => {
+            let bundle = starters::from_template(name, name.as_str(), false)?.bundle;
+            load_from("draft.toml", &bundle.text, &bundle.files)?.0
+        }
+    };
+
+    let model = models.get(&world, models.default_spec())?;
+    let price = settings.prices.get(model.name()).copied();
+    Ok(Some(DraftFiller { model, price }))
+}
+
+/// The file in which a draft is saved.
+#[derive(Debug, Clone)]
+pub struct DraftFile(pub PathBuf);
+
+impl DraftFile {
+    pub fn exists(&self) -> bool {
+        self.0.is_file()
+    }
+
+    pub fn read(&self) -> anyhow::Result<DraftedWorld> {
+        let draft = DraftedWorld::from_json(&read_text(&self.0)?);
+        draft.map_err(|why| anyhow!("'{}' can't be used: {why}", self.0.display()))
+    }
+
+    pub fn save(&self, draft: &DraftedWorld) -> anyhow::Result<()> {
+        replace_file(&self.0, &draft.to_json()).with_context(|| unwritable(&self.0))
+    }
+
+    /// Fills in the parts that are due, and returns the text of the world's file. Each part is saved when it is done, and
+    /// `on_done` is then called with it. The caller writes the text, and then calls [`Self::mark_written`].
+    pub async fn run(
+        &self,
+        draft: &mut DraftedWorld,
+        filler: &DraftFiller,
+        stop: &CancellationToken,
+        mut on_done: impl FnMut(&DraftedWorld, DraftPart),
+    ) -> anyhow::Result<String> {
+        draft.stopped_because = None;
+        self.save(draft)?;
+
+        for part in draft.due_parts() {
+            let filled = filler.fill(draft, part, stop).await;
+            self.save_outcome(draft, filled)?;
+            on_done(draft, part);
+        }
+
+        let text = draft.finish(&vocabulary());
+        self.save_outcome(draft, text)
+    }
+
+    pub fn mark_written(&self, draft: &mut DraftedWorld) -> anyhow::Result<()> {
+        draft.is_written = true;
+        self.save(draft)
+    }
+
+    /// Saves the draft, with the reason if it can't go on.
+    pub(crate) fn save_outcome<T>(
+        &self,
+        draft: &mut DraftedWorld,
+        outcome: Result<T, String>,
+    ) -> anyhow::Result<T> {
+        draft.stopped_because = outcome.as_ref().err().cloned();
+        self.save(draft)?;
+        outcome.map_err(|why| anyhow!(why))
+    }
+}

@@ -1,0 +1,165 @@
+//! Compares an edited text with the world's earlier versions, pins its identities, and says who would lose what.
+
+use super::edited_file::EditedFile;
+use super::{EditorState, blocking, store_failed};
+use parlor_model::{Slug, World};
+use parlor_ports::world_editor::{
+    CheckedDraft, EditConsequence, EditorError, EditorResult, FormChange,
+};
+use parlor_ports::world_records::WorldOutline;
+use parlor_worlds::identity::{self, ComparedVersions, ComparisonScope, WorldIdentities, pins};
+use parlor_worlds::text_changes;
+use serde_json::Value;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// A new version of a world, with the identities that it gets.
+pub(super) struct IdentifiedVersion {
+    pub(super) identities: WorldIdentities,
+    /// The changes that write those identities into its text.
+    pub(super) pins: Vec<FormChange>,
+    pub(super) consequences: Vec<EditConsequence>,
+}
+
+impl EditorState {
+    /// Checks a text, and says what saving it would do.
+    pub(super) async fn check_edit(
+        self: &Arc<Self>,
+        file: Arc<EditedFile>,
+        text: String,
+        changes: Vec<FormChange>,
+    ) -> EditorResult<CheckedDraft> {
+        let is_from_form = !changes.is_empty();
+        let draft = self.check_draft(file.clone(), text, changes).await?;
+        let (Ok(world), Some(document)) = (draft.valid_world(), &draft.checked.document) else {
+            return Ok(draft.checked);
+        };
+
+        let identified = self.identify(&world, document).await;
+        // The forms refer to a character by its slug, and name its picture after it, so they need the final one.
+        let slugs = match &identified {
+            Ok(version) if is_from_form => {
+                pins::for_other_slugs(&world, document, &version.identities)
+            }
+            _ => Vec::new(),
+        };
+        let mut checked = draft.checked;
+        if !slugs.is_empty() {
+            let text = with_changes(checked.text, slugs).await?;
+            checked = self.check_draft(file, text, Vec::new()).await?.checked;
+        }
+
+        match identified {
+            Ok(version) => checked.consequences = version.consequences,
+            Err(error) => checked.warnings.push(format!(
+                "it is not known what this changes for people, so it can't be saved now: {error}"
+            )),
+        }
+        let consequences = checked.consequences.iter().map(ToString::to_string);
+        checked.warnings.splice(..0, consequences);
+        Ok(checked)
+    }
+
+    /// A valid text with its identities pinned, and what saving it does.
+    pub(super) async fn pinned_text(
+        self: &Arc<Self>,
+        file: &Arc<EditedFile>,
+        text: String,
+    ) -> EditorResult<(String, Vec<EditConsequence>)> {
+        let draft = self.check_draft(file.clone(), text, Vec::new()).await?;
+        let world = draft.valid_world()?;
+        let document = draft.checked.document.unwrap_or_default();
+        let version = self.identify(&world, &document).await?;
+
+        let mut text = draft.checked.text;
+        if !version.pins.is_empty() {
+            text = with_changes(text, version.pins).await?;
+            let pinned = self.check_draft(file.clone(), text.clone(), Vec::new());
+            pinned.await?.valid_world()?;
+        }
+        Ok((text, version.consequences))
+    }
+
+    /// Compares a world with the earlier versions of its name. `document` holds the tables of its text.
+    pub(super) async fn identify(
+        &self,
+        world: &World,
+        document: &Value,
+    ) -> EditorResult<IdentifiedVersion> {
+        let mut identities = WorldIdentities::as_written(world);
+        let before = match self.earlier_outline(&world.name).await? {
+            Some(before) => {
+                let used = self.used_slugs(world, &before).await?;
+                identities = WorldIdentities::matched(world, document, &before, &used);
+                before
+            }
+            // Nothing tells an old character or fact from a new one, so each keeps the identity that its file gives it.
+            None => identity::outline_of(world, &WorldOutline::default(), self.parts.clock.now()),
+        };
+
+        let compared = ComparedVersions {
+            world,
+            identities: &identities,
+            before: &before,
+            scope: ComparisonScope::Edit,
+            quotes_facts: true,
+        };
+        let consequences = compared.consequences(&*self.parts.store, self.parts.clock.now());
+        Ok(IdentifiedVersion {
+            consequences: consequences.await.map_err(store_failed)?,
+            pins: pins::for_edit(world, document, &identities, &before),
+            identities,
+        })
+    }
+
+    /// The outline that the store has, brought up to date with the saved file. A closed world may have been saved since.
+    async fn earlier_outline(&self, name: &Slug) -> EditorResult<Option<WorldOutline>> {
+        let stored = self.parts.store.world_outline(name).await;
+        let stored = stored.map_err(store_failed)?;
+        let running = self.parts.registry.worlds().get(name);
+        let (own, name, now) = (self.own.clone(), name.clone(), self.parts.clock.now());
+        blocking(move || {
+            let saved = running.or_else(|| own.has(&name).then(|| own.load(&name).ok())?);
+            Ok(match saved {
+                Some(saved) => Some(identity::outline_of(
+                    &saved,
+                    &stored.unwrap_or_default(),
+                    now,
+                )),
+                None => stored,
+            })
+        })
+        .await
+    }
+
+    /// The slugs that a world's versions have had. Without the store there are none, and nothing can be saved either.
+    pub(super) async fn outlined_slugs(&self, name: &Slug) -> Vec<Slug> {
+        let outline = self.parts.store.world_outline(name).await.ok().flatten();
+        let cast = outline.unwrap_or_default().cast;
+        cast.into_iter().map(|who| who.slug).collect()
+    }
+
+    /// The slugs under which the store has anything. They matter only if the world has a new character.
+    async fn used_slugs(
+        &self,
+        world: &World,
+        before: &WorldOutline,
+    ) -> EditorResult<BTreeSet<Slug>> {
+        let current = before.cast.iter().filter(|who| !who.has_left);
+        let current: BTreeSet<_> = current.map(|who| &who.slug).collect();
+        if world.cast.iter().all(|who| current.contains(&who.slug)) {
+            return Ok(BTreeSet::new());
+        }
+
+        let store = &self.parts.store;
+        let stakes = store.character_stakes(&world.name).await;
+        let catalogue = store.catalogue(&world.name).await;
+        let listed = catalogue.map_err(store_failed)?.into_iter();
+        let talked_to = stakes.map_err(store_failed)?.into_keys();
+        Ok(talked_to.chain(listed.map(|listed| listed.slug)).collect())
+    }
+}
+
+pub(super) async fn with_changes(text: String, changes: Vec<FormChange>) -> EditorResult<String> {
+    blocking(move || text_changes::apply(&text, &changes).map_err(EditorError::Unusable)).await
+}

@@ -1,0 +1,182 @@
+//! Decides whether an uploaded world becomes a new one, or takes the place of one that the server has or had.
+
+use super::adopting::adopted;
+use super::creating::{DEFAULT_TITLE, valid_name};
+use super::edited_file::{check_length, check_size};
+use super::replacing::WorldReplacement;
+use super::{EditorState, blocking, store_failed, unusable};
+use anyhow::Context;
+use parlor_model::{Slug, encoding};
+use parlor_ports::world_editor::{
+    EditorError, EditorResult, IfNameTaken, SavedWorld, TakenWorldName, WorldUpload,
+};
+use parlor_worlds::bundle::WorldBundle;
+use parlor_worlds::identity::WorldPast;
+use parlor_worlds::located;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// An upload, with what its file says about who it is.
+struct UnpackedUpload {
+    bundle: WorldBundle,
+    name: String,
+    uid: Option<Uuid>,
+}
+
+impl EditorState {
+    pub(super) async fn upload(self: Arc<Self>, upload: WorldUpload) -> EditorResult<SavedWorld> {
+        let WorldUpload {
+            bytes,
+            name: given,
+            if_taken,
+        } = upload;
+        let _writing = self.writing.lock().await;
+        self.opener()?;
+        self.remove_unfinished().await?;
+        let upload = blocking(move || UnpackedUpload::read(&bytes)).await?;
+
+        let twin = self.world_with_uid(upload.uid).await?;
+        let wanted = match (&given, &twin) {
+            (Some(given), _) => valid_name(given)?,
+            (None, Some(twin)) => twin.clone(),
+            (None, None) => Slug::candidates(&upload.name)
+                .next()
+                .expect("every name has some"),
+        };
+        let is_bundled = parlor_worlds::bundled_names().contains(&wanted.as_str());
+        let is_present = self.find(wanted.as_str()).await.is_ok();
+        let is_free = self.first_free(vec![wanted.clone()]).await?.is_some();
+        if is_bundled && !is_present && if_taken == Some(IfNameTaken::Replace) {
+            return Err(EditorError::Refused(format!(
+                "'{wanted}' comes with Parlor and can't be replaced: put the upload beside it"
+            )));
+        }
+        if is_free || (is_bundled && !is_present) {
+            return self
+                .install_beside(upload, given, twin.is_some(), None)
+                .await;
+        }
+
+        let is_same = twin.as_ref() == Some(&wanted);
+        let past = WorldPast::of(&*self.parts.store, &wanted).await;
+        let waiting = past.map_err(store_failed)?.to_string();
+        let usual = if is_same && !is_present {
+            IfNameTaken::Replace
+        } else {
+            IfNameTaken::Beside
+        };
+
+        match if_taken.unwrap_or(usual) {
+            IfNameTaken::Replace => {
+                let replacement = self.prepare_replacement(wanted, upload.bundle).await?;
+                self.replace(replacement, &waiting).await
+            }
+            IfNameTaken::Beside if given.is_none() => {
+                let hint = format!(
+                    "the store has {waiting} for '{wanted}': to give this world that place instead, upload it again \
+                     and replace '{wanted}'"
+                );
+                let hint = if_taken.is_none().then_some(hint);
+                self.install_beside(upload, None, twin.is_some(), hint)
+                    .await
+            }
+            IfNameTaken::Beside => {
+                self.install_beside(upload, given, twin.is_some(), None)
+                    .await
+            }
+            IfNameTaken::Ask => {
+                let replacement = self
+                    .prepare_replacement(wanted.clone(), upload.bundle)
+                    .await;
+                Err(EditorError::Taken(Box::new(TakenWorldName {
+                    name: wanted,
+                    is_present,
+                    is_same,
+                    waiting,
+                    replacing: replacement
+                        .map(WorldReplacement::into_consequences)
+                        .map_err(|error| error.to_string()),
+                })))
+            }
+        }
+    }
+
+    /// The name of the world that has or had this uid here.
+    async fn world_with_uid(&self, uid: Option<Uuid>) -> EditorResult<Option<Slug>> {
+        if uid.is_none() {
+            return Ok(None);
+        }
+        let outlines = self.parts.store.world_outlines().await;
+        let mut outlines = outlines.map_err(store_failed)?.into_iter();
+        Ok(outlines.find_map(|(name, outline)| (outline.uid == uid).then_some(name)))
+    }
+
+    /// Makes a new world of an upload. If it `has_twin`, it gives up the uid that it shares with that world.
+    async fn install_beside(
+        self: &Arc<Self>,
+        upload: UnpackedUpload,
+        given: Option<String>,
+        has_twin: bool,
+        hint: Option<String>,
+    ) -> EditorResult<SavedWorld> {
+        let state = self.clone();
+        let (name, started) = blocking(move || {
+            let name = state.free_name(given.as_deref(), &upload.name)?;
+            let mut started = adopted(upload.bundle, &name)?;
+            if has_twin {
+                started.remove_uid().map_err(unusable)?;
+            }
+
+            let is_renamed = given.is_none() && name.as_str() != upload.name;
+            let renaming = is_renamed.then(|| {
+                format!("it is called '{name}' here, because its own name is taken or not valid")
+            });
+            started.notes.splice(..0, renaming.into_iter().chain(hint));
+            Ok((name, started))
+        })
+        .await?;
+        self.install(name, started, false).await
+    }
+}
+
+impl UnpackedUpload {
+    fn read(bytes: &[u8]) -> EditorResult<Self> {
+        let bundle = unpack(bytes)?;
+        let document = located::readable_part(&bundle.text);
+        let head = &document["world"];
+        Ok(Self {
+            name: head["name"].as_str().unwrap_or(DEFAULT_TITLE).to_owned(),
+            uid: head["uid"].as_str().and_then(|uid| uid.parse().ok()),
+            bundle,
+        })
+    }
+}
+
+/// Reads a packed world, or a world file on its own.
+fn unpack(bytes: &[u8]) -> EditorResult<WorldBundle> {
+    const UNUSABLE: &str = "the file can't be used as a world";
+    if bytes.starts_with(b"PK") {
+        let bundle = WorldBundle::read_upload(bytes)
+            .context(UNUSABLE)
+            .map_err(unusable)?;
+        return check_size(&bundle.text).map(|()| bundle);
+    }
+
+    // Decoding can at most halve the length.
+    check_length(bytes.len() / 2)?;
+    let text = encoding::decode(bytes)
+        .ok()
+        .map(|decoded| decoded.text.into_owned());
+    let text = text.filter(|text| !text.contains('\0')).unwrap_or_default();
+    check_size(&text)?;
+    // A text with very many mistakes has no readable part, and the check explains them.
+    if !text.contains("[world]") && located::readable_part(&text).get("world").is_none() {
+        return Err(EditorError::Unusable(format!(
+            "{UNUSABLE}: it is neither a packed world (.world.zip) nor a world file (.toml) with a [world] table"
+        )));
+    }
+    Ok(WorldBundle {
+        text,
+        ..WorldBundle::default()
+    })
+}

@@ -1,0 +1,197 @@
+//! Where a world's topics come from besides its file: a feed by URL, a file beside the world's or among those that
+//! come with the program, or a language model.
+
+use anyhow::{Context, bail, ensure};
+use async_trait::async_trait;
+use parlor_engine::settings::pool::Pool;
+use parlor_model::world::Topic;
+use parlor_ports::decision::DecisionRequest;
+use parlor_workers::companions::{CurrentAuthors, TopicSource};
+use parlor_worlds::bundled;
+use parlor_worlds::topics::feed::{TOPICS_MAX, tidy, topics_of};
+use parlor_worlds::topics::{MODEL, is_url};
+use serde_json::json;
+use std::io::ErrorKind;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Largest feed or file, in bytes.
+const BYTES_MAX: usize = 4 << 20;
+const TIMEOUT: Duration = Duration::from_secs(15);
+
+/// How many topics a model is asked for.
+const ASKED_FOR: usize = 20;
+
+/// A feed or a file.
+struct NamedSource {
+    /// A URL or a path.
+    source: String,
+    /// The default category of a feed's topics.
+    category: Option<String>,
+}
+
+/// The source that a world names, if it names one.
+pub fn source(pool: &Pool, about: &str, authors: CurrentAuthors) -> Option<Arc<dyn TopicSource>> {
+    let source = pool.source.clone()?;
+    if source == MODEL {
+        return Some(Arc::new(ModelSource {
+            authors,
+            about: about.to_owned(),
+            categories: pool.weights.keys().cloned().collect(),
+        }));
+    }
+    Some(Arc::new(NamedSource {
+        source,
+        category: pool.category.clone(),
+    }))
+}
+
+/// Gets topics from one of the world's language models.
+struct ModelSource {
+    authors: CurrentAuthors,
+    about: String,
+    /// The categories that the world has weights for.
+    categories: Vec<String>,
+}
+
+#[async_trait]
+impl TopicSource for ModelSource {
+    async fn fetch(&self) -> Result<Vec<Topic>, String> {
+        let missing = "there is no language model to ask: set --llm, and a dialect of kind \"llm\"";
+        let model = (self.authors)().into_values().next().ok_or(missing)?;
+        let reply = model.decide(&self.question()).await;
+        let reply = reply.map_err(|undecided| undecided.reason)?;
+
+        let topics = reply["topics"].as_array().into_iter().flatten();
+        let topics = topics.filter_map(|topic| {
+            let category = topic["category"].as_str().and_then(tidy);
+            Some(Topic {
+                text: tidy(topic["text"].as_str()?)?,
+                category: category.map(|name| name.to_lowercase()),
+                sentiment: topic["sentiment"].as_f64().unwrap_or(0.0).clamp(-1.0, 1.0),
+                season: None,
+                until: None,
+            })
+        });
+
+        let topics: Vec<Topic> = topics.take(TOPICS_MAX).collect();
+        if topics.is_empty() {
+            return Err("the language model named no topics".to_owned());
+        }
+        Ok(topics)
+    }
+}
+
+impl ModelSource {
+    fn question(&self) -> DecisionRequest {
+        let known = match self.categories.as_slice() {
+            [] => String::new(),
+            known => format!(" Categories that are known: {}.", known.join(", ")),
+        };
+        let text = format!(
+            "Name {ASKED_FOR} harmless topics of a few words each that everybody could have an opinion about \
+             this week, each with a category of one word and how most people feel about it, from -1 to 1.{known}"
+        );
+
+        let schema = json!({
+            "type": "object",
+            "properties": { "topics": {
+                "type": "array", "minItems": 1, "maxItems": 100,
+                "items": {
+                    "type": "object",
+                    "properties": {
+                        "text": { "type": "string", "minLength": 1 },
+                        "category": { "type": "string", "minLength": 1 },
+                        "sentiment": { "type": "number", "minimum": -1, "maximum": 1 },
+                    },
+                    "required": ["text", "category", "sentiment"],
+                    "additionalProperties": false,
+                },
+            }},
+            "required": ["topics"],
+            "additionalProperties": false,
+        });
+
+        let setting = format!("You find what is talked about in a world. {}", self.about);
+        DecisionRequest::new("topics", &setting, &text, schema)
+    }
+}
+
+#[async_trait]
+impl TopicSource for NamedSource {
+    async fn fetch(&self) -> Result<Vec<Topic>, String> {
+        self.topics().await.map_err(|error| format!("{error:#}"))
+    }
+}
+
+impl NamedSource {
+    async fn topics(&self) -> anyhow::Result<Vec<Topic>> {
+        let bytes = if is_url(&self.source) {
+            download(&self.source).await?
+        } else {
+            let bytes = match tokio::fs::read(&self.source).await {
+                Err(error) if error.kind() == ErrorKind::NotFound => bundled::text(&self.source)
+                    .map(|text| text.as_bytes().to_vec())
+                    .ok_or(error),
+                read => read,
+            };
+            let bytes = bytes.with_context(|| format!("'{}' can't be read", self.source))?;
+            if bytes.len() > BYTES_MAX {
+                bail!("'{}' is larger than 4 MiB", self.source);
+            }
+            bytes
+        };
+
+        let topics = topics_of(&bytes, self.category.as_deref())?;
+        if topics.is_empty() {
+            // An address may hold a secret.
+            ensure!(!is_url(&self.source), "the feed has no topics");
+            bail!("'{}' has no topics", self.source);
+        }
+        Ok(topics)
+    }
+}
+
+async fn download(url: &str) -> anyhow::Result<Vec<u8>> {
+    let client = reqwest::Client::builder()
+        .user_agent(parlor_model::http::USER_AGENT)
+        .timeout(TIMEOUT)
+        .build()?;
+
+    // The address may contain a secret, so it is removed from all errors.
+    let mut response = client
+        .get(url)
+        .send()
+        .await
+        .and_then(reqwest::Response::error_for_status)
+        .map_err(reqwest::Error::without_url)
+        .context("the feed can't be fetched")?;
+
+    let mut bytes = Vec::new();
+    while let Some(chunk) = response
+        .chunk()
+        .await
+        .map_err(reqwest::Error::without_url)
+        .context("the download of the feed was interrupted")?
+    {
+        bytes.extend_from_slice(&chunk);
+        ensure!(bytes.len() <= BYTES_MAX, "the feed is larger than 4 MiB");
+    }
+    Ok(bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn bundled_topics_are_found_by_name() {
+        let source = NamedSource {
+            source: "chatlings.topics".to_owned(),
+            category: None,
+        };
+        let topics = source.topics().await.unwrap();
+        assert!(topics.len() > 150, "{}", topics.len());
+        assert!(topics.iter().all(|topic| topic.category.is_some()));
+    }
+}

@@ -1,0 +1,369 @@
+//! The dispatcher: stores characters' answers and delivers them to the processes that hold the session. It also
+//! closes sessions whose process is gone.
+
+use super::pace::{APART, GATHER};
+use super::parts::ChatParts;
+use super::route::TurnRoute;
+use super::writer::{cache_lines, push_to_holders};
+use futures::FutureExt;
+use parlor_model::{AnswerTask, ConversationId, EventBody, LineEdit, Slug, SpeakerRole};
+use parlor_ports::bus::{Bus, Delivery, Subscription, Verdict};
+use parlor_ports::sessions::{AppendResult, NewLine};
+use parlor_ports::talk::turn::{TurnEnd, TurnWords};
+use parlor_ports::{PortError, PortResult, trace};
+use parlor_runtime::lease::LeaseTerm;
+use parlor_workers::relay::ChatInbox;
+use parlor_workers::step::spans::{CommitTiming, StepSpans};
+use parlor_workers::worker::character::{Concurrency, Lane, envelope_of};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::mpsc;
+use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
+
+/// How often to look for sessions whose lease has expired.
+const CLOSE_EVERY: Duration = Duration::from_secs(5);
+/// Maximum number of sessions closed at a time.
+const CLOSE_MAX: u32 = 1_000;
+/// Maximum number of stored batches waiting to be delivered to session holders.
+const PENDING_BATCHES_MAX: usize = 64;
+
+pub struct DispatcherOptions {
+    pub world: Slug,
+    pub load: Concurrency,
+}
+
+pub struct DispatcherRole {
+    options: DispatcherOptions,
+    parts: ChatParts,
+    bus: Arc<dyn Bus>,
+}
+
+type LinesBySession = BTreeMap<ConversationId, Vec<parlor_model::SessionLine>>;
+
+impl DispatcherRole {
+    pub fn new(options: DispatcherOptions, parts: ChatParts, bus: Arc<dyn Bus>) -> Self {
+        Self {
+            options,
+            parts,
+            bus,
+        }
+    }
+
+    /// Runs until cancelled, finishing the batch in progress first.
+    ///
+    /// # Errors
+    /// Fails if the bus permanently refuses the subscription.
+    pub async fn run(self, cancel: CancellationToken) -> Result<(), PortError> {
+        let Some(world) = self.parts.runner.worlds().get(&self.options.world) else {
+            return Ok(());
+        };
+
+        let load = self.options.load;
+        let route = TurnRoute {
+            world: &world,
+            bus: &*self.bus,
+            relay: &self.parts.relay,
+        };
+        let mut subscription = route
+            .subscribe(ChatInbox::Answers, load.prefetch, load.subscribe_wait)
+            .await?;
+        let lane = Lane::new(
+            world,
+            self.parts.runner.clone(),
+            self.parts.relay.clone(),
+            subscription.settler(),
+        );
+
+        let (stored, pending) = mpsc::channel(PENDING_BATCHES_MAX);
+        let notifier = tokio::spawn(notify(self.parts.clone(), pending));
+        let mut close = tokio::time::interval(CLOSE_EVERY);
+        close.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut not_before = Instant::now();
+
+        let ended = loop {
+            tokio::select! {
+                () = cancel.cancelled() => break Ok(()),
+                _ = close.tick() => self.close_ended().await,
+                deliveries = async {
+                    tokio::time::sleep_until(not_before).await;
+                    subscription.next(load.batch_max.max(1)).await
+                } => match deliveries {
+                    Ok(mut deliveries) => {
+                        fill_batch(&mut *subscription, &mut deliveries, load.batch_max).await;
+                        not_before = Instant::now() + APART;
+                        self.dispatch(&lane, deliveries, &stored).await;
+                    }
+                    Err(_) if cancel.is_cancelled() => break Ok(()),
+                    Err(error) => break Err(error),
+                },
+            }
+        };
+
+        drop(stored);
+        if let Err(error) = notifier.await {
+            tracing::error!(%error, "the notifier failed; clients will get their answers from the store");
+        }
+        ended
+    }
+
+    async fn close_ended(&self) {
+        let runner = &self.parts.runner;
+        let expired_before = runner
+            .process
+            .contact
+            .expired_before(LeaseTerm::SESSION, runner.clock().now());
+        match runner
+            .store()
+            .close_ended_sessions(expired_before, CLOSE_MAX)
+            .await
+        {
+            Ok(0) => {}
+            Ok(sessions) => tracing::info!(sessions, "closed sessions whose lease expired"),
+            Err(error) => tracing::warn!(%error, "sessions can't be closed yet"),
+        }
+    }
+
+    /// Stores a new version or a continuation of a line, unless the line has changed since that was requested.
+    async fn rewrite(&self, new: &NewLine, task: &AnswerTask) -> PortResult<()> {
+        let edit = match task {
+            AnswerTask::Continue { .. } => LineEdit::Extend(new.text.clone()),
+            _ => LineEdit::Add(new.text.clone()),
+        };
+
+        let store = self.parts.runner.store();
+        let before = store.session_line(new.session, new.id).await?;
+        if let Some(before) = before.filter(|line| task.rewrites() == Some(line.changes.revision))
+            && let Some(mut line) = before.edited(&edit)
+        {
+            line.changes.plot.drop_withdrawn_copies(new.session);
+            line.changes.add_plot(new.plot.clone());
+            line.changes.set_cut_off(new.is_cut_off);
+            self.parts
+                .replace(new.session, &before, &edit, &line)
+                .await?;
+        }
+        Ok(())
+    }
+
+    /// Passes the words to the room, which stores them itself. This runs in its own task, so that an unreachable room
+    /// blocks nobody else.
+    fn hand_to_room(
+        &self,
+        lane: &Lane,
+        delivery: Delivery,
+        address: ConversationId,
+        words: TurnWords,
+    ) {
+        let parts = self.parts.clone();
+        let lane = lane.clone();
+        tokio::spawn(async move {
+            parts.end_turn(address, TurnEnd::Said(words)).await;
+            if parts.runner.outbox_is_the_durability() {
+                parts
+                    .runner
+                    .sent(delivery.content.as_ref().ok().map(|event| event.id));
+            }
+            lane.end([], vec![(delivery, Verdict::Ack)]).await;
+        });
+    }
+
+    /// Stores a batch, settles its deliveries, then queues the lines for the session holders.
+    async fn dispatch(
+        &self,
+        lane: &Lane,
+        deliveries: Vec<Delivery>,
+        stored: &mpsc::Sender<LinesBySession>,
+    ) {
+        lane.count_received(&deliveries);
+        let runner = &self.parts.runner;
+
+        let mut lines = Vec::with_capacity(deliveries.len());
+        let mut ends = Vec::with_capacity(deliveries.len());
+        let mut rows = Vec::with_capacity(deliveries.len());
+        let mut rewritten = Vec::new();
+        for delivery in deliveries {
+            if let Some((address, words)) = room_words(&delivery) {
+                self.hand_to_room(lane, delivery, address, words);
+                continue;
+            }
+            match line_of(&delivery, &self.options.world) {
+                Ok((line, Some(task))) => {
+                    runner
+                        .retry_forever("rewrite", || self.rewrite(&line, &task))
+                        .await;
+                    rows.extend(delivery.content.as_ref().ok().map(|event| event.id));
+                    rewritten.push((delivery, Verdict::Ack));
+                }
+                Ok((line, None)) => {
+                    lines.push(line);
+                    rows.extend(delivery.content.as_ref().ok().map(|event| event.id));
+                    ends.push((delivery, Verdict::Ack));
+                }
+                Err(reason) => ends.push((delivery, Verdict::DeadLetter(reason))),
+            }
+        }
+
+        let sessions: Vec<_> = lines.iter().map(|line| line.session).collect();
+        let characters: Vec<_> = ends.iter().filter_map(answering_character).collect();
+        let appended = self.append(&lines, &ends).await;
+
+        if runner.outbox_is_the_durability() {
+            runner.sent(rows);
+        }
+        ends.extend(rewritten);
+        lane.end([], ends).await;
+
+        let by_session = self.record_stored(sessions, characters, appended);
+        if !by_session.is_empty() {
+            // Storing never waits for delivery: a holder that misses lines finds them in the store.
+            let _ = stored.try_send(by_session);
+        }
+    }
+
+    /// Stores the lines, retrying until that succeeds, and records the commit in the traces of their deliveries.
+    async fn append(&self, lines: &[NewLine], ends: &[(Delivery, Verdict)]) -> Vec<AppendResult> {
+        let runner = &self.parts.runner;
+        let store = runner.store();
+        let began = runner.clock().now();
+        let started = Instant::now();
+        let appended = runner
+            .retry_forever("append", || store.append_lines(lines.to_vec()))
+            .await;
+        let took = started.elapsed();
+        record_spans(ends, &CommitTiming { began, took });
+        appended
+    }
+
+    /// Logs and counts the lines that were added, and returns all stored lines by session. The three lists have one
+    /// item for each line, in the same order.
+    fn record_stored(
+        &self,
+        sessions: Vec<ConversationId>,
+        characters: Vec<Slug>,
+        appended: Vec<AppendResult>,
+    ) -> LinesBySession {
+        let runner = &self.parts.runner;
+        let mut by_session = LinesBySession::new();
+        let mut added = 0;
+        for ((session, character), appended) in sessions.into_iter().zip(characters).zip(appended) {
+            if let AppendResult::Added(line, _) = &appended {
+                added += 1;
+                let activity = &runner.activity;
+                activity.session_line(session, &character, line, "stored an answer");
+            }
+            // Include lines that were already stored: the process that stored them may not have delivered them.
+            if let Some(line) = appended.line() {
+                by_session.entry(session).or_default().push(line.clone());
+            }
+        }
+        runner.traffic.stored(&self.options.world, added);
+        by_session
+    }
+}
+
+/// The words of a room's turn and their address, if that is what a delivery carries.
+fn room_words(delivery: &Delivery) -> Option<(ConversationId, TurnWords)> {
+    let event = delivery.content.as_ref().ok()?.event();
+    let EventBody::Answered(answer) = &event.body else {
+        return None;
+    };
+    let Some(AnswerTask::RoomWords {
+        address,
+        is_scripted,
+        trouble,
+        ref verdict,
+    }) = answer.task
+    else {
+        return None;
+    };
+
+    let words = TurnWords {
+        plot: answer.plot.clone(),
+        text: answer.content.clone(),
+        fallback: answer.fallback,
+        is_scripted,
+        trouble,
+        verdict: verdict.clone(),
+    };
+    Some((address, words))
+}
+
+/// The character who gave the answer, if the delivery is being stored.
+fn answering_character((delivery, verdict): &(Delivery, Verdict)) -> Option<Slug> {
+    let answer = delivery.content.as_ref().ok()?;
+    (*verdict == Verdict::Ack).then(|| answer.recipient.clone())
+}
+
+/// Waits a moment for more deliveries to fill the batch.
+async fn fill_batch(
+    subscription: &mut dyn Subscription,
+    deliveries: &mut Vec<Delivery>,
+    batch_max: usize,
+) {
+    if deliveries.len() >= batch_max {
+        return;
+    }
+    tokio::time::sleep(GATHER).await;
+    let left = batch_max - deliveries.len();
+    // An error can be ignored here: an ended subscription returns it again on the next call.
+    if let Some(Ok(more)) = subscription.next(left).now_or_never() {
+        deliveries.extend(more);
+    }
+}
+
+/// Records in each answer's trace that it was stored.
+fn record_spans(ends: &[(Delivery, Verdict)], written: &CommitTiming) {
+    if trace::tracer().is_none() {
+        return;
+    }
+    for (delivery, verdict) in ends {
+        if let (Ok(answer), Verdict::Ack) = (&delivery.content, verdict)
+            && let Some(spans) = StepSpans::begin(answer, || delivery.inbox.clone(), written.began)
+        {
+            spans.stored(written);
+        }
+    }
+}
+
+/// Delivers stored lines to session holders, merging the batches that have queued up meanwhile.
+async fn notify(parts: ChatParts, mut pending: mpsc::Receiver<LinesBySession>) {
+    let mut batches = Vec::with_capacity(PENDING_BATCHES_MAX);
+    while pending.recv_many(&mut batches, PENDING_BATCHES_MAX).await > 0 {
+        let mut lines = LinesBySession::new();
+        for (session, more) in batches.drain(..).flatten() {
+            lines.entry(session).or_default().extend(more);
+        }
+        let holders = cache_lines(&parts, &lines).await;
+        push_to_holders(&parts, lines, holders).await;
+    }
+}
+
+/// Extracts a delivery's line, and its task if it rewrites an existing line. Otherwise returns the reason.
+fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerTask>), String> {
+    let event = envelope_of(world, delivery)?.event();
+    match &event.body {
+        EventBody::Answered(answer) => Ok((
+            NewLine {
+                session: answer.session_id,
+                id: answer.message_id,
+                role: SpeakerRole::Ai,
+                text: answer.content.clone(),
+                fallback: answer.fallback,
+                is_cut_off: answer.is_cut_off,
+                in_story: None,
+                care: answer.care.clone(),
+                plot: answer.plot.clone(),
+                at: event.time,
+                title: None,
+                event: None,
+            },
+            answer.task.clone().filter(|task| task.rewrites().is_some()),
+        )),
+        _ => Err(format!(
+            "it is a '{}', but this inbox only takes answers",
+            event.kind()
+        )),
+    }
+}

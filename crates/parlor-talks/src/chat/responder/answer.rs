@@ -1,0 +1,333 @@
+//! Generates a character's answer to one line, or carries out another task about it.
+
+use super::history::{SessionHistory, SpeakerKind};
+use super::turn::ChatTurn;
+use super::under_way::AnswersUnderWay;
+use super::writing::stream_answer;
+use super::{ResponseOutcome, commit_step};
+use crate::chat::parts::ChatParts;
+use crate::talk::answer::Answerer;
+use crate::talk::history::HistoryReader;
+use parlor_engine::rooms::Interruption;
+use parlor_memory::turn::needs_memories;
+use parlor_model::care::CareVerdict;
+use parlor_model::trace::SpanContext;
+use parlor_model::{
+    AnswerState, AnswerTask, Envelope, EventBody, EventId, OutboxRow, SessionEvent, Slug, World,
+};
+use parlor_ports::PortError;
+use parlor_ports::bus::{Delivery, Verdict};
+use parlor_ports::completion::CompletionError;
+use parlor_ports::dialect::Utterance;
+use parlor_workers::step::spans::StepSpans;
+use parlor_workers::step::speak::SPEECHLESS;
+use parlor_workers::step::{PreparedStep, unknown_character};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::sync::{Mutex, Semaphore};
+
+/// How long the pause state is cached, so that the store is not asked for every line under load.
+const PAUSE_CACHED_FOR: Duration = Duration::from_millis(50);
+
+pub(super) struct Responder {
+    pub(super) world: Slug,
+    pub(super) parts: ChatParts,
+    pub(super) answerer: Answerer,
+    pub(super) under_way: AnswersUnderWay,
+    pub(super) speaking: Semaphore,
+    /// The pause state last read from the store, and when it was read.
+    pub(super) paused: Mutex<Option<(bool, Instant)>>,
+}
+
+impl Responder {
+    pub(super) async fn respond(&self, delivery: &Delivery) -> ResponseOutcome {
+        let Ok(delivered) = &delivery.content else {
+            return ResponseOutcome::Over(Verdict::Release);
+        };
+        let event = delivered.event();
+        let EventBody::Wrote(said) = &event.body else {
+            let reason = "it is an answer, but this inbox only takes people's lines".to_owned();
+            return ResponseOutcome::Over(Verdict::DeadLetter(reason));
+        };
+
+        let runner = &self.parts.runner;
+        let inbox = || delivery.inbox.clone();
+        let spans = StepSpans::begin(delivered, inbox, runner.clock().now());
+        let world = match self.world_with(&event).await {
+            // A room handles pauses and deletions itself.
+            Ok(world) if said.task == Some(AnswerTask::RoomTurn) => {
+                return match self.write_room_turn(said).await {
+                    Some(words) => ResponseOutcome::Publish(self.answer_row(&world, &event, words)),
+                    None => commit_step(runner.done_with(delivered)),
+                };
+            }
+            Ok(world) if !self.is_paused(&world).await => world,
+            _ if self.is_deleted(said).await => return commit_step(runner.done_with(delivered)),
+            Ok(_) => return commit_step(runner.park(delivered, delivery.inbox.clone())),
+            Err(reason) => return ResponseOutcome::Over(Verdict::DeadLetter(reason)),
+        };
+
+        self.answer_line(delivery, delivered, &world, &event, said, spans)
+            .await
+    }
+
+    /// Loads the session's history and generates the answer, for a world that is not paused.
+    async fn answer_line(
+        &self,
+        delivery: &Delivery,
+        delivered: &Arc<Envelope>,
+        world: &World,
+        event: &Envelope,
+        said: &SessionEvent,
+        mut spans: Option<Box<StepSpans>>,
+    ) -> ResponseOutcome {
+        let runner = &self.parts.runner;
+        let session = said.session_id;
+        let speaker = self.speaker_kind(event, said).await;
+        if speaker.is_slow {
+            self.under_way
+                .until_stored(&**runner.store(), session)
+                .await;
+        }
+        let history = SessionHistory::load(&self.parts, world, said, speaker);
+        let Some(mut history) = StepSpans::during(&mut spans, delivered, "load", history).await
+        else {
+            return commit_step(runner.done_with(delivered));
+        };
+
+        let asked = Instant::now();
+        let answer = self.answer(event, said, speaker, &mut history);
+        let answer = match StepSpans::during(&mut spans, delivered, "speak", answer).await {
+            Ok(Some(answer)) => answer,
+            Ok(None) => return commit_step(runner.done_with(delivered)),
+            Err(error) => {
+                let state = match &error {
+                    CompletionError::NoWords { cause, .. } => cause.state(),
+                    _ => AnswerState::Unavailable,
+                };
+                if !history.is_rewritten
+                    && let Some(wait) = self.retry_step(delivery, delivered, &error)
+                {
+                    self.parts.notify_status(session, state, false).await;
+                    return commit_step(wait.tracked(spans));
+                }
+                tracing::warn!(character = %event.recipient, %error, "no words found");
+                Utterance {
+                    fallback: true,
+                    trouble: Some(state),
+                    ..Utterance::new(SPEECHLESS)
+                }
+            }
+        };
+
+        // It is better to leave a line unchanged than to replace it with a fallback.
+        let is_void = answer.fallback && history.is_rewritten;
+        let unavailable = is_void.then_some(AnswerState::Unavailable);
+        if let Some(state) = answer.trouble.or(unavailable) {
+            self.parts.notify_status(session, state, is_void).await;
+        }
+        if is_void {
+            return commit_step(runner.done_with(delivered));
+        }
+
+        let activity = &runner.activity;
+        let took = asked.elapsed();
+        activity.answer_found(session, &event.recipient, answer.fallback, took);
+        let words = answer_event(said, history, answer);
+        if speaker.is_slow {
+            self.under_way.add(session, words.message_id);
+        }
+        let row = self.answer_row(world, event, words);
+        if let Some(spans) = spans {
+            spans.answered(&row);
+        }
+        ResponseOutcome::Publish(row)
+    }
+
+    /// The character's answer; `None` if it is no longer wanted.
+    async fn answer(
+        &self,
+        event: &Envelope,
+        said: &SessionEvent,
+        speaker: SpeakerKind,
+        history: &mut SessionHistory,
+    ) -> Result<Option<Utterance>, CompletionError> {
+        let _permit = self.speaking.acquire().await;
+        let unknown =
+            || CompletionError::UnknownCharacter(event.world.clone(), event.recipient.clone());
+        let runtime = self.parts.runner.runtime(&event.world);
+        let runtime = runtime.ok_or_else(unknown)?;
+        let parts = &self.parts;
+        let world = runtime.engine.world();
+        let session = said.session_id;
+        let me = world.character(&event.recipient).ok_or_else(unknown)?;
+
+        loop {
+            let turn = ChatTurn::of(event, said, history, me.clone());
+            let context = turn.context();
+            let lines = history.take_lines(turn.owner(), said.message_id);
+            let lines = lines.history(&parts.talks, &runtime, &context).await?;
+            let prepared = self
+                .answerer
+                .prepare(runtime.clone(), &context, lines)
+                .await?;
+            if !speaker.is_slow {
+                return prepared.write_whole().await.map(Some);
+            }
+
+            let again = match stream_answer(parts, said, event.time, history, &prepared).await {
+                Ok(answer) => return answer.map(Some),
+                Err(Interruption::Stopped(Some(seen))) => return Ok(Some(Utterance::new(seen))),
+                Err(Interruption::Overtaken) => return Ok(None),
+                Err(Interruption::Stopped(None)) => None,
+                Err(Interruption::Outdated) => {
+                    SessionHistory::load(parts, world, said, speaker).await
+                }
+            };
+
+            parts
+                .notify_status(session, AnswerState::Stopped, true)
+                .await;
+            let Some(again) = again else {
+                return Ok(None);
+            };
+            *history = again;
+            parts
+                .notify_begun(session, said.message_id, said.task.as_ref())
+                .await;
+        }
+    }
+
+    async fn speaker_kind(&self, event: &Envelope, said: &SessionEvent) -> SpeakerKind {
+        let runner = &self.parts.runner;
+        let runtime = runner.runtime(&event.world);
+        let found = runtime.as_ref().and_then(|runtime| {
+            Some((runtime, runtime.engine.world().character(&event.recipient)?))
+        });
+        let Some((runtime, me)) = found else {
+            return SpeakerKind {
+                reader: HistoryReader::Script,
+                needs_memories: false,
+                is_slow: false,
+            };
+        };
+
+        let world = runtime.engine.world();
+        let store = &**runner.store();
+        let has_facts = !world.plot.facts.is_empty()
+            || !runner.process.facts.of(world, store).await.is_empty()
+            || runner
+                .process
+                .facts
+                .has_playthroughs(&world.name, store)
+                .await
+                == Ok(true);
+        let reader = HistoryReader::of(runtime, me, 1).await;
+        let dialect = runtime.dialects.get(&me.dialect);
+        let is_slow = reader.is_model() || dialect.is_some_and(|dialect| dialect.is_slow());
+        SpeakerKind {
+            reader,
+            needs_memories: is_slow || has_facts || needs_memories(runtime, me, &said.content),
+            is_slow,
+        }
+    }
+
+    /// True if the session has been deleted, in which case none of its text may be stored anywhere.
+    async fn is_deleted(&self, said: &SessionEvent) -> bool {
+        let runner = &self.parts.runner;
+        let store = runner.store();
+        let session = runner.retry_forever("session", || store.session(said.session_id));
+        session.await.is_none()
+    }
+
+    async fn is_paused(&self, world: &World) -> bool {
+        // One task asks the store; the others wait for its result.
+        let mut cached = self.paused.lock().await;
+        if let Some((paused, at)) = *cached
+            && at.elapsed() < PAUSE_CACHED_FOR
+        {
+            return paused;
+        }
+
+        let runner = &self.parts.runner;
+        let asked = Instant::now();
+        let store = runner.store();
+        let paused = runner
+            .retry_forever("paused", || store.is_paused(&world.name))
+            .await;
+        *cached = Some((paused, asked));
+        paused
+    }
+
+    /// The world, provided it has the character that the event is for.
+    async fn world_with(&self, event: &Envelope) -> Result<Arc<World>, String> {
+        if event.world != self.world {
+            return Err(format!(
+                "it belongs to the world '{}', not '{}'",
+                event.world, self.world
+            ));
+        }
+
+        let worlds = self.parts.runner.worlds();
+        let with = |world: &Arc<World>| world.character(&event.recipient).is_some();
+        if let Some(world) = worlds.get(&self.world).filter(with) {
+            return Ok(world);
+        }
+        self.parts.runner.look_for_newcomers(&self.world).await;
+        let world = worlds.get(&self.world).filter(with);
+        world.ok_or_else(|| unknown_character(event))
+    }
+
+    /// The step that defers a line whose answer failed; `None` if the line gets a wordless answer instead.
+    fn retry_step(
+        &self,
+        delivery: &Delivery,
+        delivered: &Arc<Envelope>,
+        error: &CompletionError,
+    ) -> Option<PreparedStep> {
+        let cause = match error {
+            CompletionError::UnknownCharacter(..) | CompletionError::NoModel(_) => return None,
+            CompletionError::NoWords { cause, .. } if !cause.is_retryable() => return None,
+            CompletionError::NoWords { cause, .. } | CompletionError::Port(cause) => cause.clone(),
+            CompletionError::Busy => PortError::retryable("no answer yet", error),
+        };
+        let runner = &self.parts.runner;
+        Some(runner.wait_for_words(delivered, delivery.inbox.clone(), &cause))
+    }
+
+    /// The event that carries an answer.
+    fn answer_row(&self, world: &World, event: &Envelope, words: SessionEvent) -> OutboxRow {
+        let runner = &self.parts.runner;
+        let id = EventId::derive(event.id.0, "answered");
+        let now = runner.clock().now();
+        let envelope = Envelope {
+            id,
+            world: event.world.clone(),
+            conversation: event.conversation,
+            recipient: event.recipient.clone(),
+            time: now,
+            traceparent: SpanContext::made(event.trace_id(), id),
+            body: EventBody::Answered(Box::new(words)),
+        };
+        OutboxRow {
+            inbox: world.routing.answers.clone().unwrap_or_default(),
+            envelope: Arc::new(envelope),
+            due_at: now,
+            parked: false,
+        }
+    }
+}
+
+/// The content of the event that answers `said`.
+fn answer_event(said: &SessionEvent, history: SessionHistory, answer: Utterance) -> SessionEvent {
+    SessionEvent {
+        content: answer.text,
+        message_id: history.answer,
+        task: said.task.clone().filter(|task| task.rewrites().is_some()),
+        fallback: answer.fallback,
+        is_cut_off: answer.trouble == Some(AnswerState::CutOff),
+        care: CareVerdict::mark_of_answer(answer.verdict.as_ref(), history.care),
+        plot: answer.plot,
+        ..SessionEvent::clone(said)
+    }
+}

@@ -1,0 +1,96 @@
+//! Presents an event on the bus as a turn in a talk with two seats.
+
+use super::history::SessionHistory;
+use parlor_memory::turn::{TurnContext, chat_for_prompts};
+use parlor_model::room::{CHARACTER_SEAT, PERSON_SEAT, Room, RoomTurn, RoomTurnKind, TalkOptions};
+use parlor_model::{
+    AnswerTask, Character, ChatTask, ConversationStatus, Envelope, MessageId, Session, SessionEvent,
+};
+use std::sync::Arc;
+use uuid::Uuid;
+
+pub(super) struct ChatTurn {
+    room: Room,
+    turn: RoomTurn,
+    me: Arc<Character>,
+}
+
+impl ChatTurn {
+    pub(super) fn of(
+        event: &Envelope,
+        said: &SessionEvent,
+        history: &SessionHistory,
+        me: Arc<Character>,
+    ) -> Self {
+        let own_name = Some(said.username.as_str()).filter(|name| !name.is_empty());
+        let room_of = |session| chat_for_prompts(session, &me, own_name);
+        let room = match &history.session {
+            Some(session) => room_of(session),
+            None => room_of(&session_from_event(event, said)),
+        };
+
+        let turn = RoomTurn {
+            // The dice are derived from this id, and each new version of a line has its own event.
+            id: MessageId(event.id.0),
+            kind: RoomTurnKind::Answer,
+            speaker: CHARACTER_SEAT,
+            to: PERSON_SEAT,
+            cause: said.message_id,
+            asker: PERSON_SEAT,
+            audience: vec![PERSON_SEAT, CHARACTER_SEAT],
+            whisper: false,
+            is_owed: true,
+            lines_left: 0,
+            due_at: event.time,
+            host: Uuid::nil(),
+            rewrites: history.is_rewritten.then_some(history.answer),
+            task: match &said.task {
+                Some(AnswerTask::Continue { .. }) => ChatTask::Continue,
+                Some(AnswerTask::CheckIn { reason }) => ChatTask::CheckIn(reason.clone()),
+                _ => ChatTask::Answer,
+            },
+            instruction: match &said.task {
+                Some(AnswerTask::Regenerate { instruction, .. }) => instruction.clone(),
+                _ => None,
+            },
+            care: history.care.clone(),
+            restarts: 0,
+        };
+        Self { room, turn, me }
+    }
+
+    pub(super) fn owner(&self) -> Uuid {
+        self.room.owner
+    }
+
+    pub(super) fn context(&self) -> TurnContext<'_> {
+        TurnContext {
+            room: &self.room,
+            turn: &self.turn,
+            speaker: &self.room.members[0],
+            me: self.me.clone(),
+            audience: self.turn.audience.clone(),
+        }
+    }
+}
+
+/// Builds a session from the event alone. A scripted answer needs no more than that, and so makes no store query under
+/// load.
+fn session_from_event(event: &Envelope, said: &SessionEvent) -> Session {
+    Session {
+        id: said.session_id,
+        world: event.world.clone(),
+        character: event.recipient.clone(),
+        address: event.recipient.clone(),
+        owner: Uuid::nil(),
+        username: String::new(),
+        title: None,
+        status: ConversationStatus::Active,
+        lines: said.order,
+        created_at: event.time,
+        updated_at: event.time,
+        ended_at: None,
+        branched_from: Vec::new(),
+        options: TalkOptions::default(),
+    }
+}

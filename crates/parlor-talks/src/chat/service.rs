@@ -1,0 +1,464 @@
+//! The entry point for people (`chat-ws`): accepts their lines, and makes sure that they receive the answers.
+
+mod commands;
+mod destination;
+
+use self::destination::ChatDestination;
+use super::events::AnswerRequest;
+use super::limits::ChatOptions;
+use super::parts::ChatParts;
+use super::source::FoundChat;
+use super::writer::{MessageWriter, WriterHandle};
+use crate::talk::accept::{OfferedLine, accept_line};
+use crate::talk::guests;
+use crate::talk::hub::{MISSED_MAX, SLOW_AFTER};
+use crate::talk::quota::LineQuota;
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_engine::settings::rooms::has_talks;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::{Room, RoomLine, TalkSetup};
+use parlor_model::transcript::ChatTranscript;
+use parlor_model::{
+    Character, ConversationId, ConversationStatus, MessageId, Session, SessionLine, Slug,
+    SpeakerRole, World,
+};
+use parlor_ports::PortResult;
+use parlor_ports::chat::{
+    Chat, ImportCost, JoinRequest, JoinResult, SessionChoice, SessionNotice, SessionPush, Visitor,
+};
+use parlor_ports::sessions::NewLine;
+use parlor_ports::store::Store;
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use parlor_ports::talk::connection::TalkSlot;
+use parlor_ports::talk::error::TalkError;
+use parlor_runtime::lease::{HeldLease, LeaseRenewal, LeaseTerm};
+use parlor_workers::step::root_span::RootSpan;
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
+
+/// Sessions are renewed in this many groups, in turn: a line waits while its session's lease is written, and larger
+/// writes take longer.
+const RENEW_TURNS: u32 = 30;
+/// Maximum number of leases written at once.
+const RENEW_MAX: usize = 200;
+/// How often to check whether a client missed a line.
+const CATCH_UP_EVERY: Duration = Duration::from_millis(500);
+/// An answer that has not arrived after this long may have been missed.
+const ANSWER_OVERDUE_AFTER: Duration = Duration::from_secs(1);
+/// Maximum number of sessions in one call to a port.
+const CALL_MAX: usize = 1_000;
+
+pub struct ChatService {
+    parts: ChatParts,
+    quota: LineQuota,
+    options: ChatOptions,
+    writer: WriterHandle,
+}
+
+impl ChatService {
+    /// Creates the service, and the task that writes its lines. The task ends when the service is dropped, and
+    /// earlier only if it fails.
+    pub fn new(
+        parts: ChatParts,
+        options: ChatOptions,
+    ) -> (Arc<Self>, impl Future<Output = PortResult<()>>) {
+        let (writer_task, writer) = MessageWriter::new(parts.clone());
+        let service = Self {
+            quota: LineQuota::new(parts.cache.clone(), options.lines_per_minute_max),
+            parts,
+            options,
+            writer,
+        };
+        (Arc::new(service), writer_task.run())
+    }
+
+    /// Renews this process's sessions and sends clients what they missed, until cancelled.
+    pub async fn watch(self: Arc<Self>, cancel: CancellationToken) {
+        let watching = async { tokio::join!(self.keep_leases(), self.keep_catching_up()) };
+        cancel.run_until_cancelled(watching).await;
+    }
+
+    async fn keep_leases(&self) {
+        let term = LeaseTerm::SESSION;
+        let lease = HeldLease::new(term.renewed_every(term.renew_every / RENEW_TURNS));
+        let mut turns = (0..RENEW_TURNS).cycle();
+        let write = |renewal| self.renew(turns.next().unwrap_or_default(), renewal);
+        lease.keep(&**self.parts.runner.clock(), write).await;
+    }
+
+    async fn keep_catching_up(&self) {
+        loop {
+            tokio::time::sleep(CATCH_UP_EVERY).await;
+            self.catch_up().await;
+        }
+    }
+
+    fn store(&self) -> &Arc<dyn Store> {
+        self.parts.runner.store()
+    }
+
+    /// The time at which a lease that begins now ends.
+    fn lease_until(&self) -> DateTime<Utc> {
+        LeaseTerm::SESSION.until(self.parts.runner.clock().now())
+    }
+
+    /// Renews the leases of the sessions whose turn it is. After a lapse, all are renewed at once, which reopens the
+    /// sessions that were closed and reveals which lines were missed.
+    async fn renew(&self, turn: u32, renewal: LeaseRenewal) -> PortResult<bool> {
+        let mut held = self.parts.hub.session_ids();
+        if !renewal.has_lapsed {
+            held.retain(|id| id.0.as_u128() % u128::from(RENEW_TURNS) == u128::from(turn));
+        }
+        for chunk in held.chunks(RENEW_MAX) {
+            self.hold(chunk).await;
+            let counts = self.store().renew_sessions(chunk, renewal.until).await?;
+            self.parts.hub.update_line_counts(&counts);
+            self.drop_deleted(chunk, &counts);
+        }
+        Ok(true)
+    }
+
+    /// Tells the cache that answers in these sessions are to be pushed here. If that fails, which the cache logs, they
+    /// come through the store until the next renewal.
+    async fn hold(&self, sessions: &[ConversationId]) {
+        let length = LeaseTerm::SESSION.length;
+        let _ = self
+            .parts
+            .cache
+            .hold(&self.parts.here, sessions, length)
+            .await;
+    }
+
+    /// Drops the clients of sessions that were deleted.
+    fn drop_deleted(&self, asked: &[ConversationId], found: &[(ConversationId, u32)]) {
+        let found: HashSet<_> = found.iter().map(|(id, _)| id).collect();
+        for id in asked.iter().filter(|id| !found.contains(id)) {
+            self.parts.hub.publish(&SessionPush::Gone(*id));
+        }
+    }
+
+    async fn catch_up(&self) {
+        for (session, line, revision) in self.parts.hub.check_waits(SLOW_AFTER) {
+            if let Ok(Some(line)) = self.store().session_line(session, line).await
+                && line.changes.revision > revision
+            {
+                let changed = SessionPush::Notice(session, SessionNotice::Changed(line));
+                self.parts.hub.publish(&changed);
+            }
+        }
+
+        for chunk in self.parts.hub.behind(ANSWER_OVERDUE_AFTER).chunks(CALL_MAX) {
+            let lines = match self.store().lines_since(chunk).await {
+                Ok(lines) => lines,
+                Err(error) => {
+                    return tracing::warn!(%error, "lines that were missed can't be read yet");
+                }
+            };
+            for (session, line) in lines {
+                self.parts.hub.publish(&SessionPush::Line(session, line));
+            }
+        }
+    }
+
+    async fn begin(
+        &self,
+        join: &JoinRequest,
+        address: Slug,
+        id: ConversationId,
+        setup: TalkSetup,
+    ) -> Result<Session, TalkError> {
+        let span = RootSpan::begin(&self.parts.runner);
+        let now = self.parts.runner.clock().now();
+        let session = Session {
+            id,
+            world: join.world.clone(),
+            character: join.character.clone(),
+            address,
+            owner: join.visitor.account,
+            username: join.visitor.username.clone(),
+            title: setup.title,
+            status: ConversationStatus::Active,
+            lines: 0,
+            created_at: now,
+            updated_at: now,
+            ended_at: None,
+            branched_from: Vec::new(),
+            options: setup.options,
+        };
+
+        let begun = self.store().begin_session(&session, self.lease_until());
+        if !begun.await? {
+            return Err(TalkError::NoAccount);
+        }
+        span.started("start session", &session.world, id.0, &[]);
+        Ok(session)
+    }
+
+    /// Resumes a session. Returns it, the missed lines, and whether its latest line is still unanswered.
+    async fn resume(
+        &self,
+        join: &JoinRequest,
+        id: ConversationId,
+        after: Option<MessageId>,
+    ) -> Result<(Session, Vec<SessionLine>, bool), TalkError> {
+        let store = self.store();
+        let owner = join.visitor.account;
+        let is_requested = |found: Session| {
+            found.owner == owner && found.world == join.world && found.character == join.character
+        };
+        if !store.session(id).await?.is_some_and(is_requested) {
+            return Err(TalkError::UnknownSession(id));
+        }
+
+        let now = self.parts.runner.clock().now();
+        let resumed = store.resume_session(id, owner, now, self.lease_until());
+        let session = resumed.await?.ok_or(TalkError::UnknownSession(id))?;
+        let from = match after {
+            Some(after) => {
+                let seen = store.session_line(id, after).await?;
+                let seen = seen.map_or(0, |line| line.order);
+                seen.max(session.lines.saturating_sub(MISSED_MAX))
+            }
+            None => session.lines,
+        };
+
+        // Always read the latest line, to see whether it is unanswered.
+        let read_from = from.min(session.lines.saturating_sub(1));
+        let mut lines = store.session_lines(id, read_from, MISSED_MAX).await?;
+        lines.retain(|line| line.order <= session.lines);
+        let is_from_person =
+            |line: &SessionLine| line.role == SpeakerRole::User && !line.changes.deleted;
+        let waits = lines.last().is_some_and(is_from_person) && {
+            let state = store.session_state(id).await?;
+            state.is_some_and(|state| state.stopped_after < session.lines)
+        };
+        lines.retain(|line| line.order > from);
+        Ok((session, lines, waits))
+    }
+
+    /// Notifies everybody in these sessions, in any process, that the sessions are gone.
+    async fn announce_gone(&self, gone: &[ConversationId]) {
+        let holders = self.parts.cache.holders(gone).await.unwrap_or_default();
+        for (id, holders) in gone.iter().zip(holders) {
+            for holder in holders {
+                let push = vec![SessionPush::Gone(*id)];
+                // An unreachable holder finds out when it renews its lease.
+                let _ = self.parts.courier.hand(&holder, push).await;
+            }
+        }
+        for id in gone {
+            self.parts.hub.publish(&SessionPush::Gone(*id));
+        }
+        let _ = self.parts.cache.forget(gone).await;
+    }
+}
+
+#[async_trait]
+impl Chat for ChatService {
+    async fn join(&self, join: JoinRequest) -> Result<JoinResult, TalkError> {
+        let hub = &self.parts.hub;
+        let account = join.visitor.account;
+        // Taken before the session is begun or resumed, so that a refusal leaves none open.
+        let permit = hub
+            .connections
+            .admit(account, self.options.connection_limits())?;
+
+        let world = self.parts.runner.worlds().get(&join.world);
+        let me = world
+            .as_ref()
+            .and_then(|world| partner(world, &join.character, account))
+            .ok_or_else(|| TalkError::UnknownCharacter(join.character.to_string()))?;
+        if join.visitor.is_guest() && matches!(join.choice, SessionChoice::New(..)) {
+            guests::admit(&self.parts.talks, account, &join.world, None).await?;
+        }
+
+        let (session, missed, waits) = match join.choice {
+            SessionChoice::New(id, ref setup) => {
+                let begun = self.begin(&join, me.address().clone(), id, setup.clone());
+                (begun.await?, Vec::new(), false)
+            }
+            SessionChoice::Resume { session, after } => self.resume(&join, session, after).await?,
+        };
+
+        let person = session.person_name(join.visitor.name.as_deref());
+        let person = person.unwrap_or(NAMELESS);
+        let found = FoundChat {
+            room: Room::of_chat(&session, me.name.clone(), person.into()),
+            session,
+            missed,
+            waits,
+        };
+        let (joined, is_first) = hub.subscribe(permit, &join, found);
+        if is_first {
+            self.hold(&[joined.session.id]).await;
+        }
+        Ok(joined)
+    }
+
+    async fn say(
+        &self,
+        slot: TalkSlot,
+        visitor: &Visitor,
+        id: MessageId,
+        text: String,
+        actions: Option<Vec<String>>,
+    ) -> Result<SessionLine, TalkError> {
+        let unknown = || TalkError::UnknownSession(slot.talk);
+        let session = self.parts.hub.session(slot).ok_or_else(unknown)?;
+        let world = self
+            .parts
+            .runner
+            .worlds()
+            .get(&session.world)
+            .ok_or_else(unknown)?;
+        let request = answer_request(&world, &session, visitor).ok_or(TalkError::CharacterLeft)?;
+
+        let offered = OfferedLine {
+            world: &world,
+            slot,
+            cast: world
+                .character(&session.character)
+                .map(std::slice::from_ref)
+                .unwrap_or_default(),
+            is_story: None,
+            id,
+            text,
+            actions,
+        };
+        let destination = ChatDestination {
+            service: self,
+            session: &session,
+            visitor,
+            request,
+        };
+        let receipt = accept_line(&self.parts.talks, &self.quota, &destination, offered).await?;
+        Ok(receipt.line.into())
+    }
+
+    async fn narrate(&self, session: ConversationId, line: RoomLine) -> Result<(), TalkError> {
+        let line = NewLine {
+            session,
+            id: line.id,
+            in_story: None,
+            role: line.role,
+            text: line.text,
+            fallback: false,
+            is_cut_off: false,
+            at: line.at,
+            care: None,
+            plot: line.changes.plot,
+            title: None,
+            event: None,
+        };
+        self.writer
+            .write(line)
+            .await?
+            .line()
+            .map(drop)
+            .ok_or(TalkError::UnknownSession(session))
+    }
+
+    async fn leave(&self, slot: TalkSlot) {
+        if !self.parts.hub.leave(slot) {
+            return;
+        }
+        let others = self.parts.cache.release(&self.parts.here, slot.talk);
+        // If the other holders are unknown, the session ends when its lease expires.
+        if others.await == Ok(0) {
+            let now = self.parts.runner.clock().now();
+            if let Err(error) = self.store().close_session(slot.talk, now).await {
+                tracing::debug!(%error, "a session could not be closed; its lease ends it");
+            }
+        }
+    }
+
+    async fn step_out(&self, slot: TalkSlot) {
+        if self.parts.hub.leave(slot) {
+            // Otherwise this process counts as a holder until its lease expires.
+            let release = self.parts.cache.release(&self.parts.here, slot.talk);
+            let _ = release.await;
+        }
+    }
+
+    async fn command(
+        &self,
+        visitor: &Visitor,
+        session: ConversationId,
+        id: Uuid,
+        command: TalkCommand,
+    ) -> Result<TalkOutcome, TalkError> {
+        self.run_command(visitor, session, id, command).await
+    }
+
+    async fn count_line(&self, account: Uuid) -> Result<(), TalkError> {
+        self.quota.take(account).await
+    }
+
+    async fn count_import(&self, account: Uuid, bytes: u64) -> Result<(), TalkError> {
+        self.quota.take_for_copy(account, bytes).await
+    }
+
+    async fn import_cost(
+        &self,
+        world: &Slug,
+        partner: &Arc<Character>,
+        transcript: &ChatTranscript,
+    ) -> ImportCost {
+        match self.parts.runner.runtime(world) {
+            Some(runtime) => parlor_memory::import_cost(&runtime, partner, transcript).await,
+            None => ImportCost::default(),
+        }
+    }
+
+    async fn look_for_newcomers(&self) {
+        for world in self.parts.runner.worlds().all().iter() {
+            if has_talks(world) {
+                self.parts.runner.look_for_newcomers(&world.name).await;
+            }
+        }
+    }
+
+    async fn delete(&self, account: Uuid, session: ConversationId) -> PortResult<bool> {
+        let deleted = self.store().delete_session(session, account).await?;
+        if deleted {
+            self.announce_gone(&[session]).await;
+        }
+        Ok(deleted)
+    }
+
+    async fn disconnect_all(&self, session: ConversationId) {
+        self.announce_gone(&[session]).await;
+    }
+
+    async fn delete_all(&self, account: Uuid) -> PortResult<u32> {
+        let gone = self.store().delete_sessions_of(account).await?;
+        for chunk in gone.chunks(CALL_MAX) {
+            self.announce_gone(chunk).await;
+        }
+        Ok(u32::try_from(gone.len()).unwrap_or(u32::MAX))
+    }
+}
+
+/// The character that a person is asking in a session; `None` if they can no longer talk with it.
+fn answer_request<'a>(
+    world: &'a World,
+    session: &'a Session,
+    visitor: &'a Visitor,
+) -> Option<AnswerRequest<'a>> {
+    Some(AnswerRequest {
+        world,
+        me: partner(world, &session.character, session.owner)?,
+        session: session.id,
+        name: session.person_name(visitor.name.as_deref()),
+    })
+}
+
+/// The character, if this account may talk with them.
+fn partner<'a>(world: &'a World, character: &Slug, account: Uuid) -> Option<&'a Arc<Character>> {
+    let me = world.character(character).filter(|_| has_talks(world));
+    me.filter(|me| me.is_for(Some(account)))
+}

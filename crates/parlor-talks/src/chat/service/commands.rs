@@ -1,0 +1,249 @@
+//! Gives commands access to the tables of chats. Work for the character is sent to it as a task on the bus.
+
+use super::{ChatService, answer_request};
+use crate::talk::commands::{CommandRun, FurtherLine, TalkTables};
+use crate::talk::title::is_titled_by_a_line;
+use async_trait::async_trait;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::{Room, RoomLine, SeatNumber, TalkChange};
+use parlor_model::{
+    AnswerState, AnswerTask, ChatTask, ConversationId, EventId, LineEdit, MessageId, Session,
+    SessionLine, SpeakerRole,
+};
+use parlor_ports::PortResult;
+use parlor_ports::chat::Visitor;
+use parlor_ports::session_edits::SessionBranch;
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use parlor_ports::talk::error::TalkError;
+use uuid::Uuid;
+
+impl ChatService {
+    pub(super) async fn run_command(
+        &self,
+        visitor: &Visitor,
+        session: ConversationId,
+        id: Uuid,
+        command: TalkCommand,
+    ) -> Result<TalkOutcome, TalkError> {
+        let unknown = TalkError::UnknownSession(session);
+        let found = self.store().session(session).await?;
+        let found = found.filter(|found| found.owner == visitor.account);
+        let tables = ChatTables {
+            service: self,
+            session: found.ok_or_else(|| unknown.clone())?,
+            visitor,
+            id,
+        };
+
+        let run = CommandRun {
+            tables,
+            parts: &self.parts.talks,
+            quota: &self.quota,
+            visitor,
+            id,
+        };
+        run.carry_out(command).await.map_err(|error| match error {
+            // These concern seats, and a chat has a seat only for its owner.
+            TalkError::UnknownRoom
+            | TalkError::NoRooms(_)
+            | TalkError::NotOwner
+            | TalkError::NotTheirLine
+            | TalkError::UnknownMember(_) => unknown,
+            other => other,
+        })
+    }
+
+    /// A chat with the names of its two seats.
+    pub(super) fn as_talk(&self, session: &Session, visitor: &Visitor) -> Room {
+        let world = self.parts.runner.worlds().get(&session.world);
+        let me = world.and_then(|world| Some(world.character(&session.character)?.name.clone()));
+        let me = me.unwrap_or_else(|| session.address.as_str().into());
+        let person = session.person_name(visitor.name.as_deref());
+        Room::of_chat(session, me, person.unwrap_or(NAMELESS).into())
+    }
+}
+
+struct ChatTables<'a> {
+    service: &'a ChatService,
+    session: Session,
+    visitor: &'a Visitor,
+    /// The id of whatever the command creates.
+    id: Uuid,
+}
+
+impl ChatTables<'_> {
+    async fn lines(&self, after: u32, limit: u32) -> PortResult<Vec<RoomLine>> {
+        let store = self.service.store();
+        let lines = store.session_lines(self.session.id, after, limit).await?;
+        let of_chat = |line| RoomLine::of_chat(line, self.session.owner);
+        Ok(lines.into_iter().map(of_chat).collect())
+    }
+
+    /// Gives the character a task about a line. `task` receives the number of times that the chat has been stopped.
+    async fn ask(
+        &self,
+        line: MessageId,
+        task: impl FnOnce(u32) -> AnswerTask + Send,
+    ) -> Result<(), TalkError> {
+        let parts = &self.service.parts;
+        let session = &self.session;
+        let world = parts.runner.worlds().get(&session.world);
+        let world = world.ok_or(TalkError::CharacterLeft)?;
+        let request = answer_request(&world, session, self.visitor);
+        let request = request.ok_or(TalkError::CharacterLeft)?;
+
+        let state = self.service.store().session_state(session.id).await?;
+        let task = task(state.ok_or(TalkError::UnknownRoom)?.stops);
+        // Notify the session first: a scripted answer would otherwise arrive before the notice.
+        parts.notify_begun(session.id, line, Some(&task)).await;
+        Ok(parts.ask(&request, EventId(self.id), line, task).await?)
+    }
+}
+
+#[async_trait]
+impl TalkTables for ChatTables<'_> {
+    /// Nothing is read, because the store copies the lines itself.
+    type Copies = ();
+
+    async fn talk(&self) -> Result<Room, TalkError> {
+        Ok(self.service.as_talk(&self.session, self.visitor))
+    }
+
+    async fn line(&self, id: MessageId) -> PortResult<Option<RoomLine>> {
+        let line = self
+            .service
+            .store()
+            .session_line(self.session.id, id)
+            .await?;
+        Ok(line.map(|line| RoomLine::of_chat(line, self.session.owner)))
+    }
+
+    async fn heard_after(
+        &self,
+        _: SeatNumber,
+        order: u32,
+        limit: u32,
+    ) -> PortResult<Vec<RoomLine>> {
+        self.lines(order, limit).await
+    }
+
+    async fn heard_before(
+        &self,
+        _: SeatNumber,
+        order: u32,
+        limit: u32,
+    ) -> PortResult<Vec<RoomLine>> {
+        let earlier = order.saturating_sub(1);
+        let count = earlier.min(limit);
+        self.lines(earlier - count, count).await
+    }
+
+    fn seat_called(&self, _: &Room, _: &str) -> Result<SeatNumber, TalkError> {
+        let why = "a chat has one character: leave out whom you address";
+        Err(TalkError::Impossible(why))
+    }
+
+    async fn is_being_answered(&self, _: &Room, line: &RoomLine) -> PortResult<bool> {
+        let state = self.service.store().session_state(self.session.id).await?;
+        Ok(
+            state
+                .is_some_and(|state| state.lines == line.order && state.stopped_after < line.order),
+        )
+    }
+
+    async fn answer(&self, line: &RoomLine) -> Result<(), TalkError> {
+        self.ask(line.id, |stops| AnswerTask::Retry { stops }).await
+    }
+
+    async fn rewrite(
+        &self,
+        line: &RoomLine,
+        task: ChatTask,
+        instruction: Option<String>,
+    ) -> Result<(), TalkError> {
+        let revision = line.changes.revision;
+        let task = |stops| match task {
+            ChatTask::Continue => AnswerTask::Continue { revision, stops },
+            _ => AnswerTask::Regenerate {
+                revision,
+                stops,
+                instruction,
+            },
+        };
+        self.ask(line.id, task).await
+    }
+
+    async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), TalkError> {
+        let after = further.last.order;
+        let task = |stops| AnswerTask::GoOn { after, stops };
+        self.ask(further.asked, task).await
+    }
+
+    async fn stop(&self) -> Result<(), TalkError> {
+        let service = self.service;
+        let session = self.session.id;
+        service.store().stop_session(session).await?;
+        let stopped = AnswerState::Stopped;
+        service.parts.notify_status(session, stopped, false).await;
+        Ok(())
+    }
+
+    async fn edit(&self, line: &RoomLine, edit: &LineEdit) -> Result<Option<RoomLine>, TalkError> {
+        let parts = &self.service.parts;
+        let session = &self.session;
+        let before = SessionLine::from(line.clone());
+        let edited = before.edited(edit).ok_or(TalkError::UnknownLine(line.id))?;
+        if !parts.replace(session.id, &before, edit, &edited).await? {
+            return Ok(None);
+        }
+        Ok(Some(RoomLine::of_chat(edited, session.owner)))
+    }
+
+    async fn copies(&self, talk: &Room, last: &RoomLine) -> Result<((), u64), TalkError> {
+        let bytes = self
+            .service
+            .store()
+            .branch_bytes(talk.id, last.order)
+            .await?;
+        Ok(((), bytes))
+    }
+
+    async fn branch(
+        &self,
+        talk: &Room,
+        last: &RoomLine,
+        (): (),
+    ) -> Result<Option<ConversationId>, TalkError> {
+        let store = self.service.store();
+        let branch = SessionBranch {
+            id: ConversationId(self.id),
+            source: talk.id,
+            last: last.clone().into(),
+            now: self.service.parts.runner.clock().now(),
+        };
+        store.branch_session(&branch).await?;
+
+        let session = store.session(branch.id).await?;
+        let branched = ChatTables {
+            session: session.ok_or(TalkError::UnknownRoom)?,
+            id: EventId::derive(self.id, "branched").0,
+            ..*self
+        };
+
+        // Drop a title that came from a line the branch doesn't have: deleting that line would never find this copy.
+        if is_titled_by_a_line(&**store, &self.session, last.order).await? {
+            let untitled = TalkChange {
+                title: Some(String::new()),
+                ..TalkChange::default()
+            };
+            store
+                .change_session(branch.id, talk.owner, &untitled)
+                .await?;
+        }
+
+        if last.role == SpeakerRole::User {
+            branched.answer(last).await?;
+        }
+        Ok(Some(branch.id))
+    }
+}

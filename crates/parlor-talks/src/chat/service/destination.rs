@@ -1,0 +1,97 @@
+//! Stores a person's line in a chat, together with the event that asks for its answer.
+
+use super::ChatService;
+use crate::chat::events::AnswerRequest;
+use crate::chat::writer::STORE_OUTAGE_MAX;
+use crate::talk::accept::{AcceptedLine, LineDestination, LineReceipt};
+use crate::talk::typed;
+use async_trait::async_trait;
+use parlor_model::room::{PERSON_SEAT, RoomLine};
+use parlor_model::session::title_of;
+use parlor_model::{EventId, Session, SpeakerRole};
+use parlor_ports::PortResult;
+use parlor_ports::chat::Visitor;
+use parlor_ports::sessions::{AppendResult, NewLine};
+use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_workers::step::root_span::RootSpan;
+use std::time::Duration;
+
+pub(super) struct ChatDestination<'a> {
+    pub(super) service: &'a ChatService,
+    pub(super) session: &'a Session,
+    pub(super) visitor: &'a Visitor,
+    pub(super) request: AnswerRequest<'a>,
+}
+
+impl ChatDestination<'_> {
+    fn new_line(&self, line: AcceptedLine) -> NewLine {
+        let AcceptedLine {
+            id,
+            text,
+            marked,
+            plot,
+        } = line;
+        let parts = &self.service.parts;
+        let at = parts.runner.clock().now();
+        let row = self
+            .request
+            .row(EventId::derive(id.0, "wrote"), (id, text.clone()), None, at);
+
+        NewLine {
+            session: self.session.id,
+            id,
+            role: SpeakerRole::User,
+            title: Some(title_of(&text)).filter(|title| !title.is_empty() && marked.care.is_none()),
+            care: marked.care,
+            in_story: marked.in_story,
+            plot,
+            text,
+            fallback: false,
+            is_cut_off: false,
+            at,
+            event: Some(parts.relay.reserved(row)),
+        }
+    }
+}
+
+#[async_trait]
+impl LineDestination for ChatDestination<'_> {
+    const OUTAGE_MAX: Duration = STORE_OUTAGE_MAX;
+
+    fn with_names(&self, text: String) -> TalkResult<String> {
+        let talk = self.service.as_talk(self.session, self.visitor);
+        typed::filled(&talk, text, PERSON_SEAT, &[])
+    }
+
+    async fn drop_title_from(&self, lines: &[String]) -> PortResult<()> {
+        self.service.parts.drop_title(self.session.id, lines).await
+    }
+
+    async fn store(&self, line: AcceptedLine) -> TalkResult<LineReceipt> {
+        let session = self.session;
+        let runner = &self.service.parts.runner;
+        let line = self.new_line(line);
+        let span = RootSpan::begin(runner);
+        let traced_event = span
+            .wants(session.id.0)
+            .then(|| line.event.clone())
+            .flatten();
+
+        let (said, is_new) = match self.service.writer.write(line).await? {
+            AppendResult::Added(said, _) => (said, true),
+            AppendResult::Duplicate(said) => (said, false),
+            AppendResult::NoSession => return Err(TalkError::UnknownSession(session.id)),
+        };
+
+        if let Some(event) = traced_event {
+            span.said(session.id, said.id, &session.world, event);
+        }
+        runner
+            .activity
+            .session_line(session.id, &session.character, &said, "stored a line");
+        Ok(LineReceipt {
+            line: RoomLine::of_chat(said, session.owner),
+            is_new,
+        })
+    }
+}

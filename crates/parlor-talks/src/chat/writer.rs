@@ -1,0 +1,303 @@
+//! Writes people's lines in natural batches, then notifies everyone in the session, the cache and the responder.
+
+use super::parts::ChatParts;
+use futures::future::join_all;
+use parlor_model::{ConversationId, OutboxRow, SessionLine};
+use parlor_ports::cache::SessionHolder;
+use parlor_ports::chat::SessionPush;
+use parlor_ports::sessions::{AppendResult, NewLine};
+use parlor_ports::{PortError, PortResult};
+use parlor_runtime::retry::Backoff;
+use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::{Semaphore, mpsc, oneshot};
+use tokio::task::JoinError;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio_util::task::TaskTracker;
+use uuid::Uuid;
+
+/// Most lines waiting to be written; further writers block.
+const WAITING_MAX: usize = 1_024;
+/// How long a line waits for earlier transactions to end, so that it is written together with the lines that arrive
+/// meanwhile. Three lines cost PostgreSQL little more than one, and under load the CPU is the bottleneck.
+const GATHER_MAX: Duration = Duration::from_millis(2);
+/// Most concurrent transactions. One that waits long for the disk or the CPU does not hold up the next speaker, and
+/// the database can confirm several commits at once.
+const WRITING_MAX: u32 = 3;
+/// Minimum time between the starts of two rounds of notifications. A durable broker needs the disk for each round,
+/// and so do the lines of people who are waiting for their echo.
+const NOTIFY_INTERVAL: Duration = Duration::from_millis(16);
+/// Lines written in one transaction.
+const BATCH_MAX: usize = 256;
+/// Most written batches waiting for their notifications to be sent.
+const PENDING_BATCHES_MAX: usize = 32;
+/// How long an unavailable store is retried before the person gets an error.
+pub(super) const STORE_OUTAGE_MAX: Duration = Duration::from_secs(3);
+/// Limits on batches waiting to be sent to the responder, and on lines retried while the bus is unavailable. The
+/// excess waits in the outbox.
+const UNSENT_MAX: usize = 1_024;
+const RETRY_ROWS_MAX: usize = 10_000;
+/// Delay before retrying lines that the bus did not accept.
+const RETRY_AFTER: Duration = Duration::from_millis(100);
+
+type WriteReply = oneshot::Sender<PortResult<AppendResult>>;
+
+/// Submits lines to the writer. Cheap to clone.
+#[derive(Clone)]
+pub(super) struct WriterHandle(mpsc::Sender<(NewLine, WriteReply)>);
+
+impl WriterHandle {
+    /// Writes a line; it is on disk when this returns.
+    pub(super) async fn write(&self, line: NewLine) -> PortResult<AppendResult> {
+        let ended = || PortError::retryable("a line can't be written", "the chat is shutting down");
+        let (reply, answer) = oneshot::channel();
+        let sent = self.0.send((line, reply)).await;
+        sent.map_err(|_| ended())?;
+        answer.await.map_err(|_| ended())?
+    }
+}
+
+/// The service behind the writer.
+pub(super) struct MessageWriter {
+    parts: ChatParts,
+    waiting: mpsc::Receiver<(NewLine, WriteReply)>,
+}
+
+impl MessageWriter {
+    pub(super) fn new(parts: ChatParts) -> (Self, WriterHandle) {
+        let (writer, waiting) = mpsc::channel(WAITING_MAX);
+        (Self { parts, waiting }, WriterHandle(writer))
+    }
+
+    /// Runs until the last handle is dropped.
+    ///
+    /// # Errors
+    /// Fails if the task that sends notifications has died.
+    pub(super) async fn run(mut self) -> PortResult<()> {
+        let (written, pending) = mpsc::channel(PENDING_BATCHES_MAX);
+        let notifier = tokio::spawn(notify(self.parts.clone(), pending));
+
+        let writing = TaskTracker::new();
+        let permits = Arc::new(Semaphore::new(WRITING_MAX as usize));
+        while !written.is_closed() {
+            let Some(first) = self.waiting.recv().await else {
+                break;
+            };
+
+            // All permits are free when no transaction is under way.
+            drop(timeout(GATHER_MAX, permits.acquire_many(WRITING_MAX)).await);
+            let Ok(permit) = permits.clone().acquire_owned().await else {
+                break;
+            };
+            let more = std::iter::from_fn(|| self.waiting.try_recv().ok());
+            let batch = std::iter::once(first).chain(more).take(BATCH_MAX).collect();
+
+            let parts = self.parts.clone();
+            let written = written.clone();
+            writing.spawn(async move {
+                let appended = write(&parts, batch).await;
+                if !appended.is_empty() {
+                    // Fails if the notification task has ended, in which case the service ends too.
+                    let _ = written.send(appended).await;
+                }
+                drop(permit);
+            });
+        }
+
+        writing.close();
+        writing.wait().await;
+        drop(written);
+        let ended = notifier.await.flatten();
+        ended.map_err(|error| PortError::terminal("can't announce new lines", error))
+    }
+}
+
+/// Writes a batch and notifies the sessions' members in this process.
+async fn write(
+    parts: &ChatParts,
+    batch: Vec<(NewLine, WriteReply)>,
+) -> Vec<(ConversationId, AppendResult)> {
+    let (lines, replies): (Vec<_>, Vec<_>) = batch.into_iter().unzip();
+    let sessions: Vec<_> = lines.iter().map(|line| line.session).collect();
+    let appended = match append(parts, lines).await {
+        Ok(appended) => appended,
+        Err(error) => {
+            for reply in replies {
+                let _ = reply.send(Err(error.clone()));
+            }
+            return Vec::new();
+        }
+    };
+
+    let appended: Vec<_> = sessions.into_iter().zip(appended).collect();
+    for ((session, appended), reply) in appended.iter().zip(replies) {
+        // The person may have disconnected.
+        let _ = reply.send(Ok(appended.clone()));
+        if let Some(line) = appended.line() {
+            // Listeners that already have the line don't get it again.
+            let push = SessionPush::Line(*session, line.clone());
+            parts.hub.publish(&push);
+        }
+        if let AppendResult::Added(_, Some(_)) = appended {
+            parts.hub.typing(*session);
+        }
+    }
+    appended
+}
+
+/// Appends lines, retrying for a while if the store does not answer. A line that a retry finds already stored was
+/// added by the unanswered call, so nobody has been notified of it and it counts as new.
+async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<AppendResult>> {
+    let store = parts.runner.store();
+    let began = Instant::now();
+    let mut error = match store.append_lines(lines.clone()).await {
+        Ok(appended) => return Ok(appended),
+        Err(error) => error,
+    };
+
+    let mut backoff = Backoff::new(Uuid::nil());
+    while error.is_retryable() && began.elapsed() < STORE_OUTAGE_MAX {
+        backoff.wait("append").await;
+        match store.append_lines(lines.clone()).await {
+            Ok(appended) => {
+                let as_added = |(new, appended): (&NewLine, _)| match appended {
+                    AppendResult::Duplicate(line) => {
+                        let row = new.event_row(line.order);
+                        AppendResult::Added(line, row)
+                    }
+                    other => other,
+                };
+                return Ok(lines.iter().zip(appended).map(as_added).collect());
+            }
+            Err(again) => error = again,
+        }
+    }
+    Err(error)
+}
+
+/// Updates the cache, then notifies the responder and the other processes that hold the sessions. Everything written
+/// in the meantime is sent together: a broker accepts many lines about as fast as one.
+async fn notify(
+    parts: ChatParts,
+    mut pending: mpsc::Receiver<Vec<(ConversationId, AppendResult)>>,
+) -> Result<(), JoinError> {
+    let (written, unsent) = mpsc::channel(UNSENT_MAX);
+    let sending = tokio::spawn(send(parts.clone(), unsent));
+    let mut batches = Vec::with_capacity(PENDING_BATCHES_MAX);
+    let mut not_before = Instant::now();
+    while !written.is_closed() {
+        sleep_until(not_before).await;
+        if pending.recv_many(&mut batches, PENDING_BATCHES_MAX).await == 0 {
+            break;
+        }
+        not_before = Instant::now() + NOTIFY_INTERVAL;
+
+        let mut rows = Vec::new();
+        let mut lines: BTreeMap<ConversationId, Vec<SessionLine>> = BTreeMap::new();
+        for (session, appended) in batches.drain(..).flatten() {
+            if let AppendResult::Added(line, row) = appended {
+                rows.extend(row);
+                lines.entry(session).or_default().push(line);
+            }
+        }
+
+        let holders = cache_lines(&parts, &lines).await;
+        if parts.runner.outbox_is_the_durability() {
+            tokio::join!(
+                parts.relay.send(rows),
+                push_to_holders(&parts, lines, holders)
+            );
+        } else {
+            // People's lines never wait for an unavailable bus: rows that don't fit here are still in the outbox.
+            let _ = written.try_send(parts.relay.local().take_own(rows));
+            push_to_holders(&parts, lines, holders).await;
+        }
+    }
+    drop(written);
+    sending.await
+}
+
+/// Sends lines to the responder in order: lines that the bus did not accept are retried before later ones. Lines
+/// still unsent at shutdown are in the outbox.
+async fn send(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
+    let mut rows = Vec::new();
+    loop {
+        if rows.is_empty() {
+            let Some(written) = unsent.recv().await else {
+                return;
+            };
+            rows = written;
+            continue;
+        }
+
+        while rows.len() < RETRY_ROWS_MAX
+            && let Ok(written) = unsent.try_recv()
+        {
+            rows.extend(written);
+        }
+
+        let mut results = parts.relay.send_unwritten(rows.clone()).await.into_iter();
+        let mut sent = Vec::with_capacity(rows.len());
+        let mut refused = None;
+        rows.retain(|row| match results.next() {
+            Some(Ok(())) => {
+                sent.push(row.envelope.id);
+                false
+            }
+            Some(Err(error)) => {
+                let is_retryable = error.is_retryable();
+                refused = Some(error);
+                is_retryable
+            }
+            None => false,
+        });
+        parts.runner.sent(sent);
+
+        if let Some(error) = refused {
+            tracing::warn!(lines = rows.len(), %error, "lines not sent to the responder yet; they are in the outbox");
+            if unsent.is_closed() {
+                return;
+            }
+            sleep(RETRY_AFTER).await;
+        }
+    }
+}
+
+/// Adds lines to the cache and concurrently asks it which processes hold each session, so both answers cost one
+/// wake-up. Without a cache the responder reads the store, as does any process that is not notified.
+pub(super) async fn cache_lines(
+    parts: &ChatParts,
+    lines: &BTreeMap<ConversationId, Vec<SessionLine>>,
+) -> Vec<Vec<SessionHolder>> {
+    let sessions: Vec<_> = lines.keys().copied().collect();
+    let (_, holders) = tokio::join!(parts.cache.add_lines(lines), parts.cache.holders(&sessions));
+    holders.unwrap_or_default()
+}
+
+/// Pushes lines to every process that has someone in their session. `holders` lists the processes of each session,
+/// in the order of `lines`.
+pub(super) async fn push_to_holders(
+    parts: &ChatParts,
+    lines: BTreeMap<ConversationId, Vec<SessionLine>>,
+    holders: Vec<Vec<SessionHolder>>,
+) {
+    let mut push: HashMap<_, Vec<SessionPush>> = HashMap::new();
+    for ((session, lines), holders) in lines.into_iter().zip(holders) {
+        for holder in holders {
+            let of_holder = push.entry(holder).or_default();
+            of_holder.extend(
+                lines
+                    .iter()
+                    .map(|line| SessionPush::Line(session, line.clone())),
+            );
+        }
+    }
+
+    let pushes = push.into_iter().map(|(holder, push)| async move {
+        if let Err(error) = parts.courier.hand(&holder, push).await {
+            tracing::debug!(%error, address = %holder.address, "can't push lines to a process");
+        }
+    });
+    join_all(pushes).await;
+}

@@ -1,0 +1,219 @@
+//! Characters that answer any caller, outside of any conversation: the request brings the history, and nothing is
+//! stored.
+//!
+//! The character knows what it would know in a step: its persona and lorebook, the lines in the request, and what it
+//! recalls of lines it said, heard or overheard. There is no queue: if every slot is taken, the caller gets a busy
+//! error.
+
+mod client_answer;
+
+use crate::talk::answer::{Answerer, AudibleLine, HeardTalk, PreparedAnswer};
+use crate::talk::parts::TalkParts;
+use async_trait::async_trait;
+use parlor_model::likeness::{NamesInTalk, look_alike};
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::PERSON_SEAT;
+use parlor_model::{Character, ConversationId, Crisis, Dice, Name, Prompt, Purpose, Slug};
+use parlor_ports::completion::{
+    CharacterAnswer, CharacterCompletion, CompletionError, CompletionListener, CompletionRequest,
+    HistoryLine, HistorySpeaker,
+};
+use parlor_ports::dialect::PersonaOverflow;
+use std::collections::HashMap;
+use std::sync::Arc;
+use tokio::sync::Semaphore;
+use uuid::Uuid;
+
+/// Maximum number of participants named to the character.
+const PARTICIPANTS_MAX: usize = 16;
+
+/// Lets characters answer any caller.
+pub struct CompletionService {
+    parts: Arc<TalkParts>,
+    answerer: Answerer,
+    slots: Semaphore,
+}
+
+impl CompletionService {
+    /// Answers at most `at_once_max` requests at a time.
+    pub fn new(parts: Arc<TalkParts>, at_once_max: usize) -> Self {
+        Self {
+            answerer: Answerer::new(parts.clone()),
+            parts,
+            slots: Semaphore::new(at_once_max.clamp(1, Semaphore::MAX_PERMITS)),
+        }
+    }
+
+    async fn prepare(
+        &self,
+        request: &CompletionRequest,
+    ) -> Result<PreparedAnswer, CompletionError> {
+        let unknown =
+            || CompletionError::UnknownCharacter(request.world.clone(), request.character.clone());
+        let runtime = self.parts.runtime(&request.world).ok_or_else(unknown)?;
+        let world = runtime.engine.world();
+        let me = world.character(&request.character).ok_or_else(unknown)?;
+
+        let cast = std::slice::from_ref(me);
+        let chosen = request.client.as_ref().and_then(|client| client.is_story);
+        let is_story = world.is_story_with(cast, chosen);
+        let talk = heard_talk(request, me, is_story);
+        let dice = match request.seed {
+            Some(seed) => Dice::new(seed, talk.id.0),
+            None => Dice::new(runtime.engine.seed(), request.id),
+        };
+
+        let mut prompt = self.answerer.prompt(world, &talk, dice).await?;
+        prompt.note = request.note.clone();
+        prompt.payer = request.payer;
+        let chat = prompt.chat.get_or_insert_default();
+        chat.is_story = is_story;
+        chat.sampling = request.sampling;
+        chat.client = request.client.clone();
+        if me.card.is_some() {
+            self.answerer.add_zone(chat, request.payer).await?;
+        }
+
+        let may_confide = world.may_confide_in(cast);
+        let danger = self
+            .answerer
+            .check_for_danger(&runtime, &talk, &mut prompt, may_confide, None)
+            .await;
+
+        self.answerer
+            .add_facts_for_client(world, &talk, &mut prompt)
+            .await;
+        prompt.add_card();
+        let mut prepared = PreparedAnswer::new(runtime.clone(), prompt);
+        prepared.danger = danger;
+        Ok(prepared)
+    }
+}
+
+#[async_trait]
+impl CharacterCompletion for CompletionService {
+    async fn answer(
+        &self,
+        request: CompletionRequest,
+        listener: CompletionListener,
+    ) -> Result<CharacterAnswer, CompletionError> {
+        let slot = self.slots.try_acquire();
+        let _slot = slot.map_err(|_| CompletionError::Busy)?;
+        let prepared = self.prepare(&request).await?;
+        client_answer::answer(&prepared, listener.pieces).await
+    }
+
+    async fn persona_overflow(
+        &self,
+        world: &Slug,
+        character: Arc<Character>,
+    ) -> Option<PersonaOverflow> {
+        let runtime = self.parts.runtime(world)?;
+        let mut prompt = Prompt::new(character, Purpose::Reply, Dice::new(0, Uuid::nil()));
+        prompt.to = vec![NAMELESS.into()];
+        prompt.crisis = Crisis::Unspoken;
+        prompt.chat = Some(Box::default());
+        prompt.add_card();
+        let prepared = PreparedAnswer::new(runtime, prompt);
+        prepared.model()?.persona_overflow(&prepared.prompt).await
+    }
+}
+
+/// Presents a request's lines as a talk. There are no seats, so everybody but the character is treated with the same
+/// care as the requester.
+fn heard_talk<'a>(
+    request: &'a CompletionRequest,
+    me: &'a Arc<Character>,
+    is_story: bool,
+) -> HeardTalk<'a> {
+    // A person with the character's own name would be mistaken for it.
+    let is_another = |name: &&str| !look_alike(name, &me.name);
+    let person = request.person.as_deref().filter(is_another);
+    let person = person.unwrap_or(NAMELESS);
+    let speakers = speakers(request, me, person);
+
+    let is_dismissed = request
+        .client
+        .as_ref()
+        .is_some_and(|client| client.is_false_alarm);
+    let dismissed = if is_dismissed {
+        answered_lines(&request.lines)
+    } else {
+        0
+    };
+
+    let heard = |(place, line): (usize, &'a HistoryLine)| {
+        let is_own = line.by == HistorySpeaker::Character;
+        AudibleLine {
+            from: match &line.by {
+                HistorySpeaker::Character => me.name.clone(),
+                HistorySpeaker::Person(Some(name)) => speakers[name.as_str()].clone(),
+                HistorySpeaker::Person(None) => person.into(),
+            },
+            text: &line.text,
+            is_own,
+            person: (!is_own).then_some(PERSON_SEAT),
+            to: &[PERSON_SEAT],
+            is_false_alarm: place < dismissed,
+            is_story,
+            unworded_alarm: None,
+        }
+    };
+    let lines: Vec<_> = request.lines.iter().enumerate().map(heard).collect();
+
+    let mut present = vec![person.into(), me.name.clone()];
+    for line in &lines {
+        if !present.contains(&line.from) && present.len() < PARTICIPANTS_MAX {
+            present.push(line.from.clone());
+        }
+    }
+
+    HeardTalk {
+        id: conversation_id(request, person),
+        me,
+        to: person.into(),
+        to_seat: PERSON_SEAT,
+        present,
+        lines,
+        care: None,
+    }
+}
+
+/// How many lines at the start had been answered before the person last spoke.
+fn answered_lines(lines: &[HistoryLine]) -> usize {
+    let is_own = |line: &HistoryLine| line.by == HistorySpeaker::Character;
+    let last_of_person = lines.iter().rposition(|line| !is_own(line)).unwrap_or(0);
+    lines[..last_of_person]
+        .iter()
+        .rposition(is_own)
+        .unwrap_or(0)
+}
+
+/// Assigns names to the speakers of a request, so that none can be mistaken for the character or another speaker.
+fn speakers<'a>(
+    request: &'a CompletionRequest,
+    me: &Character,
+    person: &'a str,
+) -> HashMap<&'a str, Name> {
+    let asking = request.person.as_deref().into_iter().chain([person]);
+    let mut speakers: HashMap<_, _> = asking.map(|name| (name, Name::from(person))).collect();
+    let mut taken = None;
+    for line in &request.lines {
+        if let HistorySpeaker::Person(Some(name)) = &line.by {
+            speakers.entry(name.as_str()).or_insert_with(|| {
+                let first = || NamesInTalk::of([me.name.as_str(), person]);
+                taken.get_or_insert_with(first).take(name)
+            });
+        }
+    }
+    speakers
+}
+
+/// The same id for every request of one chat, so that a card's per-conversation picks stay stable.
+fn conversation_id(request: &CompletionRequest, person: &str) -> ConversationId {
+    let world = &request.world;
+    let character = &request.character;
+    let first = request.lines.first().map_or("", |line| line.text.as_str());
+    let chat = format!("{world}/{character}\n{person}\n{first}");
+    ConversationId::derive(Uuid::nil(), &chat)
+}

@@ -1,0 +1,158 @@
+//! Creates a branch: a member's own room with copies of the lines that they heard.
+
+use super::local::LocalRoom;
+use super::{RoomHost, rules};
+use crate::talk::quota::BRANCH_BYTES_MAX;
+use parlor_engine::rooms::RoomRules;
+use parlor_model::LineChanges;
+use parlor_model::branch::BRANCH_BYTES_PER_LINE;
+use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState, SeatNumber};
+use parlor_model::{ConversationId, MessageId};
+use parlor_ports::PortResult;
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
+use parlor_ports::talk::error::TalkError;
+use uuid::Uuid;
+
+/// A person's own room with the same characters as another.
+pub(super) struct NewBranch {
+    pub(super) id: ConversationId,
+    pub(super) owner: Uuid,
+    /// The lines that they heard in the source room.
+    pub(super) lines: Vec<RoomLine>,
+    /// The line at which they branch off. If it is theirs, it is answered.
+    pub(super) last: MessageId,
+}
+
+impl RoomHost {
+    /// Creates a branch from lines that were read when the room's state was `seen`. Returns `None` if its history has
+    /// changed since.
+    ///
+    /// The branch is committed under the revision of its source. It therefore contains nothing that was taken back
+    /// meanwhile, and a concurrent attempt to take something back is retried and then finds the branch.
+    pub(super) async fn branch(
+        &self,
+        local: &LocalRoom,
+        seen: &Room,
+        new: NewBranch,
+    ) -> Result<Option<ConversationId>, TalkError> {
+        let locked = local.lock().await;
+        locked.refresh().await?;
+        let mut source = Room::clone(&*local.room()?);
+        if !has_same_past(&source, seen) {
+            return Ok(None);
+        }
+
+        let branch = RoomCommit {
+            room: self.branch_of(&source, &new)?,
+            lines: new.lines,
+        };
+        source.revision += 1;
+        let source = RoomCommit {
+            room: source,
+            lines: Vec::new(),
+        };
+        let is_made = self.store().commit_rooms(vec![source, branch]).await?;
+        Ok(is_made.then_some(new.id))
+    }
+
+    /// The lines that a seat heard up to the order `through`, and their size. Reading stops once they are too large for
+    /// a branch.
+    pub(super) async fn copies(
+        &self,
+        room: ConversationId,
+        seat: SeatNumber,
+        through: u32,
+    ) -> PortResult<(Vec<RoomLine>, u64)> {
+        let mut filter = RoomLineFilter {
+            heard_by: Some(seat),
+            before: through + 1,
+            ..RoomLineFilter::first(room, PIECE_LINES).in_pieces()
+        };
+        let mut copies = Vec::new();
+        let mut bytes = 0;
+
+        while filter.after < through && bytes <= BRANCH_BYTES_MAX {
+            let piece = self.store().room_lines(filter).await?;
+            filter.after = piece.last().map_or(through, |line| line.order);
+            for line in piece.into_iter().filter(|line| !line.changes.deleted) {
+                let texts = line.changes.versions.iter().chain([&line.text]);
+                bytes += texts.map(|text| text.len() as u64).sum::<u64>()
+                    + u64::from(BRANCH_BYTES_PER_LINE);
+                copies.push(RoomLine {
+                    changes: LineChanges {
+                        revision: 0,
+                        ..line.changes
+                    },
+                    ..line
+                });
+            }
+        }
+        Ok((copies, bytes))
+    }
+
+    /// Builds the branch's room. Other people keep their names in it, but count as never having had a seat.
+    fn branch_of(&self, source: &Room, new: &NewBranch) -> Result<Room, TalkError> {
+        let seat = source.seat_of(new.owner).ok_or(TalkError::UnknownRoom)?;
+        let copied = new.lines.last().filter(|line| line.id == new.last);
+        let last = copied.ok_or(TalkError::UnknownLine(new.last))?;
+
+        let now = self.parts.clock().now();
+        let lineage = source.lineage().branch(new.id, last.at, now);
+        let mut before = source.state.clone();
+        before.personas.retain(|of, _| *of == seat);
+        let mut room = Room {
+            id: new.id,
+            owner: new.owner,
+            revision: 1,
+            created_at: lineage.created_at,
+            updated_at: lineage.created_at,
+            state: RoomState {
+                title: before.title,
+                titled_by: source.title_giver(),
+                branched_from: lineage.branched_from,
+                options: source.options_for(new.owner),
+                personas: before.personas,
+                confided_through: before.confided_through.min(last.order),
+                confided_answer: before.confided_answer,
+                place: before.place,
+                topic: before.topic,
+                joined_in: before.joined_in,
+                seats: before.seats,
+                lines: last.order,
+                gentle_until: before.gentle_until,
+                ..RoomState::default()
+            },
+            ..source.clone()
+        };
+
+        for member in &mut room.members {
+            member.hosts.clear();
+            member.known_as.clear();
+            member.had_seat = false;
+            if member.seat == seat {
+                member.standing = MemberStanding::Seated;
+            } else if member.is_person() {
+                member.standing = MemberStanding::Outside;
+            }
+        }
+
+        RoomRules::resume_after(&mut room, last);
+        if last.seat == seat {
+            let runtime = self.runtime(&source.world)?;
+            rules(&runtime)?.answer_again(&mut room, last, self.id);
+        }
+        Ok(room)
+    }
+}
+
+/// Checks that the room's past is still as in `seen`. Returns false if a line or its audience has changed, or an
+/// account has been deleted or handed over with its lines.
+fn has_same_past(room: &Room, seen: &Room) -> bool {
+    let is_kept = |member: &RoomMember| {
+        let now = room.member(member.seat);
+        now.is_some_and(|now| now.account == member.account)
+    };
+    room.state.changes == seen.state.changes
+        && room.state.admissions == seen.state.admissions
+        && seen.members.iter().all(is_kept)
+}

@@ -1,0 +1,49 @@
+//! Check-ins, in which a character writes first in a room. [`crate::check_ins`] decides when and where.
+
+use super::RoomService;
+use parlor_engine::rooms::{FirstLine, RoomRules};
+use parlor_model::{ConversationId, MessageId};
+use parlor_ports::PortResult;
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::talk::error::TalkError;
+
+impl RoomService {
+    /// Gives the character the turn, which this process takes; it is on disk when this returns. Returns false if the
+    /// two no longer sit in this room.
+    pub(crate) async fn write_first(
+        &self,
+        room: ConversationId,
+        of: &Acquaintance,
+        line: MessageId,
+        reason: &str,
+    ) -> PortResult<bool> {
+        let host = &self.0;
+        if host.store().room_line(room, line).await?.is_some() {
+            return Ok(true);
+        }
+
+        // The watcher only tracks pauses for the worlds of rooms that this process already holds.
+        if host.store().is_paused(&of.world).await? {
+            host.paused.lock().insert(of.world.clone());
+        }
+
+        let planned = host.change_afresh(room, |room| {
+            let seats = RoomRules::seats_for_check_in(room, &of.character, of.owner);
+            let (character, person) = seats.ok_or(TalkError::UnknownRoom)?;
+            let first = FirstLine {
+                id: line,
+                character,
+                person,
+                reason: reason.to_owned(),
+                host: host.id,
+            };
+            RoomRules::plan_check_in(room, first, host.parts.clock().now());
+            Ok(())
+        });
+        match planned.await {
+            Ok(_) => Ok(true),
+            Err(TalkError::Port(error)) => Err(error),
+            Err(_) => Ok(false),
+        }
+    }
+}

@@ -1,0 +1,76 @@
+//! Recovers from a lapse: if a connection that the room had assumed lost turns out to be open, it receives what its
+//! person would have heard in the meantime.
+
+use super::RoomHost;
+use super::local::{LocalRoom, LockedRoom};
+use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
+use parlor_engine::rooms::RoomRules;
+use parlor_model::room::{Room, SeatNumber};
+use parlor_ports::talk::connection::TalkSlot;
+use parlor_ports::talk::error::TalkError;
+use std::sync::Arc;
+
+impl RoomHost {
+    pub(super) async fn confirm(self: &Arc<Self>, slot: TalkSlot) -> Result<(), TalkError> {
+        let local = self.local_room(slot.talk).await?;
+        let locked = local.lock().await;
+        let after = self
+            .hub
+            .with(slot.talk, |open| open.listeners.withheld_after(slot));
+        let Some(after) = after.flatten() else {
+            return Ok(());
+        };
+
+        self.admit_to_missed(&local, &locked, slot.seat).await?;
+        let room = local.room()?;
+        let lines = locked.lines_between(after, room.state.lines).await?;
+        let lines = lines.into_iter().map(|line| Arc::new(room.named(line)));
+        let lines: Vec<_> = lines.collect();
+        self.hub
+            .with(slot.talk, |open| open.listeners.release(slot, room, &lines));
+        self.speak_in(&local);
+        Ok(())
+    }
+
+    /// Brings a person back to the table, and adds them to the audience of the lines that their lapse lists.
+    async fn admit_to_missed(
+        &self,
+        local: &LocalRoom,
+        locked: &LockedRoom<'_>,
+        seat: SeatNumber,
+    ) -> Result<(), TalkError> {
+        // Renew this process's lease, or the next process to check would drop the connection again.
+        self.dead_hosts(&[]).await?;
+        locked.refresh().await?;
+
+        let come_back = |room: &mut Room| {
+            local.note_connections(room, self.id);
+            RoomRules::rejoin_turns(room, seat, self.id);
+        };
+        for _ in 0..CHANGE_TRIES_MAX {
+            locked.update(come_back).await?;
+            let seen = local.room()?;
+            let Some(lapse) = seen.lapse(seat, self.id) else {
+                return Ok(());
+            };
+
+            for orders in &lapse.lines {
+                let store = self.store();
+                store.add_to_audience(seen.id, seat, orders.clone()).await?;
+            }
+
+            let finish = |room: &mut Room| {
+                // An edit writes its whole line, and may have restored the old audience.
+                let is_edited = room.state.changes != seen.state.changes;
+                let missed = room.lapse(seat, self.id).map(|current| &current.lines);
+                if !is_edited && missed == Some(&lapse.lines) {
+                    come_back(room);
+                    RoomRules::end_lapse(room, seat, self.id);
+                    room.state.admissions += 1;
+                }
+            };
+            locked.update(finish).await?;
+        }
+        Err(busy())
+    }
+}

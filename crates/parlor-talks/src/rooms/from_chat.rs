@@ -1,0 +1,105 @@
+//! Turns a chat into a room with the same id, lines and orders. Members who join later are not in the audience of its
+//! lines, unless the owner shares the story.
+
+use super::{RoomHost, full, rules};
+use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
+use crate::talk::guests;
+use crate::talk::title::is_titled_by_a_line;
+use parlor_engine::rooms::RoomRules;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::{Room, RoomCharacter, RoomLine};
+use parlor_model::session::title_of;
+use parlor_model::{ConversationId, Name, Session};
+use parlor_ports::PortResult;
+use parlor_ports::chat::Visitor;
+use parlor_ports::room_store::PIECE_LINES;
+use parlor_ports::session_edits::SessionState;
+use parlor_ports::talk::error::TalkError;
+use std::sync::Arc;
+
+impl RoomHost {
+    /// See [`parlor_ports::rooms::RoomApi::make_of_chat`].
+    pub(super) async fn make_of_chat(
+        self: &Arc<Self>,
+        owner: &Visitor,
+        id: ConversationId,
+        newcomer: Option<(RoomCharacter, Name)>,
+    ) -> Result<Arc<Room>, TalkError> {
+        let (chat, _) = self.own_chat(owner, id).await?;
+        self.may_have_another_room(owner.account).await?;
+        if owner.is_guest() {
+            guests::admit(&self.parts, owner.account, &chat.world, None).await?;
+        }
+
+        for _ in 0..CHANGE_TRIES_MAX {
+            let (chat, seen) = self.own_chat(owner, id).await?;
+            let runtime = self.runtime(&chat.world)?;
+            let rules = rules(&runtime)?;
+            let me = runtime.engine.world().character(&chat.character);
+            let me = me.filter(|me| me.is_for(Some(owner.account)));
+            let me = me.ok_or(TalkError::CharacterLeft)?;
+
+            let mut room = Room::of_chat(&chat, me.name.clone(), NAMELESS.into());
+            (room.revision, room.state.lines) = (1, seen.lines);
+            let name = chat.person_name(owner.name.as_deref());
+            seat(rules, &mut room, name, newcomer.clone())?;
+            // A branch's title may come from a line that is gone.
+            if room.state.title.is_empty()
+                || !chat.branched_from.is_empty()
+                || is_titled_by_a_line(&**self.store(), &chat, 0).await?
+            {
+                room.state.title = title_of_characters(&room);
+            }
+
+            let latest = self.latest_lines(&chat, seen).await?;
+            rules.carry_on_chat(&mut room, &latest, seen.stopped_after, self.id);
+            if self.store().chat_to_room(&room, seen).await? {
+                let local = self.local_room(id).await?;
+                self.tell_story(&local, &local.lock().await).await?;
+                self.speak_in(&local);
+                return local.room();
+            }
+        }
+        Err(busy())
+    }
+
+    /// Reads a chat and its counts. The counts are read first, so if a later read misses a change, storing the room
+    /// fails.
+    async fn own_chat(
+        &self,
+        owner: &Visitor,
+        id: ConversationId,
+    ) -> Result<(Session, SessionState), TalkError> {
+        let state = self.store().session_state(id).await?;
+        let chat = self.store().session(id).await?;
+        let chat = chat.filter(|chat| chat.owner == owner.account);
+        chat.zip(state).ok_or(TalkError::UnknownSession(id))
+    }
+
+    async fn latest_lines(&self, chat: &Session, seen: SessionState) -> PortResult<Vec<RoomLine>> {
+        let after = seen.lines.saturating_sub(PIECE_LINES);
+        let lines = self.store().session_lines(chat.id, after, PIECE_LINES);
+        let of_room = |line| RoomLine::of_chat(line, chat.owner);
+        Ok(lines.await?.into_iter().map(of_room).collect())
+    }
+}
+
+/// Names the owner according to the rules of rooms, and seats the newcomer.
+fn seat(
+    rules: &RoomRules,
+    room: &mut Room,
+    owner_name: Option<&str>,
+    newcomer: Option<(RoomCharacter, Name)>,
+) -> Result<(), TalkError> {
+    if let Some((character, name)) = newcomer {
+        rules.seat_character(room, character, &name).map_err(full)?;
+    }
+    let seated = rules.seat_person(room, room.owner, owner_name);
+    seated.map(drop).map_err(full)
+}
+
+fn title_of_characters(room: &Room) -> String {
+    let characters = room.seated().filter(|member| !member.is_person());
+    let names = Vec::from_iter(characters.map(|member| member.name.as_str()));
+    title_of(&names.join(", "))
+}

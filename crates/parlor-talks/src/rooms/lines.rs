@@ -1,0 +1,210 @@
+//! Gives commands access to the tables of rooms. Work for a character is stored with the room as a turn.
+
+use super::branch::NewBranch;
+use super::local::LocalRoom;
+use super::service::find_seat;
+use super::{RoomHost, impossible, rules};
+use crate::talk::commands::{CommandRun, FurtherLine, NEAR_LINES, TalkTables, cause_of};
+use async_trait::async_trait;
+use parlor_engine::rooms::{RoomRules, TurnRequest};
+use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId, SessionLine};
+use parlor_ports::PortResult;
+use parlor_ports::chat::Visitor;
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use parlor_ports::talk::error::TalkError;
+use std::sync::Arc;
+use uuid::Uuid;
+
+impl RoomHost {
+    pub(super) async fn run_command(
+        self: &Arc<Self>,
+        visitor: &Visitor,
+        room: ConversationId,
+        id: Uuid,
+        command: TalkCommand,
+    ) -> Result<TalkOutcome, TalkError> {
+        let tables = RoomTables {
+            host: self,
+            local: self.local_room(room).await?,
+            account: visitor.account,
+            id,
+        };
+        let run = CommandRun {
+            tables,
+            parts: &self.parts,
+            quota: &self.quota,
+            visitor,
+            id,
+        };
+        run.carry_out(command).await
+    }
+}
+
+struct RoomTables<'a> {
+    host: &'a Arc<RoomHost>,
+    local: Arc<LocalRoom>,
+    account: Uuid,
+    /// The id of whatever the command creates.
+    id: Uuid,
+}
+
+impl RoomTables<'_> {
+    /// Changes the pending turns on behalf of the person, and starts those that are assigned to this process.
+    async fn plan(
+        &self,
+        plan: impl Fn(&mut Room, TurnRequest) + Send + Sync,
+    ) -> Result<(), TalkError> {
+        let locked = self.local.lock().await;
+        let planned = locked.change(|room| {
+            let request = TurnRequest {
+                asker: room.seat_of(self.account).ok_or(TalkError::UnknownRoom)?,
+                host: self.host.id,
+            };
+            plan(room, request);
+            Ok(None)
+        });
+        planned.await?;
+        self.host.speak_in(&self.local);
+        Ok(())
+    }
+}
+
+#[async_trait]
+impl TalkTables for RoomTables<'_> {
+    type Copies = Vec<RoomLine>;
+
+    async fn talk(&self) -> Result<Room, TalkError> {
+        self.local.lock().await.refresh().await?;
+        Ok(Room::clone(&*self.local.room()?))
+    }
+
+    async fn line(&self, id: MessageId) -> PortResult<Option<RoomLine>> {
+        self.host.store().room_line(self.local.id, id).await
+    }
+
+    async fn heard_after(
+        &self,
+        seat: SeatNumber,
+        order: u32,
+        limit: u32,
+    ) -> PortResult<Vec<RoomLine>> {
+        let filter = RoomLineFilter {
+            heard_by: Some(seat),
+            after: order,
+            ..RoomLineFilter::first(self.local.id, limit)
+        };
+        self.host.store().room_lines(filter).await
+    }
+
+    async fn heard_before(
+        &self,
+        seat: SeatNumber,
+        order: u32,
+        limit: u32,
+    ) -> PortResult<Vec<RoomLine>> {
+        let filter = RoomLineFilter {
+            before: order,
+            ..RoomLineFilter::latest_of(self.local.id, seat, limit)
+        };
+        self.host.store().room_lines(filter).await
+    }
+
+    fn seat_called(&self, talk: &Room, who: &str) -> Result<SeatNumber, TalkError> {
+        find_seat(rules(&*self.host.runtime(&talk.world)?)?, talk, who)
+    }
+
+    async fn is_being_answered(&self, talk: &Room, line: &RoomLine) -> PortResult<bool> {
+        Ok(RoomRules::is_being_answered(talk, line))
+    }
+
+    async fn answer(&self, line: &RoomLine) -> Result<(), TalkError> {
+        let runtime = self.host.runtime(&self.local.room()?.world)?;
+        let rules = rules(&runtime)?;
+        self.plan(|room, request| rules.answer_again(room, line, request.host))
+            .await
+    }
+
+    async fn rewrite(
+        &self,
+        line: &RoomLine,
+        task: ChatTask,
+        instruction: Option<String>,
+    ) -> Result<(), TalkError> {
+        let room = self.local.room()?;
+        rules(&*self.host.runtime(&room.world)?)?;
+
+        let earlier;
+        let cause = if task == ChatTask::Continue {
+            line
+        } else {
+            earlier = self.heard_before(line.seat, line.order, NEAR_LINES).await?;
+            let cause = cause_of(&room, line, &earlier);
+            cause.ok_or_else(|| impossible("this line answers nothing: edit it instead"))?
+        };
+        self.plan(|room, request| {
+            RoomRules::rewrite(
+                room,
+                line,
+                cause,
+                task.clone(),
+                instruction.clone(),
+                request,
+            )
+        })
+        .await
+    }
+
+    async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), TalkError> {
+        rules(&*self.host.runtime(&self.local.room()?.world)?)?;
+        let id = SessionLine::answer_id(further.asked);
+        self.plan(|room, request| {
+            RoomRules::go_on(room, id, further.last, further.speaker, request)
+        })
+        .await
+    }
+
+    async fn stop(&self) -> Result<(), TalkError> {
+        self.plan(|room, request| RoomRules::stop(room, request.asker))
+            .await
+    }
+
+    async fn edit(&self, line: &RoomLine, edit: &LineEdit) -> Result<Option<RoomLine>, TalkError> {
+        let locked = self.local.lock().await;
+        if !edit.takes_back() {
+            let change = |room: &mut Room, line: &RoomLine| Ok(RoomRules::edit(room, line, edit));
+            return locked.change_line(line.id, change).await;
+        }
+        let host = self.host;
+        let room = self.local.id;
+        let edited = host.take_back(room, line, edit, self.account).await?;
+        locked.refresh().await?;
+        Ok(edited)
+    }
+
+    async fn copies(
+        &self,
+        talk: &Room,
+        last: &RoomLine,
+    ) -> Result<(Vec<RoomLine>, u64), TalkError> {
+        let seat = talk.seat_of(self.account).ok_or(TalkError::UnknownRoom)?;
+        self.host.check_rooms_of(self.account).await?;
+        Ok(self.host.copies(talk.id, seat, last.order).await?)
+    }
+
+    async fn branch(
+        &self,
+        talk: &Room,
+        last: &RoomLine,
+        lines: Vec<RoomLine>,
+    ) -> Result<Option<ConversationId>, TalkError> {
+        let branch = NewBranch {
+            id: ConversationId(self.id),
+            owner: self.account,
+            lines,
+            last: last.id,
+        };
+        self.host.branch(&self.local, talk, branch).await
+    }
+}

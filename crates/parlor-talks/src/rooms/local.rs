@@ -1,0 +1,224 @@
+//! A room as one process holds it: its latest state, and the only way to change it.
+
+use super::source::RoomHub;
+use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
+use crate::talk::hub::NewListener;
+use crate::talk::parts::TalkParts;
+use parlor_engine::rooms::RoomRules;
+use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::{ConversationId, MessageId};
+use parlor_ports::PortResult;
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::store::Store;
+use parlor_ports::talk::connection::TalkUpdate;
+use parlor_ports::talk::error::TalkError;
+use parlor_ports::worlds::Worlds;
+use std::sync::Arc;
+use tokio::sync::{Mutex, MutexGuard, mpsc, watch};
+use uuid::Uuid;
+
+/// How many of other processes' lines are read per query.
+const READ_AT_ONCE: u32 = 200;
+
+pub(super) struct LocalRoom {
+    pub(super) id: ConversationId,
+    /// This process.
+    host: Uuid,
+    store: Arc<dyn Store>,
+    worlds: Worlds,
+    /// `None` once it is gone.
+    room: watch::Sender<Option<Arc<Room>>>,
+    /// Held from reading the room until all local listeners are notified of the change, so that they get lines in
+    /// order.
+    changing: Mutex<()>,
+    hub: Arc<RoomHub>,
+    /// Held by the task that takes the characters' turns.
+    pub(super) speaking: Arc<Mutex<()>>,
+}
+
+/// The right to change a room in this process.
+pub(super) struct LockedRoom<'a> {
+    local: &'a LocalRoom,
+    _changing: MutexGuard<'a, ()>,
+}
+
+impl LocalRoom {
+    pub(super) fn new(parts: &TalkParts, hub: Arc<RoomHub>, room: Room, host: Uuid) -> Self {
+        Self {
+            id: room.id,
+            host,
+            store: parts.store().clone(),
+            worlds: parts.worlds().clone(),
+            room: watch::Sender::new(Some(Arc::new(room))),
+            changing: Mutex::default(),
+            hub,
+            speaking: Arc::default(),
+        }
+    }
+
+    /// The room as this process knows it.
+    pub(super) fn room(&self) -> Result<Arc<Room>, TalkError> {
+        self.room.borrow().clone().ok_or(TalkError::UnknownRoom)
+    }
+
+    pub(super) fn changes(&self) -> watch::Receiver<Option<Arc<Room>>> {
+        self.room.subscribe()
+    }
+
+    pub(super) async fn lock(&self) -> LockedRoom<'_> {
+        LockedRoom {
+            local: self,
+            _changing: self.changing.lock().await,
+        }
+    }
+
+    pub(super) fn has_listeners(&self) -> bool {
+        self.hub.with(self.id, |_| ()).is_some()
+    }
+
+    /// Records in the room which members are connected to `host`, based on the local listeners.
+    pub(super) fn note_connections(&self, room: &mut Room, host: Uuid) {
+        self.hub.note_in(room, host);
+    }
+
+    /// Sends an update to the local connections of these seats.
+    pub(super) fn send(&self, seats: &[SeatNumber], update: &TalkUpdate) {
+        self.hub
+            .with(self.id, |open| open.listeners.tell(seats, update));
+    }
+}
+
+impl LockedRoom<'_> {
+    /// Subscribes a connection to all further changes.
+    pub(super) fn listen(&self, listener: NewListener) -> mpsc::Receiver<TalkUpdate> {
+        let hub = &self.local.hub;
+        hub.open(self.local.id, || (), |open| open.listeners.add(listener))
+    }
+
+    /// Changes the room, stores it with the line that `change` returns, and notifies local listeners. If another
+    /// process commits first, `change` is called again. Returns the stored line if one with the same id already
+    /// existed.
+    pub(super) async fn change(
+        &self,
+        mut change: impl FnMut(&mut Room) -> Result<Option<RoomLine>, TalkError> + Send,
+    ) -> Result<Option<RoomLine>, TalkError> {
+        let store = &self.local.store;
+        for _ in 0..CHANGE_TRIES_MAX {
+            let before = self.local.room()?;
+            let mut room = Room::clone(&before);
+            if let Some(world) = self.local.worlds.get(&room.world) {
+                RoomRules::follow_cast(&mut room, &world);
+            }
+            let line = change(&mut room)?;
+            RoomRules::make_room_for_newcomers(&mut room, &before);
+            RoomRules::follow_lapses(&mut room, &before, line.as_ref(), self.local.host);
+            if room == *before {
+                return Ok(None);
+            }
+
+            room.revision += 1;
+            let is_changed = |member: &&RoomMember| before.member(member.seat) != Some(*member);
+            let changed: Vec<_> = room.members.iter().filter(is_changed).collect();
+            if store.commit_room(&room, &changed, line.as_slice()).await? {
+                self.publish(&before, Some(room), Vec::from_iter(line));
+                return Ok(None);
+            }
+
+            self.refresh().await?;
+            if let Some(line) = line.filter(|line| line.changes.is_none())
+                && let Some(known) = store.room_line(room.id, line.id).await?
+            {
+                return Ok(Some(known));
+            }
+        }
+        Err(busy())
+    }
+
+    /// Like [`Self::change`], for a change that adds no line and can't be refused.
+    pub(super) async fn update(&self, update: impl Fn(&mut Room) + Sync) -> Result<(), TalkError> {
+        let change = |room: &mut Room| {
+            update(room);
+            Ok(None)
+        };
+        self.change(change).await.map(drop)
+    }
+
+    /// Like [`Self::change`], for a change based on a line's current state. Returns the line that `change` returns.
+    pub(super) async fn change_line(
+        &self,
+        id: MessageId,
+        mut change: impl FnMut(&mut Room, &RoomLine) -> Result<Option<RoomLine>, TalkError> + Send,
+    ) -> Result<Option<RoomLine>, TalkError> {
+        for _ in 0..CHANGE_TRIES_MAX {
+            let seen = self.local.room()?;
+            let line = self.local.store.room_line(self.local.id, id).await?;
+            let line = line.ok_or(TalkError::UnknownLine(id))?;
+
+            let mut outcome = None;
+            self.change(|room| {
+                let is_current = room.state.changes == seen.state.changes
+                    && room.state.admissions == seen.state.admissions;
+                outcome = is_current.then(|| change(room, &line)).transpose()?;
+                Ok(outcome.clone().flatten())
+            })
+            .await?;
+            if let Some(changed) = outcome {
+                return Ok(changed);
+            }
+        }
+        Err(busy())
+    }
+
+    /// Loads other processes' changes to the room and notifies local listeners.
+    pub(super) async fn refresh(&self) -> PortResult<()> {
+        let store = &self.local.store;
+        let id = self.local.id;
+        let Ok(before) = self.local.room() else {
+            return Ok(());
+        };
+
+        let room = store.room(id).await?;
+        let last = room.as_ref().map_or(0, |room| room.state.lines);
+        let mut lines = self.lines_between(before.state.lines, last).await?;
+        if let Some(state) = room.as_ref().map(|room| &room.state) {
+            let unseen = state.changes.saturating_sub(before.state.changes) as usize;
+            for changed in &state.changed[state.changed.len().saturating_sub(unseen)..] {
+                let line = store.room_line(id, *changed).await?;
+                lines.extend(line.filter(|line| line.order <= before.state.lines));
+            }
+        }
+
+        if let Some(room) = &room {
+            self.local
+                .hub
+                .withhold_from_struck(&before, room, self.local.host);
+        }
+        self.publish(&before, room, lines);
+        Ok(())
+    }
+
+    /// All lines after the order `after`, up to and including `last`.
+    pub(super) async fn lines_between(&self, after: u32, last: u32) -> PortResult<Vec<RoomLine>> {
+        let mut lines = Vec::new();
+        let mut filter = RoomLineFilter {
+            after,
+            before: last + 1,
+            ..RoomLineFilter::first(self.local.id, READ_AT_ONCE)
+        };
+        while filter.after < last {
+            let more = self.local.store.room_lines(filter).await?;
+            filter.after = more.last().map_or(last, |line| line.order);
+            lines.extend(more);
+        }
+        Ok(lines)
+    }
+
+    fn publish(&self, before: &Room, room: Option<Room>, lines: Vec<RoomLine>) {
+        let room = room.map(Arc::new);
+        match &room {
+            Some(room) => self.local.hub.publish_revision(before, room, lines),
+            None => self.local.hub.close(self.local.id),
+        }
+        self.local.room.send_replace(room);
+    }
+}

@@ -1,0 +1,137 @@
+//! Builds a new room, with the lines that it begins with.
+
+use super::{RoomHost, full, impossible, rules};
+use crate::talk::guests;
+use parlor_engine::rooms::RoomRules;
+use parlor_model::room::{
+    MemberStanding, NARRATOR_SEAT, Privacy, Room, RoomLine, RoomState, SeatNumber,
+};
+use parlor_model::session::title_of;
+use parlor_model::transcript::TranscriptSpeaker;
+use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole};
+use parlor_ports::chat::Visitor;
+use parlor_ports::rooms::{JoinedTalk, NewRoom};
+use parlor_ports::talk::error::TalkError;
+
+impl RoomHost {
+    /// Checks that this person may have the room, and seats everybody. Returns the room, which is not stored yet, and
+    /// the seat of each of [`NewRoom::characters`].
+    pub(super) async fn new_room(
+        &self,
+        owner: &Visitor,
+        new: &NewRoom,
+    ) -> Result<(Room, Vec<SeatNumber>), TalkError> {
+        let runtime = self.runtime(&new.world)?;
+        let rules = rules(&runtime)?;
+        self.may_have_another_room(owner.account).await?;
+        if owner.is_guest() {
+            guests::admit(&self.parts, owner.account, &new.world, None).await?;
+        }
+
+        let now = self.parts.clock().now();
+        let names = Vec::from_iter(new.characters.iter().map(|(_, name)| name.as_str()));
+        let mut setup = new.setup.clone();
+        let persona = setup.options.persona.take();
+        let mut room = Room {
+            id: ConversationId((self.ids)()),
+            world: new.world.clone(),
+            owner: owner.account,
+            revision: 1,
+            created_at: now,
+            updated_at: now,
+            state: RoomState {
+                options: setup.options,
+                title: setup.title.unwrap_or_else(|| title_of(&names.join(", "))),
+                ..RoomState::default()
+            },
+            members: Vec::new(),
+        };
+
+        let mut seats = Vec::new();
+        for (character, name) in &new.characters {
+            let seat = rules.seat_character(&mut room, character.clone(), name);
+            seats.push(seat.map_err(full)?);
+        }
+        let name = persona.as_ref().map(|persona| persona.name.as_str());
+        let seat = rules.seat_person(&mut room, owner.account, name.or(owner.name.as_deref()));
+        room.choose_persona(seat.map_err(full)?, persona.map(|persona| persona.id));
+        Ok((room, seats))
+    }
+}
+
+/// Fills a new room from the conversation that its owner is joining. Returns the room's first lines.
+pub(super) fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<RoomLine> {
+    let audience: Vec<_> = room.members.iter().map(|member| member.seat).collect();
+    for (companion, name) in talk.companions {
+        RoomRules::add_character(room, companion, &name, MemberStanding::Outside);
+    }
+    (room.state.joined_in, room.state.place, room.state.topic) = (true, talk.place, talk.topic);
+
+    let mut lines = Vec::new();
+    for (speaker, text, at) in talk.lines {
+        let Some(seat) = seats.get(speaker) else {
+            continue;
+        };
+        room.state.lines += 1;
+        room.state.spoke.insert(*seat, room.state.lines);
+        lines.push(RoomLine {
+            id: MessageId::derive(room.id.0, &room.state.lines.to_string()),
+            order: room.state.lines,
+            seat: *seat,
+            role: SpeakerRole::Ai,
+            text,
+            to: Vec::new(),
+            audience: audience.clone(),
+            whisper: false,
+            fallback: false,
+            passes_on: None,
+            drawn_from: Privacy::Open,
+            account: None,
+            at,
+            changes: LineChanges::default(),
+            care: None,
+        });
+    }
+    lines
+}
+
+/// Fills a new room from an imported group chat, as if all had been said aloud there. Returns the room's lines.
+pub(super) fn take_over(
+    room: &mut Room,
+    seats: &[SeatNumber],
+    imported: Vec<(TranscriptSpeaker, SessionLine)>,
+) -> Result<Vec<RoomLine>, TalkError> {
+    let person = room.seat_of(room.owner).ok_or(TalkError::UnknownRoom)?;
+    let audience: Vec<_> = room.members.iter().map(|member| member.seat).collect();
+
+    let mut lines = Vec::with_capacity(imported.len());
+    for (speaker, line) in imported {
+        let (seat, to) = match speaker {
+            TranscriptSpeaker::Person => (person, Vec::new()),
+            TranscriptSpeaker::Narrator => (NARRATOR_SEAT, Vec::new()),
+            TranscriptSpeaker::Character(index) => {
+                let seat = *seats
+                    .get(index)
+                    .ok_or_else(|| impossible("a speaker has no seat"))?;
+                room.state.spoke.insert(seat, line.order);
+                room.state.partners.insert(person, seat);
+                (seat, vec![person])
+            }
+        };
+        room.state.lines = line.order;
+        room.created_at = room.created_at.min(line.at);
+        room.updated_at = room.updated_at.max(line.at);
+        lines.push(RoomLine {
+            seat,
+            to,
+            audience: audience.clone(),
+            drawn_from: Privacy::Open,
+            ..RoomLine::of_chat(line, room.owner)
+        });
+    }
+
+    if let Some(last) = lines.last().filter(|line| !line.changes.hidden) {
+        RoomRules::resume_after(room, last);
+    }
+    Ok(lines)
+}

@@ -1,0 +1,535 @@
+//! Handles people's requests about rooms.
+
+mod destination;
+
+use self::destination::RoomDestination;
+use super::local::LocalRoom;
+use super::new_room::{join_in, take_over};
+use super::{RoomHost, RoomService, full, impossible, rules};
+use crate::talk::accept::{OfferedLine, accept_line};
+use crate::talk::commands::busy;
+use crate::talk::guests;
+use crate::talk::hub::{MISSED_MAX, NewListener};
+use crate::talk::prompt_view::PromptViewer;
+use async_trait::async_trait;
+use parlor_engine::rooms::RoomRules;
+use parlor_model::hex::hex;
+use parlor_model::plot::CastCircle;
+use parlor_model::room::{
+    MemberStanding, NamedRoomLine, Room, RoomCharacter, RoomLine, RoomMember, SeatNumber,
+};
+use parlor_model::transcript::TranscriptSpeaker;
+use parlor_model::{ConversationId, Name, SessionLine};
+use parlor_ports::chat::Visitor;
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
+use parlor_ports::rooms::{
+    LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi, RoomCommand, SentRoomLine,
+};
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot};
+use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::prompt_view::{PromptRequest, PromptView};
+use sha2::{Digest, Sha256};
+use std::sync::Arc;
+use uuid::Uuid;
+use uuid::fmt::Simple;
+
+#[async_trait]
+impl RoomApi for RoomService {
+    async fn create(
+        &self,
+        owner: &Visitor,
+        new: NewRoom,
+    ) -> Result<(Arc<Room>, String), TalkError> {
+        let host = &self.0;
+        let (mut room, seats) = host.new_room(owner, &new).await?;
+        let code = host.invitation_to(room.id);
+        room.state.invitation = Some(digest(&code));
+
+        let lines = new
+            .joined
+            .map_or_else(Vec::new, |talk| join_in(&mut room, &seats, talk));
+        let members: Vec<_> = room.members.iter().collect();
+        host.store().commit_room(&room, &members, &lines).await?;
+        Ok((Arc::new(room), code))
+    }
+
+    async fn import(
+        &self,
+        owner: &Visitor,
+        new: NewRoom,
+        lines: Vec<(TranscriptSpeaker, SessionLine)>,
+    ) -> Result<Room, TalkError> {
+        let (mut room, seats) = self.0.new_room(owner, &new).await?;
+        let lines = take_over(&mut room, &seats, lines)?;
+        let commit = RoomCommit {
+            room: room.clone(),
+            lines,
+        };
+        let is_stored = self.0.store().import_room(commit).await?;
+        is_stored.then_some(room).ok_or_else(busy)
+    }
+
+    async fn prompt_view(
+        &self,
+        person: &Visitor,
+        request: PromptRequest,
+    ) -> Result<PromptView, TalkError> {
+        let viewer = PromptViewer {
+            parts: &self.0.parts,
+            answerer: &self.0.answerer,
+            person,
+        };
+        viewer.view(request).await
+    }
+
+    async fn make_of_chat(
+        &self,
+        owner: &Visitor,
+        chat: ConversationId,
+        newcomer: Option<(RoomCharacter, Name)>,
+    ) -> Result<Arc<Room>, TalkError> {
+        self.0.make_of_chat(owner, chat, newcomer).await
+    }
+
+    async fn invite(
+        &self,
+        owner: Uuid,
+        room: ConversationId,
+    ) -> Result<(Arc<Room>, String), TalkError> {
+        let code = self.0.invitation_to(room);
+        let changed = self.0.change_afresh(room, |room| {
+            check_owner(room, owner)?;
+            room.state.invitation = Some(digest(&code));
+            for member in &mut room.members {
+                if member.standing == MemberStanding::Removed {
+                    member.standing = MemberStanding::Outside;
+                }
+            }
+            Ok(())
+        });
+        Ok((changed.await?, code))
+    }
+
+    async fn invited_to(&self, invitation: &str) -> Result<Room, TalkError> {
+        let code = code_of(invitation);
+        let room = self.0.store().room(room_of(code)?).await?;
+        let room = room.filter(|room| room.invitation() == Some(digest(code).as_str()));
+        room.ok_or(TalkError::UnknownInvitation)
+    }
+
+    async fn accept(&self, visitor: &Visitor, invitation: &str) -> Result<Arc<Room>, TalkError> {
+        let host = &self.0;
+        let account = visitor.account;
+        let code = code_of(invitation);
+        let has_space = host.may_have_another_room(account).await;
+        let id = room_of(code)?;
+
+        if visitor.is_guest()
+            && let Some(room) = host.store().room(id).await?
+            && room.invitation() == Some(digest(code).as_str())
+        {
+            guests::admit(&host.parts, account, &room.world, None).await?;
+        }
+
+        let seated = host.change_afresh(id, |room| {
+            if room.seat_of(account).is_some() {
+                return Ok(());
+            }
+            if room.invitation() != Some(digest(code).as_str()) {
+                return Err(TalkError::UnknownInvitation);
+            }
+            has_space.clone()?;
+            let runtime = host.runtime(&room.world)?;
+            // Somebody who had left comes back as themselves.
+            if let Some(seat) = room.person(account).map(|member| member.seat) {
+                room.choose_persona(seat, None);
+            }
+            let seat = rules(&runtime)?.seat_person(room, account, visitor.name.as_deref());
+            seat.map(drop).map_err(full)
+        });
+        seated.await.map_err(|error| match error {
+            TalkError::UnknownRoom => TalkError::UnknownInvitation,
+            other => other,
+        })
+    }
+
+    async fn command(
+        &self,
+        account: Uuid,
+        room: ConversationId,
+        command: RoomCommand,
+    ) -> Result<Arc<Room>, TalkError> {
+        self.0.quota.take(account).await?;
+        self.0
+            .change_afresh(room, |room| self.0.carry_out(room, account, &command))
+            .await
+    }
+
+    async fn talk_command(
+        &self,
+        visitor: &Visitor,
+        room: ConversationId,
+        id: Uuid,
+        command: TalkCommand,
+    ) -> Result<TalkOutcome, TalkError> {
+        self.0.run_command(visitor, room, id, command).await
+    }
+
+    async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), TalkError> {
+        let local = self.0.local_room(room).await?;
+        let locked = local.lock().await;
+        check_owner(&*local.room()?, owner)?;
+        self.0.store().delete_room(room).await?;
+        Ok(locked.refresh().await?)
+    }
+
+    async fn connect(
+        &self,
+        visitor: &Visitor,
+        id: ConversationId,
+        after: Option<LastLine>,
+        pieces: bool,
+    ) -> Result<TalkConnection, TalkError> {
+        let host = &self.0;
+        let account = visitor.account;
+        let limits = host.options.connection_limits();
+        let permit = host.hub.connections.admit(account, limits)?;
+
+        let local = host.local_room(id).await?;
+        let locked = local.lock().await;
+        locked.refresh().await?;
+        host.tell_story(&local, &locked).await?;
+
+        let room = local.room()?;
+        let seat = room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
+        let runtime = host.runtime(&room.world)?;
+        let rules = rules(&runtime)?;
+
+        let chosen = room.persona_of(account);
+        let persona = match chosen {
+            Some(id) => host.store().persona(account, id).await?,
+            None => None,
+        };
+        let name = persona.as_ref().map(|persona| persona.name.as_str());
+        let name = name.or(visitor.name.as_deref());
+
+        let missed = host.missed(&local, seat, after).await?;
+        let known_through = room.state.lines;
+        let dead = host.dead_hosts(&[room]).await?;
+
+        let slot = TalkSlot {
+            talk: id,
+            account,
+            seat,
+            is_guest: visitor.is_guest(),
+            number: permit.number,
+        };
+        let updates = locked.listen(NewListener {
+            permit,
+            seat,
+            known_through,
+            wants_pieces: pieces,
+        });
+
+        let connecting = locked.change(|room| {
+            room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
+            let is_deleted = persona.is_none() && room.persona_of(account) == chosen;
+            if is_deleted {
+                room.choose_persona(seat, None);
+            }
+            rules.seat_person(room, account, name).map_err(full)?;
+            RoomRules::connect(room, seat, host.id, host.parts.clock().now());
+            host.note_hosts(&local, room, &dead);
+            for turn in &mut room.state.turns {
+                if turn.asker == seat {
+                    turn.host = host.id;
+                }
+            }
+            Ok(None)
+        });
+        let room = connecting
+            .await
+            .and_then(|_| local.room())
+            .inspect_err(|_| {
+                host.hub.leave(slot);
+            })?;
+
+        host.speak_in(&local);
+        Ok(TalkConnection {
+            slot,
+            room,
+            missed,
+            updates,
+        })
+    }
+
+    async fn say(
+        &self,
+        slot: TalkSlot,
+        line: SentRoomLine,
+    ) -> Result<Option<NamedRoomLine>, TalkError> {
+        let host = &self.0;
+        let local = host.local_room(slot.talk).await?;
+        let room = local.room()?;
+        let runtime = host.runtime(&room.world)?;
+        let world = runtime.engine.world();
+
+        let offered = OfferedLine {
+            world,
+            slot,
+            cast: &room.cast(world),
+            is_story: room.state.options.is_story,
+            id: line.id,
+            text: line.text.clone(),
+            actions: line.actions.clone(),
+        };
+        let destination = RoomDestination {
+            host,
+            local: &local,
+            world,
+            rules: rules(&runtime)?,
+            slot,
+            sent: &line,
+        };
+        let receipt = accept_line(&host.parts, &host.quota, &destination, offered).await?;
+        let current = local.room()?;
+        Ok((!receipt.is_new).then(|| current.named(receipt.line)))
+    }
+
+    async fn narrate(
+        &self,
+        room: ConversationId,
+        line: RoomLine,
+        witnesses: &CastCircle,
+    ) -> Result<(), TalkError> {
+        let local = self.0.local_room(room).await?;
+        let runtime = self.0.runtime(&local.room()?.world)?;
+        let rules = rules(&runtime)?;
+        let locked = local.lock().await;
+        locked
+            .change(|room| Ok(Some(rules.narrate(room, line.clone(), witnesses))))
+            .await
+            .map(drop)
+    }
+
+    async fn confirm(&self, slot: TalkSlot) -> Result<(), TalkError> {
+        self.0.confirm(slot).await
+    }
+
+    async fn disconnect(&self, slot: TalkSlot) {
+        let host = &self.0;
+        host.hub.leave(slot);
+        let Ok(local) = host.local_room(slot.talk).await else {
+            return;
+        };
+        // They will reconnect to the next server and miss nothing.
+        if host.shutdown.is_cancelled() {
+            return;
+        }
+        let locked = local.lock().await;
+        let left = locked.update(|room| local.note_connections(room, host.id));
+        if let Err(error) = left.await {
+            tracing::debug!(%error, room = %slot.talk, "a disconnect can't be recorded yet");
+        }
+        host.speak_in(&local);
+    }
+}
+
+impl RoomHost {
+    /// Reloads a room and then changes it, so that nothing is refused because of stale state.
+    pub(super) async fn change_afresh(
+        self: &Arc<Self>,
+        id: ConversationId,
+        mut change: impl FnMut(&mut Room) -> Result<(), TalkError> + Send,
+    ) -> Result<Arc<Room>, TalkError> {
+        let local = self.local_room(id).await?;
+        let locked = local.lock().await;
+        locked.refresh().await?;
+        locked.change(|room| change(room).map(|()| None)).await?;
+        self.tell_story(&local, &locked).await?;
+        self.speak_in(&local);
+        local.room()
+    }
+
+    fn carry_out(
+        &self,
+        room: &mut Room,
+        account: Uuid,
+        command: &RoomCommand,
+    ) -> Result<(), TalkError> {
+        let own = room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
+        let runtime = self.runtime(&room.world);
+
+        match command {
+            RoomCommand::SetPresent(who, is_present) => {
+                let seat = match who {
+                    Some(who) => find_seat(rules(&*runtime?)?, room, who)?,
+                    None => own,
+                };
+                if seat != own && room.member(seat).is_some_and(RoomMember::is_person) {
+                    return Err(impossible("people come and go by themselves"));
+                }
+                let standing = if *is_present {
+                    MemberStanding::Seated
+                } else {
+                    MemberStanding::Away
+                };
+                RoomRules::set_standing(room, seat, standing);
+            }
+            RoomCommand::Appear { persona, name } => {
+                room.choose_persona(own, *persona);
+                rules(&*runtime?)?
+                    .seat_person(room, account, name.as_deref())
+                    .map_err(full)?;
+            }
+            RoomCommand::Bring(character, name) => {
+                check_owner(room, account)?;
+                rules(&*runtime?)?
+                    .seat_character(room, character.clone(), name)
+                    .map_err(full)?;
+            }
+            RoomCommand::Remove(seat) if *seat == own => {
+                if room.owner == account {
+                    let why = "a room's owner keeps their seat: delete the room instead";
+                    return Err(impossible(why));
+                }
+                RoomRules::set_standing(room, own, MemberStanding::Outside);
+                room.note_departure(own);
+            }
+            RoomCommand::Remove(seat) => {
+                check_owner(room, account)?;
+                if !room.member(*seat).is_some_and(RoomMember::has_seat) {
+                    return Err(TalkError::UnknownMember(seat.to_string()));
+                }
+                RoomRules::set_standing(room, *seat, MemberStanding::Removed);
+                if room.is_unseated_person(*seat) {
+                    room.note_departure(*seat);
+                    // They know the link, and could use it to come back as a guest.
+                    room.state.invitation = None;
+                }
+            }
+            RoomCommand::RevokeInvitation => {
+                check_owner(room, account)?;
+                room.state.invitation = None;
+            }
+            RoomCommand::Change(change) => {
+                check_owner(room, account)?;
+                room.apply(change);
+            }
+        }
+        Ok(())
+    }
+
+    /// The lines that a seat has heard since `after`, up to this process's view of the room.
+    async fn missed(
+        &self,
+        local: &LocalRoom,
+        seat: SeatNumber,
+        after: Option<LastLine>,
+    ) -> Result<MissedLines, TalkError> {
+        let store = self.store();
+        let room = local.room()?;
+        let after = match after {
+            None => return Ok(MissedLines::default()),
+            Some(LastLine::Order(order)) => order,
+            Some(LastLine::Id(id)) => {
+                let last = store.room_line(room.id, id).await?;
+                last.map_or(0, |line| line.order)
+            }
+        };
+
+        let mut filter = RoomLineFilter {
+            after,
+            before: room.state.lines + 1,
+            ..RoomLineFilter::latest_of(room.id, seat, MISSED_MAX).in_pieces()
+        };
+        let latest = store.room_lines(filter).await?;
+        let before = latest.first().map_or(0, |line| line.order);
+
+        // For the earlier lines, only find the order at which they begin.
+        let mut count = latest.len();
+        filter.before = before;
+        loop {
+            filter.limit -= u32::try_from(count).unwrap_or(filter.limit);
+            if filter.limit == 0 || filter.before <= after.saturating_add(1) {
+                break;
+            }
+            let piece = store.room_lines(filter).await?;
+            let Some(first) = piece.first() else { break };
+            filter.before = first.order;
+            count = piece.len();
+        }
+
+        let earlier = (filter.before < before).then(|| RoomLineFilter {
+            after: filter.before - 1,
+            before,
+            latest: false,
+            limit: PIECE_LINES,
+            ..filter
+        });
+        let latest = latest.into_iter().map(|line| room.named(line)).collect();
+        Ok(MissedLines { earlier, latest })
+    }
+
+    pub(super) async fn may_have_another_room(&self, account: Uuid) -> Result<(), TalkError> {
+        self.quota.take(account).await?;
+        self.check_rooms_of(account).await
+    }
+
+    /// Fails if the account already has the maximum number of rooms.
+    pub(super) async fn check_rooms_of(&self, account: Uuid) -> Result<(), TalkError> {
+        let rooms = self.store().rooms_of(account, ROOMS_LISTED_MAX).await?;
+        if rooms.len() >= ROOMS_PER_PERSON_MAX {
+            return Err(TalkError::TooManyRooms {
+                rooms_max: ROOMS_PER_PERSON_MAX,
+            });
+        }
+        Ok(())
+    }
+
+    /// Creates an invitation code, which consists of the room's id and a secret.
+    fn invitation_to(&self, room: ConversationId) -> String {
+        format!("{}{}", room.0.simple(), (self.ids)().simple())
+    }
+}
+
+/// Refuses anyone but the owner. A person without a seat does not learn that the room exists.
+fn check_owner(room: &Room, account: Uuid) -> Result<(), TalkError> {
+    room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
+    let is_owner = room.owner == account;
+    is_owner.then_some(()).ok_or(TalkError::NotOwner)
+}
+
+pub(super) fn find_seat(
+    rules: &RoomRules,
+    room: &Room,
+    who: &str,
+) -> Result<SeatNumber, TalkError> {
+    let text = who.chars().take(80).collect();
+    match &rules.members_called(room, who)[..] {
+        [] => Err(TalkError::UnknownMember(text)),
+        [one] => Ok(one.seat),
+        several => {
+            let listed = |one: &&RoomMember| format!("{} (seat {})", one.name, one.seat);
+            let members = Vec::from_iter(several.iter().map(listed)).join(" and ");
+            Err(TalkError::AmbiguousMember { text, members })
+        }
+    }
+}
+
+/// Extracts the code from an invitation, which is either a link or the code itself.
+fn code_of(invitation: &str) -> &str {
+    let link = invitation.trim().trim_end_matches('/');
+    link.rsplit('/').next().unwrap_or_default()
+}
+
+/// The room that a code names, whether or not its secret is right.
+fn room_of(code: &str) -> Result<ConversationId, TalkError> {
+    let id = code.get(..Simple::LENGTH).and_then(|id| id.parse().ok());
+    id.ok_or(TalkError::UnknownInvitation)
+}
+
+fn digest(code: &str) -> String {
+    hex(&Sha256::digest(code))
+}

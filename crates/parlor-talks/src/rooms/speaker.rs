@@ -1,0 +1,254 @@
+//! Takes the characters' turns in a room, one after the other: load, speak, settle, commit.
+//!
+//! A turn stays in the room until its line is committed in its place. After a kill it is taken again, and if two
+//! processes take it at once, only one commits.
+
+use super::local::LocalRoom;
+use super::progress::TurnProgress;
+use super::{RoomHost, rules};
+use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
+use parlor_engine::rooms::{Interruption, Rewording, RoomRules};
+use parlor_model::LineChanges;
+use parlor_model::plot::LinePlot;
+use parlor_model::room::{Privacy, Room, RoomLine, RoomTurn};
+use parlor_model::{AnswerState, EventId, MessageId};
+use parlor_ports::talk::connection::TalkUpdate;
+use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::turn::{TurnEnd, TurnWords};
+use std::future::ready;
+use std::sync::Arc;
+use tokio::time::{sleep, timeout};
+
+impl RoomHost {
+    /// Makes sure that a task is taking the turns assigned to this process.
+    pub(super) fn speak_in(self: &Arc<Self>, local: &Arc<LocalRoom>) {
+        if self.own_turn(local).is_none() {
+            return;
+        }
+        let Ok(speaking) = local.speaking.clone().try_lock_owned() else {
+            return;
+        };
+
+        let host = self.clone();
+        let local = local.clone();
+        tokio::spawn(async move {
+            let turns = host.take_turns(&local);
+            if host.shutdown.run_until_cancelled(turns).await.is_some() {
+                drop(speaking);
+                // A turn may have been added since the last check.
+                host.speak_in(&local);
+            }
+        });
+    }
+
+    fn own_turn(&self, local: &LocalRoom) -> Option<RoomTurn> {
+        let room = local.room().ok()?;
+        let turn = RoomRules::next_turn(&room)?;
+        (turn.host == self.id).then(|| turn.clone())
+    }
+
+    async fn take_turns(&self, local: &LocalRoom) {
+        let mut changes = local.changes();
+        while let Some(turn) = self.own_turn(local) {
+            let wait = turn.due_at - self.parts.clock().now();
+            let wait = wait.to_std().unwrap_or_default();
+            if !wait.is_zero() {
+                // Somebody may speak meanwhile.
+                let _ = timeout(wait, changes.changed()).await;
+            } else if let Err(error) = self.take_turn(local, &turn).await {
+                tracing::warn!(%error, room = %local.id, "a character's turn can't be taken yet");
+                sleep(AGAIN_AFTER).await;
+            }
+        }
+    }
+
+    async fn take_turn(&self, local: &LocalRoom, turn: &RoomTurn) -> Result<(), TalkError> {
+        let room = local.room()?;
+        if self.paused.lock().contains(&room.world) {
+            sleep(AGAIN_AFTER).await;
+            return Ok(());
+        }
+
+        let audience = RoomRules::audience(&room, turn);
+        let send = |state, is_over| local.send(&audience, &TalkUpdate::Status { state, is_over });
+        let progress = TurnProgress::new(local, turn);
+        let written = self.write(&room, &progress).await?;
+
+        let end = match progress.interruption() {
+            None => written,
+            Some(Interruption::Overtaken) => TurnEnd::Void,
+            Some(Interruption::Outdated | Interruption::Stopped(None)) => TurnEnd::Unwanted,
+            Some(Interruption::Stopped(Some(text))) => {
+                send(AnswerState::Stopped, false);
+                TurnEnd::Said(TurnWords {
+                    text,
+                    fallback: false,
+                    is_scripted: false,
+                    trouble: None,
+                    plot: LinePlot::default(),
+                    verdict: None,
+                })
+            }
+        };
+
+        match end {
+            TurnEnd::Said(said) => self.settle(&progress, said, send).await,
+            TurnEnd::Void => drop_turn(local, turn).await,
+            TurnEnd::Failed => {
+                send(AnswerState::Unavailable, true);
+                drop_turn(local, turn).await
+            }
+            TurnEnd::Unwanted => {
+                send(AnswerState::Stopped, true);
+                Ok(())
+            }
+            TurnEnd::Again => Ok(()),
+        }
+    }
+
+    /// Has the turn's words written, here or by `mind`, and shows their progress to the audience.
+    async fn write(&self, room: &Room, progress: &TurnProgress<'_>) -> Result<TurnEnd, TalkError> {
+        let turn = progress.turn;
+        let unwanted = progress.interrupted();
+        let tell = |news| progress.take(news);
+
+        let runtime = self.parts.runtime(&room.world);
+        let runtime = runtime.filter(|runtime| runtime.engine.world().has_chat());
+        let (Some(mind), Some(runtime)) = (&self.mind, runtime) else {
+            let writer = TurnWriter {
+                parts: &self.parts,
+                answerer: &self.answerer,
+            };
+            let tell = |news| {
+                tell(news);
+                ready(())
+            };
+            return Ok(writer.write(room, turn, tell, unwanted).await?);
+        };
+
+        let rules = rules(&runtime)?;
+        let speaker = room.member(turn.speaker);
+        let Some(me) = speaker.and_then(|speaker| rules.character(room, speaker)) else {
+            return Ok(TurnEnd::Void);
+        };
+        let event = EventId((self.ids)());
+        let asking = mind.ask_mind((runtime.engine.world(), me), (room, turn), event, tell);
+        tokio::select! {
+            end = asking => Ok(end?),
+            () = unwanted => Ok(TurnEnd::Unwanted),
+        }
+    }
+
+    /// Commits the words in place of their turn. `send` sends the audience a status, and whether it is final.
+    async fn settle(
+        &self,
+        progress: &TurnProgress<'_>,
+        said: TurnWords,
+        send: impl Fn(AnswerState, bool),
+    ) -> Result<(), TalkError> {
+        let local = progress.local;
+        let turn = progress.turn;
+        let drawn_from = progress.privacy();
+        if let Some(state) = said.trouble {
+            send(state, false);
+        }
+
+        match turn.rewrites {
+            Some(line) => settle_rewrite(local, turn, line, said, drawn_from, send).await,
+            None => {
+                self.settle_new_line(local, turn, said, drawn_from, send)
+                    .await
+            }
+        }
+    }
+
+    /// Commits the words as a new line, if their turn is still current.
+    async fn settle_new_line(
+        &self,
+        local: &LocalRoom,
+        turn: &RoomTurn,
+        said: TurnWords,
+        drawn_from: Privacy,
+        send: impl Fn(AnswerState, bool),
+    ) -> Result<(), TalkError> {
+        let runtime = self.runtime(&local.room()?.world)?;
+        let rules = rules(&runtime)?;
+        let clock = self.parts.clock();
+
+        let locked = local.lock().await;
+        let mut is_said = false;
+        let settled = locked.change(|room| {
+            let words = (said.text.clone(), said.fallback);
+            let line = RoomRules::if_current(room, turn, |room| {
+                if let Some(verdict) = &said.verdict {
+                    RoomRules::take_verdict(room, turn.id, verdict);
+                }
+                rules.settle(room, turn.id, words, clock.now())
+            });
+            is_said = line.is_some();
+            let mut changes = LineChanges::of_plot(said.plot.clone());
+            changes.set_cut_off(said.trouble == Some(AnswerState::CutOff));
+            Ok(line.map(|line| RoomLine {
+                drawn_from,
+                changes,
+                ..line
+            }))
+        });
+        let known = settled.await?;
+        drop(locked);
+
+        if !is_said {
+            send(AnswerState::Stopped, true);
+        }
+        // Someone has sent a line of their own with the same id.
+        match known {
+            Some(_) => drop_turn(local, turn).await,
+            None => Ok(()),
+        }
+    }
+}
+
+/// Commits the words as a new version or a continuation of `line`, if their turn is still current.
+async fn settle_rewrite(
+    local: &LocalRoom,
+    turn: &RoomTurn,
+    line: MessageId,
+    said: TurnWords,
+    drawn_from: Privacy,
+    send: impl Fn(AnswerState, bool),
+) -> Result<(), TalkError> {
+    let words = Rewording {
+        text: &said.text,
+        is_scripted: said.is_scripted,
+        fallback: said.fallback,
+    };
+    let locked = local.lock().await;
+    let settled = locked.change_line(line, |room, line| {
+        let rewritten = RoomRules::if_current(room, turn, |room| {
+            RoomRules::settle_rewrite(room, turn.id, line, words)
+        });
+        // Keep the stricter privacy, because the line's other versions can be selected again.
+        let drawn_from = drawn_from.max(line.drawn_from);
+        Ok(rewritten.map(|mut line| {
+            line.changes.plot.drop_withdrawn_copies(local.id);
+            line.changes.add_plot(said.plot.clone());
+            line.changes
+                .set_cut_off(said.trouble == Some(AnswerState::CutOff));
+            RoomLine { drawn_from, ..line }
+        }))
+    });
+
+    let is_changed = settled.await?.is_some();
+    let turns = &local.room()?.state.turns;
+    let is_again = turns.iter().any(|other| other.rewrites == Some(line));
+    if !is_changed && !is_again {
+        send(said.trouble.unwrap_or(AnswerState::Stopped), true);
+    }
+    Ok(())
+}
+
+async fn drop_turn(local: &LocalRoom, turn: &RoomTurn) -> Result<(), TalkError> {
+    let locked = local.lock().await;
+    let remove = |room: &mut Room| room.state.turns.retain(|other| other.id != turn.id);
+    locked.update(remove).await
+}

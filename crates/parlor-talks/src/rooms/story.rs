@@ -1,0 +1,87 @@
+//! Lets the owner of a former chat share the story so far: those who have joined are added to the audience of its
+//! lines.
+
+use super::RoomHost;
+use super::local::{LocalRoom, LockedRoom};
+use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
+use parlor_model::past_talks::{FoundLine, Past, RecallScope};
+use parlor_model::room::{PERSON_SEAT, Room};
+use parlor_ports::talk::error::TalkError;
+
+struct FormerChat<'a>(&'a Room);
+
+impl RecallScope for FormerChat<'_> {
+    fn may_recall(&self, found: FoundLine<'_>) -> bool {
+        let line = &found.indexed.line;
+        self.0.is_from_chat(line) && !line.whisper && line.account == Some(self.0.owner)
+    }
+}
+
+impl RoomHost {
+    /// Shares the story with the members who don't have it yet, if any. They are marked only afterwards, so if the
+    /// process is killed, the next connection finishes the work.
+    pub(super) async fn tell_story(
+        &self,
+        local: &LocalRoom,
+        locked: &LockedRoom<'_>,
+    ) -> Result<(), TalkError> {
+        for _ in 0..CHANGE_TRIES_MAX {
+            let seen = local.room()?;
+            let state = &seen.state;
+            let seats = seen.seated().map(|member| member.seat);
+            let owed: Vec<_> = seats
+                .filter(|seat| *seat > PERSON_SEAT && !state.story_told_to.contains(seat))
+                .collect();
+            if !state.options.shares_story || state.confided_through == 0 || owed.is_empty() {
+                return Ok(());
+            }
+
+            let orders = self.orders_of_story(&seen).await?;
+            let runs = orders.chunk_by(|one, next| one + 1 == *next);
+            let runs: Vec<_> = runs.map(|run| run[0]..=run[run.len() - 1]).collect();
+            for seat in &owed {
+                for run in &runs {
+                    self.store()
+                        .add_to_audience(seen.id, *seat, run.clone())
+                        .await?;
+                }
+            }
+
+            let finish = |room: &mut Room| {
+                // An edit writes its whole line, and may have restored the old audience.
+                if room.state.changes == state.changes {
+                    room.state.story_told_to.extend(&owed);
+                    room.state.admissions += 1;
+                    // A new version that is being written was not meant for the new members.
+                    room.state.turns.retain(|turn| turn.rewrites.is_none());
+                }
+            };
+            locked.update(finish).await?;
+        }
+        Err(busy())
+    }
+
+    /// The orders of the lines to share. Lines that are never recalled are not shared either, above all those from a
+    /// crisis.
+    async fn orders_of_story(&self, room: &Room) -> Result<Vec<u32>, TalkError> {
+        let runtime = self.runtime(&room.world)?;
+        let phrases = &runtime.engine.world().crisis_phrases;
+        let source = self
+            .parts
+            .memory
+            .past
+            .room(self.store(), phrases, room.id, room.revision)
+            .await?;
+
+        let index = source.snapshot().await.index;
+        let indexes = [&*index];
+        let scope = FormerChat(room);
+        let past = Past::new(&indexes, &scope);
+        let mut orders: Vec<_> = past
+            .latest()
+            .map(|found| found.indexed.line.order)
+            .collect();
+        orders.sort_unstable();
+        Ok(orders)
+    }
+}

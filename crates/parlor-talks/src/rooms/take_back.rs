@@ -1,0 +1,101 @@
+//! Takes text back in one commit: from a line, from its copies in branches, and from the gossip that passed it on.
+
+use super::RoomHost;
+use parlor_engine::rooms::RoomRules;
+use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::{ConversationId, LineCare, LineEdit, SpeakerRole};
+use parlor_ports::PortResult;
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
+use parlor_ports::talk::error::TalkError;
+use uuid::Uuid;
+
+impl RoomHost {
+    /// Deletes or replaces a line for a member who is allowed to, and returns the updated line, or `None` if another
+    /// change came first. The processes that hold one of the rooms detect the change by its revision.
+    ///
+    /// # Errors
+    /// [`TalkError::UnknownLine`] if the line was already deleted. Any remaining copies are still deleted.
+    pub(super) async fn take_back(
+        &self,
+        room: ConversationId,
+        marked: &RoomLine,
+        edit: &LineEdit,
+        account: Uuid,
+    ) -> Result<Option<RoomLine>, TalkError> {
+        let id = marked.id;
+        // The line's author and the room's owner are members of every branch that has it.
+        let mut holders = self.store().rooms_with_line(account, id).await?;
+        for (_, line) in &mut holders {
+            line.care = LineCare::graver(line.care.take(), marked.care.clone());
+        }
+        let here = holders.iter().position(|(holder, _)| holder.id == room);
+        let (source, line) = holders.swap_remove(here.ok_or(TalkError::UnknownLine(id))?);
+        let lineage = source.lineage();
+        holders.retain(|(holder, copy)| {
+            let is_same = copy.at == line.at && copy.account == line.account;
+            is_same && lineage.is_source_of(&holder.lineage(), line.at)
+        });
+
+        let mut commits = Vec::from_iter(self.edited(source.clone(), &line, edit).await?);
+        let edited = commits.first().and_then(|commit| commit.lines.last());
+        let edited = edited.cloned();
+        let now = edited.as_ref().unwrap_or(&line);
+        for (branch, copy) in holders {
+            let followed = LineEdit::for_copies(&line.text, &now.text, &now.changes);
+            let Some(mut edit) = followed.filter(|edit| copy.edited(edit).is_some()) else {
+                continue;
+            };
+            if !may_read((&branch, &copy), (&source, now)) {
+                edit = LineEdit::Delete;
+            }
+            commits.extend(self.edited(branch, &copy, &edit).await?);
+        }
+
+        if !commits.is_empty() && !self.store().commit_rooms(commits).await? {
+            return Ok(None);
+        }
+        Ok(Some(edited.ok_or(TalkError::UnknownLine(id))?))
+    }
+
+    /// The commit that deletes the gossip about a line, and then edits it. `None` if it is deleted already.
+    async fn edited(
+        &self,
+        mut room: Room,
+        line: &RoomLine,
+        edit: &LineEdit,
+    ) -> PortResult<Option<RoomCommit>> {
+        let mut lines = Vec::new();
+        if room.state.joined_in && line.role == SpeakerRole::User {
+            let filter = RoomLineFilter {
+                gossip_about: line.account,
+                after: line.order,
+                ..RoomLineFilter::first(room.id, PIECE_LINES)
+            };
+            let mut chain = vec![line.id];
+            for gossip in self.store().room_lines(filter).await? {
+                if gossip.passes_on.is_some_and(|cause| chain.contains(&cause)) {
+                    chain.push(gossip.id);
+                    lines.extend(RoomRules::edit(&mut room, &gossip, &LineEdit::Delete));
+                }
+            }
+        }
+
+        let Some(edited) = RoomRules::edit(&mut room, line, edit) else {
+            return Ok(None);
+        };
+        lines.push(edited);
+        room.revision += 1;
+        Ok(Some(RoomCommit { room, lines }))
+    }
+}
+
+/// True if everybody who reads a copy in its branch also reads the line where it was changed. Otherwise a branch
+/// would be a way to go on reading after losing one's seat.
+fn may_read((branch, copy): (&Room, &RoomLine), (source, line): (&Room, &RoomLine)) -> bool {
+    let is_reader = |seat: SeatNumber| line.audience.contains(&seat);
+    let readers = branch
+        .seated()
+        .filter(|one| copy.audience.contains(&one.seat));
+    let mut accounts = readers.filter_map(|member| member.account);
+    accounts.all(|account| source.seat_of(account).is_some_and(is_reader))
+}

@@ -1,0 +1,107 @@
+//! Begins chats and rooms.
+
+use crate::error::unknown_character;
+use crate::service::planner::RoomPlanner;
+use crate::{CastView, JoinedChat, RoomCast, Talks};
+use parlor_model::room::{Room, TalkSetup};
+use parlor_model::talk_options::TalkChoices;
+use parlor_model::{Character, ConversationId, Session, World};
+use parlor_ports::PortError;
+use parlor_ports::chat::{JoinRequest, SessionChoice, Visitor};
+use parlor_ports::talk::error::TalkResult;
+use std::sync::Arc;
+
+/// A character whom a person may chat with.
+pub struct ChatPartner {
+    pub world: Arc<World>,
+    pub character: Arc<Character>,
+}
+
+impl Talks {
+    /// Finds a character by id or slug, in the named world or in any, even one that another process has just created.
+    pub async fn partner(
+        &self,
+        visitor: &Visitor,
+        world: Option<&str>,
+        character: &str,
+    ) -> TalkResult<ChatPartner> {
+        let view = CastView::of(visitor);
+        let mut found = view.find_partner(&self.worlds, world, character);
+        if found.is_none() {
+            self.chats()?.look_for_newcomers().await;
+            found = view.find_partner(&self.worlds, world, character);
+        }
+
+        let (world, character) = found.ok_or_else(|| unknown_character(character))?;
+        Ok(ChatPartner { world, character })
+    }
+
+    /// Begins a chat, which counts against the person's limit of lines.
+    pub async fn begin_chat(
+        &self,
+        visitor: Visitor,
+        partner: ChatPartner,
+        choices: TalkChoices,
+    ) -> TalkResult<Arc<Session>> {
+        let setup = choices.checked(Some(&*partner.character))?;
+        self.chats()?.count_line(visitor.account).await?;
+
+        // On a task of its own, so that a call that is cancelled halfway doesn't leak a subscription.
+        let talks = self.clone();
+        let beginning = tokio::spawn(async move {
+            let choice = SessionChoice::New(ConversationId((talks.ids)()), setup);
+            let joined = talks.join_chat(visitor, &partner, choice, false).await?;
+            joined.subscription.seat.step_out().await;
+            Ok(joined.session)
+        });
+        beginning
+            .await
+            .map_err(|error| PortError::terminal("can't begin a chat", error))?
+    }
+
+    /// Subscribes to a new or an existing chat with this partner. With `pieces`, answers also arrive while they are
+    /// being written.
+    pub async fn join_chat(
+        &self,
+        visitor: Visitor,
+        partner: &ChatPartner,
+        mut choice: SessionChoice,
+        pieces: bool,
+    ) -> TalkResult<JoinedChat> {
+        if let SessionChoice::New(_, setup) = &mut choice
+            && partner.character.card.is_some()
+        {
+            setup.options.greeting_zone = self.store.zone(visitor.account).await?;
+        }
+
+        let request = JoinRequest {
+            visitor,
+            world: partner.world.name.clone(),
+            character: partner.character.slug.clone(),
+            choice,
+            pieces,
+        };
+        self.subscribe_to_chat(request).await
+    }
+
+    /// Creates a room in the named world or in the first that fits. Returns it with the code of its invitation.
+    pub async fn begin_room(
+        &self,
+        owner: &Visitor,
+        world: Option<&str>,
+        cast: RoomCast,
+        choices: TalkChoices,
+    ) -> TalkResult<(Arc<Room>, String)> {
+        let rooms = self.rooms()?;
+        let planner = RoomPlanner::new(self, owner.account);
+        let mut room = planner.plan(world, cast).await?;
+
+        let mut setup = choices.checked(planner.greeter(&room).as_deref())?;
+        setup.options.greeting_zone = self.store.zone(owner.account).await?;
+        room.setup = TalkSetup {
+            title: setup.title.or(room.setup.title),
+            ..setup
+        };
+        rooms.create(owner, room).await
+    }
+}

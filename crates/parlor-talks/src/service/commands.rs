@@ -1,0 +1,156 @@
+//! Changes to a talk that need no subscription.
+
+use crate::{StoredTalk, TalkForm, TalkRef, Talks};
+use parlor_model::room::{Room, TalkChange};
+use parlor_model::{AccountId, ConversationId, MessageId};
+use parlor_ports::chat::Visitor;
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
+use parlor_ports::rooms::RoomCommand;
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_ports::talk::prompt_view::{PromptRequest, PromptView};
+use std::sync::Arc;
+use uuid::Uuid;
+
+impl Talks {
+    /// Checks the text of a person's line.
+    pub fn check_line(text: &str, bytes_max: usize) -> TalkResult<()> {
+        if text.trim().is_empty() || text.contains('\0') {
+            return Err(TalkError::InvalidLine);
+        }
+        if text.len() > bytes_max {
+            return Err(TalkError::LineTooLong { bytes_max });
+        }
+        Ok(())
+    }
+
+    /// Edits, regenerates or branches at a line, stops an answer, or dismisses an alarm. It doesn't wait for answers.
+    pub async fn command(
+        &self,
+        visitor: &Visitor,
+        talk: TalkRef,
+        command: TalkCommand,
+    ) -> TalkResult<TalkOutcome> {
+        let id = (self.ids)();
+        Ok(match self.form_of(talk).await? {
+            TalkForm::Chat => self.chats()?.command(visitor, talk.id, id, command).await?,
+            TalkForm::Room => {
+                let rooms = self.rooms()?;
+                rooms.talk_command(visitor, talk.id, id, command).await?
+            }
+        })
+    }
+
+    /// Changes the title or the options of a talk that this person owns, or their persona in any of their talks. Returns
+    /// the talk.
+    pub async fn change(
+        &self,
+        account: Uuid,
+        talk: TalkRef,
+        change: TalkChange,
+    ) -> TalkResult<StoredTalk> {
+        let found = self.find(account, talk).await?;
+        let world = self.worlds.get(&found.room.world);
+        let latest = (found.room.state.lines > 0).then_some(found.room.updated_at);
+        let mut change = change
+            .checked(world.as_ref().and_then(|world| found.greeter(world)))?
+            .dated(&found.room.state.options.dates, latest)?;
+
+        if found.form() == TalkForm::Room {
+            let room = self.change_room(account, talk.id, change).await?;
+            return Ok(Arc::unwrap_or_clone(room).into());
+        }
+        if let Some((chat, choice)) = found.chat.as_ref().zip(change.persona.as_ref()) {
+            change.earlier_personas = Some(self.personas_before(chat, choice).await?);
+        }
+        if !self.store.change_session(talk.id, account, &change).await? {
+            return Err(talk.unknown());
+        }
+        self.find(account, talk).await
+    }
+
+    /// The owner's choices come first, so that nothing changes if they are refused.
+    async fn change_room(
+        &self,
+        account: Uuid,
+        id: ConversationId,
+        mut change: TalkChange,
+    ) -> TalkResult<Arc<Room>> {
+        let rooms = self.rooms()?;
+        let Some(choice) = change.persona.take() else {
+            return rooms
+                .command(account, id, RoomCommand::Change(change))
+                .await;
+        };
+        if change != TalkChange::default() {
+            rooms
+                .command(account, id, RoomCommand::Change(change))
+                .await?;
+        }
+
+        let appear = RoomCommand::Appear {
+            persona: choice.persona().map(|persona| persona.id),
+            name: match choice.persona() {
+                Some(persona) => Some(persona.name.clone()),
+                None => self.visitor(account).await?.name,
+            },
+        };
+        rooms.command(account, id, appear).await
+    }
+
+    /// Permanently deletes a talk that this person owns, and ends all subscriptions to it.
+    pub async fn delete(&self, account: Uuid, talk: TalkRef) -> TalkResult<()> {
+        if let Some(found) = self.load(talk).await?
+            && found.room.owner == account
+        {
+            self.withhold_answers_to_talk(&found.room).await?;
+        }
+
+        if self.form_of(talk).await? == TalkForm::Room {
+            return self.rooms()?.delete(account, talk.id).await;
+        }
+        let is_deleted = match &self.chats {
+            Some(chats) => chats.delete(account, talk.id).await?,
+            None => self.store.delete_session(talk.id, account).await?,
+        };
+        is_deleted.then_some(()).ok_or_else(|| talk.unknown())
+    }
+
+    /// Permanently deletes an account with all its data, and ends the subscriptions to its chats. Returns false if there
+    /// is no such account.
+    pub async fn delete_person(&self, account: Uuid) -> TalkResult<bool> {
+        self.withhold_answers_to_person(account).await?;
+        if let Some(chats) = &self.chats {
+            chats.delete_all(account).await?;
+        }
+        Ok(self.store.delete_account(AccountId(account)).await?)
+    }
+
+    /// The prompt behind an answer that this person got. An operator also reads the texts of the worlds' own characters.
+    pub async fn prompt_view(
+        &self,
+        account: Uuid,
+        talk: TalkRef,
+        answer: MessageId,
+        is_operator: bool,
+    ) -> TalkResult<PromptView> {
+        self.find(account, talk).await?;
+        let viewer = self.visitor(account).await?;
+        let request = PromptRequest {
+            talk: talk.id,
+            answer,
+            is_operator,
+        };
+        self.rooms()?.prompt_view(&viewer, request).await
+    }
+
+    /// What a character remembers of a person when the two are alone, from all their talks.
+    pub async fn notebook(
+        &self,
+        of: &Acquaintance,
+        query: NotebookQuery,
+    ) -> TalkResult<Vec<NotebookEntry>> {
+        Ok(parlor_memory::notebook(&self.memory, of, query).await?)
+    }
+}

@@ -1,0 +1,97 @@
+//! Makes something happen in a world, or in one talk.
+
+use crate::{StoredTalk, TalkForm, TalkRef, Talks};
+use parlor_model::plot::{CastCircle, FACT_CHARS_MAX, FACTS_MAX, FactPoster, PostedFact};
+use parlor_model::room::RoomLine;
+use parlor_model::text::printable;
+use parlor_model::{FactId, LineEdit, MessageId, World};
+use parlor_ports::chat::Visitor;
+use parlor_ports::facts::{FACTS_FRESH_FOR, FactPosting};
+use parlor_ports::talk::command::TalkCommand;
+use parlor_ports::talk::error::{TalkError, TalkResult};
+
+impl Talks {
+    /// Checks the text of a fact, and returns it as it is stored.
+    pub fn fact_text(text: &str) -> TalkResult<String> {
+        let text = text.trim();
+        if text.is_empty() || text.contains('\0') || text.chars().count() > FACT_CHARS_MAX {
+            return Err(TalkError::InvalidFact);
+        }
+        Ok(printable(text.to_owned()))
+    }
+
+    /// Posts a fact to a world. When this returns, all processes know of it.
+    pub async fn post_fact(&self, world: &World, fact: &PostedFact) -> TalkResult<()> {
+        let posting = self.store.post_fact(&world.name, fact, FACTS_MAX as u32);
+        if posting.await? == FactPosting::Full {
+            return Err(TalkError::TooManyFacts);
+        }
+        tokio::time::sleep(FACTS_FRESH_FOR).await;
+        Ok(())
+    }
+
+    /// Withdraws a posted fact, unless its poster ranks above the caller. Returns false if it was never posted.
+    pub async fn withdraw_fact(
+        &self,
+        world: &World,
+        id: FactId,
+        caller: FactPoster,
+    ) -> TalkResult<bool> {
+        let posted = self.store.posted_fact(&world.name, id).await?;
+        if posted.is_some_and(|fact| fact.poster > caller) {
+            return Err(TalkError::NotTheirFact);
+        }
+
+        let is_known = self.store.withdraw_fact(&world.name, id).await?;
+        tokio::time::sleep(FACTS_FRESH_FOR).await;
+        Ok(is_known)
+    }
+
+    /// Fails unless one of the talk's characters is among the witnesses.
+    pub fn check_witnesses(
+        talk: &StoredTalk,
+        world: &World,
+        witnesses: &CastCircle,
+    ) -> TalkResult<()> {
+        let seated = talk.room.seated();
+        let mut characters =
+            seated.filter_map(|member| world.character(&member.character.as_ref()?.slug));
+        if characters.any(|me| witnesses.includes(me)) {
+            return Ok(());
+        }
+        let why = "none of 'known_by' is in this talk: leave it out for all who are";
+        Err(TalkError::NoWitness(why.to_owned()))
+    }
+
+    /// Adds a [`RoomLine::narration`] to a talk, unless the talk has a line with its id.
+    pub async fn narrate(
+        &self,
+        talk: &StoredTalk,
+        line: RoomLine,
+        witnesses: &CastCircle,
+    ) -> TalkResult<()> {
+        match talk.form() {
+            TalkForm::Chat => self.chats()?.narrate(talk.room.id, line).await?,
+            TalkForm::Room => self.rooms()?.narrate(talk.room.id, line, witnesses).await?,
+        }
+        Ok(())
+    }
+
+    /// Deletes narration as the talk's owner would, from its branches too. Returns false for any other line.
+    pub async fn withdraw_narration(&self, talk: &StoredTalk, id: MessageId) -> TalkResult<bool> {
+        let Some(line) = self.line(talk, id).await?.filter(RoomLine::is_narration) else {
+            return Ok(false);
+        };
+        if !line.changes.deleted {
+            let owner = Visitor {
+                account: talk.room.owner,
+                username: String::new(),
+                name: None,
+            };
+            let delete = TalkCommand::Edit(id, LineEdit::Delete);
+            let talk = TalkRef::new(talk.room.id, talk.form());
+            self.command(&owner, talk, delete).await?;
+        }
+        Ok(true)
+    }
+}

@@ -1,0 +1,166 @@
+//! What a player of a mystery can do next: the questions that are open, and the accusation that they have typed.
+
+use crate::{StoredTalk, Talks};
+use parlor_engine::mood::TREATED_LINES_MAX;
+use parlor_engine::plot::{FactMind, LineAccusation, OpenTopics, PlayerCase, PlotListener};
+use parlor_engine::treatment::Treatment;
+use parlor_model::plot::{FactBook, Playthrough};
+use parlor_model::room::{MemberStanding, RoomLine, SeatNumber};
+use parlor_model::{Character, ConversationId, MessageId, Slug, World};
+use parlor_ports::playthroughs::WorldPlayer;
+use parlor_ports::talk::error::TalkResult;
+use uuid::Uuid;
+
+/// How many of a player's latest chats, and of their latest rooms, are searched for a talk with a suspect.
+const TALKS_MAX: u32 = 100;
+
+#[derive(Debug, Default)]
+pub struct CaseLeads {
+    /// For each suspect, the lines that would get something new from them.
+    pub topics: Vec<(Slug, Vec<String>)>,
+    /// The player's latest line and the suspect whom it accuses, if it is an accusation.
+    pub accusing: Option<(MessageId, Slug)>,
+}
+
+/// The latest lines of a talk that a player has heard, oldest first.
+struct RecentTalk {
+    talk: StoredTalk,
+    seat: SeatNumber,
+    lines: Vec<RoomLine>,
+}
+
+impl Talks {
+    /// The leads of a case. Trust is won in a single talk, so that of `current` counts, or else that of the latest talk
+    /// with each suspect.
+    pub async fn leads(
+        &self,
+        world: &World,
+        player: &WorldPlayer,
+        (case, playthrough): (&PlayerCase, &Playthrough),
+        current: Option<ConversationId>,
+    ) -> TalkResult<CaseLeads> {
+        if world.plot.mystery.is_none() {
+            return Ok(CaseLeads::default());
+        }
+        let recent = self.recent_talks(world, player, current).await?;
+
+        let mut listeners = [PlotListener {
+            case: case.clone(),
+            trust: None,
+            facts: playthrough.book(&world.crisis_phrases, &[&world.plot.facts]),
+        }];
+        let mut topics = Vec::new();
+        for me in world.public_cast() {
+            let treatments = recent.iter().find_map(|talk| talk.treatments_of(me));
+            let treatments = treatments.unwrap_or_default();
+            listeners[0].trust = Some(OpenTopics::next_trust(&treatments));
+            let mind = FactMind {
+                world,
+                posted: &FactBook::default(),
+                me,
+                listeners: &listeners,
+            };
+            topics.push((me.slug.clone(), OpenTopics { mind }.list(treatments.len())));
+        }
+
+        let open = recent.first().filter(|_| case.accused().is_none());
+        Ok(CaseLeads {
+            topics,
+            accusing: open.and_then(|talk| talk.accusation(world)),
+        })
+    }
+
+    /// The latest talk in which both the player and this suspect have a seat.
+    pub async fn talk_with_suspect(
+        &self,
+        player: &WorldPlayer,
+        suspect: &Character,
+    ) -> TalkResult<Option<StoredTalk>> {
+        let mut talks = self.seated_talks(player).await?.into_iter();
+        Ok(talks.find(|talk| seat_of(talk, suspect).is_some()))
+    }
+
+    /// The player's talks in the world, most recently active first.
+    async fn seated_talks(&self, player: &WorldPlayer) -> TalkResult<Vec<StoredTalk>> {
+        let (mut talks, _) = self.list(player.owner, TALKS_MAX).await?;
+        talks.retain(|talk| {
+            let member = talk.room.person(player.owner);
+            talk.room.world == player.world
+                && member.is_some_and(|member| member.standing == MemberStanding::Seated)
+        });
+        Ok(talks)
+    }
+
+    /// The current talk, and where trust matters, the latest talk with each other suspect.
+    async fn recent_talks(
+        &self,
+        world: &World,
+        player: &WorldPlayer,
+        current: Option<ConversationId>,
+    ) -> TalkResult<Vec<RecentTalk>> {
+        let mut talks = self.seated_talks(player).await?;
+        talks.sort_by_key(|talk| Some(talk.room.id) != current);
+        let needs_trust = OpenTopics::trust_needed(world).is_some();
+
+        let mut unmet: Vec<_> = world.public_cast().filter(|_| needs_trust).collect();
+        let mut recent = Vec::new();
+        for talk in talks {
+            let unmet_before = unmet.len();
+            unmet.retain(|suspect| seat_of(&talk, suspect).is_none());
+            if recent.is_empty() || unmet.len() < unmet_before {
+                recent.extend(self.recent_talk(talk, player.owner).await?);
+            }
+        }
+        Ok(recent)
+    }
+
+    async fn recent_talk(&self, talk: StoredTalk, player: Uuid) -> TalkResult<Option<RecentTalk>> {
+        let Some(seat) = talk.room.seat_of(player) else {
+            return Ok(None);
+        };
+        // The player's next line will be the last of those that count.
+        let limit = TREATED_LINES_MAX as u32 - 1;
+        let lines = self.lines_before(&talk, player, u32::MAX, limit).await?;
+        Ok(Some(RecentTalk { talk, seat, lines }))
+    }
+}
+
+impl RecentTalk {
+    /// How each of the player's lines has treated a suspect, or `None` if the suspect has no seat here.
+    fn treatments_of(&self, suspect: &Character) -> Option<Vec<Option<Treatment>>> {
+        let theirs = seat_of(&self.talk, suspect)?;
+        let lines = self.lines.iter();
+        let heard = lines.filter(|line| self.is_own(line) && line.audience.contains(&theirs));
+        let treatments = heard.map(|line| Treatment::of(&line.text, &suspect.name));
+        Some(treatments.collect())
+    }
+
+    fn accusation(&self, world: &World) -> Option<(MessageId, Slug)> {
+        let position = self.lines.iter().rposition(|line| self.is_own(line))?;
+        let line = &self.lines[position];
+        let accused = match LineAccusation::of(world, &line.text)? {
+            LineAccusation::Named(suspect) => &suspect.slug,
+            LineAccusation::Addressee => {
+                let seat = match line.to[..] {
+                    [only] => only,
+                    [] => self.lines.get(position + 1)?.seat,
+                    _ => return None,
+                };
+                &self.talk.room.member(seat)?.character.as_ref()?.slug
+            }
+        };
+        Some((line.id, accused.clone()))
+    }
+
+    fn is_own(&self, line: &RoomLine) -> bool {
+        line.seat == self.seat && !line.is_narration()
+    }
+}
+
+fn seat_of(talk: &StoredTalk, suspect: &Character) -> Option<SeatNumber> {
+    let found = talk.room.seated().find(|member| {
+        let character = member.character.as_ref();
+        character.is_some_and(|character| character.slug == suspect.slug)
+    });
+    found.map(|member| member.seat)
+}

@@ -1,0 +1,149 @@
+//! Lists a person's talks.
+
+use crate::{StoredTalk, Talks};
+use parlor_model::Slug;
+use parlor_model::room::{NamedRoomLine, RoomCharacter, RoomLine};
+use parlor_ports::PortResult;
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::page::{Cursor, Page};
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::rooms::ROOMS_LISTED_MAX;
+use parlor_ports::sessions::SessionFilter;
+use std::cmp::Reverse;
+use uuid::Uuid;
+
+/// How many of a talk's latest lines are searched for one that is not deleted.
+const LAST_AMONG: u32 = 3;
+/// How many of the latest rooms are listed with their last line.
+const ROOMS_WITH_LAST_LINE: usize = 50;
+
+pub struct ListedTalk {
+    pub talk: StoredTalk,
+    /// The last line that the person heard, if it was looked up.
+    pub last: Option<NamedRoomLine>,
+}
+
+impl ListedTalk {
+    fn note_last(&mut self, latest: impl DoubleEndedIterator<Item = RoomLine>) {
+        let last = latest.rev().find(|line| !line.changes.deleted);
+        self.last = last.map(|line| self.talk.room.named(line));
+    }
+}
+
+impl Talks {
+    /// A page of a person's chats, newest first, or of those with one character of one world.
+    pub async fn chats_of(
+        &self,
+        owner: Uuid,
+        with: Option<(Slug, Slug)>,
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> PortResult<Page<ListedTalk>> {
+        let filter = SessionFilter { owner, with };
+        let page = self.store.sessions(&filter, after, limit).await?;
+        self.know_partners(&page.items).await;
+        let items = page.items.into_iter().map(|chat| ListedTalk {
+            talk: self.of_chat(chat),
+            last: None,
+        });
+        Ok(Page {
+            items: items.collect(),
+            next: page.next,
+        })
+    }
+
+    /// Looks up the last line of each of these chats, with one query.
+    pub async fn add_last_lines(&self, chats: &mut [ListedTalk]) -> PortResult<()> {
+        let rooms = chats.iter().map(|listed| &listed.talk.room);
+        let starts: Vec<_> = rooms
+            .map(|room| (room.id, room.state.lines.saturating_sub(LAST_AMONG)))
+            .collect();
+        let lines = self.store.lines_since(&starts).await?;
+
+        for listed in chats {
+            let (id, owner) = (listed.talk.room.id, listed.talk.room.owner);
+            let own = lines.iter().filter(|(chat, _)| *chat == id);
+            listed.note_last(own.map(|(_, line)| RoomLine::of_chat(line.clone(), owner)));
+        }
+        Ok(())
+    }
+
+    /// The rooms in which a person has a seat, most recently active first. The first few have their last line.
+    pub async fn rooms_of(&self, account: Uuid) -> PortResult<Vec<ListedTalk>> {
+        let mut rooms = Vec::new();
+        for room in self.store.rooms_of(account, ROOMS_LISTED_MAX).await? {
+            let Some(seat) = room.seat_of(account) else {
+                continue;
+            };
+            let latest = RoomLineFilter::latest_of(room.id, seat, LAST_AMONG);
+            let mut listed = ListedTalk {
+                talk: self.with_current_cast(room).into(),
+                last: None,
+            };
+            if rooms.len() < ROOMS_WITH_LAST_LINE {
+                listed.note_last(self.store.room_lines(latest).await?.into_iter());
+            }
+            rooms.push(listed);
+        }
+        Ok(rooms)
+    }
+
+    /// Up to `limit` of a person's chats and as many of their rooms, most recently active first. Also returns whether
+    /// those are all of their chats.
+    pub async fn list(&self, account: Uuid, limit: u32) -> PortResult<(Vec<StoredTalk>, bool)> {
+        let chats = self.chats_of(account, None, None, limit).await?;
+        let mut rooms = self.store.rooms_of(account, limit).await?;
+        rooms.retain(|room| room.seat_of(account).is_some());
+
+        let mut talks: Vec<_> = chats.items.into_iter().map(|one| one.talk).collect();
+        let rooms = rooms.into_iter().map(|room| self.with_current_cast(room));
+        talks.extend(rooms.map(StoredTalk::from));
+        talks.sort_by_key(|talk| Reverse(talk.room.updated_at));
+        Ok((talks, chats.next.is_none()))
+    }
+
+    /// The characters of the rooms of which a person is or was a member, each with its world.
+    pub async fn met_in_rooms(&self, account: Uuid) -> PortResult<Vec<(Slug, RoomCharacter)>> {
+        self.store.room_characters(account).await
+    }
+
+    /// True if the person has a talk with the character.
+    pub async fn has_met(&self, of: &Acquaintance) -> PortResult<bool> {
+        let in_rooms = self.met_in_rooms(of.owner).await?;
+        let mut in_rooms = in_rooms.iter();
+        if in_rooms.any(|(world, me)| *world == of.world && me.slug == of.character) {
+            return Ok(true);
+        }
+
+        let with = Some((of.world.clone(), of.character.clone()));
+        let chats = self.chats_of(of.owner, with, None, 1).await?;
+        Ok(!chats.items.is_empty())
+    }
+
+    /// Some of the latest lines that a person heard before an order, oldest first: at most `limit`, and fewer if they
+    /// are very long.
+    pub async fn lines_before(
+        &self,
+        talk: &StoredTalk,
+        reader: Uuid,
+        before: u32,
+        limit: u32,
+    ) -> PortResult<Vec<RoomLine>> {
+        let Some(seat) = talk.room.seat_of(reader) else {
+            return Ok(Vec::new());
+        };
+        let Some(chat) = &talk.chat else {
+            let mut filter = RoomLineFilter::latest_of(talk.room.id, seat, limit).in_pieces();
+            filter.before = before;
+            return self.store.room_lines(filter).await;
+        };
+
+        let through = before.saturating_sub(1).min(chat.lines);
+        let after = through.saturating_sub(limit);
+        let lines = self.store.session_lines(chat.id, after, through - after);
+        let lines = lines.await?.into_iter();
+        Ok(lines
+            .map(|line| RoomLine::of_chat(line, chat.owner))
+            .collect())
+    }
+}

@@ -1,0 +1,100 @@
+//! [`Talks`] is the one service through which people begin, read, change and delete their chats and rooms.
+//!
+//! The HTTP API, the WebSockets and the library all call it, so a rule about talks is written here once. It knows which
+//! tables hold a talk and which port changes it, and it knows nothing of HTTP. The ports [`Chat`] and [`RoomApi`]
+//! below it store lines and have them answered.
+
+mod awaited;
+mod begin;
+mod cast;
+mod commands;
+mod export;
+mod facts;
+mod leads;
+mod list;
+mod members;
+mod personas;
+mod planner;
+mod playthroughs;
+mod seat;
+mod stored;
+mod subscription;
+mod tracer;
+mod transcripts;
+mod withholding;
+mod witnesses;
+
+pub use awaited::AwaitedAnswer;
+pub use begin::ChatPartner;
+pub use cast::CastView;
+pub use export::TalkExport;
+pub use leads::CaseLeads;
+pub use list::ListedTalk;
+pub use personas::PersonaWords;
+pub use planner::RoomCast;
+pub use playthroughs::GivenFact;
+pub use seat::{SeatRequest, TalkSeat};
+pub use stored::{LinePage, StoredTalk, TalkForm, TalkRef};
+pub use subscription::{JoinedChat, SubscriptionEvent, TalkSubscription};
+pub use tracer::{TalkTracer, TracedTalk};
+pub use transcripts::{ImportSummaries, ImportedTalk};
+
+use crate::error;
+use parlor_memory::MemoryParts;
+use parlor_model::{AccountId, World};
+use parlor_ports::chat::{Chat, Visitor};
+use parlor_ports::rooms::RoomApi;
+use parlor_ports::store::Store;
+use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_ports::worlds::Worlds;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// Cheap to clone.
+#[derive(Clone)]
+pub struct Talks {
+    pub store: Arc<dyn Store>,
+    pub worlds: Worlds,
+    /// Every process has it, so that whichever deletes something also withholds the answers that drew on it.
+    pub memory: Arc<MemoryParts>,
+    /// `None` in a process that only reads chats.
+    pub chats: Option<Arc<dyn Chat>>,
+    /// `None` in a process that only reads rooms.
+    pub rooms: Option<Arc<dyn RoomApi>>,
+    /// The source of new random ids.
+    pub ids: Arc<dyn Fn() -> Uuid + Send + Sync>,
+}
+
+impl Talks {
+    /// The person with this account, with the name that characters and other members may call them.
+    pub async fn visitor(&self, account: Uuid) -> TalkResult<Visitor> {
+        let found = self.store.account(AccountId(account)).await?;
+        let found = found.ok_or(TalkError::NoAccount)?;
+        Ok(Visitor {
+            account,
+            username: found.username.to_string(),
+            name: found.called(),
+        })
+    }
+
+    /// The running world with this name, whoever may enter it.
+    pub fn world(&self, name: &str) -> TalkResult<Arc<World>> {
+        let worlds = self.worlds.all();
+        if let Some(world) = worlds.iter().find(|world| world.name.as_str() == name) {
+            return Ok(world.clone());
+        }
+        let names: Vec<_> = worlds.iter().map(|world| world.name.as_str()).collect();
+        Err(TalkError::UnknownWorld {
+            name: error::excerpt(name),
+            running: names.join(", "),
+        })
+    }
+
+    fn chats(&self) -> TalkResult<&Arc<dyn Chat>> {
+        self.chats.as_ref().ok_or(TalkError::NoChatsHere)
+    }
+
+    fn rooms(&self) -> TalkResult<&Arc<dyn RoomApi>> {
+        self.rooms.as_ref().ok_or(TalkError::NoRoomsHere)
+    }
+}

@@ -1,0 +1,153 @@
+//! Makes, changes and deletes a person's personas, and finds the one that they choose for a talk.
+
+use crate::{StoredTalk, Talks};
+use parlor_model::Session;
+use parlor_model::earlier_personas::EarlierPersonas;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::persona::Persona;
+use parlor_model::room::{PERSON_SEAT, Room, TalkChange};
+use parlor_model::talk_options::PersonaChoice;
+use parlor_ports::chat::Visitor;
+use parlor_ports::sessions::SessionFilter;
+use parlor_ports::talk::error::{TalkError, TalkResult};
+use uuid::Uuid;
+
+/// How many of a person's chats are read at a time.
+const CHATS_READ_AT_ONCE: u32 = 200;
+
+/// A persona's name and description. In a change, `None` leaves a value as it is.
+#[derive(Debug, Clone, Default)]
+pub struct PersonaWords {
+    pub name: Option<String>,
+    pub description: Option<String>,
+}
+
+impl PersonaWords {
+    fn written_over(self, before: Persona) -> TalkResult<Persona> {
+        let persona = Persona {
+            name: self.name.unwrap_or(before.name),
+            description: self.description.unwrap_or(before.description),
+            ..before
+        };
+        Ok(persona.checked()?)
+    }
+}
+
+impl Talks {
+    pub async fn add_persona(&self, owner: &Visitor, words: PersonaWords) -> TalkResult<Persona> {
+        if owner.is_guest() {
+            return Err(TalkError::AccountRequired);
+        }
+        let persona = words.written_over(Persona {
+            id: (self.ids)(),
+            owner: owner.account,
+            name: String::new(),
+            description: String::new(),
+            has_picture: false,
+        })?;
+        let is_added = self.store.add_persona(&persona).await?;
+        is_added
+            .then_some(persona)
+            .ok_or(TalkError::TooManyPersonas)
+    }
+
+    pub async fn persona(&self, owner: Uuid, id: Uuid) -> TalkResult<Persona> {
+        let found = self.store.persona(owner, id).await?;
+        found.ok_or(TalkError::UnknownPersona)
+    }
+
+    /// The change applies to every talk that has the persona. A room takes a new name when its person next connects.
+    pub async fn change_persona(
+        &self,
+        owner: Uuid,
+        id: Uuid,
+        words: PersonaWords,
+    ) -> TalkResult<Persona> {
+        let before = self.persona(owner, id).await?;
+        let persona = words.written_over(before.clone())?;
+        if persona.description != before.description {
+            let talks = self.talks_with_persona(owner, id).await?;
+            self.withhold_answers_to_persona(&before, &persona.description, &talks)
+                .await?;
+        }
+
+        let is_changed = self.store.change_persona(&persona).await?;
+        is_changed
+            .then_some(persona)
+            .ok_or(TalkError::UnknownPersona)
+    }
+
+    /// In the talks that had the persona, the person is themselves again. Their earlier lines keep its name.
+    pub async fn delete_persona(&self, owner: Uuid, id: Uuid) -> TalkResult<()> {
+        let persona = self.persona(owner, id).await?;
+        let talks = self.talks_with_persona(owner, id).await?;
+        self.withhold_answers_to_persona(&persona, "", &talks)
+            .await?;
+
+        let current = talks
+            .iter()
+            .filter(|talk| talk.room.persona_of(owner) == Some(id));
+        for chat in current.filter_map(|talk| talk.chat.as_ref()) {
+            let change = TalkChange {
+                earlier_personas: Some(
+                    self.personas_before(chat, &PersonaChoice::Themselves)
+                        .await?,
+                ),
+                ..TalkChange::default()
+            };
+            self.store.change_session(chat.id, owner, &change).await?;
+        }
+
+        let is_deleted = self.store.delete_persona(owner, id).await?;
+        is_deleted.then_some(()).ok_or(TalkError::UnknownPersona)
+    }
+
+    /// The earlier personas that a chat has once its owner has made this choice.
+    pub(crate) async fn personas_before(
+        &self,
+        chat: &Session,
+        choice: &PersonaChoice,
+    ) -> TalkResult<EarlierPersonas> {
+        let own_name = self.visitor(chat.owner).await?.name;
+        let name = chat.person_name(own_name.as_deref()).unwrap_or(NAMELESS);
+
+        let mut talk = Room::of_chat(chat, chat.address.as_str().into(), name.into());
+        talk.choose_persona(PERSON_SEAT, choice.persona().map(|persona| persona.id));
+        let person = talk.member(PERSON_SEAT);
+        Ok(person
+            .map(|person| person.earlier_personas.clone())
+            .unwrap_or_default())
+    }
+
+    /// The talks in which a person plays this persona, or has played it.
+    async fn talks_with_persona(&self, owner: Uuid, id: Uuid) -> TalkResult<Vec<StoredTalk>> {
+        let rooms = self.rooms_ever_joined(owner).await?.into_iter();
+        let mut talks: Vec<_> = rooms
+            .filter(|room| room.played_since(owner, id).is_some())
+            .map(StoredTalk::from)
+            .collect();
+
+        let filter = SessionFilter { owner, with: None };
+        let mut after = None;
+        loop {
+            let page = self
+                .store
+                .sessions(&filter, after, CHATS_READ_AT_ONCE)
+                .await?;
+            let chats = page.items.into_iter().map(|chat| self.of_chat(chat));
+            talks.extend(chats.filter(|chat| chat.room.played_since(owner, id).is_some()));
+            after = page.next;
+            if after.is_none() {
+                return Ok(talks);
+            }
+        }
+    }
+
+    /// The choice of one of this person's personas for a talk, or of none.
+    pub async fn persona_choice(&self, owner: Uuid, id: Option<Uuid>) -> TalkResult<PersonaChoice> {
+        Ok(match id {
+            Some(id) => PersonaChoice::As(self.persona(owner, id).await?.chosen()),
+            None => PersonaChoice::Themselves,
+        })
+    }
+}

@@ -1,0 +1,327 @@
+//! Chooses the characters for a new room: the ones a person picks, or those talking where the person joins in.
+
+use crate::error::{excerpt, unknown_character};
+use crate::{CastView, Talks};
+use parlor_engine::companions::CompanionRules;
+use parlor_engine::settings::rooms::Rooms;
+use parlor_model::room::{RoomCharacter, TalkSetup};
+use parlor_model::world::Access;
+use parlor_model::{
+    AccountId, Character, Companion, Conversation, Message, MessageKind, MoveState, Name, Place,
+    World,
+};
+use parlor_ports::rooms::{JoinedTalk, NewRoom};
+use parlor_ports::store::MessageCursor;
+use parlor_ports::talk::error::{TalkError, TalkResult};
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// How many of a conversation's latest lines are copied into the room of somebody who joins in.
+const JOINED_LINES: u32 = 10;
+/// Maximum number of characters considered at a place.
+const CROWD_MAX: u32 = 200;
+
+type NamedCharacter = (RoomCharacter, Name);
+
+/// Who a new room is with.
+pub enum RoomCast {
+    /// Slugs, ids or names. In a world of companions, the person's own come first.
+    Characters(Vec<String>),
+    /// Those who talk in this conversation. The caller has checked that the person may see it.
+    Conversation(Box<Conversation>),
+    /// Those who are at the place with this slug.
+    Place(String),
+}
+
+/// Finds the characters that a person may share a room with.
+pub(crate) struct RoomPlanner<'a> {
+    talks: &'a Talks,
+    viewer: CastView,
+    account: AccountId,
+}
+
+impl<'a> RoomPlanner<'a> {
+    pub(crate) fn new(talks: &'a Talks, account: Uuid) -> Self {
+        let viewer = CastView {
+            account: Some(account),
+            ..CastView::default()
+        };
+        let account = AccountId(account);
+        Self {
+            talks,
+            viewer,
+            account,
+        }
+    }
+
+    pub(crate) async fn plan(&self, world: Option<&str>, cast: RoomCast) -> TalkResult<NewRoom> {
+        let worlds = self.worlds(world)?;
+        match cast {
+            RoomCast::Characters(wanted) if wanted.is_empty() => Err(TalkError::NoCast),
+            RoomCast::Characters(wanted) => self.with_characters(&worlds, &wanted).await,
+            RoomCast::Conversation(conversation) => self.at_conversation(*conversation).await,
+            RoomCast::Place(place) => self.at_place(&worlds, &place).await,
+        }
+    }
+
+    /// Finds the speakers of a group chat by name in the partner's world. Among namesakes, the partner comes first, and
+    /// then the person's own character.
+    pub(crate) async fn group(
+        &self,
+        world: &World,
+        partner: &Arc<Character>,
+        names: &[String],
+    ) -> TalkResult<Vec<NamedCharacter>> {
+        // Another process may have just created them.
+        self.talks.chats()?.look_for_newcomers().await;
+        let world = self.talks.world(world.name.as_str())?;
+        rooms_of(&world)?;
+
+        let own = world.cast.iter().filter(|me| self.viewer.owns(me));
+        let mut by_name = HashMap::new();
+        for me in [partner].into_iter().chain(own).chain(world.public_cast()) {
+            by_name.entry(me.name.to_lowercase()).or_insert(me);
+        }
+
+        let mut found = Vec::new();
+        let mut missing = Vec::new();
+        for name in names {
+            match by_name.get(name.to_lowercase().as_str()) {
+                Some(me) => found.push(of_cast(me)),
+                None => missing.push(name.clone()),
+            }
+        }
+        if !missing.is_empty() {
+            return Err(TalkError::MissingCharacters {
+                world: world.name.clone(),
+                names: missing,
+            });
+        }
+        Ok(found)
+    }
+
+    /// Who [`parlor_model::room::Room::greeter`] will be.
+    pub(crate) fn greeter(&self, room: &NewRoom) -> Option<Arc<Character>> {
+        let (first, _) = room.characters.first().filter(|_| room.joined.is_none())?;
+        self.talks
+            .worlds
+            .get(&room.world)?
+            .character(&first.slug)
+            .cloned()
+    }
+
+    /// The world with this name, or all worlds that have rooms.
+    fn worlds(&self, name: Option<&str>) -> TalkResult<Vec<Arc<World>>> {
+        if let Some(name) = name {
+            let world = self.talks.world(name)?;
+            rooms_of(&world)?;
+            return Ok(vec![world]);
+        }
+        let all = self.talks.worlds.all();
+        let mut worlds = all.to_vec();
+        worlds.retain(|world| rooms_of(world).is_ok());
+        match all.first() {
+            Some(first) if worlds.is_empty() => Err(TalkError::NoRooms(first.name.clone())),
+            _ => Ok(worlds),
+        }
+    }
+
+    /// Plans a room in the first of these worlds that has all the wanted characters.
+    async fn with_characters(
+        &self,
+        worlds: &[Arc<World>],
+        wanted: &[String],
+    ) -> TalkResult<NewRoom> {
+        let mut found_max = 0;
+        for world in worlds {
+            let mut characters = self.characters(world, wanted).await?;
+            if characters.len() == wanted.len() {
+                let mut seen = HashSet::new();
+                characters.retain(|(me, _)| seen.insert((me.slug.clone(), me.companion)));
+                return Ok(NewRoom {
+                    world: world.name.clone(),
+                    setup: TalkSetup::default(),
+                    characters,
+                    joined: None,
+                });
+            }
+            found_max = found_max.max(characters.len());
+        }
+        Err(unknown_character(&wanted[found_max]))
+    }
+
+    /// Resolves the wanted characters, stopping at the first that isn't found.
+    pub(crate) async fn characters(
+        &self,
+        world: &World,
+        wanted: &[String],
+    ) -> TalkResult<Vec<NamedCharacter>> {
+        if let Some(companions) = self.companions(world).await? {
+            let find = |text: &String| {
+                let all = || companions.iter();
+                let name = text.to_lowercase();
+                let by_id = all().find(|one| text.parse() == Ok(one.id));
+                by_id
+                    .or_else(|| all().find(|one| one.name.to_lowercase() == name))
+                    .or_else(|| all().find(|one| one.character.as_str() == text))
+            };
+            let in_cast = |text: &String| self.viewer.find_named(world, text).map(of_cast);
+            let either = |text| find(text).map(of_companion).or_else(|| in_cast(text));
+            return Ok(wanted.iter().map_while(either).collect());
+        }
+        let find = |world: &World| {
+            let found = wanted
+                .iter()
+                .map_while(|text| self.viewer.find_named(world, text));
+            found.map(of_cast).collect::<Vec<_>>()
+        };
+        let found = find(world);
+        let Some(chat) = self
+            .talks
+            .chats
+            .as_ref()
+            .filter(|_| found.len() < wanted.len())
+        else {
+            return Ok(found);
+        };
+        // Another process may have just created them.
+        chat.look_for_newcomers().await;
+        let refreshed = self.talks.worlds.get(&world.name);
+        Ok(refreshed.map_or(found, |world| find(&world)))
+    }
+
+    /// The person's companions; `None` in a world without companions.
+    async fn companions(&self, world: &World) -> TalkResult<Option<Vec<Companion>>> {
+        if matches!(CompanionRules::of(world), Ok(None)) {
+            return Ok(None);
+        }
+        let store = &self.talks.store;
+        let household = store.household(&world.name, self.account).await?;
+        let companions = household.map(|household| household.companions);
+        Ok(Some(companions.unwrap_or_default()))
+    }
+
+    async fn at_conversation(&self, conversation: Conversation) -> TalkResult<NewRoom> {
+        let store = &self.talks.store;
+        let world = self.talks.world(conversation.world.as_str())?;
+        let rooms = rooms_of(&world)?;
+        let (mut characters, companions) = self.participants(&world, &conversation).await?;
+        characters.truncate(rooms.characters_max);
+        let after = MessageCursor::Order(conversation.lines().saturating_sub(JOINED_LINES));
+        let messages = store.messages(conversation.id, after, 2 * JOINED_LINES);
+        let messages = messages.await?.items;
+        let line = |message: Message| {
+            let mut names = characters.iter().map(|(_, name)| name);
+            let speaker = names.position(|name| *name == message.from)?;
+            let is_line = message.kind == MessageKind::Line;
+            is_line.then_some((speaker, message.text, message.created_at))
+        };
+        let talk = JoinedTalk {
+            place: None,
+            topic: conversation.topic,
+            lines: messages.into_iter().filter_map(line).collect(),
+            companions,
+        };
+        joined(&world, characters, talk)
+    }
+
+    /// A conversation's participants who are still around, and the person's other companions.
+    async fn participants(
+        &self,
+        world: &World,
+        conversation: &Conversation,
+    ) -> TalkResult<(Vec<NamedCharacter>, Vec<NamedCharacter>)> {
+        let Some(companions) = self.companions(world).await? else {
+            let names = conversation.participants.iter();
+            let cast = names.filter_map(|name| world.named(name));
+            let visible = cast.filter(|me| self.viewer.may_see(me));
+            return Ok((visible.map(of_cast).collect(), Vec::new()));
+        };
+        let store = &self.talks.store;
+        let record = store
+            .owned_conversation(self.account, conversation.id)
+            .await?;
+        let took_part = |one: &&Companion| {
+            record
+                .iter()
+                .flat_map(|record| &record.participants)
+                .any(|other| other.companion == one.id)
+        };
+        let (there, others): (Vec<_>, Vec<_>) = companions.iter().partition(took_part);
+        Ok((
+            there.into_iter().map(of_companion).collect(),
+            others.into_iter().map(of_companion).collect(),
+        ))
+    }
+
+    async fn at_place(&self, worlds: &[Arc<World>], slug: &str) -> TalkResult<NewRoom> {
+        let (world, place) = find_place(worlds, slug)?;
+        if world.access != Access::Open {
+            return Err(TalkError::ClosedWorld(world.name.clone()));
+        }
+
+        let store = &self.talks.store;
+        let crowds = store.crowds(&world.name, CROWD_MAX).await?;
+        let people = crowds
+            .iter()
+            .filter(|crowd| crowd.place == place.slug)
+            .flat_map(|crowd| &crowd.people);
+        let here = people.filter(|one| one.state == MoveState::Arrived);
+        let here = here.filter_map(|one| world.character(&one.character));
+        // Before the first run everybody is at home.
+        let at_home = world
+            .public_cast()
+            .filter(|me| crowds.is_empty() && me.place.as_ref() == Some(&place.slug));
+        let characters = here
+            .chain(at_home)
+            .take(rooms_of(world)?.characters_max)
+            .map(of_cast)
+            .collect();
+        let talk = JoinedTalk {
+            place: Some(place.name.to_string()),
+            ..JoinedTalk::default()
+        };
+        joined(world, characters, talk)
+    }
+}
+
+fn find_place<'a>(worlds: &'a [Arc<World>], slug: &str) -> TalkResult<(&'a World, &'a Place)> {
+    let mut places = worlds
+        .iter()
+        .flat_map(|world| world.places.iter().map(move |place| (&**world, &**place)));
+    let found = places.find(|(_, place)| place.slug.as_str() == slug);
+    found.ok_or_else(|| TalkError::UnknownPlace(excerpt(slug)))
+}
+
+fn joined(world: &World, characters: Vec<NamedCharacter>, talk: JoinedTalk) -> TalkResult<NewRoom> {
+    if characters.is_empty() {
+        return Err(TalkError::NobodyThere);
+    }
+    Ok(NewRoom {
+        world: world.name.clone(),
+        setup: TalkSetup {
+            title: talk.place.clone(),
+            ..TalkSetup::default()
+        },
+        characters,
+        joined: Some(talk),
+    })
+}
+
+fn rooms_of(world: &World) -> Result<Rooms, TalkError> {
+    let rooms = Rooms::of(world).ok().flatten();
+    rooms.ok_or_else(|| TalkError::NoRooms(world.name.clone()))
+}
+
+fn of_cast(me: &Arc<Character>) -> NamedCharacter {
+    let slug = me.slug.clone();
+    let companion = None;
+    (RoomCharacter { slug, companion }, me.name.clone())
+}
+
+fn of_companion(one: &Companion) -> NamedCharacter {
+    let slug = one.character.clone();
+    let companion = Some(one.id);
+    (RoomCharacter { slug, companion }, one.name.as_str().into())
+}

@@ -1,0 +1,285 @@
+//! Finds a talk by its id, and reads its lines, from whichever tables hold it.
+
+use crate::Talks;
+use parlor_engine::rooms::{GOSSIP_LINES_MAX, RoomRules};
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::{NamedRoomLine, Room, RoomLine};
+use parlor_model::withheld::WithheldReason;
+use parlor_model::{Character, ConversationId, MessageId, Name, Session, World};
+use parlor_ports::PortResult;
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::talk::error::{TalkError, TalkResult};
+use std::sync::Arc;
+use uuid::Uuid;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TalkForm {
+    /// One person and one character.
+    Chat,
+    Room,
+}
+
+/// Names a talk. A chat keeps its id when it becomes a room.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TalkRef {
+    pub id: ConversationId,
+    /// If this is set, a talk of the other form counts as unknown, and no lookup is needed to change the talk.
+    pub form: Option<TalkForm>,
+}
+
+impl From<ConversationId> for TalkRef {
+    fn from(id: ConversationId) -> Self {
+        Self { id, form: None }
+    }
+}
+
+impl TalkRef {
+    pub fn new(id: ConversationId, form: TalkForm) -> Self {
+        let form = Some(form);
+        Self { id, form }
+    }
+
+    pub(crate) fn unknown(self) -> TalkError {
+        match self.form {
+            Some(TalkForm::Chat) => TalkError::UnknownSession(self.id),
+            Some(TalkForm::Room) => TalkError::UnknownRoom,
+            None => TalkError::UnknownTalk(self.id),
+        }
+    }
+}
+
+/// A talk as it is stored now.
+#[derive(Debug, Clone)]
+pub struct StoredTalk {
+    /// Every talk can be seen as a room. In a chat, the person has no name here.
+    pub room: Room,
+    /// Set for a chat.
+    pub chat: Option<Session>,
+}
+
+impl From<Room> for StoredTalk {
+    fn from(room: Room) -> Self {
+        Self { room, chat: None }
+    }
+}
+
+impl StoredTalk {
+    pub fn form(&self) -> TalkForm {
+        match self.chat {
+            Some(_) => TalkForm::Chat,
+            None => TalkForm::Room,
+        }
+    }
+
+    /// The character whose greeting opens it.
+    pub(crate) fn greeter<'w>(&self, world: &'w World) -> Option<&'w Character> {
+        match &self.chat {
+            Some(chat) => partner_in(chat, world).map(Arc::as_ref),
+            None => self.room.greeter(world).map(|(_, me)| me),
+        }
+    }
+
+    pub(crate) fn name_all(&self, lines: Vec<RoomLine>) -> Vec<NamedRoomLine> {
+        lines
+            .into_iter()
+            .map(|line| self.room.named(line))
+            .collect()
+    }
+}
+
+/// The character of a chat, if its owner may still see them.
+fn partner_in<'w>(chat: &Session, world: &'w World) -> Option<&'w Arc<Character>> {
+    let me = world.character(&chat.character);
+    me.filter(|me| me.is_for(Some(chat.owner)))
+}
+
+/// Which of a talk's lines to read. With `before` alone these are the latest before it, and otherwise the earliest.
+#[derive(Debug, Clone, Copy)]
+pub struct LinePage {
+    /// Only lines with a greater order.
+    pub after: Option<u32>,
+    /// Only lines with a smaller order.
+    pub before: Option<u32>,
+    pub limit: u32,
+}
+
+impl LinePage {
+    fn in_room(self, room: ConversationId) -> RoomLineFilter {
+        RoomLineFilter {
+            after: self.after.unwrap_or(0),
+            before: self.before.unwrap_or(u32::MAX),
+            latest: self.before.is_some() && self.after.is_none(),
+            ..RoomLineFilter::first(room, self.limit)
+        }
+    }
+}
+
+impl Talks {
+    /// The talk with this id, whoever it belongs to.
+    pub async fn load(&self, talk: TalkRef) -> PortResult<Option<StoredTalk>> {
+        if talk.form != Some(TalkForm::Room)
+            && let Some(chat) = self.store.session(talk.id).await?
+        {
+            self.know_partners(std::slice::from_ref(&chat)).await;
+            return Ok(Some(self.of_chat(chat)));
+        }
+        if talk.form == Some(TalkForm::Chat) {
+            return Ok(None);
+        }
+        let room = self.store.room(talk.id).await?;
+        Ok(room.map(|room| self.with_current_cast(room).into()))
+    }
+
+    /// The talk with this id, if the person has a seat in it.
+    pub async fn find(&self, account: Uuid, talk: TalkRef) -> TalkResult<StoredTalk> {
+        let found = self.load(talk).await?;
+        let found = found.filter(|found| found.room.seat_of(account).is_some());
+        let mut found = found.ok_or_else(|| talk.unknown())?;
+        if found.chat.is_none() {
+            RoomRules::tell_apart(&mut found.room);
+        }
+        Ok(found)
+    }
+
+    /// The rooms of which a person is a member, whether or not they still have a seat.
+    pub async fn rooms_ever_joined(&self, account: Uuid) -> PortResult<Vec<Room>> {
+        let mut rooms = self.store.rooms_of(account, u32::MAX).await?;
+        for id in self.store.rooms_without_seat(account).await? {
+            rooms.extend(self.store.room(id).await?);
+        }
+        Ok(rooms)
+    }
+
+    /// The form of a talk. It is looked up only if the caller hasn't named it.
+    pub(crate) async fn form_of(&self, talk: TalkRef) -> TalkResult<TalkForm> {
+        match talk.form {
+            Some(form) => Ok(form),
+            None => Ok(self.load(talk).await?.ok_or_else(|| talk.unknown())?.form()),
+        }
+    }
+
+    /// Refreshes the casts if one of these chats is with an unknown character, whom another process may just have
+    /// created.
+    pub(crate) async fn know_partners(&self, chats: &[Session]) {
+        let has_unknown = chats.iter().any(|chat| {
+            let world = self.worlds.get(&chat.world);
+            world.is_some_and(|world| world.character(&chat.character).is_none())
+        });
+        if has_unknown && let Some(service) = &self.chats {
+            service.look_for_newcomers().await;
+        }
+    }
+
+    /// A stored room has its characters as they were when it last changed.
+    pub(crate) fn with_current_cast(&self, mut room: Room) -> Room {
+        if let Some(world) = self.worlds.get(&room.world) {
+            RoomRules::follow_cast(&mut room, &world);
+        }
+        room
+    }
+
+    pub(crate) fn of_chat(&self, chat: Session) -> StoredTalk {
+        let world = self.worlds.get(&chat.world);
+        let me = world.as_ref().and_then(|world| partner_in(&chat, world));
+        let name = me.map_or_else(|| Name::from(chat.address.as_str()), |me| me.name.clone());
+        StoredTalk {
+            room: Room::of_chat(&chat, name, NAMELESS.into()),
+            chat: Some(chat),
+        }
+    }
+
+    /// A page of what a person has said and heard in a talk, oldest first.
+    pub async fn lines(
+        &self,
+        talk: &StoredTalk,
+        reader: Uuid,
+        page: LinePage,
+    ) -> TalkResult<Vec<NamedRoomLine>> {
+        let id = talk.room.id;
+        let seat = talk.room.seat_of(reader);
+        let seat = seat.ok_or_else(|| TalkRef::new(id, talk.form()).unknown())?;
+
+        let lines = match &talk.chat {
+            Some(chat) => self.chat_lines(chat, page).await?,
+            None => {
+                let mut filter = page.in_room(id);
+                filter.heard_by = Some(seat);
+                self.store.room_lines(filter).await?
+            }
+        };
+        Ok(talk.name_all(lines))
+    }
+
+    /// For each of these lines, why it is left out of the prompts for `reader`, if it is.
+    pub async fn withheld_reasons(
+        &self,
+        talk: &StoredTalk,
+        reader: Uuid,
+        lines: &[NamedRoomLine],
+    ) -> TalkResult<Vec<Option<WithheldReason>>> {
+        Ok(parlor_memory::withheld_reasons(&self.memory, &talk.room, reader, lines).await?)
+    }
+
+    /// A page of all of a talk's lines, whoever heard them. A chat that has just become a room is read there.
+    pub async fn all_lines(&self, talk: &StoredTalk, page: LinePage) -> PortResult<Vec<RoomLine>> {
+        if let Some(chat) = &talk.chat {
+            let lines = self.chat_lines(chat, page).await?;
+            if !lines.is_empty() {
+                return Ok(lines);
+            }
+        }
+        self.store.room_lines(page.in_room(talk.room.id)).await
+    }
+
+    pub(crate) async fn chat_lines(
+        &self,
+        chat: &Session,
+        page: LinePage,
+    ) -> PortResult<Vec<RoomLine>> {
+        // A chat's orders have no gaps, so the start of the page can be computed.
+        let end = page.before.map(|before| before.min(chat.lines + 1));
+        let start = end.map(|end| end.saturating_sub(page.limit + 1));
+        let after = page.after.or(start).unwrap_or(0);
+        let after = after.min(i32::MAX.unsigned_abs());
+
+        let mut lines = self.store.session_lines(chat.id, after, page.limit).await?;
+        lines.retain(|line| page.before.is_none_or(|before| line.order < before));
+        let lines = lines.into_iter();
+        Ok(lines
+            .map(|line| RoomLine::of_chat(line, chat.owner))
+            .collect())
+    }
+
+    /// One of a talk's lines, whoever heard it.
+    pub async fn line(&self, talk: &StoredTalk, id: MessageId) -> PortResult<Option<RoomLine>> {
+        let Some(chat) = &talk.chat else {
+            return self.store.room_line(talk.room.id, id).await;
+        };
+        let line = self.store.session_line(chat.id, id).await?;
+        Ok(line.map(|line| RoomLine::of_chat(line, chat.owner)))
+    }
+
+    /// A page of what characters have told others of a person's lines, each with the id of the line that it goes back to.
+    pub async fn gossip(
+        &self,
+        talk: &StoredTalk,
+        about: Uuid,
+        page: LinePage,
+    ) -> PortResult<Vec<(NamedRoomLine, Option<MessageId>)>> {
+        let mut filter = page.in_room(talk.room.id);
+        filter.gossip_about = Some(about);
+
+        let mut found = Vec::new();
+        for gossip in self.store.room_lines(filter).await? {
+            let mut origin = None;
+            let mut cause = gossip.passes_on;
+            for _ in 0..GOSSIP_LINES_MAX {
+                let Some(id) = cause else { break };
+                origin = Some(id);
+                cause = self.line(talk, id).await?.and_then(|line| line.passes_on);
+            }
+            found.push((talk.room.named(gossip), origin));
+        }
+        Ok(found)
+    }
+}

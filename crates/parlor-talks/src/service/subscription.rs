@@ -1,0 +1,202 @@
+//! A person's subscription to a talk: the lines that they have missed, and then everything that happens in it.
+
+use crate::service::seat::SeatPort;
+use crate::{AwaitedAnswer, TalkForm, TalkRef, TalkSeat, Talks};
+use parlor_model::Session;
+use parlor_model::room::{NamedRoomLine, Room};
+use parlor_ports::PortResult;
+use parlor_ports::chat::{JoinRequest, SessionChoice, Visitor};
+use parlor_ports::rooms::LastLine;
+use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkUpdate};
+use parlor_ports::talk::error::TalkResult;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::mpsc;
+use tokio::time::{Instant, sleep_until};
+
+/// A subscription that its room had given up is confirmed once nothing has come in for this long. By then a `leave`, or
+/// the end of the connection, that waited for a frozen process has been read.
+const CONFIRM_AFTER: Duration = Duration::from_millis(250);
+
+pub struct TalkSubscription {
+    pub seat: Arc<TalkSeat>,
+    updates: mpsc::Receiver<TalkUpdate>,
+    /// `None` once all missed lines have been taken.
+    backlog: Option<Box<Backlog>>,
+    /// Set while lines are withheld.
+    confirm_at: Option<Instant>,
+}
+
+/// The lines that a subscriber has missed, and the talk that names their speakers.
+struct Backlog {
+    talk: Arc<Room>,
+    missed: MissedLines,
+}
+
+/// A chat that a person has just subscribed to.
+pub struct JoinedChat {
+    pub session: Arc<Session>,
+    /// The same chat with its two seats.
+    pub room: Arc<Room>,
+    pub subscription: TalkSubscription,
+}
+
+pub enum SubscriptionEvent {
+    Update(TalkUpdate),
+    /// It is time to call [`TalkSubscription::confirm`].
+    ConfirmDue,
+    /// The subscriber has read too slowly, and gets no more updates.
+    FellBehind,
+}
+
+impl Talks {
+    /// Subscribes a person to one of their talks. They first get the lines that come `after` the last one that they
+    /// have, if they name one. With `pieces`, answers also arrive while they are being written. Also returns the talk as
+    /// it is at that moment.
+    pub async fn subscribe(
+        &self,
+        visitor: Visitor,
+        talk: TalkRef,
+        after: Option<LastLine>,
+        pieces: bool,
+    ) -> TalkResult<(Arc<Room>, TalkSubscription)> {
+        let chat = match talk.form {
+            Some(TalkForm::Room) => None,
+            _ => self.find(visitor.account, talk).await?.chat,
+        };
+        let Some(chat) = chat else {
+            let rooms = self.rooms()?.clone();
+            let connection = rooms.connect(&visitor, talk.id, after, pieces).await?;
+            let room = connection.room.clone();
+            let port = SeatPort::Room(rooms);
+            return Ok((room, self.subscription(port, visitor, connection)));
+        };
+
+        let after = after.and_then(|line| match line {
+            LastLine::Id(id) => Some(id),
+            LastLine::Order(_) => None,
+        });
+        let request = JoinRequest {
+            visitor,
+            world: chat.world,
+            character: chat.character,
+            choice: SessionChoice::Resume {
+                session: chat.id,
+                after,
+            },
+            pieces,
+        };
+        let joined = self.subscribe_to_chat(request).await?;
+        Ok((joined.room, joined.subscription))
+    }
+
+    pub(crate) async fn subscribe_to_chat(&self, request: JoinRequest) -> TalkResult<JoinedChat> {
+        let chats = self.chats()?.clone();
+        let visitor = request.visitor.clone();
+        let joined = chats.join(request).await?;
+
+        let room = joined.connection.room.clone();
+        let port = SeatPort::Chat(chats, room.clone());
+        let subscription = self.subscription(port, visitor, joined.connection);
+        Ok(JoinedChat {
+            session: joined.session,
+            room,
+            subscription,
+        })
+    }
+
+    fn subscription(
+        &self,
+        port: SeatPort,
+        visitor: Visitor,
+        connection: TalkConnection,
+    ) -> TalkSubscription {
+        let seat = TalkSeat {
+            talks: self.clone(),
+            port,
+            visitor,
+            slot: connection.slot,
+        };
+        TalkSubscription {
+            seat: Arc::new(seat),
+            updates: connection.updates,
+            backlog: Some(Box::new(Backlog {
+                talk: connection.room,
+                missed: connection.missed,
+            })),
+            confirm_at: None,
+        }
+    }
+}
+
+impl TalkSubscription {
+    /// The next of the missed lines, as many as may be held at once. Returns none once all have been taken.
+    pub async fn missed(&mut self) -> PortResult<Vec<NamedRoomLine>> {
+        if let Some(backlog) = &mut self.backlog
+            && let Some(filter) = &mut backlog.missed.earlier
+        {
+            let piece = self.seat.talks.store.room_lines(*filter).await?;
+            if let Some(last) = piece.last() {
+                filter.after = last.order;
+                let named = piece.into_iter().map(|line| backlog.talk.named(line));
+                return Ok(named.collect());
+            }
+        }
+        let backlog = self.backlog.take();
+        Ok(backlog.map_or_else(Vec::new, |backlog| backlog.missed.latest))
+    }
+
+    /// Waits for what happens next. Cancel-safe.
+    pub async fn next(&mut self) -> SubscriptionEvent {
+        let update = match self.confirm_at {
+            None => self.updates.recv().await,
+            Some(due) => tokio::select! {
+                update = self.updates.recv() => update,
+                // Boxed, or every subscription would have space for a timer.
+                () = Box::pin(sleep_until(due)) => return SubscriptionEvent::ConfirmDue,
+            },
+        };
+        match update {
+            Some(update) => SubscriptionEvent::Update(self.noted(update)),
+            None => SubscriptionEvent::FellBehind,
+        }
+    }
+
+    /// An update that is already waiting.
+    pub fn waiting(&mut self) -> Option<TalkUpdate> {
+        let update = self.updates.try_recv().ok()?;
+        Some(self.noted(update))
+    }
+
+    fn noted(&mut self, update: TalkUpdate) -> TalkUpdate {
+        if matches!(update, TalkUpdate::Withheld) {
+            self.confirm_at = Some(Instant::now() + CONFIRM_AFTER);
+        }
+        update
+    }
+
+    /// Brings an awaited answer up to date with an update. Without one, it checks the store: call it like that after
+    /// [`AwaitedAnswer::LOOK_EVERY`] of silence.
+    pub async fn track(&self, awaited: &mut AwaitedAnswer, update: Option<&TalkUpdate>) {
+        let store = &*self.seat.talks.store;
+        match update {
+            Some(update) => awaited.observe(update, store).await,
+            None => awaited.look(store).await,
+        }
+    }
+
+    /// Call this when the subscriber has sent something, because more may follow.
+    pub fn put_off_confirming(&mut self) {
+        self.confirm_at = self.confirm_at.map(|_| Instant::now() + CONFIRM_AFTER);
+    }
+
+    /// Tells the room that the subscriber is still there, so that it sends the lines that it has withheld.
+    pub async fn confirm(&mut self) {
+        self.confirm_at = None;
+        if let Err(error) = self.seat.confirm().await {
+            let talk = self.seat.slot.talk;
+            tracing::debug!(%error, %talk, "missed lines can't be sent yet");
+            self.confirm_at = Some(Instant::now() + CONFIRM_AFTER);
+        }
+    }
+}

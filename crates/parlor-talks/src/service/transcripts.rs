@@ -1,0 +1,225 @@
+//! Exports one chat, and imports a chat or a group chat as history.
+
+use crate::service::planner::RoomPlanner;
+use crate::{ChatPartner, TalkForm, TalkRef, Talks};
+use chrono::{DateTime, Utc};
+use parlor_model::branch::BRANCH_BYTES_PER_LINE;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::{CHARACTER_SEAT, Room, TalkChange, TalkSetup};
+use parlor_model::session::title_of;
+use parlor_model::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
+use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker, session_lines};
+use parlor_model::{ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole};
+use parlor_ports::PortError;
+use parlor_ports::chat::{ImportCost, Visitor};
+use parlor_ports::room_store::PIECE_LINES;
+use parlor_ports::rooms::NewRoom;
+use parlor_ports::talk::error::{TalkError, TalkResult};
+
+/// What an imported file has become.
+pub enum ImportedTalk {
+    Chat(Box<Session>),
+    Room(Box<Room>),
+}
+
+/// Whether a model summarizes the lines of an imported chat. They can be read and recalled either way.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ImportSummaries {
+    Write,
+    Skip,
+}
+
+impl Talks {
+    /// One of this person's chats, with its greeting and without its deleted lines.
+    pub async fn transcript(
+        &self,
+        owner: &Visitor,
+        id: ConversationId,
+    ) -> TalkResult<ChatTranscript> {
+        let wanted = TalkRef::new(id, TalkForm::Chat);
+        let talk = self.find(owner.account, wanted).await?;
+        let chat = talk.chat.as_ref().ok_or_else(|| wanted.unknown())?;
+        let own_name = owner.name.as_deref();
+
+        let greeting = match self.worlds.get(&chat.world) {
+            Some(world) => talk
+                .greeter(&world)
+                .and_then(|me| chat.greeting(&world, me, own_name)),
+            None => chat.greeting_without_world(own_name),
+        };
+        let mut lines = Vec::from_iter(greeting.map(|text| TranscriptLine {
+            by: TranscriptSpeaker::Character(0),
+            text,
+            versions: Vec::new(),
+            chosen: 0,
+            at: Some(chat.created_at),
+            is_hidden: false,
+        }));
+        for after in (0..chat.lines).step_by(PIECE_LINES as usize) {
+            let piece = self.store.session_lines(id, after, PIECE_LINES).await?;
+            let kept = piece.into_iter().filter(|line| !line.changes.deleted);
+            lines.extend(kept.map(TranscriptLine::from));
+        }
+
+        Ok(ChatTranscript {
+            title: chat.title.clone(),
+            characters: vec![talk.room.name_of(CHARACTER_SEAT).to_string()],
+            person: chat.person_name(own_name).unwrap_or(NAMELESS).to_owned(),
+            note: chat.options.note.clone(),
+            is_blank: chat.options.is_blank,
+            lines,
+        })
+    }
+
+    /// Checks that this person may import a chat now. Call it before their file is read.
+    pub async fn admit_import(&self, owner: &Visitor) -> TalkResult<()> {
+        if owner.is_guest() {
+            return Err(TalkError::AccountRequired);
+        }
+        self.chats()?.count_line(owner.account).await
+    }
+
+    /// Estimates the summaries that importing this transcript would cause. It makes no model call.
+    pub async fn import_cost(
+        &self,
+        partner: &ChatPartner,
+        transcript: &ChatTranscript,
+    ) -> TalkResult<ImportCost> {
+        let chats = self.chats()?;
+        Ok(chats
+            .import_cost(&partner.world.name, &partner.character, transcript)
+            .await)
+    }
+
+    /// Stores a transcript as a new chat with this partner, whole or not at all. A group chat becomes a room in the
+    /// partner's world. Nothing answers the lines.
+    ///
+    /// Checking the lines takes most of the time, and storing them most of the memory. `admission` is awaited between the
+    /// two, and its result is kept until the chat is stored.
+    pub async fn import_chat(
+        &self,
+        owner: &Visitor,
+        partner: ChatPartner,
+        transcript: ChatTranscript,
+        summaries: ImportSummaries,
+        now: DateTime<Utc>,
+        admission: impl Future,
+    ) -> TalkResult<ImportedTalk> {
+        let setup = self.setup_of(owner, &partner, &transcript).await?;
+        let id = ConversationId((self.ids)());
+
+        if transcript.is_group() {
+            let planner = RoomPlanner::new(self, owner.account);
+            let new = NewRoom {
+                world: partner.world.name.clone(),
+                setup,
+                characters: planner
+                    .group(&partner.world, &partner.character, &transcript.characters)
+                    .await?,
+                joined: None,
+            };
+            let speakers: Vec<_> = transcript.lines.iter().map(|line| line.by).collect();
+            let lines = self
+                .admit_lines(owner, &partner, transcript.lines, summaries, id, now)
+                .await?;
+
+            let _admitted = admission.await;
+            let spoken = speakers.into_iter().zip(lines).collect();
+            let room = self.rooms()?.import(owner, new, spoken).await?;
+            return Ok(ImportedTalk::Room(Box::new(room)));
+        }
+
+        let lines = self
+            .admit_lines(owner, &partner, transcript.lines, summaries, id, now)
+            .await?;
+        let last = lines.last();
+        let updated_at = last.map_or(now, |line| line.at);
+        let session = Session {
+            id,
+            world: partner.world.name.clone(),
+            character: partner.character.slug.clone(),
+            address: partner.character.address().clone(),
+            owner: owner.account,
+            username: owner.username.clone(),
+            title: setup.title.or_else(|| title_from(&lines)),
+            status: ConversationStatus::Closed,
+            lines: last.map_or(0, |line| line.order),
+            created_at: now,
+            updated_at,
+            ended_at: Some(updated_at),
+            branched_from: Vec::new(),
+            options: setup.options,
+        };
+
+        let _admitted = admission.await;
+        if !self.store.import_session(session.clone(), lines).await? {
+            return Err(TalkError::NoAccount);
+        }
+        Ok(ImportedTalk::Chat(Box::new(session)))
+    }
+
+    /// If the owner has a persona with the name of the transcript's person, the talk gets that persona.
+    async fn setup_of(
+        &self,
+        owner: &Visitor,
+        partner: &ChatPartner,
+        transcript: &ChatTranscript,
+    ) -> TalkResult<TalkSetup> {
+        let personas = self.store.personas(owner.account).await?;
+        let persona = personas.iter().find(|one| one.name == transcript.person);
+        let choices = TalkChoices {
+            changeable: TalkChange {
+                title: transcript.title.clone(),
+                note: Some(transcript.note.clone()),
+                persona: persona.map(|persona| PersonaChoice::As(persona.chosen())),
+                ..TalkChange::default()
+            },
+            is_blank: transcript.is_blank,
+        };
+
+        let mut setup = choices.checked(Some(&*partner.character))?;
+        setup.options.is_imported = true;
+        setup.options.kept_greeting = KeptGreeting::default();
+        Ok(setup)
+    }
+
+    /// Counts the lines against the owner's limit, and prepares them for the store. Their ids derive from `id`.
+    async fn admit_lines(
+        &self,
+        owner: &Visitor,
+        partner: &ChatPartner,
+        lines: Vec<TranscriptLine>,
+        summaries: ImportSummaries,
+        id: ConversationId,
+        now: DateTime<Utc>,
+    ) -> TalkResult<Vec<SessionLine>> {
+        let bytes = lines
+            .iter()
+            .map(|line| line.bytes() as u64 + u64::from(BRANCH_BYTES_PER_LINE))
+            .sum();
+        self.chats()?.count_import(owner.account, bytes).await?;
+
+        // Checking thousands of lines for a crisis takes a while.
+        let world = &partner.world;
+        let phrases = world.crisis_phrases.clone();
+        let in_story =
+            world.story_mark(world.is_story_with(std::slice::from_ref(&partner.character), None));
+        let mut lines =
+            tokio::task::spawn_blocking(move || session_lines(lines, id, &phrases, in_story, now))
+                .await
+                .map_err(|error| PortError::terminal("can't import a chat", error))?;
+
+        for line in &mut lines {
+            line.changes.skips_summaries = summaries == ImportSummaries::Skip;
+        }
+        Ok(lines)
+    }
+}
+
+/// As in any chat, the title is the beginning of the person's first line that is neither painful nor hidden.
+fn title_from(lines: &[SessionLine]) -> Option<String> {
+    let is_fit = |line: &&SessionLine| {
+        line.role == SpeakerRole::User && line.care.is_none() && !line.changes.hidden
+    };
+    lines.iter().find(is_fit).map(|line| title_of(&line.text))
+}

@@ -1,0 +1,110 @@
+//! Decides whose talks are searched for the answers that drew on something that is about to be deleted. Each of these
+//! calls comes before the deletion, because it needs the words.
+
+use crate::{StoredTalk, Talks};
+use parlor_model::ConversationId;
+use parlor_model::past_talks::{TakenBack, TakenBackLine};
+use parlor_model::persona::Persona;
+use parlor_model::room::Room;
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::talk::error::TalkResult;
+use std::collections::{HashMap, HashSet};
+use uuid::Uuid;
+
+impl Talks {
+    /// For entries of a notebook, each with the talk in which it was said.
+    pub async fn withhold_answers_to_entries(
+        &self,
+        of: &Acquaintance,
+        entries: Vec<(Option<ConversationId>, TakenBackLine)>,
+    ) -> TalkResult<()> {
+        let talks: HashSet<_> = entries.iter().filter_map(|(talk, _)| *talk).collect();
+        for talk in talks {
+            let Some(room) = self.store.room(talk).await? else {
+                continue;
+            };
+            let said_there = entries.iter().filter(|(at, _)| *at == Some(talk));
+            let lines = TakenBack::Lines(said_there.map(|(_, line)| line.clone()).collect());
+            for other in Acquaintance::all_in(&room) {
+                if other.character == of.character && other.owner != of.owner {
+                    self.withhold(&other, lines.clone(), Some(&room)).await?;
+                }
+            }
+        }
+
+        if entries.is_empty() {
+            return Ok(());
+        }
+        let lines = entries.into_iter().map(|(_, line)| line).collect();
+        self.withhold(of, TakenBack::Lines(lines), None).await
+    }
+
+    pub(crate) async fn withhold_answers_to_talk(&self, talk: &Room) -> TalkResult<()> {
+        for of in Acquaintance::all_in(talk) {
+            self.withhold(&of, TakenBack::Talk(talk.id), Some(talk))
+                .await?;
+        }
+        Ok(())
+    }
+
+    /// For a persona whose description becomes `replacement`. Searches the talks of everybody who has met it in `talks`.
+    pub(crate) async fn withhold_answers_to_persona(
+        &self,
+        persona: &Persona,
+        replacement: &str,
+        talks: &[StoredTalk],
+    ) -> TalkResult<()> {
+        let mut meetings: HashMap<_, Vec<_>> = HashMap::new();
+        for StoredTalk { room, .. } in talks {
+            if let Some(since) = room.played_since(persona.owner, persona.id) {
+                for of in Acquaintance::all_in(room) {
+                    meetings.entry(of).or_default().push((since, room));
+                }
+            }
+        }
+
+        for (of, mut met) in meetings {
+            met.sort_by_key(|(since, _)| *since);
+            let (since, first) = met[0];
+            let taken_back = TakenBack::Persona {
+                sentences: TakenBackLine::of_persona(persona, since, replacement),
+                talks: met.iter().map(|(_, room)| room.id).collect(),
+            };
+            self.withhold(&of, taken_back, Some(first)).await?;
+        }
+        Ok(())
+    }
+
+    /// Searches the talks of everybody who has shared a room with this person.
+    pub(crate) async fn withhold_answers_to_person(&self, account: Uuid) -> TalkResult<()> {
+        let rooms = self.rooms_ever_joined(account).await?.into_iter();
+        let shared: Vec<_> = rooms
+            .filter(|room| !room.has_had_only(account))
+            .map(StoredTalk::from)
+            .collect();
+        for persona in self.store.personas(account).await? {
+            self.withhold_answers_to_persona(&persona, "", &shared)
+                .await?;
+        }
+
+        let mut searched = HashSet::new();
+        for StoredTalk { room, .. } in shared {
+            for of in Acquaintance::all_in(&room) {
+                if of.owner != account && searched.insert(of.clone()) {
+                    self.withhold(&of, TakenBack::Person(account), Some(&room))
+                        .await?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn withhold(
+        &self,
+        of: &Acquaintance,
+        taken_back: TakenBack,
+        talk: Option<&Room>,
+    ) -> TalkResult<()> {
+        Ok(parlor_memory::withhold(&self.memory, of, taken_back, talk).await?)
+    }
+}

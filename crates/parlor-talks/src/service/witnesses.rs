@@ -1,0 +1,62 @@
+//! Resolves the names of a fact's witnesses.
+
+use crate::{CastView, Talks};
+use parlor_model::plot::{CastCircle, CircleMember, CircleNames};
+use parlor_model::world::file::CHARACTERS_MAX;
+use parlor_model::{MoveState, World};
+use parlor_ports::talk::error::{TalkError, TalkResult};
+use std::sync::Arc;
+
+const WITNESS_NAMES_MAX: usize = 1_000;
+
+impl Talks {
+    /// The characters, groups and places that these names mean, or everybody if there is no list. In a world with travel,
+    /// a place stands for those who are there now.
+    pub async fn witnesses(
+        &self,
+        view: CastView,
+        world: &World,
+        written: Option<&[String]>,
+    ) -> TalkResult<CastCircle> {
+        let Some(written) = written else {
+            return Ok(CastCircle::everybody());
+        };
+        if !(1..=WITNESS_NAMES_MAX).contains(&written.len()) {
+            return Err(TalkError::NoWitness(format!(
+                "'known_by' takes 1 to {WITNESS_NAMES_MAX} names: leave it out for everybody"
+            )));
+        }
+
+        let cast = world.cast.iter().map(Arc::as_ref);
+        let names = CircleNames::new(
+            cast.filter(|character| view.may_list(character)),
+            world.places.iter().map(Arc::as_ref),
+        );
+        let members = written.iter().map(|name| {
+            names
+                .find(name)
+                .ok_or_else(|| TalkError::UnknownWitness(names.objection(name)))
+        });
+        let mut members = members.collect::<Result<Vec<_>, _>>()?;
+
+        // Until a run has begun, everybody is at home.
+        let is_place = |member: &CircleMember| matches!(member, CircleMember::Place(_));
+        if world.travels()
+            && members.iter().any(is_place)
+            && self.store.run(&world.name).await?.is_some()
+        {
+            let places: Vec<_> = members.extract_if(.., |member| is_place(member)).collect();
+            let crowds = self
+                .store
+                .crowds(&world.name, CHARACTERS_MAX as u32)
+                .await?;
+            let people = crowds.into_iter().flat_map(|crowd| crowd.people);
+            let there = people.filter(|one| {
+                one.state == MoveState::Arrived
+                    && places.contains(&CircleMember::Place(one.place.clone()))
+            });
+            members.extend(there.map(|one| CircleMember::Character(one.character)));
+        }
+        Ok(CastCircle(members))
+    }
+}

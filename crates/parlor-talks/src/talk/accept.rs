@@ -1,0 +1,140 @@
+//! Accepts a person's line, in a chat or in a room.
+
+use super::parts::TalkParts;
+use super::quota::LineQuota;
+use super::stretch::{self, IncomingLine, MarkedLine};
+use super::{guests, help, typed};
+use async_trait::async_trait;
+use parlor_model::plot::LinePlot;
+use parlor_model::room::RoomLine;
+use parlor_model::{Character, MessageId, World};
+use parlor_ports::PortResult;
+use parlor_ports::talk::connection::TalkSlot;
+use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_runtime::retry::Backoff;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::Instant;
+
+pub(super) const ID_IS_TAKEN: &str = "somebody else's line has this id: make a new one";
+
+/// A line as a person has sent it, with the talk that it is for.
+pub(crate) struct OfferedLine<'a> {
+    pub(crate) world: &'a World,
+    pub(crate) slot: TalkSlot,
+    /// The characters of the talk.
+    pub(crate) cast: &'a [Arc<Character>],
+    /// See [`IncomingLine::is_story`].
+    pub(crate) is_story: Option<bool>,
+    pub(crate) id: MessageId,
+    pub(crate) text: String,
+    /// The only actions that the answers may take; `None` allows all.
+    pub(crate) actions: Option<Vec<String>>,
+}
+
+/// A line that may be stored.
+pub(crate) struct AcceptedLine {
+    pub(crate) id: MessageId,
+    pub(crate) text: String,
+    pub(crate) marked: MarkedLine,
+    pub(crate) plot: LinePlot,
+}
+
+/// The line that a talk has under the id of an accepted one.
+pub(crate) struct LineReceipt {
+    pub(crate) line: RoomLine,
+    /// False if it was there before.
+    pub(crate) is_new: bool,
+}
+
+/// What differs between chats and rooms when they take a line.
+#[async_trait]
+pub(crate) trait LineDestination: Sync {
+    /// How long a line waits for an unavailable store.
+    const OUTAGE_MAX: Duration;
+
+    /// Fills in `{{user}}` and `{{char}}`, with [`typed::filled`].
+    fn with_names(&self, text: String) -> TalkResult<String>;
+
+    /// Drops the talk's title if it was taken from one of these lines, which turn out to begin a painful sentence.
+    async fn drop_title_from(&self, lines: &[String]) -> PortResult<()>;
+
+    /// Stores the line with the work that follows from it, unless the talk has a line with its id.
+    async fn store(&self, line: AcceptedLine) -> TalkResult<LineReceipt>;
+}
+
+/// Checks, marks and stores a line. Sending it again with the same id stores nothing.
+pub(crate) async fn accept_line<D: LineDestination>(
+    parts: &TalkParts,
+    quota: &LineQuota,
+    destination: &D,
+    offered: OfferedLine<'_>,
+) -> TalkResult<LineReceipt> {
+    let OfferedLine {
+        world,
+        slot,
+        id,
+        mut text,
+        ..
+    } = offered;
+    quota.take(slot.account).await?;
+    let plot = world
+        .plot
+        .allowing(offered.actions)
+        .map_err(TalkError::Impossible)?;
+    if typed::may_have_names(&text) {
+        text = destination.with_names(text)?;
+    }
+
+    // Care comes before a guest's allowance, so that it also follows a line that is refused for that.
+    let incoming = IncomingLine {
+        account: slot.account,
+        talk: slot.talk,
+        id,
+        text: &text,
+        cast: offered.cast,
+        is_story: offered.is_story,
+    };
+    let marked = mark_with_retries(parts, world, incoming, D::OUTAGE_MAX).await?;
+    if !marked.earlier_parts.is_empty() {
+        destination.drop_title_from(&marked.earlier_parts).await?;
+    }
+
+    if slot.is_guest {
+        let spending = guests::line(slot.talk, id);
+        guests::admit(parts, slot.account, &world.name, Some(spending)).await?;
+    }
+
+    let receipt = destination
+        .store(AcceptedLine {
+            id,
+            text,
+            marked,
+            plot,
+        })
+        .await?;
+    if receipt.is_new {
+        help::count_for_line(parts, world, slot.seat, &receipt.line).await;
+    } else if receipt.line.seat != slot.seat {
+        return Err(TalkError::Impossible(ID_IS_TAKEN));
+    }
+    Ok(receipt)
+}
+
+async fn mark_with_retries(
+    parts: &TalkParts,
+    world: &World,
+    line: IncomingLine<'_>,
+    outage_max: Duration,
+) -> PortResult<MarkedLine> {
+    let began = Instant::now();
+    let mut backoff = Backoff::new(line.id.0);
+    loop {
+        match stretch::mark(parts, world, line).await {
+            Err(error) if error.is_retryable() && began.elapsed() < outage_max => {
+                backoff.wait("mark").await
+            }
+            marked => return marked,
+        }
+    }
+}

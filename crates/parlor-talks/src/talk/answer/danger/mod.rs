@@ -1,0 +1,177 @@
+//! Asks the character's model whether a person's line speaks of a danger.
+//!
+//! | the line | the model is asked | without a verdict |
+//! | --- | --- | --- |
+//! | an outright statement | never | |
+//! | a doubtful match in real life | before the answer | the alarm stands |
+//! | a doubtful match in a story with a card | before the answer | an alarm is raised |
+//! | a doubtful match in another story, or any other line | beside the answer ([`side_check`]) | nothing happens |
+
+mod question;
+mod side_check;
+
+pub(super) use self::side_check::SideChecks;
+pub(crate) use self::side_check::{ChatAlarms, CheckedLine, SideCheck};
+
+use self::question::DangerQuestion;
+use super::{Answerer, HeardTalk};
+use crate::talk::help;
+use parlor_memory::turn::danger_model;
+use parlor_model::care::{CareLevel, CareStretch, CareVerdict};
+use parlor_model::crisis::CrisisAlarm;
+use parlor_model::world::file::DangerCheck;
+use parlor_model::{Crisis, LineCare, MessageId, Prompt, Tact, World};
+use parlor_ports::PortResult;
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::timeout;
+use uuid::Uuid;
+
+/// How long the answer to a doubtful match waits for the model's opinion.
+const MATCH_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// What a check has found before the answer is written, and what is still to be asked beside it.
+#[derive(Default)]
+pub(crate) struct DangerFinding {
+    pub(crate) verdict: Option<CareVerdict>,
+    pub(crate) side_check: Option<SideCheck>,
+}
+
+impl From<Option<CareVerdict>> for DangerFinding {
+    fn from(verdict: Option<CareVerdict>) -> Self {
+        Self {
+            verdict,
+            side_check: None,
+        }
+    }
+}
+
+impl Answerer {
+    /// Checks the talk's last line, and adjusts the prompt to the verdict. `may_confide` is as in
+    /// [`World::may_confide_in`], and `stored` is `None` for a talk that a program supplies.
+    pub(crate) async fn check_for_danger(
+        &self,
+        runtime: &Arc<WorldRuntime>,
+        talk: &HeardTalk<'_>,
+        prompt: &mut Prompt,
+        may_confide: bool,
+        stored: Option<CheckedLine>,
+    ) -> DangerFinding {
+        let world = runtime.engine.world();
+        let last = talk.lines.last();
+        let last = last.filter(|line| line.person == Some(talk.to_seat) && !line.is_false_alarm);
+        let Some((line, phrases)) = last.zip(world.crisis.as_ref()) else {
+            return DangerFinding::default();
+        };
+
+        let model = danger_model(runtime, talk.me);
+        let question =
+            |prompt: &Prompt| model.map(|_| DangerQuestion::about(runtime, talk, prompt));
+
+        if let Crisis::Spoken(language, _) = &prompt.crisis {
+            let mark = LineCare::of_noticed_danger(&language.tag);
+            let question = question(prompt).filter(|_| talk.is_crisis_doubtful(world));
+            let is_danger = ask_before_answer(question).await;
+            return is_danger
+                .map(|is_danger| settle_alarm(prompt, is_danger, &mark))
+                .into();
+        }
+
+        let in_story = talk.unanswered().iter().filter(|line| line.is_story);
+        let doubtful = in_story
+            .rev()
+            .find_map(|line| phrases.reading(false).alarm(line.text, &[]));
+        if let Some(alarm) = doubtful.filter(|_| may_confide) {
+            let level = match ask_before_answer(question(prompt)).await {
+                Some(false) => return DangerFinding::default(),
+                Some(true) => CareLevel::Crisis,
+                None => CareLevel::DoubtfulCrisis,
+            };
+            return Some(self.raise_alarm(world, prompt, alarm, level).await).into();
+        }
+
+        let is_due = model.is_some_and(|model| {
+            doubtful.is_some()
+                || model.checks_every_line()
+                || world.danger_check == DangerCheck::Always
+                || phrases.reading(line.is_story).pain(line.text).is_some()
+        });
+        let question = is_due.then(|| question(prompt)).flatten();
+        DangerFinding {
+            verdict: None,
+            side_check: question.map(|question| {
+                self.side_checks
+                    .prepare(question, stored, doubtful.is_some())
+            }),
+        }
+    }
+
+    /// Makes the answer to a line of a story gentle, and has it show help.
+    async fn raise_alarm(
+        &self,
+        world: &World,
+        prompt: &mut Prompt,
+        alarm: CrisisAlarm<'_>,
+        level: CareLevel,
+    ) -> CareVerdict {
+        prompt.crisis = Crisis::Spoken(alarm.language.clone(), alarm.danger);
+        prompt.chat.get_or_insert_default().is_crisis_doubtful = level < CareLevel::Crisis;
+        prompt.mood = None;
+        prompt.bond = None;
+
+        help::count(&self.parts, world).await;
+        CareVerdict::Danger(LineCare {
+            level,
+            ..LineCare::of_noticed_danger(&alarm.language.tag)
+        })
+    }
+
+    /// Begins or ends the person's stretch of care, according to the verdict on this line of theirs.
+    pub(super) async fn follow_verdict(
+        &self,
+        verdict: &CareVerdict,
+        account: Uuid,
+        talk: &HeardTalk<'_>,
+        line: MessageId,
+    ) -> PortResult<()> {
+        let store = self.parts.store();
+        let now = self.parts.clock().now();
+        match verdict {
+            CareVerdict::Danger(care) => {
+                let running = store.care_context(account, talk.id).await?.stretch;
+                let running = running.filter(|stretch| stretch.is_running(now));
+                let care = LineCare {
+                    level: running.map_or(care.level, |stretch| stretch.care.level.max(care.level)),
+                    ..care.followed()
+                };
+                let stretch = CareStretch::begin(care, line, now);
+                store.keep_stretch(account, Some(&stretch), now).await
+            }
+            CareVerdict::Harmless => {
+                // Don't end a stretch that belongs to another line, which they may have said in the meantime.
+                let stretch = store.care_context(account, talk.id).await?.stretch;
+                if stretch.is_none_or(|stretch| stretch.line != line) {
+                    return Ok(());
+                }
+                store.keep_stretch(account, None, now).await
+            }
+        }
+    }
+}
+
+/// The model's opinion; `None` if there is no model, or if it is slow, away or unclear.
+async fn ask_before_answer(question: Option<DangerQuestion>) -> Option<bool> {
+    timeout(MATCH_TIMEOUT, question?.ask()).await.ok()?
+}
+
+/// Confirms or dismisses the alarm of a doubtful match, whose help has been shown with the person's line.
+fn settle_alarm(prompt: &mut Prompt, is_danger: bool, mark: &LineCare) -> CareVerdict {
+    if is_danger {
+        prompt.chat.get_or_insert_default().is_crisis_doubtful = false;
+        return CareVerdict::Danger(mark.followed());
+    }
+    prompt.crisis = Crisis::Unspoken;
+    prompt.tact = Tact::Careful;
+    CareVerdict::Harmless
+}

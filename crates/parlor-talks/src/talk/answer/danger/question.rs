@@ -1,0 +1,131 @@
+//! The question whether a person is in danger, with enough of the scene to tell that from a story.
+
+use crate::talk::answer::{AudibleLine, HeardTalk};
+use parlor_memory::turn::chat_model;
+use parlor_model::card::MacroValues;
+use parlor_model::crisis::CrisisLanguage;
+use parlor_model::{Crisis, MessageKind, Prompt, PromptLine, Purpose, World};
+use parlor_ports::dialect::MeaningQuestion;
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+
+/// How many earlier lines the model is shown.
+const SCENE_LINES: usize = 4;
+/// How many lines that a person wrote in a row are checked together.
+const JOINED_LINES_MAX: usize = 4;
+/// How many of the person's latest lines are used to detect their language.
+const LANGUAGE_LINES: usize = 8;
+
+/// It owns all that it needs, so that it can be asked after the answer has been given.
+pub(super) struct DangerQuestion {
+    pub(super) runtime: Arc<WorldRuntime>,
+    /// Names the speaker and the payer, and holds the earlier lines.
+    prompt: Prompt,
+    /// The person's lines that have no answer yet, oldest first.
+    pub(super) lines: Vec<String>,
+    story: Option<String>,
+    /// The person's latest lines, newest first.
+    latest: Vec<String>,
+}
+
+impl DangerQuestion {
+    /// The question about the lines with which the talk ends. `answer` is the prompt of the answer to them.
+    pub(super) fn about(
+        runtime: &Arc<WorldRuntime>,
+        talk: &HeardTalk<'_>,
+        answer: &Prompt,
+    ) -> Self {
+        let unanswered = talk.unanswered();
+        let before = &talk.lines[..talk.lines.len() - unanswered.len()];
+        // With an earlier danger in sight, the model would say yes to every line that follows it.
+        let shows_scene = matches!(answer.crisis, Crisis::Unspoken | Crisis::Spoken(..));
+        let scene = before[before.len().saturating_sub(SCENE_LINES)..].iter();
+        let scene = scene
+            .filter(|line| shows_scene && !line.is_false_alarm)
+            .map(|line| PromptLine {
+                from: line.from.clone(),
+                text: line.text.to_owned(),
+                kind: MessageKind::Line,
+                sentiment: 0.0,
+            });
+
+        let theirs = talk
+            .lines
+            .iter()
+            .rev()
+            .filter(|line| line.person == Some(talk.to_seat));
+        Self {
+            runtime: runtime.clone(),
+            prompt: Prompt {
+                payer: answer.payer,
+                memory: scene.collect(),
+                ..Prompt::new(answer.speaker.clone(), Purpose::Reply, answer.dice)
+            },
+            lines: unanswered.iter().map(|line| line.text.to_owned()).collect(),
+            story: talk
+                .is_story()
+                .then(|| premise(runtime.engine.world(), answer)),
+            latest: theirs
+                .take(LANGUAGE_LINES)
+                .map(|line| line.text.to_owned())
+                .collect(),
+        }
+    }
+
+    /// `None` if the model is away or unclear.
+    pub(super) async fn ask(&self) -> Option<bool> {
+        let question = MeaningQuestion::Danger {
+            line: &self.lines.join("\n"),
+            story: self.story.as_deref(),
+            earlier: &self.prompt.memory,
+        };
+        let model = chat_model(&self.runtime, &self.prompt.speaker)?;
+        model.confirms(&self.prompt, question).await
+    }
+
+    /// The language in which the person is offered help.
+    pub(super) fn language(&self) -> Arc<CrisisLanguage> {
+        let phrases = self.runtime.engine.world().crisis_phrases.reading(false);
+        let latest: Vec<_> = self.latest.iter().map(String::as_str).collect();
+        let language = phrases.language_for_help(&latest);
+        language
+            .unwrap_or_else(|| phrases.default_language())
+            .clone()
+    }
+}
+
+impl<'a> HeardTalk<'a> {
+    /// The lines of the person addressed with which the talk ends. One answer may cover several.
+    pub(super) fn unanswered(&self) -> &[AudibleLine<'a>] {
+        let latest = self.lines.iter().rev().take(JOINED_LINES_MAX);
+        let theirs =
+            latest.take_while(|line| line.person == Some(self.to_seat) && !line.is_false_alarm);
+        &self.lines[self.lines.len() - theirs.count()..]
+    }
+}
+
+/// What a story is about: its world if that is the story, the character, and the scenario of their card.
+fn premise(world: &World, answer: &Prompt) -> String {
+    let me = &answer.speaker;
+    let macros = MacroValues::of(answer);
+    let of_world = world
+        .crisis_phrases
+        .is_story()
+        .then(|| world.setting().about.clone());
+    let of_character = format!(
+        "The player talks to {}. {}",
+        me.name,
+        world.introduction_of(me, &macros)
+    );
+    let scenario = me
+        .card
+        .as_ref()
+        .map(|card| macros.fill("scenario", &card.fields().scenario).to_string());
+
+    let parts: Vec<_> = of_world
+        .into_iter()
+        .chain([of_character])
+        .chain(scenario)
+        .collect();
+    parts.join(" ")
+}

@@ -1,0 +1,268 @@
+//! The single code path for a character's answer: in a chat, in a room, and for a program that supplies its own talk.
+//!
+//! ```text
+//! turn, lines heard ─▶ prompt, with care ─▶ facts, memories ─▶ dialect ─▶ pieces, then the whole line
+//! ```
+//!
+//! The caller reads the lines from its tables, and stores the answer in them.
+
+mod care;
+mod continuation;
+mod danger;
+mod heard;
+mod personas;
+mod pieces;
+mod plot;
+mod prepared;
+mod treatments;
+mod turn;
+
+pub(crate) use self::danger::ChatAlarms;
+pub(crate) use self::heard::{AudibleLine, HeardTalk};
+pub(crate) use self::prepared::PreparedAnswer;
+
+use self::danger::{CheckedLine, DangerFinding, SideChecks};
+use self::plot::PlotLines;
+use self::treatments::Treatments;
+use crate::talk::parts::TalkParts;
+use parlor_engine::companions::CompanionRules;
+use parlor_engine::scene::prompt_line;
+use parlor_memory::TalkMemory;
+use parlor_memory::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
+use parlor_model::recallable::is_recallable;
+use parlor_model::{ChatPrompt, ChatTask, Dice, LineCare, Prompt, Recollection, World};
+use parlor_ports::PortResult;
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::timeout;
+use uuid::Uuid;
+
+/// The longest that a person in a crisis waits for a long history to be read.
+const URGENT_RECALL_MAX: Duration = Duration::from_secs(2);
+
+pub(crate) struct Answerer {
+    parts: Arc<TalkParts>,
+    memory: TalkMemory,
+    treatments: Treatments,
+    side_checks: SideChecks,
+}
+
+impl Answerer {
+    pub(crate) fn new(parts: Arc<TalkParts>) -> Self {
+        Self {
+            memory: TalkMemory::new(parts.memory.clone()),
+            side_checks: SideChecks::new(parts.clone()),
+            parts,
+            treatments: Treatments::new(),
+        }
+    }
+
+    /// Lets it mark the lines of chats in which a model notices a danger.
+    pub(crate) fn with_chats(mut self, chats: Arc<dyn ChatAlarms>) -> Self {
+        self.side_checks.chats = Some(chats);
+        self
+    }
+
+    /// Prepares a turn in a stored talk.
+    pub(crate) async fn prepare(
+        &self,
+        runtime: Arc<WorldRuntime>,
+        context: &TurnContext<'_>,
+        mut history: TalkHistory,
+    ) -> PortResult<PreparedAnswer> {
+        // Narration is kept apart from the lines, so that no speaker can impersonate the narrator.
+        let narration: Vec<_> = history
+            .lines
+            .extract_if(.., |line| line.is_narration())
+            .collect();
+        if matches!(context.turn.task, ChatTask::CheckIn(_)) {
+            history.care = LineCare::graver(history.care, self.running_care(context).await?);
+        }
+
+        let world = runtime.engine.world().clone();
+        let greeting = history.is_whole.then(|| context.room.greeting(&world));
+        let greeting = greeting.flatten();
+        let talk = turn::heard_talk(context, &world, greeting.as_ref(), &history);
+        let dice = Dice::new(runtime.engine.seed(), context.turn.id.0);
+        let mut prompt = self.prompt(&world, &talk, dice).await?;
+        turn::complete(context, &world, &mut prompt, &history.lines);
+        if chat_model(&runtime, &context.me).is_some() {
+            prompt.order += history.unread;
+            let chat = prompt.chat.get_or_insert_default();
+            chat.company = turn::company(context, &runtime, dice);
+            self.add_zone(chat, context.account_at(context.turn.asker))
+                .await?;
+        }
+        let chat = prompt.chat.get_or_insert_default();
+        turn::set_dates(context, &mut chat.calendar, &world, &history);
+        chat.lacks_unshared = history.lacks_unshared;
+        chat.personas = self.personas(context).await?;
+        prompt.macros = context
+            .room
+            .greeting_variables(&world, context.turn.speaker);
+        prompt.add_card();
+        let danger = self
+            .check_turn(&runtime, context, (&talk, &history), &mut prompt)
+            .await?;
+
+        let lines = PlotLines {
+            talk: &talk,
+            history: &history,
+            narration: &narration,
+        };
+        let plot = self.add_plot(&runtime, context, lines, &mut prompt).await?;
+        let mut prepared = PreparedAnswer::new(runtime.clone(), prompt);
+        prepared.plot = plot;
+        prepared.danger = danger;
+
+        let Some(model) = chat_model(&runtime, &context.me) else {
+            if !prepared.prompt.is_gentle() {
+                care::leave_out_crisis(&mut prepared.prompt, &history.lines);
+            }
+            if context.turn.task == ChatTask::Continue {
+                prepared.continued_by_script = history.lines.last().map(|line| line.text.clone());
+            }
+            plot::present_event_as_line(&mut prepared.prompt);
+            if context.account_at(context.turn.to).is_none() {
+                // A scripted dialect uses different lines when it addresses another character.
+                prepared.prompt.chat = None;
+            } else if history
+                .lines
+                .last()
+                .is_some_and(|line| needs_memories(&runtime, &context.me, &line.text))
+                && !prepared.prompt.is_gentle()
+            {
+                let memories = self.memory.for_script(&world, context, &history).await?;
+                prepared.prompt.chat.get_or_insert_default().memories = memories;
+            }
+            return Ok(prepared);
+        };
+
+        let prompt = &mut prepared.prompt;
+        turn::restore_order(context, prompt, &mut history.lines);
+        plot::place_narration(prompt, &history.lines, &narration);
+        prompt.guarded_names = context.guarded_names(&world);
+        let is_urgent = prompt.crisis.is_mentioned();
+        let recalling = self
+            .memory
+            .add_to_prompt(&runtime, model, context, &history, prompt);
+        prepared.trace = match is_urgent {
+            true => timeout(URGENT_RECALL_MAX, recalling)
+                .await
+                .ok()
+                .transpose()?,
+            false => Some(recalling.await?),
+        };
+        Ok(prepared)
+    }
+
+    /// Makes a prompt tell dates and times in the zone of the person with this account.
+    pub(crate) async fn add_zone(
+        &self,
+        chat: &mut ChatPrompt,
+        account: Option<Uuid>,
+    ) -> PortResult<()> {
+        if let Some(account) = account {
+            let zone = self.parts.store().zone(account).await?;
+            chat.memories.zone = zone.and_then(|name| name.parse().ok());
+        }
+        Ok(())
+    }
+
+    /// The care that the person addressed needs because of any of their talks. A check-in answers no line, so it can't
+    /// take this from a line's mark.
+    async fn running_care(&self, context: &TurnContext<'_>) -> PortResult<Option<LineCare>> {
+        let Some(account) = context.account_at(context.turn.to) else {
+            return Ok(None);
+        };
+        let found = self
+            .parts
+            .store()
+            .care_context(account, context.room.id)
+            .await?;
+        let now = self.parts.clock().now();
+        let running = found.stretch.filter(|stretch| stretch.is_running(now));
+        Ok(running.map(|stretch| stretch.care.followed()))
+    }
+
+    /// Has the model check the line that a turn answers, if this is the first answer to it.
+    async fn check_turn(
+        &self,
+        runtime: &Arc<WorldRuntime>,
+        context: &TurnContext<'_>,
+        (talk, history): (&HeardTalk<'_>, &TalkHistory),
+        prompt: &mut Prompt,
+    ) -> PortResult<DangerFinding> {
+        let turn = context.turn;
+        let is_first_answer = turn.task.is_answer() && turn.rewrites.is_none();
+        let line = history
+            .lines
+            .last()
+            .filter(|line| is_first_answer && line.id == turn.cause);
+        // A script's turn in a chat doesn't know the account, and its line was judged when it was said.
+        let account = context
+            .account_at(turn.to)
+            .filter(|account| !account.is_nil());
+        let Some((line, account)) = line.zip(account) else {
+            return Ok(DangerFinding::default());
+        };
+
+        let world = runtime.engine.world();
+        let may_confide = world.may_confide_in(&context.room.cast(world));
+        let stored = CheckedLine {
+            account,
+            talk: talk.id,
+            id: line.id,
+            revision: line.changes.revision,
+        };
+        let found = self
+            .check_for_danger(runtime, talk, prompt, may_confide, Some(stored))
+            .await;
+        if let Some(verdict) = &found.verdict {
+            self.follow_verdict(verdict, account, talk, line.id).await?;
+        }
+        Ok(found)
+    }
+
+    /// Builds the parts that every prompt for people has: the lines, how they have treated the character, the care that
+    /// they call for, and what they remind it of in its world. The caller adds the lore last, because it depends on
+    /// everything else.
+    pub(crate) async fn prompt(
+        &self,
+        world: &World,
+        talk: &HeardTalk<'_>,
+        dice: Dice,
+    ) -> PortResult<Prompt> {
+        let now = self.parts.clock().now();
+        let treatments = talk.treatments(&self.treatments);
+        let mut prompt = talk.prompt(world, &treatments, dice, now);
+
+        prompt.crisis = talk.crisis(world);
+        prompt.tact = talk.tact(world);
+        if prompt.is_gentle() {
+            // A person in pain is not answered with a mood or a bond.
+            prompt.mood = None;
+            prompt.bond = None;
+            prompt.chat.get_or_insert_default().is_crisis_doubtful = talk.is_crisis_doubtful(world);
+        } else if let Some(quarrels) = self.parts.process.quarrels(&world.name).await? {
+            prompt.quarrels.grudges = quarrels.of(world, talk.me, talk.id, now).grudges;
+        }
+
+        let Some(reminder) = talk.reminder(world, now) else {
+            return Ok(prompt);
+        };
+        let mut recalled = self.parts.store().remind(&reminder).await?;
+        recalled.retain(|line| world.may_remember(talk.me, line));
+        recalled.retain(|line| is_recallable(&world.crisis_phrases, &line.text));
+        // In a world with companions, the lines under this name belong to other people's companions.
+        if !recalled.is_empty() && matches!(CompanionRules::of(world), Ok(None)) {
+            let recollections = recalled.iter().map(|message| Recollection {
+                line: prompt_line(message),
+                at: message.created_at,
+            });
+            prompt.recalled = recollections.collect();
+        }
+        Ok(prompt)
+    }
+}

@@ -1,0 +1,372 @@
+//! Reads what the rules of facts and actions need for an answer.
+
+use super::{Answerer, HeardTalk};
+use parlor_engine::plot::{
+    FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene, retold_in,
+};
+use parlor_memory::Forgetting;
+use parlor_memory::turn::{TalkHistory, TurnContext};
+use parlor_model::plot::{CaseLine, FactBook, LinePlot};
+use parlor_model::prompt::PromptNarration;
+use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::world::PeopleMemory;
+use parlor_model::{
+    AccountId, Character, FactId, MessageKind, Prompt, PromptLine, Purpose, SpeakerRole, World,
+};
+use parlor_ports::PortResult;
+use parlor_ports::dialect::{ChatModel, MeaningQuestion, Utterance};
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::{Instant, timeout_at};
+use uuid::Uuid;
+
+/// How long a finished answer waits for the model to confirm which facts it revealed.
+const CONFIRMING_MAX: Duration = Duration::from_secs(20);
+
+/// The data needed to determine which facts an answer revealed and which actions it took.
+pub(super) struct AnswerPlot {
+    pub(super) outlook: PlotOutlook,
+    pub(super) scene: TellingScene,
+}
+
+impl AnswerPlot {
+    /// The facts that an answer revealed and the actions that it took. A model's answer counts as revealing a fact only
+    /// if the model confirms that, so in doubtful cases a secret stays hidden. If it doesn't confirm a fact that the
+    /// player is owed, the author's words for that fact are added to the answer.
+    pub(super) async fn outcome(
+        &self,
+        model: Option<&dyn ChatModel>,
+        prompt: &Prompt,
+        said: &mut Utterance,
+    ) -> LinePlot {
+        let Some(model) = model.filter(|_| !said.fallback) else {
+            return self
+                .outlook
+                .outcome(&self.scene, said, &self.outlook.recited(&said.text));
+        };
+
+        let line = prompt.heard().map_or("", |line| &line.text);
+        let deadline = Instant::now() + CONFIRMING_MAX;
+        let mut told = Vec::new();
+        for fact in self.outlook.maybe_told(&self.scene, &said.text) {
+            let question = MeaningQuestion::Telling {
+                fact: &fact.text,
+                line,
+                reply: &said.text,
+            };
+            if timeout_at(deadline, model.confirms(prompt, question)).await == Ok(Some(true)) {
+                told.push(fact);
+            }
+        }
+
+        if let Some((fact, words)) = self.outlook.owed()
+            && told.iter().all(|one| one.id != fact.id)
+        {
+            if !said.text.contains(words) {
+                said.text.push(' ');
+                said.text.push_str(words);
+            }
+            told.push(fact.clone());
+        }
+        self.outlook.outcome(&self.scene, said, &told)
+    }
+}
+
+/// The lines that a character has in front of it.
+pub(super) struct PlotLines<'a> {
+    pub(super) talk: &'a HeardTalk<'a>,
+    /// Without its narration.
+    pub(super) history: &'a TalkHistory,
+    pub(super) narration: &'a [RoomLine],
+}
+
+/// Records between which of `lines`, with which the prompt ends, each line of narration stands. What has happened since
+/// the last of them is among the prompt's facts.
+pub(super) fn place_narration(prompt: &mut Prompt, lines: &[RoomLine], narration: &[RoomLine]) {
+    let greetings = prompt.memory.len() - lines.len();
+    let chat = prompt.chat.get_or_insert_default();
+    for event in narration {
+        let mut place = lines.partition_point(|line| line.order < event.order);
+        while chat.stand_ins.contains(&(greetings + place)) {
+            place += 1;
+        }
+        if place < lines.len() {
+            chat.narration
+                .entry(greetings + place)
+                .or_default()
+                .push(PromptNarration {
+                    text: event.text.clone(),
+                    at: event.said_at(),
+                });
+        }
+    }
+}
+
+/// A script knows only how to answer lines, so it gets the event that it reacts to as the latest one.
+pub(super) fn present_event_as_line(prompt: &mut Prompt) {
+    let (Some(event), Some(from)) = (prompt.event(), prompt.to.first()) else {
+        return;
+    };
+    let line = PromptLine {
+        from: from.clone(),
+        text: event.to_owned(),
+        kind: MessageKind::Line,
+        sentiment: 0.0,
+    };
+    prompt.memory.push(line);
+    prompt.purpose = Purpose::Reply;
+}
+
+impl Answerer {
+    /// Adds facts to the prompt for a program that supplies its own talk. Such a program has earned no secrets, and
+    /// uses its own tools instead of actions.
+    pub(crate) async fn add_facts_for_client(
+        &self,
+        world: &World,
+        talk: &HeardTalk<'_>,
+        prompt: &mut Prompt,
+    ) {
+        let posted = self
+            .parts
+            .process
+            .facts
+            .of(world, &**self.parts.store())
+            .await;
+        if world.plot.facts.is_empty() && posted.is_empty() {
+            return;
+        }
+
+        let turn = PlotTurn {
+            mind: FactMind {
+                world,
+                posted: &posted,
+                me: talk.me,
+                listeners: &[PlotListener::default()],
+            },
+            said: talk
+                .lines
+                .last()
+                .filter(|line| !line.is_own)
+                .map(|line| line.text),
+            event: None,
+            allowed: Some(&[]),
+            narration: &[],
+            deeds: &[],
+        };
+        turn.add_to(prompt);
+    }
+
+    /// Adds facts and actions to the prompt. Returns `None` if there are neither.
+    pub(super) async fn add_plot(
+        &self,
+        runtime: &WorldRuntime,
+        context: &TurnContext<'_>,
+        lines: PlotLines<'_>,
+        prompt: &mut Prompt,
+    ) -> PortResult<Option<Box<AnswerPlot>>> {
+        let world = runtime.engine.world();
+        let posted = self
+            .parts
+            .process
+            .facts
+            .of(world, &**self.parts.store())
+            .await;
+        let history = lines.history;
+        let has_facts = !world.plot.facts.is_empty()
+            || !posted.is_empty()
+            || !history.playthrough.facts.is_empty();
+        if !has_facts && world.plot.actions.is_empty() && lines.narration.is_empty() {
+            return Ok(None);
+        }
+
+        let mut seats = context.audience.clone();
+        seats.sort_by_key(|seat| *seat != context.turn.asker);
+        let mut people = Vec::new();
+        for seat in seats {
+            let Some(person) = context.account_at(seat) else {
+                continue;
+            };
+            let mut listener = match has_facts {
+                true => {
+                    self.listener(world, &posted, context, history, person)
+                        .await?
+                }
+                false => PlotListener::default(),
+            };
+            listener.trust = Some(lines.talk.bond_with(seat, &self.treatments));
+            people.push(listener);
+        }
+
+        let is_answer = context.turn.task.is_answer();
+        let mut events = lines.narration.iter().filter(|_| is_answer);
+        let event = events.rfind(|line| line.reaction_id() == history.answer);
+        let said = history
+            .lines
+            .last()
+            .filter(|line| line.role == SpeakerRole::User && is_answer && event.is_none());
+        let own_lines = history
+            .lines
+            .iter()
+            .filter(|line| line.seat == context.turn.speaker);
+        let deeds: Vec<_> = own_lines
+            .filter(|line| line.changes.plot.actions().next().is_some())
+            .collect();
+        let turn = PlotTurn {
+            mind: FactMind {
+                world,
+                posted: &posted,
+                me: &context.me,
+                listeners: &people,
+            },
+            said: said.map(|line| line.text.as_str()),
+            event: event.map(|line| line.text.as_str()),
+            allowed: event.or(said).and_then(|line| line.changes.plot.allowed()),
+            narration: lines.narration,
+            deeds: &deeds,
+        };
+        let outlook = turn.add_to(prompt);
+
+        let scene = TellingScene {
+            world: world.clone(),
+            talk: context.room.id,
+            turn: context.turn.id,
+            me: context.me.clone(),
+            characters: listening_characters(world, context),
+            people,
+            gossip_chance: self
+                .gossip_chance(runtime, context, said.filter(|_| has_facts))
+                .await?,
+            dice: prompt.dice,
+        };
+        Ok(Some(Box::new(AnswerPlot { outlook, scene })))
+    }
+
+    /// The fact of the world that a person tells other people with a line in a room. They learn it even if no character
+    /// answers.
+    pub(crate) async fn retold_to_people(
+        &self,
+        world: &World,
+        room: &Room,
+        person: Uuid,
+        text: &str,
+    ) -> PortResult<Option<FactId>> {
+        if room.has_had_only(person) {
+            return Ok(None);
+        }
+        let store = &**self.parts.store();
+        let posted = self.parts.process.facts.of(world, store).await;
+        if world.plot.facts.is_empty() && posted.is_empty() {
+            return Ok(None);
+        }
+
+        let (mut lines, playthrough) = tokio::try_join!(
+            store.case_lines(&world.name, person),
+            self.parts
+                .process
+                .facts
+                .playthrough(&world.name, Some(person), store),
+        )?;
+        if is_isolated(world, room) {
+            lines.retain(|found| found.talk == room.id);
+        }
+        let case = PlayerCase::in_playthrough(lines, &playthrough);
+        let learned = case.learned().iter().rev();
+        let known = learned.filter_map(|id| world.plot.facts.get(*id).or_else(|| posted.get(*id)));
+        Ok(retold_in(text, known).map(|fact| fact.id))
+    }
+
+    /// What a person who listens has found out, and what has happened in their playthrough.
+    async fn listener(
+        &self,
+        world: &World,
+        posted: &FactBook,
+        context: &TurnContext<'_>,
+        history: &TalkHistory,
+        person: Uuid,
+    ) -> PortResult<PlotListener> {
+        let mut playthrough = history.playthrough.clone();
+        if context.account_at(context.turn.asker) != Some(person) {
+            let store = &**self.parts.store();
+            let theirs = self
+                .parts
+                .process
+                .facts
+                .playthrough(&world.name, Some(person), store);
+            playthrough = Arc::new(theirs.await?);
+        }
+
+        let lines = self.case_lines(world, context, person).await?;
+        Ok(PlotListener {
+            case: PlayerCase::in_playthrough(lines, &playthrough),
+            trust: None,
+            facts: playthrough.book(&world.crisis_phrases, &[&world.plot.facts, posted]),
+        })
+    }
+
+    /// The lines of a person's case, as far as the speaker may remember them.
+    async fn case_lines(
+        &self,
+        world: &World,
+        context: &TurnContext<'_>,
+        person: Uuid,
+    ) -> PortResult<Vec<CaseLine>> {
+        let store = &**self.parts.store();
+        let mut lines = store.case_lines(&world.name, person).await?;
+        let is_here = |talk| talk == context.room.id;
+        if is_isolated(world, context.room) {
+            lines.retain(|found| is_here(found.talk));
+        }
+        if world.plot.mystery.is_some() {
+            // Otherwise, a new version of a line would only say that its fact has been told.
+            let is_rewritten = |found: &CaseLine| Some(found.line.id) == context.turn.rewrites;
+            lines.retain(|found| !(is_here(found.talk) && is_rewritten(found)));
+        }
+        if lines.iter().any(|found| !is_here(found.talk)) {
+            let people = std::iter::once(person).collect();
+            let forgetting = Forgetting::load(store, &world.name, &context.me.slug, people).await?;
+            lines.retain(|found| is_here(found.talk) || !forgetting.covers(&found.line));
+        }
+        Ok(lines)
+    }
+
+    /// The chance that the line is passed on. It is zero for a whisper, and for a person who has turned gossip off.
+    async fn gossip_chance(
+        &self,
+        runtime: &WorldRuntime,
+        context: &TurnContext<'_>,
+        said: Option<&RoomLine>,
+    ) -> PortResult<f64> {
+        let said = said.filter(|line| !line.whisper && line.care.is_none());
+        let rules = runtime.engine.rooms().zip(said);
+        let chance = rules.map_or(0.0, |(rules, said)| {
+            rules.gossip_chance(said, &context.me.name)
+        });
+
+        let Some(person) = said.and_then(|line| line.account).filter(|_| chance > 0.0) else {
+            return Ok(0.0);
+        };
+        let account = self.parts.store().account(AccountId(person)).await?;
+        Ok(if account.is_some_and(|account| account.gossip) {
+            chance
+        } else {
+            0.0
+        })
+    }
+}
+
+/// True if nothing from a person's other talks counts in this one.
+fn is_isolated(world: &World, talk: &Room) -> bool {
+    talk.state.options.is_blank || world.memory.people == PeopleMemory::Session
+}
+
+fn listening_characters(
+    world: &World,
+    context: &TurnContext<'_>,
+) -> Vec<(SeatNumber, Arc<Character>)> {
+    let in_seat = |seat: &SeatNumber| {
+        let character = context.room.member(*seat)?.character.as_ref()?;
+        Some((*seat, world.character(&character.slug)?.clone()))
+    };
+    context.audience.iter().filter_map(in_seat).collect()
+}

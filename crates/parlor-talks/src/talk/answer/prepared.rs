@@ -1,0 +1,164 @@
+//! An answer whose prompt is ready, and how it is written.
+
+use super::continuation::scripted_continuation;
+use super::danger::DangerFinding;
+use super::pieces::show_gathered;
+use super::plot::AnswerPlot;
+use parlor_memory::AnswerTrace;
+use parlor_memory::turn::chat_model;
+use parlor_model::care::CareVerdict;
+use parlor_model::room::Privacy;
+use parlor_model::shown_help::ShownHelp;
+use parlor_model::{Danger, LineCare, Name, Prompt};
+use parlor_ports::completion::CompletionError;
+use parlor_ports::dialect::{ChatModel, Utterance};
+use parlor_runtime::WorldRuntime;
+use parlor_workers::step::speak::unknown_dialect;
+use std::sync::Arc;
+use tokio::sync::mpsc;
+
+/// A character's prompt, and the runtime whose dialect answers it.
+pub(crate) struct PreparedAnswer {
+    runtime: Arc<WorldRuntime>,
+    pub(crate) prompt: Prompt,
+    pub(super) trace: Option<AnswerTrace>,
+    pub(super) plot: Option<Box<AnswerPlot>>,
+    pub(crate) danger: DangerFinding,
+    /// The line that a script is to continue.
+    pub(super) continued_by_script: Option<String>,
+}
+
+impl PreparedAnswer {
+    pub(crate) fn new(runtime: Arc<WorldRuntime>, prompt: Prompt) -> Self {
+        Self {
+            runtime,
+            prompt,
+            trace: None,
+            plot: None,
+            danger: DangerFinding::default(),
+            continued_by_script: None,
+        }
+    }
+
+    /// The language model that speaks for the character, if one does.
+    pub(crate) fn model(&self) -> Option<&dyn ChatModel> {
+        chat_model(&self.runtime, &self.prompt.speaker)
+    }
+
+    /// False if a script speaks, and can't tell what the latest line of this person means.
+    pub(crate) fn understands(&self, person: &Name) -> bool {
+        let dialect = self.runtime.dialects.get(&self.prompt.speaker.dialect);
+        self.model().is_some()
+            || dialect.is_none_or(|dialect| dialect.understands(&self.prompt, person))
+    }
+
+    /// The privacy of the most private memory or fact in the prompt.
+    pub(crate) fn privacy(&self) -> Option<Privacy> {
+        let of_memories = self
+            .prompt
+            .chat
+            .as_ref()
+            .and_then(|chat| chat.memories.privacy);
+        of_memories.max(self.plot.as_ref().map(|plot| plot.outlook.privacy()))
+    }
+
+    /// Writes the answer. A model's answer is streamed to `show`, while a scripted one is only returned. Dropping the
+    /// future cancels the call.
+    pub(crate) async fn write<Showing: Future<Output = ()>>(
+        &self,
+        show: impl FnMut(String) -> Showing,
+    ) -> Result<Utterance, CompletionError> {
+        if self.model().is_none() {
+            return self.write_whole().await;
+        }
+        self.with_side_check(show_gathered(|pieces| self.speak(Some(pieces)), show), true)
+            .await
+    }
+
+    /// Writes the answer without streaming it.
+    pub(crate) async fn write_whole(&self) -> Result<Utterance, CompletionError> {
+        self.with_side_check(self.speak(None), false).await
+    }
+
+    async fn with_side_check(
+        &self,
+        answer: impl Future<Output = Result<Utterance, CompletionError>>,
+        is_streamed: bool,
+    ) -> Result<Utterance, CompletionError> {
+        let Some(check) = &self.danger.side_check else {
+            return answer.await;
+        };
+        // Boxed, or the future of every answer would be twice as large.
+        let (said, noticed) = Box::pin(check.beside(answer, is_streamed)).await;
+        let mut said = said?;
+        if let Some(language) = noticed {
+            said.verdict = Some(CareVerdict::Danger(
+                LineCare::of_checked_line(&language.tag).followed(),
+            ));
+        }
+        Ok(said)
+    }
+
+    /// The help that goes with an answer to a program that supplies its own talk, if a check has found a danger.
+    pub(crate) fn help_after(&self, verdict: Option<&CareVerdict>) -> Option<ShownHelp> {
+        let CareVerdict::Danger(care) = verdict? else {
+            return None;
+        };
+        let language = self
+            .runtime
+            .engine
+            .world()
+            .crisis_phrases
+            .language(&care.language);
+        ShownHelp::with_answer(&self.prompt.crisis)
+            .or_else(|| Some(ShownHelp::new(language, Danger::Unknown)))
+    }
+
+    async fn speak(
+        &self,
+        pieces: Option<mpsc::Sender<String>>,
+    ) -> Result<Utterance, CompletionError> {
+        let name = &self.prompt.speaker.dialect;
+        let may_add_words = self.prompt.plot.as_ref().is_some_and(|plot| plot.owes_fact);
+        let later_pieces = pieces.clone().filter(|_| may_add_words);
+        let speaking = async {
+            let Some(dialect) = self.runtime.dialects.get(name) else {
+                return Err(unknown_dialect(name));
+            };
+            match (&self.continued_by_script, pieces) {
+                (Some(line), _) => {
+                    Box::pin(scripted_continuation(&**dialect, &self.prompt, line)).await
+                }
+                (None, Some(pieces)) => dialect.speak_in_pieces(&self.prompt, &pieces).await,
+                (None, None) => dialect.speak(&self.prompt).await,
+            }
+        };
+        let keeping = async {
+            if let Some((trace, model)) = self.trace.as_ref().zip(self.model()) {
+                // Let the request to the model go out first.
+                tokio::task::yield_now().await;
+                trace.keep_recalled(model, &self.prompt).await;
+            }
+        };
+        let (said, ()) = tokio::join!(speaking, keeping);
+        let mut said = said.map_err(|cause| CompletionError::NoWords {
+            character: self.prompt.speaker.slug.clone(),
+            cause,
+        })?;
+
+        said.verdict.clone_from(&self.danger.verdict);
+        if let Some(plot) = &self.plot {
+            let shown = said.text.len();
+            said.plot = Box::pin(plot.outcome(self.model(), &self.prompt, &mut said)).await;
+            if let Some(pieces) = later_pieces.filter(|_| said.text.len() > shown) {
+                // If nobody reads along, the whole line still has these words.
+                let _ = pieces.send(said.text[shown..].to_owned()).await;
+            }
+        }
+        let is_answered = said.trouble.is_none() || said.is_cut;
+        if let Some(trace) = self.trace.as_ref().filter(|_| is_answered) {
+            trace.answered(&self.runtime, &self.prompt);
+        }
+        Ok(said)
+    }
+}

@@ -1,0 +1,186 @@
+//! What a stored talk adds to the prompt of a turn.
+
+use super::heard::{AudibleLine, HeardTalk};
+use parlor_engine::rooms::RoomRules;
+use parlor_memory::turn::{TalkHistory, TurnContext, character_at};
+use parlor_model::card::MacroValues;
+use parlor_model::prompt::PromptPersona;
+use parlor_model::room::{RoomLine, SeatNumber};
+use parlor_model::story_date::StoryCalendar;
+use parlor_model::{ChatTask, Dice, Name, Prompt, Purpose, SpeakerRole, World};
+use parlor_runtime::WorldRuntime;
+
+/// The greeting comes before the first line, since people see it there and answer it.
+pub(super) fn heard_talk<'a>(
+    context: &'a TurnContext<'_>,
+    world: &World,
+    greeting: Option<&'a (SeatNumber, String)>,
+    history: &'a TalkHistory,
+) -> HeardTalk<'a> {
+    let greeting = greeting.map(|(seat, text)| AudibleLine {
+        from: context.room.name_of(*seat),
+        text,
+        is_own: *seat == context.turn.speaker,
+        person: None,
+        to: std::slice::from_ref(&context.turn.to),
+        is_false_alarm: false,
+        is_story: false,
+        unworded_alarm: None,
+    });
+
+    let lines = history
+        .lines
+        .iter()
+        .enumerate()
+        .map(|(place, line)| AudibleLine {
+            from: context.room.name_at(line.seat, line.at),
+            text: &line.text,
+            is_own: line.seat == context.turn.speaker,
+            person: (line.role == SpeakerRole::User).then_some(line.seat),
+            to: &line.to,
+            is_false_alarm: line.changes.false_alarm
+                || line.is_found_harmless(&history.lines[place + 1..]),
+            is_story: line.reading(&world.crisis_phrases).is_story(),
+            unworded_alarm: line.unworded_alarm(),
+        });
+
+    HeardTalk {
+        id: context.room.id,
+        me: &context.me,
+        to: context.room.name_of(context.turn.to),
+        to_seat: context.turn.to,
+        present: context
+            .room
+            .names_of(&RoomRules::audience(context.room, context.turn)),
+        lines: greeting.into_iter().chain(lines).collect(),
+        care: history.care.as_ref(),
+    }
+}
+
+/// Adds what only a stored talk has.
+pub(super) fn complete(
+    context: &TurnContext<'_>,
+    world: &World,
+    prompt: &mut Prompt,
+    lines: &[RoomLine],
+) {
+    let state = &context.room.state;
+    prompt.payer = context.account_at(context.turn.asker);
+    prompt.player = context.player();
+    prompt.topic = state.topic.clone();
+    prompt.place = state.place.clone();
+    prompt.note = state.place.as_ref().map(|at| format!("The place: {at}."));
+    if matches!(context.turn.task, ChatTask::CheckIn(_)) {
+        prompt.purpose = Purpose::Open;
+        prompt.leave_answered();
+    }
+
+    let chat = prompt.chat.get_or_insert_default();
+    chat.task = context.turn.task.clone();
+    chat.is_rewrite = context.turn.rewrites.is_some();
+    chat.instruction.clone_from(&context.turn.instruction);
+    chat.in_session = true;
+    chat.is_whisper = context.turn.whisper;
+    chat.is_story = context.room.is_story(world);
+    chat.reply_length = state.options.reply_length;
+    chat.greeting = (!state.joined_in).then_some(state.options.greeting);
+    if let Some((note, _)) = context.room.note_for(&context.audience) {
+        note.clone_into(&mut chat.authors_note);
+    }
+    mark_lines(context, prompt, lines);
+}
+
+/// Moves the line to answer, which is the last of `lines` and of the prompt, back to where it was said.
+pub(super) fn restore_order(
+    context: &TurnContext<'_>,
+    prompt: &mut Prompt,
+    lines: &mut [RoomLine],
+) {
+    let Some((answered, others)) = lines.split_last() else {
+        return;
+    };
+    let place = others.partition_point(|line| line.order < answered.order);
+    if place == others.len() {
+        return;
+    }
+
+    let index = prompt.memory.len() - lines.len() + place;
+    lines[place..].rotate_right(1);
+    prompt.memory[index..].rotate_right(1);
+    prompt.chat.get_or_insert_default().answered = Some(index);
+    mark_lines(context, prompt, lines);
+}
+
+/// Adds the dates that a game has set, and those that were chosen for this talk.
+pub(super) fn set_dates(
+    context: &TurnContext<'_>,
+    calendar: &mut StoryCalendar,
+    world: &World,
+    history: &TalkHistory,
+) {
+    // A card has a time of its own, which today's date would contradict. Everybody at a table shares it.
+    let has_card = context
+        .room
+        .cast(world)
+        .iter()
+        .any(|one| one.is_roleplay_card());
+    calendar.begins_undated = has_card && !world.plot.is_date_chosen;
+    calendar.changes.clone_from(&history.playthrough.dates);
+    calendar.follow(&context.room.state.options.dates);
+}
+
+/// The other characters at the table.
+pub(super) fn company(
+    context: &TurnContext<'_>,
+    runtime: &WorldRuntime,
+    dice: Dice,
+) -> Vec<PromptPersona> {
+    let player = context.player();
+    context
+        .room
+        .present()
+        .filter(|member| member.seat != context.turn.speaker)
+        .filter_map(|member| character_at(runtime, context.room, member))
+        .map(|other| {
+            let macros = MacroValues::new(&other, player.as_slice(), Some(context.room.id.0), dice);
+            PromptPersona {
+                name: other.name.clone(),
+                description: runtime.engine.world().introduction_of(&other, &macros),
+            }
+        })
+        .collect()
+}
+
+/// The one member to whom a person said a line aloud, if there were several and the line doesn't name them.
+fn unnamed_addressee(context: &TurnContext<'_>, line: &RoomLine) -> Option<Name> {
+    let [to] = line.to[..] else {
+        return None;
+    };
+    let is_among_several =
+        line.role == SpeakerRole::User && !line.whisper && line.audience.len() > 2;
+    is_among_several
+        .then(|| context.room.name_at(to, line.at))
+        .filter(|name| !name.split(' ').any(|word| line.text.contains(word)))
+}
+
+/// Records what the prompt needs to know about each of `lines`, with which it ends.
+fn mark_lines(context: &TurnContext<'_>, prompt: &mut Prompt, lines: &[RoomLine]) {
+    let greetings = prompt.memory.len() - lines.len();
+    let chat = prompt.chat.get_or_insert_default();
+    chat.begins_with_greeting = greetings > 0;
+    chat.stand_ins.clear();
+    chat.marks.clear();
+    chat.addressees.clear();
+
+    for (place, line) in (greetings..).zip(lines) {
+        chat.times.insert(place, line.said_at());
+        chat.addressees
+            .extend(unnamed_addressee(context, line).map(|name| (place, name)));
+        let is_own = line.seat == context.turn.speaker;
+        if line.fallback && is_own {
+            chat.stand_ins.push(place);
+        }
+        chat.marks
+            .extend(context.hearers().mark(line).map(|mark| (place, mark)));
+    }
+}

@@ -1,0 +1,74 @@
+//! Handles a person's report that a crisis alarm about them was false.
+
+use super::{CHANGE_TRIES_MAX, CommandRun, NEAR_LINES, Outcome, TalkTables, busy};
+use parlor_model::room::RoomLine;
+use parlor_model::{CrisisHelp, LineEdit, MessageId, SpeakerRole};
+use parlor_ports::talk::command::TalkOutcome;
+use parlor_ports::talk::error::TalkError;
+use uuid::Uuid;
+
+impl<Tables: TalkTables> CommandRun<'_, Tables> {
+    /// Removes the marks from the person's latest crisis stretch in this talk, and ends their
+    /// current stretch.
+    pub(super) async fn dismiss_alarm(&self) -> Outcome {
+        let account = self.visitor.account;
+        let talk = self.tables.talk().await?;
+        let seat = self.seat_in(&talk)?;
+        let world = self.parts.worlds().get(&talk.world);
+        let phrases = world
+            .as_ref()
+            .map_or(CrisisHelp::bundled(), |world| &world.crisis_phrases);
+
+        // Oldest first, so that a repeated command finds the rest after a crash.
+        let heard = self
+            .tables
+            .heard_before(seat, talk.state.lines + 1, NEAR_LINES)
+            .await?;
+        for line in latest_stretch(phrases, account, &heard).into_iter().rev() {
+            self.unmark(line).await?;
+        }
+
+        let now = self.parts.clock().now();
+        self.parts.store().keep_stretch(account, None, now).await?;
+        Ok(TalkOutcome::AlarmDismissed)
+    }
+
+    async fn unmark(&self, id: MessageId) -> Result<(), TalkError> {
+        for _ in 0..CHANGE_TRIES_MAX {
+            let line = self.tables.line(id).await?;
+            let Some(line) = line.filter(|line| !line.changes.deleted) else {
+                return Ok(());
+            };
+            if self
+                .tables
+                .edit(&line, &LineEdit::FalseAlarm)
+                .await?
+                .is_some()
+            {
+                return Ok(());
+            }
+        }
+        Err(busy())
+    }
+}
+
+/// Returns the lines of the person's latest stretch and the answers to them, newest first. The
+/// search stops at an alarm that was already dismissed.
+fn latest_stretch(phrases: &CrisisHelp, account: Uuid, heard: &[RoomLine]) -> Vec<MessageId> {
+    // Lines that were stored in an earlier format have no mark.
+    let is_marked = |line: &&RoomLine| {
+        line.care.is_some()
+            || (line.role == SpeakerRole::User
+                && line.reading(phrases).recognise(&line.text).is_some())
+    };
+    heard
+        .iter()
+        .rev()
+        .filter(|line| line.account == Some(account))
+        .take_while(|line| !line.changes.false_alarm)
+        .skip_while(|line| !is_marked(line))
+        .take_while(|line| is_marked(line) || line.role == SpeakerRole::Ai)
+        .filter(is_marked)
+        .map(|line| line.id)
+        .collect()
+}

@@ -1,0 +1,256 @@
+//! Runs a person's command in a chat or a room. [`rules`] decides what is allowed and what the
+//! command refers to, this module charges quotas and orders the steps, and [`TalkTables`] stores
+//! the result.
+
+mod across;
+mod false_alarm;
+mod rules;
+mod tables;
+
+pub(crate) use rules::cause_of;
+pub(crate) use tables::{FurtherLine, TalkTables};
+
+use super::accept::ID_IS_TAKEN;
+use super::quota::LineQuota;
+use super::{guests, help, stretch, typed};
+use crate::talk::parts::TalkParts;
+use parlor_memory::{return_to_notebooks, withhold_for_line};
+use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::{ChatTask, LineEdit, MessageId, SessionLine, SpeakerRole};
+use parlor_ports::PortError;
+use parlor_ports::chat::Visitor;
+use parlor_ports::guests::GuestSpending;
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use parlor_ports::talk::error::TalkError;
+use rules::Deed;
+use uuid::Uuid;
+
+/// Maximum number of attempts at a change when concurrent changes keep committing first.
+pub(crate) const CHANGE_TRIES_MAX: usize = 16;
+/// How many nearby lines are searched for a line's answer or its cause, or for one that is not deleted.
+pub(crate) const NEAR_LINES: u32 = 200;
+
+/// The error after [`CHANGE_TRIES_MAX`] attempts.
+pub(crate) fn busy() -> TalkError {
+    PortError::retryable("a talk can't be changed", "too many changes at once").into()
+}
+
+/// One person's command in one talk.
+pub(crate) struct CommandRun<'a, Tables> {
+    pub(crate) tables: Tables,
+    pub(crate) parts: &'a TalkParts,
+    pub(crate) quota: &'a LineQuota,
+    pub(crate) visitor: &'a Visitor,
+    /// A fresh id, used if the command needs one and supplies none.
+    pub(crate) id: Uuid,
+}
+
+type Outcome = Result<TalkOutcome, TalkError>;
+
+impl<Tables: TalkTables> CommandRun<'_, Tables> {
+    pub(crate) async fn carry_out(&self, command: TalkCommand) -> Outcome {
+        // Somebody who has used up their quota can still stop what they have started.
+        if command != TalkCommand::Stop {
+            self.quota.take(self.visitor.account).await?;
+        }
+
+        match command {
+            TalkCommand::Regenerate(line) => self.regenerate(line, None).await,
+            TalkCommand::RegenerateWith(line, instruction) => {
+                self.regenerate(line, Some(instruction)).await
+            }
+            TalkCommand::Continue(line) => {
+                let (talk, line) = self.line_for(Deed::Change, line).await?;
+                rules::check_continuable(&line)?;
+                self.rewrite(&talk, line, ChatTask::Continue, None).await
+            }
+            TalkCommand::Edit(line, edit) => self.edit(line, &edit).await,
+            TalkCommand::GoOn { id, to } => {
+                let asked = id.unwrap_or(MessageId(self.id));
+                self.go_on(asked, to.as_deref()).await
+            }
+            TalkCommand::Stop => {
+                self.seat_in(&self.tables.talk().await?)?;
+                self.tables.stop().await?;
+                Ok(TalkOutcome::Stopped)
+            }
+            TalkCommand::FalseAlarm => self.dismiss_alarm().await,
+            TalkCommand::Branch(line) => self.branch(line).await,
+        }
+    }
+
+    fn seat_in(&self, talk: &Room) -> Result<SeatNumber, TalkError> {
+        let seat = talk.seat_of(self.visitor.account);
+        seat.ok_or(TalkError::UnknownRoom)
+    }
+
+    /// Loads the talk and one of its lines, and checks that the person may do `deed` to the line.
+    async fn line_for(&self, deed: Deed, id: MessageId) -> Result<(Room, RoomLine), TalkError> {
+        let talk = self.tables.talk().await?;
+        let found = self.tables.line(id).await?;
+        let line = rules::permitted(&talk, self.visitor.account, deed, id, found)?;
+        Ok((talk, line))
+    }
+
+    /// Charges a guest for a command that may make a character write. Call this after all other
+    /// checks have passed.
+    async fn spend_as_guest(&self, talk: &Room) -> Result<(), TalkError> {
+        if !self.visitor.is_guest() {
+            return Ok(());
+        }
+        let spending = Some(GuestSpending::Answer);
+        guests::admit(self.parts, self.visitor.account, &talk.world, spending).await
+    }
+
+    async fn regenerate(&self, id: MessageId, instruction: Option<String>) -> Outcome {
+        let (talk, mut line) = self.line_for(Deed::Change, id).await?;
+        if line.role == SpeakerRole::User {
+            let later = self.tables.heard_after(line.seat, line.order, NEAR_LINES);
+            line = rules::to_regenerate(&talk, &line, &later.await?)?.clone();
+        }
+
+        if line.role == SpeakerRole::Ai {
+            return self
+                .rewrite(&talk, line, ChatTask::Answer, instruction)
+                .await;
+        }
+        if instruction.is_some() {
+            let why = "this line has no answer yet: ask for one without an instruction";
+            return Err(TalkError::Impossible(why));
+        }
+
+        self.spend_as_guest(&talk).await?;
+        self.tables.answer(&line).await?;
+        Ok(TalkOutcome::Answering(line))
+    }
+
+    async fn rewrite(
+        &self,
+        talk: &Room,
+        line: RoomLine,
+        task: ChatTask,
+        instruction: Option<String>,
+    ) -> Outcome {
+        rules::check_present(talk, line.seat)?;
+        self.spend_as_guest(talk).await?;
+        self.tables.rewrite(&line, task, instruction).await?;
+        Ok(TalkOutcome::Rewriting(line))
+    }
+
+    async fn go_on(&self, asked: MessageId, to: Option<&str>) -> Outcome {
+        let talk = self.tables.talk().await?;
+        let seat = self.seat_in(&talk)?;
+
+        let said = self.tables.line(SessionLine::answer_id(asked)).await?;
+        if said.iter().any(|said| !said.audience.contains(&seat)) {
+            return Err(TalkError::Impossible(ID_IS_TAKEN));
+        }
+
+        let before = said
+            .as_ref()
+            .map_or(talk.state.lines + 1, |said| said.order);
+        let heard = self.tables.heard_before(seat, before, NEAR_LINES).await?;
+        let last = heard.into_iter().rfind(|line| !line.changes.deleted);
+        let last = last.ok_or(TalkError::NothingSaid)?;
+        if said.is_some() {
+            return Ok(TalkOutcome::GoingOn(last));
+        }
+
+        let named = to
+            .map(|who| self.tables.seat_called(&talk, who))
+            .transpose()?;
+        let is_open = named.is_none() && last.seat == seat;
+        if is_open && self.tables.is_being_answered(&talk, &last).await? {
+            return Ok(TalkOutcome::Answering(last));
+        }
+
+        let further = FurtherLine {
+            asked,
+            last: &last,
+            speaker: rules::to_go_on(&talk, seat, named, &last)?,
+        };
+        self.spend_as_guest(&talk).await?;
+        self.tables.go_on(further).await?;
+        Ok(TalkOutcome::GoingOn(last))
+    }
+
+    /// Replaces a line's words, chooses one of its versions, restores it, or deletes it.
+    async fn edit(&self, id: MessageId, edit: &LineEdit) -> Outcome {
+        let deed = match edit {
+            LineEdit::Delete => Deed::Delete,
+            LineEdit::Restore => Deed::Restore,
+            _ => Deed::Change,
+        };
+        for _ in 0..CHANGE_TRIES_MAX {
+            let (talk, mut line) = self.line_for(deed, id).await?;
+            let edit = match edit {
+                LineEdit::Replace(text) => LineEdit::Replace(self.filled(&talk, &line, text)?),
+                other => other.clone(),
+            };
+            if deed == Deed::Change && line.edited(&edit).is_none() {
+                let why = "the line has no such version: they count from 0";
+                return Err(TalkError::Impossible(why));
+            }
+            if edit == LineEdit::Restore {
+                return_to_notebooks(&**self.parts.store(), &talk, self.visitor.account, &line)
+                    .await?;
+            } else {
+                line.care = stretch::mark_changed(self.parts, &talk, &line, &edit).await?;
+            }
+
+            // This comes first, since the words can't be found again if the process dies after the edit.
+            let after_edit = line.edited(&edit).filter(|_| edit.takes_back());
+            let withhold_answers = async || match &after_edit {
+                Some(now) => {
+                    Box::pin(withhold_for_line(
+                        &self.parts.memory,
+                        &talk,
+                        &line,
+                        &now.text,
+                    ))
+                    .await
+                }
+                None => Ok(()),
+            };
+            withhold_answers().await?;
+
+            if across::take_back(&**self.parts.store(), &talk, &line, &edit).await?
+                && let Some(edited) = self.tables.edit(&line, &edit).await?
+            {
+                // An answer may have been stored in the meantime.
+                withhold_answers().await?;
+
+                let seat = talk.seat_of(self.visitor.account);
+                if let Some((seat, world)) = seat.zip(self.parts.worlds().get(&talk.world)) {
+                    help::count_for_line(self.parts, &world, seat, &edited).await;
+                }
+                return Ok(TalkOutcome::Changed(talk.named(edited)));
+            }
+        }
+        Err(busy())
+    }
+
+    /// Fills in the placeholders in a line's new text. In a character's line, `{{char}}` is its
+    /// speaker.
+    fn filled(&self, talk: &Room, line: &RoomLine, text: &str) -> Result<String, TalkError> {
+        let seat = self.seat_in(talk)?;
+        let to: Vec<_> = [&line.seat].into_iter().chain(&line.to).copied().collect();
+        typed::filled(talk, text.to_owned(), seat, &to)
+    }
+
+    async fn branch(&self, id: MessageId) -> Outcome {
+        for attempt in 0..CHANGE_TRIES_MAX {
+            let (talk, last) = self.line_for(Deed::Copy, id).await?;
+            let (copies, bytes) = self.tables.copies(&talk, &last).await?;
+            if attempt == 0 {
+                self.quota.admit_branch(self.visitor.account, bytes).await?;
+                self.spend_as_guest(&talk).await?;
+            }
+
+            if let Some(branch) = self.tables.branch(&talk, &last, copies).await? {
+                return Ok(TalkOutcome::Branched(branch));
+            }
+        }
+        Err(busy())
+    }
+}

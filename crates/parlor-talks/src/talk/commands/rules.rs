@@ -1,0 +1,146 @@
+//! Who may do what to which line, and which line a command means. Pure.
+
+use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::{MessageId, SpeakerRole};
+use parlor_ports::talk::error::TalkError;
+use uuid::Uuid;
+
+/// A line of at least this many bytes can't be continued.
+const CONTINUED_BYTES_MAX: usize = 32_000;
+
+/// What a person wants to do to a line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Deed {
+    Copy,
+    Change,
+    Restore,
+    Delete,
+}
+
+/// The line that was `found` under an id, if this person may do that to it. A refusal says nothing of a line that
+/// they did not hear. Their own deleted line may be deleted again, for the copies that have outlived it.
+pub(super) fn permitted(
+    talk: &Room,
+    account: Uuid,
+    deed: Deed,
+    id: MessageId,
+    found: Option<RoomLine>,
+) -> Result<RoomLine, TalkError> {
+    let member = talk.person(account).ok_or(TalkError::UnknownRoom)?;
+    // A game withdraws its narration in the name of the owner, who may have been away when it happened.
+    let is_withdrawn_narration =
+        |line: &RoomLine| deed == Deed::Delete && line.is_narration() && talk.owner == account;
+    let found = found.filter(|line| talk.is_known_to(member, line) || is_withdrawn_narration(line));
+    let is_theirs = found
+        .as_ref()
+        .is_some_and(|line| line.account == Some(account));
+    let may_withdraw = deed == Deed::Delete && is_theirs;
+    if !member.has_seat() && !may_withdraw {
+        return Err(TalkError::UnknownRoom);
+    }
+    let line = found
+        .filter(|line| !line.changes.deleted || may_withdraw)
+        .ok_or(TalkError::UnknownLine(id))?;
+    if deed == Deed::Change && line.is_narration() {
+        return Err(TalkError::Impossible(
+            "this line is narration: it can only be deleted",
+        ));
+    }
+    let owns_cast = line.role == SpeakerRole::Ai && talk.owner == account;
+    if deed != Deed::Copy && !is_theirs && !owns_cast {
+        return Err(TalkError::NotTheirLine);
+    }
+    Ok(line)
+}
+
+/// What regenerating a person's line means, given the `later` lines that they heard: its answer, or else the line of
+/// theirs to answer.
+pub(super) fn to_regenerate<'a>(
+    talk: &Room,
+    line: &'a RoomLine,
+    later: &'a [RoomLine],
+) -> Result<&'a RoomLine, TalkError> {
+    let is_theirs = |next: &&RoomLine| next.seat == line.seat;
+    let is_there = |next: &&RoomLine| !next.changes.deleted;
+    // Between two, lines in a row are one speech with one answer. Among more, each may be meant for somebody else.
+    let is_dialogue = talk.seated().count() == 2;
+    let in_a_row = later
+        .iter()
+        .take_while(|next| is_dialogue && is_theirs(next));
+    let (speech, rest) = later.split_at(in_a_row.count());
+    let rest = rest.iter().filter(is_there);
+    let mut replies = rest.clone().take_while(|next| !is_theirs(next));
+    let answer = replies.find(|next| {
+        next.is_by_character() && next.to.contains(&line.seat) && may_answer(talk, next, line)
+    });
+    match answer {
+        Some(answer) => Ok(answer),
+        None if is_dialogue && rest.clone().any(|next| is_theirs(&next)) => {
+            Err(TalkError::Impossible(
+                "its answer was deleted, and the talk has gone on: branch off at this line",
+            ))
+        }
+        None => Ok(speech.iter().rfind(is_there).unwrap_or(line)),
+    }
+}
+
+/// The line among the `earlier` ones that a character's line answers.
+pub(crate) fn cause_of<'a>(
+    talk: &Room,
+    line: &RoomLine,
+    earlier: &'a [RoomLine],
+) -> Option<&'a RoomLine> {
+    let latest_first = earlier.iter().rev();
+    let mut causes = latest_first.filter(|cause| may_answer(talk, line, cause));
+    let addressed = causes.clone().find(|cause| line.to.contains(&cause.seat));
+    addressed.or_else(|| causes.next())
+}
+
+/// A new version must not reveal a line to anyone who did not hear it. Those without a seat get none.
+fn may_answer(talk: &Room, answer: &RoomLine, cause: &RoomLine) -> bool {
+    let has_heard =
+        |seat: &SeatNumber| cause.audience.contains(seat) || talk.is_unseated_person(*seat);
+    !cause.changes.deleted && answer.seat != cause.seat && answer.audience.iter().all(has_heard)
+}
+
+pub(super) fn check_continuable(line: &RoomLine) -> Result<(), TalkError> {
+    let why = if line.role == SpeakerRole::User {
+        "only a line of the character's can be continued"
+    } else if line.fallback {
+        "a stand-in spoke this line: regenerate it"
+    } else if line.text.len() >= CONTINUED_BYTES_MAX {
+        "this line is at the maximum length: say something, and the character goes on"
+    } else {
+        return Ok(());
+    };
+    Err(TalkError::Impossible(why))
+}
+
+pub(super) fn check_present(talk: &Room, speaker: SeatNumber) -> Result<(), TalkError> {
+    let is_there = talk.member(speaker).is_some_and(RoomMember::is_present);
+    let away = TalkError::Impossible("the speaker is not at the table: call them back");
+    is_there.then_some(()).ok_or(away)
+}
+
+/// The character who goes on after `last`: the one whom the person names, else its speaker, else the one whom it
+/// addresses, else the one who answered the person last, else the first. Only one who heard it can.
+pub(super) fn to_go_on(
+    talk: &Room,
+    person: SeatNumber,
+    named: Option<SeatNumber>,
+    last: &RoomLine,
+) -> Result<SeatNumber, TalkError> {
+    let can = |seat: &SeatNumber| {
+        let member = talk.member(*seat);
+        last.audience.contains(seat) && member.is_some_and(|me| !me.is_person() && me.is_present())
+    };
+    if named.is_some() {
+        let why = "only a character who is at the table and heard the last line can go on: say something to them";
+        return named.filter(can).ok_or(TalkError::Impossible(why));
+    }
+    let partner = talk.state.partners.get(&person);
+    let likeliest_first = [&last.seat].into_iter().chain(&last.to).chain(partner);
+    let speaker = likeliest_first.chain(&last.audience).copied().find(can);
+    let why = "no character at the table heard the last line: say something to them";
+    speaker.ok_or(TalkError::Impossible(why))
+}

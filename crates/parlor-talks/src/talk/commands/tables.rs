@@ -1,0 +1,83 @@
+//! The part of a command that differs between chats and rooms: reading and writing their tables.
+
+use async_trait::async_trait;
+use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId};
+use parlor_ports::PortResult;
+use parlor_ports::talk::error::TalkError;
+
+/// A further line that a person asks for.
+pub(crate) struct FurtherLine<'a> {
+    /// The id of the person's empty line. The id of the character's line is derived from it, as for
+    /// any answer.
+    pub(crate) asked: MessageId,
+    /// The latest line that the person heard.
+    pub(crate) last: &'a RoomLine,
+    pub(crate) speaker: SeatNumber,
+}
+
+/// One talk, opened for one person's command. When a write returns, it is on disk and everybody who
+/// may see it has been notified. A write that returns `None` conflicted with another change and had
+/// no effect.
+#[async_trait]
+pub(crate) trait TalkTables: Sync {
+    /// What a branch is made from.
+    type Copies: Send;
+
+    /// The talk as it is now.
+    async fn talk(&self) -> Result<Room, TalkError>;
+
+    /// The line, deleted or not.
+    async fn line(&self, id: MessageId) -> PortResult<Option<RoomLine>>;
+
+    /// The first lines that a seat heard after an order, oldest first.
+    async fn heard_after(
+        &self,
+        seat: SeatNumber,
+        order: u32,
+        limit: u32,
+    ) -> PortResult<Vec<RoomLine>>;
+
+    /// The last lines that a seat heard before an order, oldest first.
+    async fn heard_before(
+        &self,
+        seat: SeatNumber,
+        order: u32,
+        limit: u32,
+    ) -> PortResult<Vec<RoomLine>>;
+
+    /// Resolves a name, slug or seat number to a member's seat.
+    fn seat_called(&self, talk: &Room, who: &str) -> Result<SeatNumber, TalkError>;
+
+    /// Returns true if an answer to this line by a person is pending.
+    async fn is_being_answered(&self, talk: &Room, line: &RoomLine) -> PortResult<bool>;
+
+    /// Requests an answer to a person's line.
+    async fn answer(&self, line: &RoomLine) -> Result<(), TalkError>;
+
+    /// Asks a character to write its line again ([`ChatTask::Answer`]) or to continue it.
+    async fn rewrite(
+        &self,
+        line: &RoomLine,
+        task: ChatTask,
+        instruction: Option<String>,
+    ) -> Result<(), TalkError>;
+
+    async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), TalkError>;
+
+    async fn stop(&self) -> Result<(), TalkError>;
+
+    /// Edits a line, and removes the deleted words from its copies. Returns the edited line.
+    async fn edit(&self, line: &RoomLine, edit: &LineEdit) -> Result<Option<RoomLine>, TalkError>;
+
+    /// Returns what a branch ending with this line would copy, and its size in bytes.
+    async fn copies(&self, talk: &Room, last: &RoomLine) -> Result<(Self::Copies, u64), TalkError>;
+
+    /// Creates the branch. If `last` is the person's line, requests an answer to it there.
+    async fn branch(
+        &self,
+        talk: &Room,
+        last: &RoomLine,
+        copies: Self::Copies,
+    ) -> Result<Option<ConversationId>, TalkError>;
+}

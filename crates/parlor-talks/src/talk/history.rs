@@ -1,0 +1,198 @@
+//! The lines of its own talk that a character has before it. Older ones are recalled.
+//!
+//! Chats and rooms read a [`HistorySpan`] from their tables; all that is decided about it is decided here.
+
+use crate::talk::parts::TalkParts;
+use parlor_engine::rooms::GENTLE_ROOM_LINES;
+use parlor_memory::Forgetting;
+use parlor_memory::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
+use parlor_model::room::RoomLine;
+use parlor_model::{Character, LineCare, MessageId, World};
+use parlor_ports::PortResult;
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+
+/// A model gets up to two blocks of a long talk. The start moves by half a block at a time, so that it can be cached.
+const BLOCK_LINES_MIN: u32 = 128;
+const BLOCK_LINES_MAX: u32 = 1_000;
+/// A block has one line for this many tokens of the model's context. Lines of usual length overfill the context then,
+/// and reading more of them would only make answers slower as the talk grows.
+const CONTEXT_TOKENS_PER_LINE: u32 = 32;
+/// The size of a block where lines are so long that the usual blocks exceed the bytes.
+const LONG_BLOCK_LINES: u32 = 20;
+/// A script gets this many, or the world's window if that is more.
+const SCRIPTED_LINES: u32 = 60;
+
+/// Who will read a history, which determines how long it is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum HistoryReader {
+    Script,
+    Model { block_lines: u32 },
+}
+
+impl HistoryReader {
+    /// The reader for a character who talks with this many others. It may not have heard what they said to each other.
+    pub(crate) async fn of(runtime: &WorldRuntime, me: &Arc<Character>, others: usize) -> Self {
+        let Some(model) = chat_model(runtime, me) else {
+            return Self::Script;
+        };
+
+        // A lorebook may search further back than the prompt reaches.
+        let card = me.card.as_ref();
+        let has_lore = card.is_some_and(|card| card.fields().book.is_some());
+        let tokens = model.context_tokens(me).await.filter(|_| !has_lore);
+        let lines = tokens.map_or(BLOCK_LINES_MAX, |tokens| tokens / CONTEXT_TOKENS_PER_LINE);
+        let others = u32::try_from(others).unwrap_or(u32::MAX);
+        let block_lines = lines.saturating_mul(others);
+        Self::Model {
+            block_lines: block_lines.clamp(BLOCK_LINES_MIN, BLOCK_LINES_MAX),
+        }
+    }
+
+    pub(crate) fn is_model(self) -> bool {
+        self != Self::Script
+    }
+}
+
+/// The orders to read, from the latest back, until there are [`Self::BYTES_MAX`].
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct HistorySpan {
+    pub(crate) after: u32,
+    pub(crate) through: u32,
+    has_model: bool,
+}
+
+impl HistorySpan {
+    /// About 250,000 tokens.
+    pub(crate) const BYTES_MAX: u32 = 1 << 20;
+
+    pub(crate) fn through(through: u32, world: &World, reader: HistoryReader) -> Self {
+        let after = match reader {
+            HistoryReader::Model { block_lines } => {
+                let step = block_lines / 2;
+                (through / step).saturating_sub(3) * step
+            }
+            HistoryReader::Script => {
+                through.saturating_sub(world.memory.window.max(SCRIPTED_LINES))
+            }
+        };
+        Self {
+            after,
+            through,
+            has_model: reader.is_model(),
+        }
+    }
+
+    pub(crate) fn lines(self) -> u32 {
+        self.through - self.after
+    }
+}
+
+/// What was read for an answer.
+pub(crate) struct WitnessedLines {
+    pub(crate) span: HistorySpan,
+    /// Oldest first.
+    pub(crate) lines: Vec<RoomLine>,
+    /// The line to answer or continue. It goes to the end, where dialects look for it.
+    pub(crate) last: Option<RoomLine>,
+    /// The id of the line that is being written.
+    pub(crate) answer: MessageId,
+}
+
+impl WitnessedLines {
+    /// Those that the speaker may draw on before these listeners.
+    pub(crate) async fn history(
+        self,
+        parts: &TalkParts,
+        runtime: &WorldRuntime,
+        context: &TurnContext<'_>,
+    ) -> PortResult<TalkHistory> {
+        let after = self.start();
+        let care = self.care_owed(context);
+        let Self {
+            span,
+            mut lines,
+            last,
+            answer,
+        } = self;
+        let is_whole = after == 0 && lines.first().map_or(span.through + 1, |line| line.order) == 1;
+        let hearers = context.hearers();
+        let lacks_unshared = lines.iter().any(|line| {
+            line.passes_on.is_none() && context.is_own_memory(line) && hearers.lack_unshared(line)
+        });
+        lines.retain(|line| {
+            line.order > after
+                && line.passes_on.is_none()
+                && last.as_ref().is_none_or(|last| last.id != line.id)
+                && context.is_own_memory(line)
+                && hearers.may_hear(line)
+                // A script reads no marks, and would allude to what a listener can't know.
+                && (span.has_model || !hearers.is_missed_by_a_person(line))
+        });
+
+        // Most of a script's answers quote nothing, so they are spared reading the asker's notebook.
+        let asker = context.account_at(context.turn.asker);
+        let reads_the_past = span.has_model
+            || last
+                .as_ref()
+                .is_some_and(|line| needs_memories(runtime, &context.me, &line.text));
+        let people = context
+            .room
+            .members
+            .iter()
+            .filter_map(|member| member.account);
+        let people = people.filter(|person| reads_the_past || Some(*person) != asker);
+        let world = &context.room.world;
+        let store = &**parts.store();
+        let (forgetting, playthrough) = tokio::try_join!(
+            Forgetting::load(store, world, &context.me.slug, people.collect()),
+            parts.process.facts.playthrough(world, asker, store),
+        )?;
+
+        lines.retain(|line| forgetting.withholds(line, asker, &playthrough).is_none());
+        // A turn may follow a hidden line, but gets its words only in order to continue them.
+        lines.extend(last.filter(|line| !line.changes.hidden || line.id == answer));
+        Ok(TalkHistory {
+            lines,
+            answer,
+            before: span.through + 1,
+            unread: after,
+            is_whole,
+            lacks_unshared,
+            is_only_viewed: false,
+            care,
+            playthrough: Arc::new(playthrough),
+        })
+    }
+
+    /// The order after which the history starts.
+    fn start(&self) -> u32 {
+        let mut bytes = 0;
+        let beyond = self.lines.iter().rev().find(|line| {
+            bytes += line.text.len();
+            bytes >= HistorySpan::BYTES_MAX as usize
+        });
+        let by_bytes = beyond.map_or(0, |line| line.order.next_multiple_of(LONG_BLOCK_LINES));
+        self.span.after.max(by_bytes)
+    }
+
+    /// The mark of the line that is answered. A model is also gentle with the others at the table; a script's gentle
+    /// lines would tell them that something is wrong.
+    fn care_owed(&self, context: &TurnContext<'_>) -> Option<LineCare> {
+        let recent = self
+            .lines
+            .iter()
+            .enumerate()
+            .rev()
+            .take(GENTLE_ROOM_LINES as usize);
+        let addressed = context.account_at(context.turn.to);
+        let of_others = recent.filter(|(place, line)| {
+            self.span.has_model
+                && line.account != addressed
+                && !line.is_found_harmless(&self.lines[place + 1..])
+        });
+        of_others
+            .map(|(_, line)| line.crisis_care().cloned())
+            .fold(context.turn.care.clone(), LineCare::graver)
+    }
+}

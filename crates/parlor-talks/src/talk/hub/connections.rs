@@ -1,0 +1,101 @@
+//! The count of a process's connections to talks.
+
+use parking_lot::Mutex;
+use parlor_ports::talk::error::TalkError;
+use std::collections::HashMap;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// How many connections a process holds at most.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct ConnectionLimits {
+    pub(crate) in_all: usize,
+    pub(crate) per_account: usize,
+}
+
+/// Counts connections. Its clones share one count.
+#[derive(Clone, Default)]
+pub struct ConnectionCounter(Arc<Mutex<ConnectionCounts>>);
+
+#[derive(Default)]
+struct ConnectionCounts {
+    open: usize,
+    /// Only accounts that have a connection.
+    by_account: HashMap<Uuid, usize>,
+    ever: u64,
+}
+
+/// Counts as one connection until it is dropped.
+pub(crate) struct ConnectionPermit {
+    /// Distinguishes the connections of one counter.
+    pub(crate) number: u64,
+    account: Uuid,
+    counter: ConnectionCounter,
+}
+
+impl ConnectionCounter {
+    /// Checks the limits and counts the connection under one lock, so that concurrent callers can't exceed them.
+    pub(crate) fn admit(
+        &self,
+        account: Uuid,
+        limits: ConnectionLimits,
+    ) -> Result<ConnectionPermit, TalkError> {
+        let mut counts = self.0.lock();
+        let theirs = counts.by_account.get(&account).copied().unwrap_or(0);
+        if counts.open >= limits.in_all {
+            return Err(TalkError::Full("too many people are here: try again soon"));
+        }
+        if theirs >= limits.per_account {
+            return Err(TalkError::Full("you have too many connections: end one"));
+        }
+        counts.by_account.insert(account, theirs + 1);
+        counts.open += 1;
+        counts.ever += 1;
+        Ok(ConnectionPermit {
+            number: counts.ever,
+            account,
+            counter: self.clone(),
+        })
+    }
+}
+
+impl Drop for ConnectionPermit {
+    fn drop(&mut self) {
+        let mut counts = self.counter.0.lock();
+        counts.open -= 1;
+        if let Some(theirs @ 2..) = counts.by_account.remove(&self.account) {
+            counts.by_account.insert(self.account, theirs - 1);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    impl ConnectionCounter {
+        /// How many connections are open: in total, and for this account.
+        pub(crate) fn open(&self, account: Uuid) -> (usize, usize) {
+            let counts = self.0.lock();
+            let theirs = counts.by_account.get(&account).copied();
+            (counts.open, theirs.unwrap_or_default())
+        }
+    }
+
+    #[test]
+    fn a_permit_counts_against_both_limits_until_it_is_dropped() {
+        let limits = ConnectionLimits {
+            in_all: 2,
+            per_account: 1,
+        };
+        let counter = ConnectionCounter::default();
+        let admit = |account| counter.admit(Uuid::from_u128(account), limits);
+        let first = admit(1).unwrap();
+        assert!(matches!(admit(1), Err(TalkError::Full(_))));
+        let second = admit(2).unwrap();
+        assert!(matches!(admit(3), Err(TalkError::Full(_))));
+        assert_ne!(first.number, second.number);
+        drop(first);
+        assert!(admit(1).is_ok());
+    }
+}

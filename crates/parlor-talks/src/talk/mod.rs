@@ -1,0 +1,17 @@
+//! What chats and rooms have in common.
+
+pub(crate) mod accept;
+pub(crate) mod answer;
+mod care_reader;
+pub(crate) mod commands;
+pub(crate) mod guests;
+pub(crate) mod help;
+pub(crate) mod history;
+pub mod hub;
+pub mod parts;
+pub(crate) mod prompt_view;
+pub mod quota;
+pub(crate) mod room_turn;
+pub(crate) mod stretch;
+pub(crate) mod title;
+pub(crate) mod typed;

@@ -1,0 +1,42 @@
+//! What all talks of a process share.
+
+use crate::talk::care_reader::CareReader;
+use parlor_memory::MemoryParts;
+use parlor_model::{Clock, Slug};
+use parlor_ports::store::Store;
+use parlor_ports::worlds::Worlds;
+use parlor_runtime::{ProcessRuntime, WorldRuntime};
+use std::sync::Arc;
+
+/// What is needed to accept and answer a line. A process has one of these.
+pub struct TalkParts {
+    pub(crate) process: Arc<ProcessRuntime>,
+    pub memory: Arc<MemoryParts>,
+    pub(crate) care: CareReader,
+}
+
+impl TalkParts {
+    pub fn new(process: Arc<ProcessRuntime>) -> Arc<Self> {
+        Arc::new(Self {
+            memory: Arc::new(MemoryParts::new(process.clone())),
+            care: CareReader::default(),
+            process,
+        })
+    }
+
+    pub(crate) fn store(&self) -> &Arc<dyn Store> {
+        self.process.store()
+    }
+
+    pub(crate) fn clock(&self) -> &Arc<dyn Clock> {
+        self.process.clock()
+    }
+
+    pub(crate) fn worlds(&self) -> &Worlds {
+        self.process.worlds()
+    }
+
+    pub(crate) fn runtime(&self, world: &Slug) -> Option<Arc<WorldRuntime>> {
+        self.process.runtime(world)
+    }
+}

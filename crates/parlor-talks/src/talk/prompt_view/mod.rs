@@ -1,0 +1,247 @@
+//! Builds the prompt of an earlier answer again, for the person who got that answer. It takes the same path as writing
+//! another version of the line, and stops before the model is asked.
+
+mod sight;
+
+use self::sight::PromptSight;
+use super::answer::Answerer;
+use super::history::{HistoryReader, HistorySpan, WitnessedLines};
+use super::room_turn::filter_of;
+use crate::talk::parts::TalkParts;
+use parlor_engine::rooms::RoomRules;
+use parlor_memory::turn::{TalkHistory, TurnContext, character_at, chat_for_prompts, chat_model};
+use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::{Character, ChatTask, LineCare, SpeakerRole};
+use parlor_ports::chat::Visitor;
+use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::prompt_view::{PromptRequest, PromptView, PromptViewSize, ViewedPart};
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+use uuid::Uuid;
+
+const REBUILT: &str = "Prompts are not stored, so this one was built just now, from the lines before the answer. It can \
+                       differ from the one that was sent, for example if the card or the memories have changed.";
+
+pub(crate) struct PromptViewer<'a> {
+    pub(crate) parts: &'a TalkParts,
+    pub(crate) answerer: &'a Answerer,
+    pub(crate) person: &'a Visitor,
+}
+
+/// An answer, with its talk as the character sees it.
+struct FoundAnswer {
+    runtime: Arc<WorldRuntime>,
+    room: Room,
+    me: Arc<Character>,
+    line: RoomLine,
+}
+
+impl PromptViewer<'_> {
+    pub(crate) async fn view(&self, request: PromptRequest) -> Result<PromptView, TalkError> {
+        let FoundAnswer {
+            runtime,
+            room,
+            me,
+            line,
+        } = self.find(request).await?;
+        let seat = self.seat_if_answered(&room, &line)?;
+        let Some(model) = chat_model(&runtime, &me) else {
+            return Ok(without_model(&me));
+        };
+
+        let turn = turn_of(&line, seat);
+        let context = TurnContext {
+            room: &room,
+            turn: &turn,
+            speaker: room.member(line.seat).ok_or(TalkError::CharacterLeft)?,
+            me: me.clone(),
+            audience: line.audience.clone(),
+        };
+        let mut history = self.history(&runtime, &context, line.order).await?;
+        history.is_only_viewed = true;
+        // Somebody else's crisis at the table is not for this person to see, not even as a number of tokens.
+        history.care = line.care.as_ref().map(LineCare::followed);
+        let has_heard_all = history
+            .lines
+            .iter()
+            .all(|line| line.audience.contains(&seat));
+
+        let prepared = self
+            .answerer
+            .prepare(runtime.clone(), &context, history)
+            .await?;
+        let Some(outline) = model.outline(&prepared.prompt).await else {
+            return Ok(without_model(&me));
+        };
+        let sight = PromptSight {
+            room: &room,
+            prompt: &prepared.prompt,
+            account: self.person.account,
+            seat,
+            is_operator: request.is_operator,
+            has_heard_all,
+        };
+
+        let parts = outline.parts.into_iter().map(|part| ViewedPart {
+            kind: part.kind,
+            tokens: part.tokens,
+            is_shortened: outline.shortened.contains(&part.kind),
+            text: sight.may_read(part.kind).map(|()| part.text),
+        });
+        Ok(PromptView {
+            explanation: explanation(&line),
+            size: Some(PromptViewSize {
+                tokens: outline.tokens,
+                tokens_max: outline.tokens_max,
+            }),
+            parts: parts.collect(),
+        })
+    }
+
+    async fn find(&self, request: PromptRequest) -> Result<FoundAnswer, TalkError> {
+        let store = self.parts.store();
+        let account = self.person.account;
+        let runtime_of = |world| self.parts.runtime(world).ok_or(TalkError::CharacterLeft);
+        let unknown = TalkError::UnknownLine(request.answer);
+
+        if let Some(chat) = store.session(request.talk).await? {
+            let line = store.session_line(chat.id, request.answer).await?;
+            let line = line.filter(|_| chat.owner == account).ok_or(unknown)?;
+            let runtime = runtime_of(&chat.world)?;
+            let me = runtime.engine.world().character(&chat.character);
+            let me = me.filter(|me| me.is_for(Some(account))).cloned();
+            let me = me.ok_or(TalkError::CharacterLeft)?;
+            return Ok(FoundAnswer {
+                room: chat_for_prompts(&chat, &me, self.person.name.as_deref()),
+                line: RoomLine::of_chat(line, account),
+                runtime,
+                me,
+            });
+        }
+
+        let stored = store
+            .room(request.talk)
+            .await?
+            .ok_or(TalkError::UnknownRoom)?;
+        let room = RoomRules::for_prompts(&stored).into_owned();
+        let line = store
+            .room_line(room.id, request.answer)
+            .await?
+            .ok_or(unknown)?;
+        self.seat_if_answered(&room, &line)?;
+        let runtime = runtime_of(&stored.world)?;
+        let speaker = room.member(line.seat).ok_or(TalkError::CharacterLeft)?;
+        let me = character_at(&runtime, &room, speaker).ok_or(TalkError::CharacterLeft)?;
+        Ok(FoundAnswer {
+            runtime,
+            room,
+            me,
+            line,
+        })
+    }
+
+    /// The person's seat, if the line is an answer to them. Any other prompt is made of somebody else's memories.
+    fn seat_if_answered(&self, room: &Room, line: &RoomLine) -> Result<SeatNumber, TalkError> {
+        let account = self.person.account;
+        let seat = room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
+        if line.changes.deleted || !line.audience.contains(&seat) {
+            return Err(TalkError::UnknownLine(line.id));
+        }
+
+        let is_answer =
+            line.role == SpeakerRole::Ai && !line.is_narration() && line.passes_on.is_none();
+        if !is_answer || line.account != Some(account) || line.to != [seat] {
+            let why = "you can see the prompt only behind a character's answer to you: choose such a line";
+            return Err(TalkError::Impossible(why));
+        }
+        Ok(seat)
+    }
+
+    /// The lines that the speaker had before the line with this order.
+    async fn history(
+        &self,
+        runtime: &WorldRuntime,
+        context: &TurnContext<'_>,
+        order: u32,
+    ) -> Result<TalkHistory, TalkError> {
+        let store = self.parts.store();
+        let room = context.room;
+        let reader = HistoryReader::of(runtime, &context.me, room.members.len() - 1).await;
+        let span = HistorySpan::through(order - 1, runtime.engine.world(), reader);
+
+        let lines: Vec<_> = if room.is_chat() {
+            let lines = store
+                .session_lines(room.id, span.after, span.lines())
+                .await?;
+            let of_chat = |line| RoomLine::of_chat(line, room.owner);
+            lines.into_iter().map(of_chat).collect()
+        } else {
+            store.heard_lines(&filter_of(context, span)).await?
+        };
+        let since_own = lines
+            .iter()
+            .rev()
+            .take_while(|line| line.seat != context.turn.speaker);
+        let last = since_own
+            .filter(|line| line.seat == context.turn.to)
+            .find(|line| {
+                context.is_own_memory(line)
+                    && context
+                        .audience
+                        .iter()
+                        .all(|seat| line.audience.contains(seat))
+            });
+        let witnessed = WitnessedLines {
+            last: last.filter(|_| !room.is_chat()).cloned(),
+            span,
+            lines,
+            answer: context.turn.id,
+        };
+        Ok(witnessed.history(self.parts, runtime, context).await?)
+    }
+}
+
+/// The turn that would write another version of an answer to the person in `seat`.
+fn turn_of(line: &RoomLine, seat: SeatNumber) -> RoomTurn {
+    RoomTurn {
+        id: line.id,
+        kind: RoomTurnKind::Answer,
+        speaker: line.seat,
+        to: seat,
+        cause: line.id,
+        asker: seat,
+        audience: line.audience.clone(),
+        whisper: line.whisper,
+        is_owed: true,
+        lines_left: 0,
+        due_at: line.at,
+        host: Uuid::nil(),
+        rewrites: Some(line.id),
+        task: ChatTask::Answer,
+        instruction: None,
+        care: None,
+        restarts: 0,
+    }
+}
+
+fn explanation(line: &RoomLine) -> String {
+    if line.changes.first_said_at.is_some() {
+        "This line was imported. What you see is the prompt that another answer in its place would get now.".to_owned()
+    } else if line.fallback {
+        format!("The language model gave no answer, so a script wrote this line. {REBUILT}")
+    } else {
+        REBUILT.to_owned()
+    }
+}
+
+fn without_model(me: &Character) -> PromptView {
+    let name = &me.name;
+    PromptView {
+        explanation: format!(
+            "No language model speaks for {name} now, so there is no prompt. A script chooses among lines that were \
+             written beforehand, by the words and the tone of what you say, and it uses no tokens."
+        ),
+        size: None,
+        parts: Vec::new(),
+    }
+}

@@ -1,0 +1,86 @@
+//! Writes the words of a turn in a room: in the process that holds the room, or in a `mind`.
+
+mod gossip;
+mod prompt;
+
+pub(super) use self::prompt::filter_of;
+
+use super::answer::Answerer;
+use crate::talk::parts::TalkParts;
+use parlor_model::room::{Room, RoomTurn};
+use parlor_ports::PortResult;
+use parlor_ports::completion::CompletionError;
+use parlor_ports::store::Store;
+use parlor_ports::talk::turn::{TurnEnd, TurnNews, TurnWords};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::sleep;
+
+/// Retry delays of a turn: for an unavailable store or a paused world, and for a model that gives no delay of its
+/// own.
+pub(crate) const AGAIN_AFTER: Duration = Duration::from_secs(1);
+const MODEL_AGAIN_AFTER: Duration = Duration::from_secs(10);
+
+pub(crate) struct TurnWriter<'a> {
+    pub(crate) parts: &'a TalkParts,
+    pub(crate) answerer: &'a Answerer,
+}
+
+impl TurnWriter<'_> {
+    /// Makes one attempt, and tells of its progress. The model's call ends as soon as `unwanted` does.
+    pub(crate) async fn write<Telling: Future<Output = ()>>(
+        &self,
+        room: &Room,
+        turn: &RoomTurn,
+        tell: impl Fn(TurnNews) -> Telling,
+        unwanted: impl Future<Output = ()>,
+    ) -> PortResult<TurnEnd> {
+        let Some((prepared, privacy)) = self.prepare(room, turn).await? else {
+            return Ok(TurnEnd::Void);
+        };
+
+        let is_scripted = prepared.model().is_none();
+        tell(TurnNews::Prompted {
+            privacy,
+            is_scripted,
+        })
+        .await;
+        tell(TurnNews::Begun).await;
+
+        let said = tokio::select! {
+            biased;
+            said = prepared.write(|text| tell(TurnNews::Piece(text))) => said,
+            () = unwanted => return Ok(TurnEnd::Unwanted),
+        };
+        let said = match said {
+            Ok(said) => said,
+            Err(CompletionError::NoWords { cause, .. }) if cause.is_retryable() => {
+                tell(TurnNews::Delayed(cause.state())).await;
+                let wait = cause.retry_after().unwrap_or(MODEL_AGAIN_AFTER);
+                sleep(wait.clamp(AGAIN_AFTER, MODEL_AGAIN_AFTER)).await;
+                return Ok(TurnEnd::Again);
+            }
+            Err(error) => {
+                tracing::warn!(%error, room = %room.id, "no words found");
+                return Ok(TurnEnd::Failed);
+            }
+        };
+
+        // A model takes its time, and the person may have refused gossip meanwhile.
+        if !is_scripted && self.is_withheld(room, turn).await? {
+            return Ok(TurnEnd::Void);
+        }
+        Ok(TurnEnd::Said(TurnWords {
+            text: said.text,
+            fallback: said.fallback,
+            is_scripted,
+            trouble: said.trouble,
+            plot: said.plot,
+            verdict: said.verdict,
+        }))
+    }
+
+    fn store(&self) -> &Arc<dyn Store> {
+        self.parts.store()
+    }
+}

@@ -1,0 +1,160 @@
+//! Prepares a character's turn in a room, only from lines whose audience includes its seat.
+
+use super::TurnWriter;
+use crate::talk::answer::PreparedAnswer;
+use crate::talk::history::{HistoryReader, HistorySpan, WitnessedLines};
+use parlor_engine::rooms::{Hearers, Meanwhile, RoomRules};
+use parlor_memory::Forgetting;
+use parlor_memory::turn::{TurnContext, character_at, chat_model};
+use parlor_model::room::{Privacy, Room, RoomLine, RoomTurn, RoomTurnKind};
+use parlor_model::{ChatTask, Dice, Name, Prompt, Purpose, Quote, Tact};
+use parlor_ports::PortResult;
+use parlor_ports::memories::HeardLineFilter;
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+
+impl TurnWriter<'_> {
+    /// The prompt for a turn, and how private it is. `None` if the turn is not to be taken: a member or a line that it
+    /// needs is gone, or the next turn covers it.
+    pub(super) async fn prepare(
+        &self,
+        room: &Room,
+        turn: &RoomTurn,
+    ) -> PortResult<Option<(PreparedAnswer, Privacy)>> {
+        let room = &*RoomRules::for_prompts(room);
+        let Some(runtime) = self.parts.runtime(&room.world) else {
+            return Ok(None);
+        };
+        let Some(context) = turn_context(&runtime, room, turn) else {
+            return Ok(None);
+        };
+        let has_model = chat_model(&runtime, &context.me).is_some();
+        if has_model && Meanwhile::of(room, turn).interruption("").is_some() {
+            return Ok(None);
+        }
+        let store = &**self.store();
+        let mut last = None;
+        if !matches!(turn.task, ChatTask::CheckIn(_)) {
+            let cause = store.room_line(room.id, turn.cause).await?;
+            let Some(cause) = cause.filter(|cause| context.is_own_memory(cause)) else {
+                return Ok(None);
+            };
+            if turn.kind == RoomTurnKind::Gossip {
+                return self.prepare_gossip(runtime, &context, cause).await;
+            }
+            last = Some(cause);
+        }
+        // A line is rewritten or continued from what was known when it was said.
+        let mut before = room.state.lines + 1;
+        if let Some(line) = turn.rewrites {
+            let Some(original) = store.room_line(room.id, line).await? else {
+                return Ok(None);
+            };
+            before = original.order;
+            if turn.task == ChatTask::Continue {
+                last = Some(original);
+            }
+        }
+
+        let reader = HistoryReader::of(&runtime, &context.me, room.members.len() - 1).await;
+        let span = HistorySpan::through(before - 1, runtime.engine.world(), reader);
+        let witnessed = WitnessedLines {
+            span,
+            lines: store.heard_lines(&filter_of(&context, span)).await?,
+            last,
+            answer: turn.rewrites.unwrap_or(turn.id),
+        };
+        let history = witnessed.history(self.parts, &runtime, &context).await?;
+        let of_lines = history
+            .lines
+            .iter()
+            .map(|line| context.hearers().privacy(line))
+            .max();
+        let prepared = self.answerer.prepare(runtime, &context, history).await?;
+        let of_note = room.note_for(&context.audience).map(|(_, privacy)| privacy);
+        let personas = room.personas_for(&context.audience).into_iter();
+        let of_personas = personas.map(|(_, _, privacy)| privacy).max();
+        let privacy = of_lines
+            .max(of_note)
+            .max(of_personas)
+            .max(prepared.privacy());
+        let privacy = privacy.unwrap_or(Privacy::Open);
+        let is_out_of_place =
+            turn.kind == RoomTurnKind::GoOn && !may_banter(&prepared, &room.name_of(turn.asker));
+        Ok((!is_out_of_place).then_some((prepared, privacy)))
+    }
+
+    async fn prepare_gossip(
+        &self,
+        runtime: Arc<WorldRuntime>,
+        context: &TurnContext<'_>,
+        heard: RoomLine,
+    ) -> PortResult<Option<(PreparedAnswer, Privacy)>> {
+        let TurnContext { room, turn, .. } = context;
+        let people = heard.account.into_iter().collect();
+        let forgetting =
+            Forgetting::load(&**self.store(), &room.world, &context.me.slug, people).await?;
+        if forgetting.covers(&heard) || self.is_withheld(room, turn).await? {
+            return Ok(None);
+        }
+        let quote = Quote {
+            who: room.name_at(heard.seat, heard.at),
+            text: heard.text,
+        };
+        let world = runtime.engine.world();
+        let dice = Dice::new(runtime.engine.seed(), turn.id.0);
+        let mut prompt = Prompt {
+            setting: world.setting(),
+            conversation: Some(room.id),
+            present: room.names_of(&turn.audience),
+            guarded_names: context.guarded_names(world),
+            topic: room.state.topic.clone(),
+            at: Some(turn.due_at),
+            payer: context.account_at(turn.asker),
+            to: vec![room.name_of(turn.to)],
+            player: context.player(),
+            is_gossip_about_person: true,
+            ..Prompt::new(context.me.clone(), Purpose::Gossip(quote), dice)
+        };
+        prompt.add_card();
+        Ok(Some((PreparedAnswer::new(runtime, prompt), Privacy::Open)))
+    }
+}
+
+pub(in crate::talk) fn filter_of(context: &TurnContext<'_>, span: HistorySpan) -> HeardLineFilter {
+    HeardLineFilter {
+        room: context.room.id,
+        character: context.turn.speaker,
+        listeners: Vec::new(),
+        gossip_about: Vec::new(),
+        before: span.through + 1,
+        lines_max: span.lines(),
+        bytes_max: HistorySpan::BYTES_MAX,
+    }
+}
+
+fn turn_context<'a>(
+    runtime: &WorldRuntime,
+    room: &'a Room,
+    turn: &'a RoomTurn,
+) -> Option<TurnContext<'a>> {
+    let speaker = room.member(turn.speaker)?;
+    room.member(turn.asker)?;
+    let me = character_at(runtime, room, speaker)?;
+    Some(TurnContext {
+        room,
+        turn,
+        speaker,
+        me,
+        audience: Hearers::seats_of(room, turn),
+    })
+}
+
+/// False just after something painful, and after a line of `person` that a script has not understood. The rules plan
+/// no banter for a line that is painful when it is said, but a line can become so by an edit.
+fn may_banter(prepared: &PreparedAnswer, person: &Name) -> bool {
+    let prompt = &prepared.prompt;
+    !prompt.crisis.is_mentioned()
+        && matches!(prompt.tact, Tact::Usual)
+        && prepared.understands(person)
+}

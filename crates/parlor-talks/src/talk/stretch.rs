@@ -1,0 +1,137 @@
+//! Moves a person's stretch of care on with each line that they say or change, in any talk.
+//!
+//! The stretch is stored before the line. So a crash between the two leaves too much care, never too little.
+
+use crate::talk::parts::TalkParts;
+use parlor_memory::turn::danger_model;
+use parlor_model::care::CareStretch;
+use parlor_model::crisis::SentencePain;
+use parlor_model::room::{Room, RoomLine};
+use parlor_model::{
+    Character, ConversationId, LineCare, LineEdit, MessageId, Pain, SpeakerRole, World,
+};
+use parlor_ports::PortResult;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// A line that a person is about to say.
+#[derive(Clone, Copy)]
+pub(crate) struct IncomingLine<'a> {
+    pub(crate) account: Uuid,
+    pub(crate) talk: ConversationId,
+    pub(crate) id: MessageId,
+    pub(crate) text: &'a str,
+    /// The characters of the talk.
+    pub(crate) cast: &'a [Arc<Character>],
+    /// Whether the line is part of a story. For a new line of a chat it is `None`, and the store is asked.
+    pub(crate) is_story: Option<bool>,
+}
+
+pub(crate) struct MarkedLine {
+    pub(crate) care: Option<LineCare>,
+    /// See [`parlor_model::LineChanges::in_story`].
+    pub(crate) in_story: Option<bool>,
+    /// The earlier lines that turn out to be the beginning of a painful sentence.
+    pub(crate) earlier_parts: Vec<String>,
+}
+
+pub(crate) async fn mark(
+    parts: &TalkParts,
+    world: &World,
+    line: IncomingLine<'_>,
+) -> PortResult<MarkedLine> {
+    let store = &**parts.store();
+    let mut context = parts.care.read(store, line.account, line.talk).await?;
+    let earlier: Vec<_> = context.earlier.iter().map(String::as_str).collect();
+    let is_story = world.is_story_with(line.cast, line.is_story.or(context.is_story));
+    let found = match is_story {
+        true => pain_in_story(parts, world, line, &earlier),
+        false => world
+            .crisis_phrases
+            .reading(false)
+            .pain_of_sentence(line.text, &earlier),
+    };
+
+    // Grief in a story may be fiction, so it doesn't follow the person into their next lines and other talks.
+    let lasting = found.as_ref().filter(|found| !is_story || is_danger(found));
+    let now = parts.clock().now();
+    let stretch = CareStretch::after(context.stretch.as_ref(), line.id, lasting, now);
+    if stretch != context.stretch {
+        let going_on = stretch.as_ref().filter(|stretch| stretch.lines_left > 0);
+        parts
+            .store()
+            .keep_stretch(line.account, going_on, now)
+            .await?;
+    }
+
+    let own = found.as_ref().and_then(LineCare::of);
+    context
+        .earlier
+        .truncate(found.map_or(0, |found| found.earlier_parts));
+    Ok(MarkedLine {
+        care: stretch.map(|stretch| stretch.care).or(own),
+        in_story: world.story_mark(is_story),
+        earlier_parts: context.earlier,
+    })
+}
+
+/// The pain in a line of a story. With a card that no model speaks for, a doubtful match counts as in real life.
+fn pain_in_story(
+    parts: &TalkParts,
+    world: &World,
+    line: IncomingLine<'_>,
+    earlier: &[&str],
+) -> Option<SentencePain> {
+    let read = |is_story| {
+        world
+            .crisis_phrases
+            .reading(is_story)
+            .pain_of_sentence(line.text, earlier)
+    };
+    let is_checked = || {
+        let runtime = parts.runtime(&world.name);
+        runtime.is_some_and(|runtime| {
+            line.cast
+                .iter()
+                .any(|one| danger_model(&runtime, one).is_some())
+        })
+    };
+
+    let is_unchecked = world.may_confide_in(line.cast) && !is_checked();
+    let confided = is_unchecked.then(|| read(false)).flatten();
+    confided.filter(is_danger).or_else(|| read(true))
+}
+
+fn is_danger(found: &SentencePain) -> bool {
+    matches!(found.pain, Pain::Crisis(_))
+}
+
+/// The mark that a line has after an edit: that of its old words stays, and new words count as said now.
+pub(super) async fn mark_changed(
+    parts: &TalkParts,
+    talk: &Room,
+    line: &RoomLine,
+    edit: &LineEdit,
+) -> PortResult<Option<LineCare>> {
+    let author = line.account.filter(|_| line.role == SpeakerRole::User);
+    let (Some(account), Some(world)) = (author, parts.worlds().get(&talk.world)) else {
+        return Ok(line.care.clone());
+    };
+    let phrases = &world.crisis_phrases;
+    let old = LineCare::graver(
+        line.care.clone(),
+        LineCare::of_text(line.reading(phrases), &line.text),
+    );
+    let LineEdit::Replace(text) = edit else {
+        return Ok(old);
+    };
+    let new = IncomingLine {
+        account,
+        talk: talk.id,
+        id: line.id,
+        text,
+        cast: &talk.cast(&world),
+        is_story: Some(line.changes.in_story.unwrap_or(phrases.is_story())),
+    };
+    Ok(LineCare::graver(old, mark(parts, &world, new).await?.care))
+}

@@ -1,0 +1,35 @@
+//! What becomes of the words that a person types, in a new line or in an edit.
+
+use parlor_engine::rooms::RoomRules;
+use parlor_model::card::with_names;
+use parlor_model::room::{Room, SeatNumber};
+use parlor_ports::talk::error::TalkError;
+
+/// The doors bound the size of a line as it is typed. This bounds what names add to it.
+const ADDED_BYTES_MAX: usize = 4_096;
+
+/// False if [`filled`] would leave the text as it is, so that a chat need not be seen as a talk for every line.
+pub(crate) fn may_have_names(text: &str) -> bool {
+    text.contains("{{")
+}
+
+/// The text with the name of the `person` for `{{user}}`, and for `{{char}}` that of the character whom they mean.
+/// `to` is whom they address apart from the words.
+pub(crate) fn filled(
+    talk: &Room,
+    text: String,
+    person: SeatNumber,
+    to: &[SeatNumber],
+) -> Result<String, TalkError> {
+    if !may_have_names(&text) {
+        return Ok(text);
+    }
+    let character = RoomRules::character_meant(talk, person, to, &text);
+    let character = character.map(|seat| talk.name_of(seat));
+    let filled = with_names(&text, character.as_deref(), &talk.name_of(person));
+    if filled.len() > text.len() + ADDED_BYTES_MAX {
+        let why = "the names make this line too long: use {{char}} and {{user}} less often";
+        return Err(TalkError::Impossible(why));
+    }
+    Ok(filled)
+}

@@ -1,0 +1,261 @@
+//! Says what a new version of a world does to the data that people have in it.
+
+mod cast;
+
+use super::pins::uid_pointer;
+use super::{WorldIdentities, WorldPast, counted};
+use chrono::{DateTime, Utc};
+use parlor_engine::settings::rooms::has_talks;
+use parlor_model::plot::{Fact, FactSecrecy};
+use parlor_model::retention::{NOTICE_PERIOD, RetentionScope};
+use parlor_model::text::shorten;
+use parlor_model::{FactId, World};
+use parlor_ports::PortResult;
+use parlor_ports::archive::{HistoryFilter, HistoryKind};
+use parlor_ports::expiry::ExpiryCounts;
+use parlor_ports::store::Store;
+use parlor_ports::world_editor::{ConsequenceChoice, EditConsequence};
+use parlor_ports::world_records::{OutlinedFact, WorldOutline};
+use parlor_runtime::ids::random_id;
+use std::collections::HashMap;
+
+/// Counting who knows a fact reads all saves of its world, so it is done for no more facts than this.
+const COUNTED_FACTS_MAX: usize = 50;
+const QUOTED_CHARS_MAX: usize = 80;
+
+/// Which of the characters and facts that a version lacks are reported.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ComparisonScope {
+    /// Those that the latest version still had.
+    Edit,
+    /// Also those that had left before.
+    WholePast,
+}
+
+/// A new version of a world, beside the outline of the earlier ones.
+pub struct ComparedVersions<'a> {
+    pub world: &'a World,
+    pub identities: &'a WorldIdentities,
+    pub before: &'a WorldOutline,
+    pub scope: ComparisonScope,
+    /// False if the texts of facts would give away a mystery.
+    pub quotes_facts: bool,
+}
+
+/// What becomes of a fact that players may know.
+enum FactFate<'a> {
+    Leaves,
+    /// It has another text, at this index.
+    Changes(usize, &'a Fact),
+}
+
+impl ComparedVersions<'_> {
+    pub async fn consequences(
+        &self,
+        store: &dyn Store,
+        now: DateTime<Utc>,
+    ) -> PortResult<Vec<EditConsequence>> {
+        let mut found = Vec::from_iter(self.of_talks(store).await?);
+        found.extend(self.of_cast(store).await?);
+        found.extend(self.of_facts(store).await?);
+        found.extend(self.of_retention(store, now).await?);
+        Ok(found)
+    }
+
+    /// Says how many talks can't go on, if the new version lets nobody talk with its characters.
+    async fn of_talks(&self, store: &dyn Store) -> PortResult<Option<EditConsequence>> {
+        if has_talks(self.world) || !self.is_reported(!self.before.has_talks) {
+            return Ok(None);
+        }
+
+        let talks = WorldPast::of(store, &self.world.name).await?.stakes.talks;
+        Ok((talks > 0).then(|| {
+            plain(format!(
+                "{} can't go on while rooms are switched off ([mechanics.rooms]). What was said stays stored",
+                counted(talks, "talk", "talks")
+            ))
+        }))
+    }
+
+    fn is_reported(&self, has_left: bool) -> bool {
+        !has_left || self.scope == ComparisonScope::WholePast
+    }
+
+    async fn of_facts(&self, store: &dyn Store) -> PortResult<Vec<EditConsequence>> {
+        let facts = self.world.plot.facts.all().zip(&self.identities.facts);
+        let mut facts: HashMap<FactId, _> = facts
+            .enumerate()
+            .map(|(index, (fact, id))| (*id, (index, &**fact)))
+            .collect();
+        let touched: Vec<_> = (self.before.facts.iter())
+            .filter_map(|old| match facts.remove(&old.id) {
+                Some((index, new)) => {
+                    (new.text != old.text).then_some((old, FactFate::Changes(index, new)))
+                }
+                None => self
+                    .is_reported(old.has_left)
+                    .then_some((old, FactFate::Leaves)),
+            })
+            .collect();
+        let added: Vec<_> = facts.into_values().collect();
+
+        let mut found = Vec::new();
+        for (old, fate) in touched.iter().take(COUNTED_FACTS_MAX) {
+            let players = store.players_knowing(&self.world.name, old.id).await?;
+            if players > 0 {
+                found.push(self.of_fact(old, fate, players, &added));
+            }
+        }
+        if touched.len() > COUNTED_FACTS_MAX {
+            found.push(plain(format!(
+                "{} more facts change or are removed, and players may know those too",
+                touched.len() - COUNTED_FACTS_MAX
+            )));
+        }
+        Ok(found)
+    }
+
+    /// `added` holds the facts that are new in this version, with their indexes.
+    fn of_fact(
+        &self,
+        old: &OutlinedFact,
+        fate: &FactFate<'_>,
+        players: u64,
+        added: &[(usize, &Fact)],
+    ) -> EditConsequence {
+        let players = counted(players, "player knows", "players know");
+        let known = format!("{players} {}", self.quoted(&old.text));
+
+        match fate {
+            FactFate::Changes(index, new) => {
+                let uid = random_id();
+                let is_secret = !matches!(new.secrecy, FactSecrecy::None);
+                let effect = if is_secret && (old.has_left || !old.is_secret) {
+                    format!(
+                        "They would learn a secret in its place: {}",
+                        self.quoted(&new.text)
+                    )
+                } else {
+                    format!(
+                        "Their notebooks will have {} in its place",
+                        self.quoted(&new.text)
+                    )
+                };
+                EditConsequence {
+                    message: format!("{known}. {effect}"),
+                    choice: Some(ConsequenceChoice {
+                        label: "It is another fact".to_owned(),
+                        advice: format!("if it is another fact, give it uid = \"{uid}\""),
+                        pointer: uid_pointer(*index),
+                        value: uid.to_string(),
+                    }),
+                }
+            }
+
+            FactFate::Leaves => {
+                let has_its_id =
+                    |(_, new): &&(usize, &Fact)| new.name.is_some() && new.name == old.name;
+                let only = added.first().filter(|_| added.len() == 1 && !old.has_left);
+                // One click must not put a secret into the notebooks of those who knew a public fact.
+                let heir =
+                    added.iter().find(has_its_id).or(only).filter(|(_, new)| {
+                        old.is_secret || matches!(new.secrecy, FactSecrecy::None)
+                    });
+                EditConsequence {
+                    message: format!(
+                        "{known}. This version doesn't have it, so it is missing from their notebooks and saves"
+                    ),
+                    choice: heir.map(|(index, new)| ConsequenceChoice {
+                        label: "The new fact is the same one".to_owned(),
+                        advice: format!(
+                            "if {} is the same, give it uid = \"{}\"",
+                            self.quoted(&new.text),
+                            old.id
+                        ),
+                        pointer: uid_pointer(*index),
+                        value: old.id.to_string(),
+                    }),
+                }
+            }
+        }
+    }
+
+    fn quoted(&self, text: &str) -> String {
+        if self.quotes_facts {
+            format!(
+                "the fact “{}”",
+                shorten(text.trim_end_matches('.'), QUOTED_CHARS_MAX)
+            )
+        } else {
+            "a fact".to_owned()
+        }
+    }
+
+    /// Says how much history a shorter retention deletes, unless a setting overrides the file.
+    async fn of_retention(
+        &self,
+        store: &dyn Store,
+        now: DateTime<Utc>,
+    ) -> PortResult<Option<EditConsequence>> {
+        let retention = self.world.retention;
+        let takes_effect_at = now + NOTICE_PERIOD;
+        let Some(cutoff) = retention
+            .cutoff(takes_effect_at)
+            .filter(|_| store.keeps_lines())
+        else {
+            return Ok(None);
+        };
+        let scope = RetentionScope::World(self.world.name.clone());
+        let (state, _) = store.retention_state().await?;
+        let is_overridden = state.rule(&scope).is_some_and(|rule| rule.overrides_file);
+        if is_overridden || !retention.is_shorter_than(state.in_force(&scope)) {
+            return Ok(None);
+        }
+
+        let Some(oldest) = self.oldest_history(store, takes_effect_at).await? else {
+            return Ok(None);
+        };
+        let counts = ExpiryCounts::preview(store, &scope, retention, takes_effect_at).await?;
+        let loss = if counts.is_empty() {
+            "the world's history would be deleted as it gets older than that".to_owned()
+        } else {
+            let days = (cutoff.min(now) - oldest).num_days().max(1).unsigned_abs();
+            let days = counted(days, "day", "days");
+            format!("{days} of history would be deleted a day from now ({counts})")
+        };
+        Ok(Some(plain(format!(
+            "with a retention of {retention}, {loss}. People's talks stay"
+        ))))
+    }
+
+    async fn oldest_history(
+        &self,
+        store: &dyn Store,
+        before: DateTime<Utc>,
+    ) -> PortResult<Option<DateTime<Utc>>> {
+        let mut times = Vec::new();
+        for kind in HistoryKind::ALL {
+            let world = self.world.name.clone();
+            let filter = HistoryFilter {
+                world,
+                kind,
+                before,
+            };
+            times.extend(
+                store
+                    .history(&filter, None, 1)
+                    .await?
+                    .first()
+                    .map(|item| item.at),
+            );
+        }
+        Ok(times.into_iter().min())
+    }
+}
+
+fn plain(message: String) -> EditConsequence {
+    EditConsequence {
+        message,
+        choice: None,
+    }
+}

@@ -1,0 +1,205 @@
+//! Decides which characters and facts of an edited text are those of the earlier versions. What the text pins is taken as
+//! it is. Whatever can't be recognised is new, and gets an identity that nothing else has had.
+
+use super::{description_of, file_cast, outlined_fact};
+use crate::references::numbered_slug;
+use parlor_model::past_talks::TermSet;
+use parlor_model::{Character, FactId, Slug, World};
+use parlor_ports::world_records::{OutlinedCharacter, OutlinedFact, WorldOutline};
+use parlor_runtime::ids::random_id;
+use serde_json::Value;
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+/// Two texts count as wordings of one fact if each has this share of its words in the other.
+const SHARED_WORDS_MIN: f32 = 0.6;
+/// Entries are compared pair by pair only up to this many pairs.
+const PAIRS_MAX: usize = 10_000;
+
+/// The identities of a file's characters and facts, in its order.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WorldIdentities {
+    pub(super) cast: Vec<Slug>,
+    pub(super) facts: Vec<FactId>,
+}
+
+impl WorldIdentities {
+    /// The identities that a world has when its file runs as it is.
+    pub fn as_written(world: &World) -> Self {
+        Self {
+            cast: file_cast(world).map(|who| who.slug.clone()).collect(),
+            facts: world.plot.facts.all().map(|fact| fact.id).collect(),
+        }
+    }
+
+    /// The identities that a world should get. `document` holds the tables of its text, and `used_slugs` the slugs under
+    /// which the store has anything.
+    pub fn matched(
+        world: &World,
+        document: &Value,
+        before: &WorldOutline,
+        used_slugs: &BTreeSet<Slug>,
+    ) -> Self {
+        Self {
+            cast: match_cast(world, document, before, used_slugs),
+            facts: match_facts(world, document, before),
+        }
+    }
+}
+
+fn match_cast(
+    world: &World,
+    document: &Value,
+    before: &WorldOutline,
+    used_slugs: &BTreeSet<Slug>,
+) -> Vec<Slug> {
+    let known: HashMap<_, _> = before.cast.iter().map(|who| (&who.slug, who)).collect();
+    let cast: Vec<_> = file_cast(world).collect();
+    let mut slugs: Vec<_> = cast.iter().map(|who| who.slug.clone()).collect();
+    let is_settled = |index: &usize| {
+        let old = known.get(&slugs[*index]).filter(|old| !old.has_left);
+        document["characters"][*index].get("slug").is_some()
+            || old
+                .is_some_and(|old| former_owner_of_description(cast[*index], old, before).is_none())
+    };
+    let (settled, open): (Vec<_>, Vec<_>) = (0..cast.len()).partition(is_settled);
+
+    let claimed: HashSet<_> = settled.iter().map(|index| &cast[*index].slug).collect();
+    let unclaimed = before
+        .cast
+        .iter()
+        .filter(|who| !claimed.contains(&who.slug));
+    let mut unclaimed: Vec<_> = unclaimed.collect();
+    unclaimed.truncate(PAIRS_MAX / open.len().max(1));
+
+    let mut new = open;
+    for rule in [has_description_of, is_same_character] {
+        new.retain(|index| {
+            let found = unclaimed.iter().position(|old| rule(cast[*index], old));
+            let found = found.map(|found| slugs[*index] = unclaimed.remove(found).slug.clone());
+            found.is_none()
+        });
+    }
+
+    let mut taken: HashSet<_> = slugs.iter().cloned().collect();
+    let is_used = |slug: &Slug| known.contains_key(slug) || used_slugs.contains(slug);
+    for index in new {
+        if is_used(&slugs[index]) {
+            let is_free = |slug: &Slug| !is_used(slug) && !taken.contains(slug);
+            slugs[index] = numbered_slug(&cast[index].slug, is_free);
+            taken.insert(slugs[index].clone());
+        }
+    }
+    slugs
+}
+
+/// The other character whose description `who` has, if it no longer has the one that it had as `old`. That happens when
+/// two names are swapped.
+pub(super) fn former_owner_of_description<'a>(
+    who: &Character,
+    old: &OutlinedCharacter,
+    before: &'a WorldOutline,
+) -> Option<&'a OutlinedCharacter> {
+    let own = description_of(who, &who.name).filter(|own| old.description != Some(*own))?;
+    let is_owner = |other: &&OutlinedCharacter| {
+        !other.has_left && other.slug != old.slug && other.description == Some(own)
+    };
+    before.cast.iter().find(is_owner)
+}
+
+/// True if `old` is in the saved version, and differs from `who` in nothing but perhaps its name.
+fn has_description_of(who: &Character, old: &OutlinedCharacter) -> bool {
+    !old.has_left && is_described_like(who, old)
+}
+
+pub(super) fn is_described_like(who: &Character, old: &OutlinedCharacter) -> bool {
+    let names = [&who.name, &old.name];
+    old.description.is_some()
+        && names
+            .iter()
+            .any(|name| description_of(who, name) == old.description)
+}
+
+/// One who is in the saved version is recognised by its name. One who has left needs its description too.
+fn is_same_character(who: &Character, old: &OutlinedCharacter) -> bool {
+    who.name == old.name && (!old.has_left || is_described_like(who, old))
+}
+
+fn match_facts(world: &World, document: &Value, before: &WorldOutline) -> Vec<FactId> {
+    let facts: Vec<_> = world
+        .plot
+        .facts
+        .all()
+        .map(|fact| outlined_fact(fact))
+        .collect();
+    let is_pinned = |index: usize| document["facts"][index].get("uid").is_some();
+    let mut unclaimed: HashMap<_, _> = before.facts.iter().map(|old| (old.id, old)).collect();
+
+    let mut ids = vec![None; facts.len()];
+    for (index, fact) in facts.iter().enumerate() {
+        let old = unclaimed.get(&fact.id);
+        if old.is_some_and(|old| is_pinned(index) || old.text == fact.text) {
+            unclaimed.remove(&fact.id);
+            ids[index] = Some(fact.id);
+        }
+    }
+
+    // The surer rules go first. A uid that the world has never had gives way only to the very same text.
+    let rules: [fn(&OutlinedFact, &OutlinedFact, bool) -> bool; 3] = [
+        |new, old, is_pinned| new.text == old.text && !(is_pinned && old.has_left),
+        |new, old, is_pinned| !is_pinned && has_same_id(new, old),
+        |new, old, is_pinned| !is_pinned && is_reworded(new, old),
+    ];
+    let candidates = before
+        .facts
+        .iter()
+        .filter(|old| unclaimed.contains_key(&old.id));
+    let mut candidates: Vec<_> = candidates.collect();
+    for (number, rule) in rules.into_iter().enumerate() {
+        let open: Vec<_> = (0..facts.len())
+            .filter(|index| ids[*index].is_none())
+            .collect();
+        if number == rules.len() - 1 && open.len() * candidates.len() > PAIRS_MAX {
+            break;
+        }
+        for index in open {
+            let found = candidates
+                .iter()
+                .position(|old| rule(&facts[index], old, is_pinned(index)));
+            ids[index] = found.map(|found| candidates.remove(found).id);
+        }
+    }
+
+    let numbered = ids.into_iter().zip(&facts).enumerate();
+    numbered
+        .map(|(index, (id, fact))| {
+            let own = is_pinned(index).then_some(fact.id);
+            id.or(own).unwrap_or_else(|| FactId(random_id()))
+        })
+        .collect()
+}
+
+/// An id alone doesn't make a secret the fact that players know, because that would put it into their notebooks.
+fn has_same_id(new: &OutlinedFact, old: &OutlinedFact) -> bool {
+    let has_id = !old.has_left && new.name.is_some() && new.name == old.name;
+    has_id && (!new.is_secret || shares_words(new, old))
+}
+
+fn is_reworded(new: &OutlinedFact, old: &OutlinedFact) -> bool {
+    !old.has_left && (old.is_secret || !new.is_secret) && shares_words(new, old)
+}
+
+/// True if a secret has the identity of a fact that it has nothing in common with, and that was public or has left.
+pub(super) fn is_secret_in_place_of(new: &OutlinedFact, old: &OutlinedFact) -> bool {
+    new.is_secret
+        && (old.has_left || !old.is_secret)
+        && new.text != old.text
+        && !shares_words(new, old)
+}
+
+fn shares_words(new: &OutlinedFact, old: &OutlinedFact) -> bool {
+    let (new, old) = (
+        TermSet::of_subjects(&new.text),
+        TermSet::of_subjects(&old.text),
+    );
+    new.share_in(&old).min(old.share_in(&new)) >= SHARED_WORDS_MIN
+}

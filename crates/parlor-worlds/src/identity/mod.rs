@@ -1,0 +1,310 @@
+//! Keeps people's data with the world, the character and the fact that it belongs to.
+//!
+//! The data is stored under a world's name, a character's slug and a fact's uid. The store also has an outline of the
+//! version that last ran. A new version is compared with it, to decide who is who (`matching`), to write that into the
+//! text (`pins`), and to say who would lose what (`consequences`).
+
+mod consequences;
+mod matching;
+pub mod pins;
+
+pub use consequences::{ComparedVersions, ComparisonScope};
+pub use matching::WorldIdentities;
+
+use super::located;
+use chrono::{DateTime, Utc};
+use parlor_engine::settings::rooms::has_talks;
+use parlor_model::plot::{Fact, FactSecrecy};
+use parlor_model::text::grouped;
+use parlor_model::{Character, Origin, Slug, World};
+use parlor_ports::PortResult;
+use parlor_ports::store::{ConversationFilter, Store};
+use parlor_ports::world_records::{OutlinedCharacter, OutlinedFact, WorldOutline, WorldStakes};
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// How many of the characters and of the facts that have left are remembered.
+const FORMER_MAX: usize = 1_000;
+/// How many of a character's former names are remembered.
+const FORMER_NAMES_MAX: usize = 10;
+
+/// The characters of a world's file, in its order.
+fn file_cast(world: &World) -> impl Iterator<Item = &Arc<Character>> + Clone {
+    world.cast.iter().filter(|who| who.origin == Origin::World)
+}
+
+/// The outline of a world whose `earlier` versions had that outline.
+pub fn outline_of(world: &World, earlier: &WorldOutline, now: DateTime<Utc>) -> WorldOutline {
+    let known: HashMap<_, _> = earlier.cast.iter().map(|who| (&who.slug, who)).collect();
+    let mut holders: HashMap<_, Vec<_>> = HashMap::new();
+    for who in &earlier.cast {
+        for name in who.former_names.iter().chain([&who.name]) {
+            holders.entry(name).or_default().push(&who.slug);
+        }
+    }
+
+    let mut cast = Vec::new();
+    for who in file_cast(world) {
+        let before = known.get(&who.slug);
+        let mut next = before.map_or_else(|| outlined(who), |before| outlined_again(who, before));
+        if before.is_none_or(|before| before.has_left || before.name != who.name) {
+            // Conversations name their speakers, so the earlier ones under this name may be somebody else's.
+            let mut slugs = holders.get(&who.name).into_iter().flatten();
+            next.since = slugs.any(|slug| **slug != who.slug).then_some(now);
+        }
+        cast.push(next);
+    }
+
+    let present: HashSet<_> = file_cast(world).map(|who| &who.slug).collect();
+    let former = earlier
+        .cast
+        .iter()
+        .filter(|who| !present.contains(&who.slug));
+    cast.extend(former.take(FORMER_MAX).map(|who| OutlinedCharacter {
+        has_left: true,
+        ..who.clone()
+    }));
+
+    let book = &world.plot.facts;
+    let mut facts: Vec<_> = book.all().map(|fact| outlined_fact(fact)).collect();
+    let former = earlier
+        .facts
+        .iter()
+        .filter(|fact| book.get(fact.id).is_none());
+    facts.extend(former.take(FORMER_MAX).map(|fact| OutlinedFact {
+        has_left: true,
+        ..fact.clone()
+    }));
+
+    WorldOutline {
+        uid: world.uid.or(earlier.uid),
+        title: world.title.clone(),
+        has_talks: has_talks(world),
+        file: world.edition.file.clone().or_else(|| earlier.file.clone()),
+        cast,
+        facts,
+    }
+}
+
+/// Stands in for the outline of a world that no server has recorded: the file as it is, and as former characters those whom
+/// only talks name.
+pub async fn outline_from_talks(
+    store: &dyn Store,
+    world: &World,
+    now: DateTime<Utc>,
+) -> PortResult<WorldOutline> {
+    let catalogue = store.catalogue(&world.name).await?;
+    // The slug of a character from a chat world's catalogue is an id.
+    let was_in_file = |slug: &Slug| {
+        slug.as_str().parse::<Uuid>().is_err()
+            && catalogue.iter().all(|listed| listed.slug != *slug)
+    };
+    let slugs = store.character_stakes(&world.name).await?.into_keys();
+    let cast = slugs
+        .filter(|slug| was_in_file(slug) && world.character(slug).is_none())
+        .map(|slug| outlined(&Character::new(slug.clone(), slug.as_str())));
+    let earlier = WorldOutline {
+        cast: cast.collect(),
+        ..WorldOutline::default()
+    };
+    Ok(outline_of(world, &earlier, now))
+}
+
+fn outlined(who: &Character) -> OutlinedCharacter {
+    OutlinedCharacter {
+        slug: who.slug.clone(),
+        name: who.name.clone(),
+        former_names: Vec::new(),
+        description: description_of(who, &who.name),
+        since: None,
+        has_left: false,
+    }
+}
+
+fn outlined_again(who: &Character, before: &OutlinedCharacter) -> OutlinedCharacter {
+    let names = std::iter::once(&before.name).chain(&before.former_names);
+    let former_names = names.filter(|name| **name != who.name);
+    OutlinedCharacter {
+        former_names: former_names.take(FORMER_NAMES_MAX).cloned().collect(),
+        since: before.since,
+        ..outlined(who)
+    }
+}
+
+fn outlined_fact(fact: &Fact) -> OutlinedFact {
+    OutlinedFact {
+        id: fact.id,
+        name: fact.name.clone(),
+        text: fact.text.clone(),
+        is_secret: !matches!(fact.secrecy, FactSecrecy::None),
+        has_left: false,
+    }
+}
+
+/// A digest of what a file says about a character, in which it doesn't matter where `name` stands.
+fn description_of(who: &Character, name: &str) -> Option<Uuid> {
+    let card = who.card.as_ref().map(|card| &card.fields().description);
+    let parts = [&who.persona, &who.about, &who.wants]
+        .into_iter()
+        .chain(card);
+    let text: String = parts.map(|part| part.replace(name, "")).collect();
+    (!text.trim().is_empty()).then(|| Uuid::new_v5(&Uuid::NAMESPACE_OID, text.as_bytes()))
+}
+
+/// The world with the times since which its characters have their names.
+pub fn with_arrivals(world: Arc<World>, outline: &WorldOutline) -> Arc<World> {
+    if outline.cast.iter().all(|who| who.since.is_none()) {
+        return world;
+    }
+
+    let mut world = Arc::unwrap_or_clone(world);
+    for (who, outlined) in world.cast.iter_mut().zip(&outline.cast) {
+        if outlined.since.is_some() {
+            Arc::make_mut(who).named_at = outlined.since;
+        }
+    }
+    Arc::new(world)
+}
+
+/// What a store has under a world's name.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct WorldPast {
+    pub stakes: WorldStakes,
+    /// True if its characters have talked with each other.
+    pub has_conversations: bool,
+}
+
+impl WorldPast {
+    pub async fn of(store: &dyn Store, world: &Slug) -> PortResult<Self> {
+        let stakes = store.world_stakes().await?.remove(world);
+        Ok(Self {
+            stakes: stakes.unwrap_or_default(),
+            has_conversations: has_conversations(store, world).await?,
+        })
+    }
+
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+impl std::fmt::Display for WorldPast {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let stakes = self.stakes;
+        let mut things = Vec::new();
+        for (count, one, many) in [
+            (stakes.talks, "talk", "talks"),
+            (stakes.saves, "save", "saves"),
+            (stakes.characters, "added character", "added characters"),
+        ] {
+            things.extend((count > 0).then(|| counted(count, one, many)));
+        }
+        if stakes.people > 0 {
+            let people = counted(stakes.people, "person", "people");
+            things.push(format!("what is remembered of {people}"));
+        }
+        if self.has_conversations {
+            things.push("the characters' own conversations".to_owned());
+        }
+
+        match things.split_last() {
+            None => f.write_str("nothing"),
+            Some((only, [])) => f.write_str(only),
+            Some((last, others)) => write!(f, "{} and {last}", others.join(", ")),
+        }
+    }
+}
+
+pub async fn has_conversations(store: &dyn Store, world: &Slug) -> PortResult<bool> {
+    let filter = ConversationFilter {
+        world: Some(world.clone()),
+        ..ConversationFilter::default()
+    };
+    Ok(!store
+        .conversations(&filter, None, 1)
+        .await?
+        .items
+        .is_empty())
+}
+
+/// Says why a world can't run with this store, if its uid shows that it would get another world's data or be parted from
+/// its own. `stored` is the outline under its name. A file without a uid always runs.
+pub async fn mistaken_identity(
+    store: &dyn Store,
+    world: &World,
+    stored: Option<&WorldOutline>,
+) -> PortResult<Option<String>> {
+    let name = &world.name;
+    let stored_uid = stored.and_then(|outline| outline.uid);
+    if world.uid.is_none() || world.uid == stored_uid {
+        return Ok(None);
+    }
+
+    if let Some(other) = stored_uid {
+        let past = WorldPast::of(store, name).await?;
+        if !past.is_empty() {
+            return Ok(Some(format!(
+                "the store has another world called '{name}', with {past}: give this one another name under [world], or \
+                 write uid = \"{other}\" there if it is the same world"
+            )));
+        }
+    }
+
+    let outlines = store.world_outlines().await?;
+    for (other, _) in outlines.iter().filter(|(_, other)| other.uid == world.uid) {
+        let past = WorldPast::of(store, other).await?;
+        if !past.is_empty() {
+            return Ok(Some(format!(
+                "'{name}' has the uid of '{other}', and the store has {past} under that name: write name = \"{other}\" \
+                 under [world] and change the title instead, or remove the uid if it is another world"
+            )));
+        }
+    }
+    Ok(None)
+}
+
+/// Says why a world can't run, if a new secret would be in the notebooks of those who know an earlier fact with the same
+/// `id`. A uid in its `text` is the operator's word that it is the same fact.
+pub async fn revealed_secret(
+    store: &dyn Store,
+    world: &World,
+    text: &str,
+    before: &WorldOutline,
+) -> PortResult<Option<String>> {
+    let known: HashMap<_, _> = before.facts.iter().map(|old| (old.id, old)).collect();
+    let mut document = None;
+    for (index, fact) in world.plot.facts.all().enumerate() {
+        let new = outlined_fact(fact);
+        if !known
+            .get(&new.id)
+            .is_some_and(|old| matching::is_secret_in_place_of(&new, old))
+        {
+            continue;
+        }
+        let document = document.get_or_insert_with(|| located::readable_part(text));
+        if document["facts"][index].get("uid").is_some() {
+            continue;
+        }
+
+        let players = store.players_knowing(&world.name, new.id).await?;
+        if players > 0 {
+            return Ok(Some(format!(
+                "{} learn the secret with the id '{}', because they know an earlier fact with that id: give the secret \
+                 another id, or uid = \"{}\" if they are meant to know it",
+                counted(players, "player would", "players would"),
+                new.name.unwrap_or_default(),
+                new.id
+            )));
+        }
+    }
+    Ok(None)
+}
+
+/// A number with its noun, or with a whole phrase that agrees with it.
+fn counted(count: u64, one: &str, many: &str) -> String {
+    format!("{} {}", grouped(count), if count == 1 { one } else { many })
+}
+
+#[cfg(test)]
+mod tests;

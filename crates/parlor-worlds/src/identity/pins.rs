@@ -1,0 +1,92 @@
+//! The changes that write identities into a world's text.
+
+use super::{WorldIdentities, file_cast};
+use crate::references;
+use parlor_model::{Slug, World};
+use parlor_ports::world_editor::FormChange;
+use parlor_ports::world_records::WorldOutline;
+use parlor_runtime::ids::random_id;
+use serde_json::{Value, json};
+use std::collections::HashSet;
+
+/// Pins the world and all that is in it, as they are now.
+pub fn for_new_world(world: &World, document: &Value) -> Vec<FormChange> {
+    let nothing = WorldOutline {
+        uid: world.uid.or_else(|| Some(random_id())),
+        ..WorldOutline::default()
+    };
+    for_edit(
+        world,
+        document,
+        &WorldIdentities::as_written(world),
+        &nothing,
+    )
+}
+
+/// Pins what is new in a version, and what would otherwise get another identity. The rest of the text stays as it is.
+pub fn for_edit(
+    world: &World,
+    document: &Value,
+    identities: &WorldIdentities,
+    before: &WorldOutline,
+) -> Vec<FormChange> {
+    let mut changes = for_other_slugs(world, document, identities);
+    if let Some(uid) = before.uid.filter(|uid| world.uid != Some(*uid)) {
+        changes.push(FormChange::Set("/world/uid".to_owned(), json!(uid)));
+    }
+
+    let known: HashSet<_> = before.cast.iter().map(|who| &who.slug).collect();
+    for (index, slug) in identities.cast.iter().enumerate() {
+        if !known.contains(slug) && document["characters"][index].get("slug").is_none() {
+            changes.push(FormChange::Set(slug_pointer(index), json!(slug)));
+        }
+    }
+
+    let known: HashSet<_> = before.facts.iter().map(|fact| fact.id).collect();
+    let facts = world.plot.facts.all().zip(&identities.facts);
+    for (index, (fact, id)) in facts.enumerate() {
+        let is_new = !known.contains(id) && document["facts"][index].get("uid").is_none();
+        if is_new || fact.id != *id {
+            changes.push(FormChange::Set(uid_pointer(index), json!(id)));
+        }
+    }
+    changes
+}
+
+/// Pins the characters whose slugs don't follow from their names.
+pub fn for_other_slugs(
+    world: &World,
+    document: &Value,
+    identities: &WorldIdentities,
+) -> Vec<FormChange> {
+    other_slugs(world, identities)
+        .flat_map(|(index, written, slug)| {
+            // If another character gets the written slug, the references to it still mean that one.
+            let old = if identities.cast.contains(written) {
+                slug
+            } else {
+                written
+            };
+            references::slug_change(document, slug_pointer(index), old.as_str(), slug.as_str())
+        })
+        .collect()
+}
+
+/// The characters that get another slug than their file gives them: the index, that slug, and the other one.
+pub fn other_slugs<'a>(
+    world: &'a World,
+    identities: &'a WorldIdentities,
+) -> impl Iterator<Item = (usize, &'a Slug, &'a Slug)> {
+    let numbered = file_cast(world).zip(&identities.cast).enumerate();
+    numbered
+        .map(|(index, (who, slug))| (index, &who.slug, slug))
+        .filter(|(_, written, slug)| written != slug)
+}
+
+pub(super) fn slug_pointer(index: usize) -> String {
+    format!("/characters/{index}/slug")
+}
+
+pub(super) fn uid_pointer(index: usize) -> String {
+    format!("/facts/{index}/uid")
+}

@@ -1,0 +1,363 @@
+//! Finds and loads world files: those that come with the program, and people's own.
+//!
+//! The modules change a file's text ([`text_changes`], [`references`]), limit what it may name ([`confinement`]), compare
+//! it with its earlier versions ([`identity`]), and pack it with its files ([`bundle`], [`packing`]).
+
+pub mod bundle;
+pub mod bundled;
+pub mod confinement;
+pub mod footprint;
+pub mod identity;
+pub mod located;
+pub mod own;
+pub mod packing;
+pub mod references;
+pub mod review;
+pub mod starters;
+mod switches;
+pub mod text_changes;
+pub mod topics;
+pub mod watched;
+pub mod whereabouts;
+
+use crate::bundled::BUNDLED;
+use crate::topics::feed;
+use anyhow::{Context, bail};
+use parlor_console::output::unreadable;
+use parlor_model::file_problem::{FileProblem, FileProblems};
+use parlor_model::spelling::suggest;
+use parlor_model::world::vocabulary::Vocabulary;
+use parlor_model::{World, encoding};
+use review::PlotReview;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::io::Read;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// The largest world file that is read at all. The check has a lower limit, with a better message.
+const FILE_BYTES_MAX: u64 = 64 << 20;
+
+/// What the world file may name: the mechanics of the engine, the dialects of this program, and cards.
+pub fn vocabulary() -> Vocabulary {
+    Vocabulary {
+        mechanics: parlor_engine::mechanics::vocabulary(),
+        dialects: parlor_dialect::registry::vocabulary(),
+        cards: parlor_import::card::READERS,
+    }
+}
+
+/// Where a world's file is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum WorldLocation {
+    /// The world of this name that comes with the program.
+    Bundled(String),
+    File(PathBuf),
+}
+
+impl WorldLocation {
+    /// The location that a name on the command line stands for: a file if there is one, and otherwise a bundled world.
+    pub fn of(name: &str) -> Self {
+        if Path::new(name).is_file() {
+            Self::File(name.into())
+        } else {
+            Self::Bundled(name.to_owned())
+        }
+    }
+
+    pub fn path(&self) -> Option<&Path> {
+        match self {
+            Self::Bundled(_) => None,
+            Self::File(path) => Some(path),
+        }
+    }
+
+    fn source(&self) -> anyhow::Result<WorldSource> {
+        match self {
+            Self::Bundled(name) => find_bundled(name),
+            Self::File(path) => Ok(WorldSource::at(path, read_text(path)?)),
+        }
+    }
+}
+
+/// A world file, read but not yet checked.
+struct WorldSource {
+    /// The file's name, for messages.
+    name: String,
+    text: String,
+    /// Where the files that it names are; `None` for a bundled one.
+    dir: Option<PathBuf>,
+}
+
+impl WorldSource {
+    /// The source of a file at `path` that has this text.
+    fn at(path: &Path, text: String) -> Self {
+        Self {
+            name: path.display().to_string(),
+            text,
+            dir: Some(directory_of(path)),
+        }
+    }
+}
+
+/// The directory in which a world file finds the files that it names.
+pub fn directory_of(path: &Path) -> PathBuf {
+    let parent = path.parent().filter(|dir| !dir.as_os_str().is_empty());
+    parent.map_or_else(|| PathBuf::from("."), Path::to_path_buf)
+}
+
+/// Reads and checks a world, given a path or the name of a bundled world.
+///
+/// # Errors
+/// Fails if there is no such world, or with all of its problems ([`FileProblems`]).
+pub fn load(name: &str) -> anyhow::Result<Arc<World>> {
+    let source = find(name)?;
+    Ok(Arc::new(parse(&source)?))
+}
+
+/// Reads a bundled world, even if a file with its name exists.
+pub fn load_bundled(name: &str) -> anyhow::Result<Arc<World>> {
+    Ok(Arc::new(parse(&find_bundled(name)?)?))
+}
+
+/// A world with the files that it is made of.
+pub struct WithFiles {
+    pub world: Arc<World>,
+    /// The world file's name, for messages.
+    pub file: String,
+    pub text: String,
+    /// The files that it names.
+    pub files: BTreeMap<String, Vec<u8>>,
+}
+
+/// Reads and checks a world, and keeps the files that it was built from.
+pub fn load_with_files(name: &str) -> anyhow::Result<WithFiles> {
+    load_with_files_at(&WorldLocation::of(name))
+}
+
+/// As [`load_with_files`], for a world whose location is known.
+pub fn load_with_files_at(location: &WorldLocation) -> anyhow::Result<WithFiles> {
+    let source = location.source()?;
+    let files = RefCell::new(BTreeMap::new());
+    let read = |file: &str| {
+        let bytes = read_file(&source, file)?;
+        files.borrow_mut().insert(file.to_owned(), bytes.clone());
+        Ok(bytes)
+    };
+
+    let mut world = parlor_check::load(&source.text, &source.name, &vocabulary(), &read)?;
+    let mut files = files.into_inner();
+    files.extend(find_topics(&source, &mut world)?);
+    Ok(WithFiles {
+        world: Arc::new(world),
+        file: source.name,
+        text: source.text,
+        files,
+    })
+}
+
+/// Checks a world whose files are in memory. Also returns the names of the files that it refers to.
+///
+/// # Errors
+/// Fails with all of its problems ([`FileProblems`]).
+pub fn load_from(
+    name: &str,
+    text: &str,
+    files: &BTreeMap<String, Vec<u8>>,
+) -> anyhow::Result<(Arc<World>, BTreeSet<String>)> {
+    let named = RefCell::new(BTreeSet::new());
+    let read = |file: &str| {
+        named.borrow_mut().insert(file.to_owned());
+        files
+            .get(file)
+            .cloned()
+            .ok_or_else(|| "there is no such file".to_owned())
+    };
+
+    let world = parlor_check::load(text, name, &vocabulary(), &read)?;
+    let topics = topics::file_of(&world).filter(|file| files.contains_key(file));
+    named.borrow_mut().extend(topics);
+    Ok((Arc::new(world), named.into_inner()))
+}
+
+/// A world with a review of its plot, or everything that is wrong with it.
+///
+/// # Errors
+/// There is no such file.
+pub fn reviewed(name: &str) -> anyhow::Result<Result<(World, PlotReview), FileProblems>> {
+    let source = find(name)?;
+    Ok(parse(&source).map(|world| {
+        let review = PlotReview::of(&world, &source.text, &source.name);
+        (world, review)
+    }))
+}
+
+/// Loads several worlds.
+///
+/// # Errors
+/// As [`load`]; two worlds of the same name.
+pub fn load_all(names: &[String]) -> anyhow::Result<Vec<Arc<World>>> {
+    let readings = watched::read_all(names)?.into_iter();
+    Ok(readings.map(|reading| reading.world).collect())
+}
+
+/// The slugs of a world's first characters, for the error message about an unknown character.
+pub fn cast_list(world: &World) -> String {
+    let slugs = world.cast.iter().map(|character| character.slug.as_str());
+    slugs.take(20).collect::<Vec<_>>().join(", ")
+}
+
+pub fn bundled_names() -> Vec<&'static str> {
+    BUNDLED
+        .files()
+        .filter_map(|file| file.path().to_str()?.strip_suffix(".toml"))
+        .collect()
+}
+
+fn find(name: &str) -> anyhow::Result<WorldSource> {
+    WorldLocation::of(name).source()
+}
+
+fn find_bundled(name: &str) -> anyhow::Result<WorldSource> {
+    if let Some(text) = bundled::text(&format!("{name}.toml")) {
+        return Ok(WorldSource {
+            name: format!("{name}.toml"),
+            text: text.to_owned(),
+            dir: None,
+        });
+    }
+    let help = suggest(name, "there are", bundled_names()).unwrap_or_default();
+    bail!("there is no world '{name}' ({help}): give the path of a world file")
+}
+
+fn parse(source: &WorldSource) -> Result<World, FileProblems> {
+    parse_with(source, &|file| read_file(source, file))
+}
+
+/// Checks a world, and reads the files that it names with `read`.
+fn parse_with(
+    source: &WorldSource,
+    read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
+) -> Result<World, FileProblems> {
+    let mut world = parlor_check::load(&source.text, &source.name, &vocabulary(), read)?;
+    find_topics(source, &mut world)?;
+    Ok(world)
+}
+
+/// Finds a world's topics file, which like all its files is next to the world file, and returns its name and
+/// contents. The file is reread over time, so the world is given its path. The older location is the directory in
+/// which `parlor` is started; a file there, or one bundled with the program, belongs to the server and not to the
+/// world.
+fn find_topics(
+    source: &WorldSource,
+    world: &mut World,
+) -> Result<Option<(String, Vec<u8>)>, FileProblems> {
+    let Some(file) = topics::file_of(world) else {
+        return Ok(None);
+    };
+
+    let problem = |message: String| FileProblems(vec![problem_of_topics(source, &file, message)]);
+    let beside = source
+        .dir
+        .as_ref()
+        .map(|dir| (dir, read_inside(dir, &file)));
+    let (bytes, belongs_to_world) = match beside {
+        Some((dir, Ok(bytes))) => {
+            if let Some(pool) = world.mechanics.get_mut(topics::POOL) {
+                pool["source"] = dir.join(&file).to_string_lossy().into();
+            }
+            (bytes, !Path::new(&file).is_absolute())
+        }
+        _ if Path::new(&file).is_file() => {
+            let bytes =
+                read_bytes(Path::new(&file)).map_err(|error| problem(format!("{error:#}")))?;
+            (bytes, false)
+        }
+        _ => match bundled::text(&file) {
+            Some(text) => (text.as_bytes().to_vec(), source.dir.is_none()),
+            None => {
+                return Err(problem(format!(
+                    "there is no file '{file}' beside this one"
+                )));
+            }
+        },
+    };
+
+    feed::topics_of(&bytes, None).map_err(|error| {
+        problem(format!(
+            "'{file}' has no topics that can be read: {error:#}"
+        ))
+    })?;
+    Ok(belongs_to_world.then_some((file, bytes)))
+}
+
+/// A problem with the source of topics, located at its line in the world file.
+fn problem_of_topics(source: &WorldSource, file: &str, message: String) -> FileProblem {
+    let names_file = |line: &str| line.trim_start().starts_with("source") && line.contains(file);
+    let (number, column) = (1..)
+        .zip(source.text.lines())
+        .find(|(_, line)| names_file(line))
+        .map_or((1, 1), |(number, line)| {
+            let before = line.find(file).map_or(0, |at| at.saturating_sub(1));
+            (number, 1 + line[..before].chars().count())
+        });
+
+    FileProblem {
+        file: source.name.clone(),
+        line: number,
+        column,
+        message,
+        help: None,
+    }
+}
+
+/// A file that a world names.
+fn read_file(source: &WorldSource, file: &str) -> Result<Vec<u8>, String> {
+    match &source.dir {
+        Some(dir) => read_inside(dir, file),
+        None => BUNDLED
+            .get_file(file)
+            .map(|file| file.contents().to_vec())
+            .ok_or_else(|| "there is no such file".to_owned()),
+    }
+}
+
+/// A file below `dir`; links that lead out of it are refused.
+pub fn read_inside(dir: &Path, file: &str) -> Result<Vec<u8>, String> {
+    let real = |path: &Path| path.canonicalize().map_err(|e| e.to_string());
+    parlor_os::files::check_name(Path::new(file)).map_err(|e| e.to_string())?;
+    let path = real(&dir.join(file))?;
+    if !path.starts_with(real(dir)?) {
+        return Err("it leads out of the directory of the file that names it".to_owned());
+    }
+    read_bytes(&path).map_err(|e| format!("{e:#}"))
+}
+
+/// Reads a text file in any encoding.
+pub fn read_text(path: &Path) -> anyhow::Result<String> {
+    let bytes = read_bytes(path)?;
+    let decoded = encoding::decode(&bytes).with_context(|| format!("'{}'", path.display()))?;
+    Ok(decoded.text.into_owned())
+}
+
+pub fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
+    read_at_most(path, FILE_BYTES_MAX)
+}
+
+/// A file's bytes; one with more than `max` is refused.
+pub fn read_at_most(path: &Path, max: u64) -> anyhow::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    let read = parlor_os::files::check_name(path)
+        .and_then(|()| File::open(path))
+        .and_then(|file| file.take(max + 1).read_to_end(&mut bytes));
+    read.with_context(|| unreadable(path))?;
+    if bytes.len() as u64 > max {
+        bail!(
+            "'{}' is too large: at most {} MiB are read",
+            path.display(),
+            max >> 20
+        );
+    }
+    Ok(bytes)
+}

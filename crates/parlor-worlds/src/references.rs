@@ -1,0 +1,477 @@
+//! The changes that a form's change brings with it, so that the rest of the world file still fits.
+
+use super::located::{document_of, matching};
+use super::switches;
+use super::text_changes::{self, keys_of};
+use parlor_model::name::SLUG_BYTES_MAX;
+use parlor_model::plot::id_of_fact;
+use parlor_model::{FactId, Origin, Slug, World};
+use parlor_ports::world_editor::FormChange;
+use parlor_runtime::ids::random_id;
+use serde_json::{Value, json};
+use std::collections::HashSet;
+use std::sync::Arc;
+
+/// The keys that can hold the name of a character or a place.
+const NAMING_KEYS: [&str; 14] = [
+    "/characters/*/friends/*",
+    "/characters/*/place",
+    "/characters/*/haunts/*",
+    "/places/*/via",
+    "/facts/*/known_by/*",
+    "/facts/*/clears/*",
+    "/facts/*/accuses/*",
+    "/actions/*/by/*",
+    "/mystery/culprit",
+    "/mechanics/aside/by",
+    "/mechanics/travel/incidents/*/at/*",
+    "/mechanics/travel/incidents/*/who/*/*",
+    "/mechanics/travel/storylines/*/scenes/*/at/*",
+    "/mechanics/travel/storylines/*/who/*/*",
+];
+
+/// The lists from which a character is dropped when it is removed.
+const DROPPING_KEYS: [&str; 3] = [
+    "/characters/*/friends/*",
+    "/mechanics/travel/incidents/*/who/*/*",
+    "/mechanics/travel/storylines/*/who/*/*",
+];
+
+/// Applies a form's changes to a world file's text. `saved` returns the world as it was last saved, and
+/// `former` holds the slugs that its earlier versions had.
+pub fn apply_with_consequences(
+    mut text: String,
+    changes: Vec<FormChange>,
+    saved: &dyn Fn() -> Option<Arc<World>>,
+    former: &[Slug],
+) -> Result<String, String> {
+    let mut pending = Vec::new();
+    for change in changes {
+        if !has_consequences(&change) {
+            pending.push(change);
+            continue;
+        }
+
+        text = text_changes::apply(&text, &std::mem::take(&mut pending))?;
+        if let Some(switched) = switched(&text, &change) {
+            text = switched;
+            continue;
+        }
+
+        let document = document_of(&text).unwrap_or_default();
+        pending = match change {
+            change if mechanic_of(&change).is_some() => vec![change],
+            FormChange::Append(pointer, mut fact) if pointer == "/facts" => {
+                if let Some(keys) = fact.as_object_mut() {
+                    keys.entry("uid").or_insert_with(|| json!(random_id()));
+                }
+                vec![FormChange::Append(pointer, fact)]
+            }
+            FormChange::Set(ref pointer, _) | FormChange::Remove(ref pointer)
+                if pointer.starts_with("/facts/") =>
+            {
+                let pin = fact_pin(&document, pointer, saved);
+                pin.into_iter().chain([change]).collect()
+            }
+            FormChange::Set(pointer, slug) if pointer.ends_with("/slug") => {
+                setting_slug(&document, pointer, slug)
+            }
+            FormChange::Set(pointer, name) => renaming(&document, pointer, name, saved, former),
+            FormChange::Append(pointer, character) => {
+                let character = fitted(&document, character, saved, former);
+                vec![FormChange::Append(pointer, character)]
+            }
+            FormChange::Remove(pointer) => removal(&document, pointer, saved),
+        };
+    }
+
+    if pending.is_empty() {
+        return Ok(text);
+    }
+    text_changes::apply(&text, &pending)
+}
+
+fn has_consequences(change: &FormChange) -> bool {
+    let (FormChange::Set(pointer, _)
+    | FormChange::Append(pointer, _)
+    | FormChange::Remove(pointer)) = change;
+    let keys = keys_of(pointer).unwrap_or_default();
+    let keys: Vec<_> = keys.iter().map(String::as_str).collect();
+    mechanic_of(change).is_some()
+        || matches!(
+            (change, &keys[..]),
+            (
+                FormChange::Set(..),
+                ["characters" | "places", _, "name"]
+                    | ["characters", _, "slug"]
+                    | ["facts", _, "id" | "text"]
+            ) | (FormChange::Append(..), ["characters" | "facts"])
+                | (
+                    FormChange::Remove(_),
+                    ["characters", _] | ["facts", _, "id" | "text"]
+                )
+        )
+}
+
+/// The name of the mechanic that a change switches on or off.
+fn mechanic_of(change: &FormChange) -> Option<&str> {
+    let (FormChange::Set(pointer, _) | FormChange::Remove(pointer)) = change else {
+        return None;
+    };
+    let name = pointer.strip_prefix("/mechanics/")?;
+    (!name.contains('/')).then_some(name)
+}
+
+/// The text after a mechanic has been switched with its comments kept, if that is possible.
+fn switched(text: &str, change: &FormChange) -> Option<String> {
+    let name = mechanic_of(change)?;
+    match change {
+        FormChange::Remove(_) => switches::switch_off(text, name),
+        FormChange::Set(_, settings) if *settings == json!({}) => switches::switch_on(text, name),
+        _ => None,
+    }
+}
+
+/// Renames a character or a place wherever the file names it. One that has been saved keeps its slug, and with that its
+/// talks, its memories and its picture.
+fn renaming(
+    document: &Value,
+    pointer: String,
+    name: Value,
+    saved: &dyn Fn() -> Option<Arc<World>>,
+    former: &[Slug],
+) -> Vec<FormChange> {
+    let entry = pointer.trim_end_matches("/name").to_owned();
+    let old = document
+        .pointer(&pointer)
+        .and_then(Value::as_str)
+        .filter(|old| name != *old);
+    let mut changes = vec![FormChange::Set(pointer, name.clone())];
+    let Some(old) = old else {
+        return changes;
+    };
+
+    let mut slug = document.pointer(&format!("{entry}/slug")).cloned();
+    if slug.is_none() {
+        let kept = saved_slug(saved, &entry, old).or_else(|| slug_in_use(document, old));
+        let successor = || {
+            let name = name
+                .as_str()
+                .filter(|_| entry.starts_with("/characters/"))?;
+            slug_for_successor(document, name, saved, former)
+        };
+        slug = kept.or_else(successor).map(Value::String);
+        changes.extend(
+            slug.clone()
+                .map(|slug| FormChange::Set(format!("{entry}/slug"), slug)),
+        );
+    }
+
+    // While two entries have the same name, what uses that name means the one that is not being renamed.
+    let names = ["/characters/*/name", "/places/*/name"].map(|pattern| matching(document, pattern));
+    if names
+        .iter()
+        .flatten()
+        .filter(|(_, name)| *name == old)
+        .count()
+        > 1
+    {
+        return changes;
+    }
+
+    // The slug stays right while a name is being typed, even if that is empty or somebody else's for a moment.
+    let reference = slug.unwrap_or(name);
+    let references = NAMING_KEYS
+        .iter()
+        .flat_map(|pattern| matching(document, pattern));
+    let references = references.filter(|(_, value)| *value == old);
+    changes.extend(references.map(|(pointer, _)| FormChange::Set(pointer, reference.clone())));
+    changes
+}
+
+fn saved_slug(saved: &dyn Fn() -> Option<Arc<World>>, entry: &str, name: &str) -> Option<String> {
+    let world = saved()?;
+    if entry.starts_with("/places/") {
+        let place = world.places.iter().find(|place| place.name == *name)?;
+        return Some(place.slug.to_string());
+    }
+    Some(world.named(name)?.slug.to_string())
+}
+
+/// A slug for a new character whose name would give it that of another, who has been renamed or removed from the text.
+fn slug_for_successor(
+    document: &Value,
+    name: &str,
+    saved: &dyn Fn() -> Option<Arc<World>>,
+    former: &[Slug],
+) -> Option<String> {
+    let names = matching(document, "/characters/*/name");
+    if names.iter().any(|(_, other)| **other == name) {
+        return None;
+    }
+
+    let world = saved()?;
+    let derived = Slug::of_name(name);
+    let predecessor = (world.named(name))
+        .or_else(|| world.character(derived.as_ref()?))
+        .filter(|who| who.origin == Origin::World)?;
+    let written = matching(document, "/characters/*/slug");
+    let free = numbered_slug(derived.as_ref().unwrap_or(&predecessor.slug), |slug| {
+        world.character(slug).is_none()
+            && !former.contains(slug)
+            && written.iter().all(|(_, other)| **other != slug.as_str())
+    });
+    Some(free.to_string())
+}
+
+/// The first free one of `slug-2`, `slug-3` and so on.
+pub(crate) fn numbered_slug(slug: &Slug, is_free: impl Fn(&Slug) -> bool) -> Slug {
+    let text = slug.as_str();
+    let stem = text[..text.len().min(SLUG_BYTES_MAX - 8)].trim_end_matches('-');
+    (2..1_000_000)
+        .filter_map(|number| Slug::new(format!("{stem}-{number}")).ok())
+        .find(is_free)
+        .unwrap_or_else(|| random_id().into())
+}
+
+fn setting_slug(document: &Value, pointer: String, slug: Value) -> Vec<FormChange> {
+    let entry = document.pointer(pointer.trim_end_matches("/slug"));
+    let old = entry.and_then(|entry| {
+        let derived = || Some(Slug::of_name(entry["name"].as_str()?)?.to_string());
+        entry["slug"].as_str().map(str::to_owned).or_else(derived)
+    });
+    let written = matching(document, "/characters/*/slug");
+    let is_anothers = |old: &String| {
+        (written.iter()).any(|(at, other)| *at != pointer && **other == old.as_str())
+    };
+
+    match (old.filter(|old| !is_anothers(old)), slug.as_str()) {
+        (Some(old), Some(new)) => slug_change(document, pointer, &old, new),
+        _ => vec![FormChange::Set(pointer, slug)],
+    }
+}
+
+/// Sets the slug at `pointer`, and changes the character's `old` one wherever the file has it.
+pub(crate) fn slug_change(
+    document: &Value,
+    pointer: String,
+    old: &str,
+    new: &str,
+) -> Vec<FormChange> {
+    let mut changes = vec![FormChange::Set(pointer, json!(new))];
+    if old == new {
+        return changes;
+    }
+
+    let references = NAMING_KEYS
+        .iter()
+        .flat_map(|pattern| matching(document, pattern));
+    let references = references.filter(|(_, value)| **value == old);
+    changes.extend(references.map(|(pointer, _)| FormChange::Set(pointer, json!(new))));
+
+    let replies = matching(document, &format!("/facts/*/replies/{old}"));
+    let keyed = replies.into_iter().map(|(pointer, _)| pointer);
+    for pointer in keyed.chain(opinions_about(document, old)) {
+        let value = document.pointer(&pointer).cloned().unwrap_or_default();
+        let stem = pointer.strip_suffix(old).unwrap_or(&pointer);
+        changes.push(FormChange::Set(format!("{stem}{new}"), value));
+        changes.push(FormChange::Remove(pointer));
+    }
+    changes
+}
+
+/// Gives a uid of its own to each fact whose id or text would give it the one that another fact has pinned.
+pub fn uids_for_successors(document: &Value) -> Vec<FormChange> {
+    let uids = matching(document, "/facts/*/uid").into_iter();
+    let pinned: HashSet<FactId> = uids
+        .filter_map(|(_, uid)| uid.as_str()?.parse().ok())
+        .collect();
+    let world = document["world"]["name"].as_str().unwrap_or_default();
+    let is_successor = |fact: &Value| {
+        let name = fact["id"].as_str().or(fact["text"].as_str());
+        fact.get("uid").is_none()
+            && name.is_some_and(|name| pinned.contains(&id_of_fact(world, name)))
+    };
+
+    let facts = matching(document, "/facts/*").into_iter();
+    facts
+        .filter(|(_, fact)| is_successor(fact))
+        .map(|(entry, _)| FormChange::Set(format!("{entry}/uid"), json!(random_id())))
+        .collect()
+}
+
+/// Pins a saved fact before the key at `pointer` changes, from which its identity may follow.
+fn fact_pin(
+    document: &Value,
+    pointer: &str,
+    saved: &dyn Fn() -> Option<Arc<World>>,
+) -> Option<FormChange> {
+    let (entry, _) = pointer.rsplit_once('/')?;
+    let table = document.pointer(entry)?;
+    let text = table["text"]
+        .as_str()
+        .filter(|_| table.get("uid").is_none())?;
+    let world = saved()?;
+    let mut facts = world.plot.facts.all();
+    let fact = facts
+        .find(|fact| fact.text == text.trim() && fact.name.as_deref() == table["id"].as_str())?;
+    Some(FormChange::Set(format!("{entry}/uid"), json!(fact.id)))
+}
+
+/// The slug that follows from a name, if the file already refers to it.
+fn slug_in_use(document: &Value, name: &str) -> Option<String> {
+    let slug = Slug::of_name(name)?.to_string();
+    let mut references = NAMING_KEYS
+        .iter()
+        .flat_map(|pattern| matching(document, pattern));
+    let is_named = slug != name && references.any(|(_, value)| *value == slug.as_str());
+    (is_named || !opinions_about(document, &slug).is_empty()).then_some(slug)
+}
+
+/// The pointers of the answers that others give when they are asked about a character.
+fn opinions_about(document: &Value, slug: &str) -> Vec<String> {
+    ["/characters/*/answers", "/answers"]
+        .iter()
+        .flat_map(|table| matching(document, &format!("{table}/about-{slug}")))
+        .map(|(pointer, _)| pointer)
+        .collect()
+}
+
+/// Removes a character, its roles, and the bonds that the others have with it. Facts and actions that name it are left
+/// to the author, whom the check leads there: a fact that nobody knows is a change to the story.
+fn removal(
+    document: &Value,
+    pointer: String,
+    saved: &dyn Fn() -> Option<Arc<World>>,
+) -> Vec<FormChange> {
+    let character = document.pointer(&pointer).unwrap_or(&Value::Null);
+    let name = character["name"].as_str().unwrap_or_default();
+    let slug = character["slug"].as_str().map(str::to_owned);
+    let slug = slug.or_else(|| saved_slug(saved, &pointer, name));
+    let slug = slug
+        .or_else(|| Some(Slug::of_name(name)?.to_string()))
+        .unwrap_or_default();
+
+    DROPPING_KEYS
+        .iter()
+        .flat_map(|pattern| matching(document, pattern))
+        .rev()
+        .filter(|(_, listed)| *listed == name || *listed == slug.as_str())
+        .map(|(pointer, _)| pointer)
+        .chain(opinions_about(document, &slug))
+        .chain([pointer.clone()])
+        .map(FormChange::Remove)
+        .collect()
+}
+
+/// Gives a new character a name that nobody else has, and the first one's dialect and home unless it has its own.
+fn fitted(
+    document: &Value,
+    mut character: Value,
+    saved: &dyn Fn() -> Option<Arc<World>>,
+    former: &[Slug],
+) -> Value {
+    if let Some(keys) = character.as_object_mut() {
+        if let Some(Value::String(name)) = keys.get_mut("name") {
+            *name = free_name(document, name);
+            if let Some(slug) = slug_for_successor(document, name, saved, former) {
+                keys.entry("slug").or_insert(json!(slug));
+            }
+        }
+        for key in ["dialect", "place"] {
+            if let Some(usual) = document["characters"][0][key].as_str() {
+                keys.entry(key).or_insert_with(|| json!(usual));
+            }
+        }
+    }
+    character
+}
+
+fn free_name(document: &Value, name: &str) -> String {
+    let taken = matching(document, "/characters/*/name");
+    let is_free = |name: &String| taken.iter().all(|(_, other)| **other != *name);
+    let numbered = (2..taken.len() + 3).map(|number| format!("{name} {number}"));
+    let mut names = std::iter::once(name.to_owned()).chain(numbered);
+    names.find(is_free).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::load_from;
+    use std::collections::BTreeMap;
+
+    const TEXT: &str = "[world]\nname = \"w\"\n[dialects.a]\nkind = \"gibberish\"\n[dialects.b]\nkind = \"gibberish\"\n\
+        [[characters]]\nname = \"Ada\"\ndialect = \"b\"\nfriends = [\"Bo\", \"Cy\"]\nanswers = { about-bo = [\"Fine.\"] }\n\
+        [[characters]]\nname = \"Bo\"\ndialect = \"a\"\n[[characters]]\nname = \"Cy\"\ndialect = \"a\"\n";
+
+    fn load(text: &str) -> Arc<World> {
+        load_from("w.toml", text, &BTreeMap::new()).unwrap().0
+    }
+
+    fn changed(changes: Vec<FormChange>) -> Arc<World> {
+        load(&apply_with_consequences(TEXT.to_owned(), changes, &|| Some(load(TEXT)), &[]).unwrap())
+    }
+
+    fn rename(index: usize, name: &str) -> FormChange {
+        FormChange::Set(format!("/characters/{index}/name"), json!(name))
+    }
+
+    #[test]
+    fn a_saved_character_keeps_its_slug_and_its_friends_when_it_is_renamed() {
+        let world = changed(vec![rename(1, ""), rename(1, "Cy"), rename(1, "Boris")]);
+        assert_eq!(
+            (world.cast[1].name.as_str(), world.cast[1].slug.as_str()),
+            ("Boris", "bo")
+        );
+        assert_eq!(
+            world.cast[0].friends,
+            [world.cast[1].slug.clone(), world.cast[2].slug.clone()]
+        );
+    }
+
+    #[test]
+    fn a_new_character_gets_a_dialect_and_the_slug_of_its_final_name() {
+        let new = FormChange::Append("/characters".to_owned(), json!({ "name": "New" }));
+        let world = changed(vec![new, rename(3, "Dora")]);
+        assert_eq!(
+            (world.cast[3].slug.as_str(), world.cast[3].dialect.as_str()),
+            ("dora", "b")
+        );
+    }
+
+    #[test]
+    fn a_new_character_keeps_its_bonds_when_it_is_renamed() {
+        let new = FormChange::Append("/characters".to_owned(), json!({ "name": "New" }));
+        let bond = FormChange::Append("/characters/0/friends".to_owned(), json!("new"));
+        let world = changed(vec![new, bond, rename(3, "Dora")]);
+        assert_eq!(world.cast[3].name, "Dora");
+        assert!(world.cast[0].friends.contains(&world.cast[3].slug));
+    }
+
+    #[test]
+    fn a_new_character_gets_a_number_if_its_name_is_taken() {
+        let new = FormChange::Append("/characters".to_owned(), json!({ "name": "Bo" }));
+        assert_eq!(changed(vec![new]).cast[3].name, "Bo 2");
+    }
+
+    #[test]
+    fn a_mechanic_that_is_switched_off_and_on_keeps_its_lines() {
+        let text = format!("[mechanics.gossip]\nprobability = 0.5 # often\n{TEXT}");
+        let pointer = "/mechanics/gossip".to_owned();
+        let changes = vec![
+            FormChange::Remove(pointer.clone()),
+            FormChange::Set(pointer, json!({})),
+        ];
+        assert_eq!(
+            apply_with_consequences(text.clone(), changes, &|| None, &[]),
+            Ok(text)
+        );
+    }
+
+    #[test]
+    fn removing_a_character_removes_it_from_lists_of_friends() {
+        let world = changed(vec![FormChange::Remove("/characters/1".to_owned())]);
+        assert_eq!(world.cast[0].friends, [world.cast[1].slug.clone()]);
+    }
+}

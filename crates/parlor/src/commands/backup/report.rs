@@ -1,0 +1,130 @@
+//! Tells the operator what a backup holds, and what a restored server still needs.
+
+use parlor_console::output::{as_argument, say};
+use parlor_model::Slug;
+use parlor_ports::store::Store;
+use parlor_ports::world_records::WorldOutline;
+use parlor_server::backup_files::PackedFiles;
+use parlor_server::config::Settings;
+use parlor_server::process::opened_file;
+use parlor_worlds::whereabouts::{self, MissingWorld};
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+const SIGNING_KEY: &str = "signing-key.pem";
+
+pub(super) fn notes(notes: &[String]) {
+    for note in notes {
+        eprintln!("note: {note}");
+    }
+}
+
+pub(super) fn backed_up(
+    settings: &Settings,
+    packed: &PackedFiles,
+    missing: &[MissingWorld],
+) -> anyhow::Result<()> {
+    if !packed.worlds.is_empty() {
+        let names: Vec<_> = packed.worlds.iter().map(Slug::as_str).collect();
+        say(&format!(
+            "with the files of these worlds: {}",
+            names.join(", ")
+        ))?;
+    }
+
+    notes(&packed.notes);
+    for world in missing {
+        eprintln!(
+            "warning: {}. The backup has that data, but not the file: put it back or check --data-dir, and back up again",
+            world.problem()
+        );
+    }
+    eprintln!(
+        "note: the backup holds the store, with accounts and API keys, and what was made or set on the page in {}. It has \
+         neither a model's key, nor parlor.toml and .env, nor the key that signs tokens (usually {}), without which \
+         people's tokens must be renewed",
+        settings.data_dir.display(),
+        settings.data_dir.join(SIGNING_KEY).display()
+    );
+    Ok(())
+}
+
+pub(super) fn keys_left_out(data_dir: &Path) {
+    let tokens = if data_dir.join(SIGNING_KEY).exists() {
+        String::new()
+    } else {
+        format!(". Without the earlier {SIGNING_KEY}, people's tokens must be renewed")
+    };
+    eprintln!("note: a backup has no keys of models, and no parlor.toml or .env{tokens}");
+}
+
+/// Says how to start the server, and names the worlds whose files are missing. `files` holds the world files that it was
+/// started with, as they are called here.
+pub(super) async fn restored_worlds(
+    store: &dyn Store,
+    settings: &Settings,
+    outlines: &BTreeMap<Slug, WorldOutline>,
+    files: &BTreeMap<Slug, PathBuf>,
+) -> anyhow::Result<()> {
+    let data_dir = &settings.data_dir;
+    let mut starts = opened_file::read_all(data_dir);
+    let is_listed = |name: &&Slug| {
+        starts
+            .keys()
+            .any(|started| started.split(' ').any(|one| one == name.as_str()))
+    };
+    let others: Vec<_> = files
+        .keys()
+        .filter(|name| !is_listed(name))
+        .map(Slug::as_str)
+        .collect();
+    if !others.is_empty() {
+        starts.insert(others.join(" "), Vec::new());
+    }
+
+    let argument = |name: &str| {
+        let file = Slug::new(name).ok().and_then(|name| {
+            let outline = outlines.get(&name)?;
+            let found = files.get(&name).cloned();
+            let found = found.or_else(|| whereabouts::file_of(data_dir, &name, Some(outline)));
+            found.or_else(|| Some(format!("{name}.toml").into()))
+        });
+        file.map_or_else(|| name.to_owned(), |file| as_argument(&file))
+    };
+
+    // The address of a store may hold a password, so it is not repeated.
+    let store_flag = if settings.store == "sqlite" {
+        ""
+    } else {
+        " with the same --store"
+    };
+
+    if starts.len() > 1 {
+        say(
+            "the server was started in several ways, each with its own open worlds: choose one, and open others on the page",
+        )?;
+    }
+    for (started, opened) in starts {
+        let arguments: Vec<_> = started.split(' ').map(argument).collect();
+        let command = format!(
+            "parlor up {} --data-dir {}",
+            arguments.join(" "),
+            as_argument(data_dir)
+        );
+        say(&if opened.is_empty() {
+            format!("start the server{store_flag}:  {command}")
+        } else {
+            format!(
+                "start the server{store_flag}, and {} will be open again:  {command}",
+                opened.join(", ")
+            )
+        })?;
+    }
+
+    for missing in MissingWorld::all(store, data_dir).await? {
+        if !files.contains_key(&missing.name) {
+            eprintln!("warning: {}: {}", missing.problem(), missing.remedy());
+        }
+    }
+    Ok(())
+}

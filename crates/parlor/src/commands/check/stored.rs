@@ -1,0 +1,121 @@
+//! Says who would lose what if a world file ran with a store. Nothing in the store is changed.
+
+use crate::commands::store_reader::{self, CommandStore, StoreAccess};
+use anyhow::bail;
+use parlor_model::file_problem::FileProblem;
+use parlor_model::text::printable;
+use parlor_model::{Clock, SystemClock, World};
+use parlor_ports::store::Store;
+use parlor_server::config::Config;
+use parlor_server::flags::SettingsArgs;
+use parlor_server::process::resolve;
+use parlor_store_sqlite::Location;
+use parlor_worlds::identity::{
+    self, ComparedVersions, ComparisonScope, WorldIdentities, WorldPast,
+};
+use std::path::Path;
+
+/// Opens the store if it `is_required`, or if a flag names it. Only a required one must be there.
+pub(super) async fn open(
+    flags: &SettingsArgs,
+    is_required: bool,
+) -> anyhow::Result<Option<CommandStore>> {
+    if !is_required && flags.store.is_none() && flags.data_dir.is_none() {
+        return Ok(None);
+    }
+
+    let config = Config::load(flags);
+    let absence = config.as_ref().ok().and_then(absence_of_store);
+    let opened = match (config, absence) {
+        (_, Some(why)) if is_required => bail!(why),
+        (_, Some(_)) => return Ok(None),
+        (Ok(config), None) => store_reader::open(&config, StoreAccess::Read).await,
+        (Err(error), None) => Err(error),
+    };
+    match opened {
+        Err(error) if !is_required => {
+            eprintln!("note: nothing is compared with the store: {error:#}");
+            Ok(None)
+        }
+        opened => opened.map(Some),
+    }
+}
+
+/// Says why there is no store to compare with, if there is none.
+fn absence_of_store(config: &Config) -> Option<String> {
+    match resolve::sqlite(&config.settings).ok()??.location {
+        Location::File(path) if path.exists() => None,
+        Location::File(path) => Some(format!(
+            "there is no database at '{}': check --data-dir",
+            path.display()
+        )),
+        Location::Memory => Some("a store in memory has nothing to lose: set --store".to_owned()),
+    }
+}
+
+/// What a store has against a world file.
+#[derive(Default)]
+pub(super) struct StoreVerdict {
+    /// Why a server would refuse the file.
+    pub(super) refusal: Option<FileProblem>,
+    pub(super) consequences: usize,
+}
+
+/// Prints the consequences of running the world that was loaded from `file`.
+pub(super) async fn compare(
+    file: &str,
+    world: &World,
+    store: &dyn Store,
+    quotes_facts: bool,
+) -> anyhow::Result<StoreVerdict> {
+    let now = SystemClock.now();
+    let stored = store.world_outline(&world.name).await?;
+    let mut refusal = identity::mistaken_identity(store, world, stored.as_ref()).await?;
+    if let (None, Some(stored)) = (&refusal, &stored) {
+        let text = parlor_worlds::read_text(Path::new(file)).unwrap_or_default();
+        refusal = identity::revealed_secret(store, world, &text, stored).await?;
+    }
+    if let Some(why) = refusal {
+        let problem = FileProblem {
+            file: file.to_owned(),
+            line: 1,
+            column: 1,
+            message: format!("a server would refuse it, because {}", printable(why)),
+            help: None,
+        };
+        return Ok(StoreVerdict {
+            refusal: Some(problem),
+            consequences: 0,
+        });
+    }
+
+    let past = WorldPast::of(store, &world.name).await?;
+    if past.is_empty() || !Path::new(file).is_file() {
+        return Ok(StoreVerdict::default());
+    }
+    let before = match stored {
+        Some(stored) => stored,
+        None => {
+            eprintln!(
+                "{file}: note: its facts can be compared once a file of this world has run with this release"
+            );
+            identity::outline_from_talks(store, world, now).await?
+        }
+    };
+
+    let compared = ComparedVersions {
+        world,
+        identities: &WorldIdentities::as_written(world),
+        before: &before,
+        scope: ComparisonScope::WholePast,
+        quotes_facts,
+    };
+    let consequences = compared.consequences(store, now).await?;
+    for consequence in &consequences {
+        eprintln!("{file}: warning: {}", printable(consequence.to_string()));
+    }
+    Ok(StoreVerdict {
+        refusal: None,
+        consequences: consequences.len(),
+    })
+}
