@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, goTo, press, STRANGER, say } from './guest.mjs';
+import { answered, goTo, PASSWORD, press, STRANGER, say } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 const CALM = { reducedMotion: 'reduce' };
@@ -392,7 +392,7 @@ test('a copy of a bundled world is downloaded, removed and uploaded again', asyn
   await page.getByRole('alertdialog').waitFor({ state: 'detached' });
 
   await press(page, 'Remove');
-  await page.getByText('The talks in it stay stored.').waitFor();
+  await page.getByText('The talks in it stay stored, and go on').waitFor();
   await press(page, 'Remove');
   await page.getByRole('link', { name: 'Make a copy of Hogwarts' }).waitFor();
   assert.equal(await page.getByText('My School').count(), 0);
@@ -401,7 +401,35 @@ test('a copy of a bundled world is downloaded, removed and uploaded again', asyn
   await field(page, 'A world’s file').check();
   await field(page, 'Choose a file').setInputFiles({ name: 'w.zip', mimeType: 'application/zip', buffer: await readFile(await download.path()) });
   await press(page, 'Make the world');
+  await page.getByRole('dialog', { name: 'This server had a world called my-school' }).getByText('a version of that very world').waitFor();
+  await check(page, 'taken');
+  await press(page, 'Take its place');
   await page.getByRole('heading', { name: 'My School is open' }).waitFor();
+  await page.getByText('It has taken the place of \'my-school\'').waitFor();
+});
+
+test('saving says first whose talks would end, and one can say that a character is still the same', async (t) => {
+  const page = await edit(t, 'lodge');
+  const account = { username: 'lodger', password: PASSWORD };
+  await server.post('/register', account);
+  const { access_token: token } = await server.post('/login', account);
+  const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+  const chat = await fetch(`${server.url}/me/sessions`, { method: 'POST', headers, body: JSON.stringify({ world: 'lodge', character: 'bo' }) });
+  assert.equal(chat.status, 201);
+
+  const before = await fileOf('lodge');
+  await source(page).fill(before.replace('slug = "bo"', 'slug = "boris"').replace('about-bo =', 'about-boris =').replace('name = "Bo"', 'name = "Boris"'));
+  await press(page, 'Save');
+  const dialog = page.getByRole('dialog', { name: 'Before you save' });
+  await dialog.getByText('1 talk is with Bo, who is not in this version').waitFor();
+  await check(page, 'consequences');
+  assert.equal(await fileOf('lodge'), before);
+
+  await press(page, 'The new character Boris is Bo');
+  await dialog.getByText('Now nobody loses anything.').waitFor();
+  await press(page, 'Save it like this');
+  await saved(page);
+  assert.equal(await fileOf('lodge'), before.replace('name = "Bo"', 'name = "Boris"'));
 });
 
 test('a file that was broken on disk is named under Server, and opens in the editor', async (t) => {

@@ -14,6 +14,13 @@ interface Cast {
 /** The minimum interval between fetches of a cast. */
 const ASK_EVERY_MS = 5_000;
 
+/** A private character may have the slug of one of the world's. The server also finds each of them by its id. */
+function withDistinctSlugs(members: readonly Character[]): Character[] {
+  const counts = new Map<string, number>();
+  for (const { slug } of members) counts.set(slug, (counts.get(slug) ?? 0) + 1);
+  return members.map((member) => (counts.get(member.slug) === 1 ? member : { ...member, slug: member.id ?? member.slug }));
+}
+
 class Casts {
   /** Changes when pictures were replaced. It is part of their URLs, by which faces are cached. */
   edition = $state(0);
@@ -76,7 +83,7 @@ class Casts {
     this.#due.delete(world);
     let members: readonly Character[] = [];
     try {
-      members = (await ask(client.GET('/api/worlds/{world}/characters', { params: { path: { world } } }))).items;
+      members = withDistinctSlugs((await ask(client.GET('/api/worlds/{world}/characters', { params: { path: { world } } }))).items);
     } catch (error) {
       if (isPassing(error)) return this.refresh(world);
     }

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { Answer } from '../lib/api/answer.svelte';
   import { bundled } from '../lib/bundled.svelte';
+  import { casts } from '../lib/casts.svelte';
   import { type SavedFile, worldFiles } from '../lib/editor/requests';
   import { keepUnsaved } from '../lib/editor/unsaved';
   import { heading } from '../lib/heading';
@@ -20,9 +21,10 @@
   const originals = $derived([...new Map([...(worlds.all ?? []), ...bundled.all].map((world) => [world.name, world])).values()]);
 
   async function onmade(file: SavedFile): Promise<void> {
-    // A removed world may have had the same name.
+    // A removed or replaced world may have had the same name.
     keepUnsaved(file.world.name, null);
-    await worlds.changed();
+    await worlds.changed({ hasNewPictures: true });
+    casts.forget();
     made = file;
   }
 

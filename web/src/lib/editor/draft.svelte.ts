@@ -4,7 +4,7 @@
 
 import { isPassing, Refusal } from '../api/client';
 import { type Change, isIndex, keysOf, meansTheSame, type Table, withChange } from './document';
-import { type Checked, type Problem, type SavedFile, sentence, type worldFiles } from './requests';
+import { type Checked, type Consequence, type Problem, type SavedFile, sentence, type worldFiles } from './requests';
 
 /** The pause in typing after which a check is sent. */
 export const PAUSE_MS = 250;
@@ -39,6 +39,8 @@ export class Draft {
   /** Says which changes of a form could not be written into the text. */
   dropped = $state<string | null>(null);
   isSaving = $state(false);
+  /** Saving has stopped, because the operator has yet to accept what it does to people's data. */
+  awaitsConsent = $state(false);
   /** The slugs that the server has given to names. A check with problems gives none, so they are remembered. */
   slugs = $state.raw<ReadonlyMap<string, string>>(new Map());
 
@@ -85,6 +87,11 @@ export class Draft {
 
   get warnings(): readonly string[] {
     return this.#checked?.warnings ?? [];
+  }
+
+  /** What saving would do to people's talks, notebooks and saves. */
+  get consequences(): readonly Consequence[] {
+    return this.#checked?.consequences ?? [];
   }
 
   /** The first check has been answered. */
@@ -151,13 +158,16 @@ export class Draft {
     return this.#running;
   }
 
-  /** Resolves to true if the text was saved. */
-  async save(): Promise<boolean> {
+  /** Resolves to true if the text was saved. Unless it `hasConsent`, a text with consequences is not. */
+  async save(hasConsent = false): Promise<boolean> {
     if (this.isSaving || this.theirs !== null) return false;
     this.isSaving = true;
     this.saveFailure = null;
     try {
-      if (await this.settle()) return await this.#write(this.text);
+      const isChecked = await this.settle();
+      this.awaitsConsent = isChecked && !hasConsent && this.consequences.length > 0 && this.unsaved !== null;
+      if (this.awaitsConsent) return false;
+      if (isChecked) return await this.#write(this.text);
       this.saveFailure = `It was not saved. ${this.checkFailure ?? ''}`;
     } catch (error) {
       const why = hasCode(error, 'invalid_world') ? 'Correct its problems first.' : sentence(error);
@@ -200,9 +210,15 @@ export class Draft {
       this.#adopt(file);
     }
 
-    // Warnings compare the text with the running world, which has just changed.
-    const checked = await this.#server.check(this.name, text, []).catch(() => null);
-    if (checked && this.#checked?.text === text) this.#checked = { ...checked, text };
+    // The server has pinned what is new. Warnings compare the text with the running world, which has just changed.
+    const pinned = plainText(this.saved.text);
+    const checked = await this.#server.check(this.name, pinned, []).catch(() => null);
+    if (this.text !== text) return true;
+    if (checked && this.#checked?.text === text) {
+      this.#take({ ...checked, text: pinned }, 0);
+    } else {
+      this.type(pinned);
+    }
     return true;
   }
 

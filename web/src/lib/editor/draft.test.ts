@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Refusal } from '../api/client';
 import { type Change, type Table, valueAt, withChange } from './document';
 import { Draft, type DraftServer, PAUSE_MS, RETRY_MS, type Unsaved } from './draft.svelte';
-import type { SavedFile } from './requests';
+import type { Consequence, SavedFile } from './requests';
 
 const textOf = (...names: string[]): string => JSON.stringify({ characters: names.map((name) => ({ name })) });
 
@@ -19,6 +19,9 @@ class FakeServer implements DraftServer {
   file: SavedFile = { world: { name: 'w', title: 'W', own: true, running: true, problem: null, hidesSolution: false }, text: textOf('Ada', 'Bo'), version: 'v', earlier: [], notes: [] };
   checks: { text: string; changes: Change[] }[] = [];
   isSlow = false;
+  consequences: Consequence[] = [];
+  /** What saving does to a text. */
+  pin = (text: string): string => text;
   refusal: Refusal | null = null;
   #waiting: (() => void)[] = [];
 
@@ -27,14 +30,14 @@ class FakeServer implements DraftServer {
     if (this.isSlow) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     if (this.refusal) throw this.refusal;
     const document = parsed(text) && changes.reduce(withChange, parsed(text) ?? {});
-    return { text: changes.length > 0 ? JSON.stringify(document) : text, document, problems: [], warnings: [], solution: [], cast: [] };
+    return { text: changes.length > 0 ? JSON.stringify(document) : text, document, problems: [], warnings: [], consequences: this.consequences, solution: [], cast: [] };
   };
 
   read = async () => this.file;
 
   save = async (_: string, text: string, version: string) => {
     if (version !== this.file.version) throw new Refusal('changed_meanwhile', 409, 'it was changed');
-    return this.write(text);
+    return this.write(this.pin(text));
   };
 
   write(text: string): SavedFile {
@@ -219,5 +222,26 @@ describe('a conflict', () => {
     draft.type(textOf('Mine'));
     server.write(textOf('Mine'));
     expect(await draft.save()).toBe(true);
+  });
+});
+
+describe('what people have in a world', () => {
+  it('is changed only with consent', async () => {
+    const [draft, server] = await opened();
+    server.consequences = [{ message: '2 talks are with Bo', choice: null }];
+    draft.type(textOf('Ada'));
+
+    expect([await draft.save(), draft.awaitsConsent, server.file.text]).toEqual([false, true, textOf('Ada', 'Bo')]);
+    expect([await draft.save(true), draft.awaitsConsent, server.file.text]).toEqual([true, false, textOf('Ada')]);
+  });
+
+  it('is pinned by the server, whose text the editor then shows as saved', async () => {
+    const [draft, server] = await opened();
+    server.pin = (text) => text.replace('"Cy"', '"Cy","slug":"cy"');
+    draft.type(textOf('Cy'));
+    await draft.save();
+
+    expect([draft.text, draft.unsaved, draft.isPending]).toEqual([server.file.text, null, false]);
+    expect(valueAt(draft.document, '/characters/0/slug')).toBe('cy');
   });
 });

@@ -6,7 +6,7 @@ export const CARD_MIB_MAX = 32;
 export const CARDS_MAX = 100;
 /** Base64 makes them a third larger, and the request may have 64 MiB. */
 export const CARDS_MIB_MAX = 47;
-export const WORLD_MIB_MAX = 64;
+export const WORLD_MIB_MAX = 1024;
 export const PICTURE_MIB_MAX = 1;
 /** The longer side of a picture that had to be scaled down, in pixels. */
 const PICTURE_SIDE = 768;

@@ -10,14 +10,37 @@ export type SavedFile = Schemas['SavedWorldFile'];
 export type FileSummary = Schemas['WorldFileSummary'];
 export type Checked = Schemas['WorldDraft'];
 export type Problem = Schemas['WorldDraftProblem'];
+export type Consequence = Schemas['WorldDraftConsequence'];
 export type Trial = Schemas['WorldTrialRequest'];
 export type NewWorld = Schemas['NewWorldRequest'];
+export type IfTaken = 'ask' | 'replace' | 'beside';
 export type AttachmentKind = 'card' | 'lorebook' | 'picture';
 
 /** A new world was refused because of mistakes in its file. */
 export class InvalidWorld extends Refusal {
   constructor(readonly problems: readonly Problem[]) {
     super('invalid_world', 422, 'The world was not made, because its file has problems.');
+  }
+}
+
+/** The world whose name an upload has. */
+export interface TakenName {
+  name: string;
+  /** False if the server has only its data. */
+  present: boolean;
+  /** The upload is a version of that very world. */
+  same: boolean;
+  /** What is stored for it, in words. */
+  waiting: string;
+  consequences: string[];
+  /** Why it can't be replaced. */
+  obstacle: string | null;
+}
+
+/** An upload was not used yet, because the server has or had a world of its name. */
+export class NameIsTaken extends Refusal {
+  constructor(readonly taken: TakenName) {
+    super('name_taken', 409, 'The server has or had a world of this name.');
   }
 }
 
@@ -31,16 +54,24 @@ const named = (world: string) => ({ params: { path: { world } } });
 
 async function made(request: Promise<{ data?: SavedFile; error?: unknown; response: Response }>): Promise<SavedFile> {
   const answer = await request.catch(() => null);
-  const { problems } = (answer?.error ?? {}) as { problems?: Problem[] };
+  const { code, problems } = (answer?.error ?? {}) as { code?: string; problems?: Problem[] };
   if (problems) throw new InvalidWorld(problems);
+  if (code === 'name_taken') throw new NameIsTaken(answer?.error as TakenName);
   return ask(request);
+}
+
+/** A packed world, and why the page of another server would refuse it, if it would. */
+async function archive(world: string): Promise<{ file: Blob; obstacle: string | null }> {
+  const request = client.GET('/api/world-files/{world}/archive', { ...named(world), parseAs: 'blob' });
+  const file = await ask(request);
+  return { file, obstacle: (await request).response.headers.get('parlor-upload-obstacle') };
 }
 
 export const worldFiles = {
   list: () => ask(client.GET('/api/world-files')),
   schema: () => ask(client.GET('/api/world-schema')),
   create: (body: NewWorld) => made(client.POST('/api/world-files', { body })),
-  upload: (file: Blob) => made(client.POST('/api/world-uploads', fileBody(file))),
+  upload: (file: Blob, ifTaken: IfTaken) => made(client.POST('/api/world-uploads', { params: { query: { ifTaken } }, ...fileBody(file) })),
   read: (world: string) => ask(client.GET('/api/world-files/{world}', named(world))),
   check: (world: string, text: string, changes: Change[]) =>
     ask(client.POST('/api/world-files/{world}/check', { ...named(world), body: { text, changes } })),
@@ -48,7 +79,7 @@ export const worldFiles = {
   remove: (world: string) => ask(client.DELETE('/api/world-files/{world}', named(world))),
   earlier: (world: string, number: number) => ask(client.GET('/api/world-files/{world}/versions/{number}', { params: { path: { world, number } } })),
   play: (world: string, body: Trial) => ask(client.POST('/api/world-files/{world}/try', { ...named(world), body })),
-  archive: (world: string) => ask(client.GET('/api/world-files/{world}/archive', { ...named(world), parseAs: 'blob' })),
+  archive,
   /** `character` is the slug of the one whom a picture shows. */
   attach: (world: string, kind: AttachmentKind, file: Blob, character?: string) =>
     ask(client.POST('/api/world-files/{world}/files', { params: { path: { world }, query: character ? { kind, character } : { kind } }, ...fileBody(file) })),

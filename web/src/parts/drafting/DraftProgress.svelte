@@ -123,6 +123,7 @@
   </div>
 
   <p class="editor-lead">Redoing a part also redoes those that build on it. A locked part stays, and so do those that it builds on.</p>
+  <p class="editor-lead">If people have played, their talks go on. They will see the new names, and their notes will have the new words, secrets included.</p>
   <ol aria-label="Parts">
     {#each draft.parts as part (part.name)}
       <DraftPart {part} isCurrent={part === current} isHeld={isRunning} onredo={() => run([part.name])} onlock={(isLocked) => attempt(drafts.lock(name, part.name, isLocked))} />

@@ -18,7 +18,7 @@
     <Field pointer="{at}/text" label="Fact" kind="text" isRequired />
     <Names pointer="{at}/known_by" label="Known by" options={forms.audiences} everybody="Everybody knows it" hint="Who knows it from the start. If the list is empty, nobody does." />
     <Switch pointer="{at}/secret" label="It is a secret" hint="Without a condition, a script never tells it, but a language model can be talked into it." />
-    <Field pointer="{at}/id" label="Id" />
+    <Field pointer="{at}/id" label="Id" hint="A name by which other facts and your game refer to it. Players keep the fact when it changes." />
 
     <Condition pointer="{at}/tell_if" title="When the secret may be told" />
     <Fold title="How it is told" pointers={['says', 'asked_by', 'covers'].map((key) => `${at}/${key}`)}>

@@ -1,18 +1,20 @@
 <script lang="ts">
   import type { Draft } from '../../lib/editor/draft.svelte';
   import { download } from '../../lib/editor/files';
-  import { worldFiles } from '../../lib/editor/requests';
+  import { sentence, worldFiles } from '../../lib/editor/requests';
   import { keepUnsaved } from '../../lib/editor/unsaved';
   import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
   import { worlds } from '../../lib/worlds.svelte';
   import Confirm from '../Confirm.svelte';
+  import Sheet from '../Sheet.svelte';
   import VersionsSheet from './VersionsSheet.svelte';
 
   // What is done with the file as a whole, apart from saving it.
   let { draft, save }: { draft: Draft; save: () => void } = $props();
 
   let open = $state<'versions' | 'download' | 'discard' | 'remove' | null>(null);
+  let obstacle = $state<string | null>(null);
   const world = $derived(draft.saved.world);
 
   const onclose = (): void => {
@@ -23,6 +25,12 @@
     onclose();
     draft.replace(text);
     save();
+  }
+
+  async function downloadWorld(): Promise<void> {
+    const packed = await worldFiles.archive(world.name);
+    download(packed.file, `${world.name}.world.zip`);
+    obstacle = packed.obstacle;
   }
 
   async function remove(): Promise<void> {
@@ -50,7 +58,7 @@
     text="The file holds the saved version with its cards and pictures, and can be uploaded on another server.{draft.unsaved ? ' Your unsaved changes are not in it.' : ''}"
     verb="Download"
     isHarmless
-    drop={async () => download(await worldFiles.archive(world.name), `${world.name}.world.zip`)}
+    drop={downloadWorld}
     {onclose}
   />
 {:else if open === 'discard'}
@@ -58,11 +66,13 @@
 {:else if open === 'remove'}
   <Confirm
     title="Remove {world.title}?"
-    text="It is closed, and its files are moved aside in the server’s data directory. The talks in it stay stored."
+    text="It is closed, and its files are moved aside in the server’s data directory. The talks in it stay stored, and go on if you upload the world again."
     verb="Remove"
     drop={remove}
     {onclose}
   />
+{:else if obstacle}
+  <Sheet title="It is downloaded" about="It can’t be uploaded as it is." onclose={() => (obstacle = null)}><p>{sentence(obstacle)}</p></Sheet>
 {/if}
 
 <style>

@@ -7,6 +7,7 @@
   import { worlds } from '../../lib/worlds.svelte';
   import DraftNote from '../drafting/DraftNote.svelte';
   import ConflictSheet from './ConflictSheet.svelte';
+  import ConsequencesSheet from './ConsequencesSheet.svelte';
   import FileTools from './FileTools.svelte';
   import TrialSheet from './TrialSheet.svelte';
 
@@ -74,6 +75,8 @@
   <TrialSheet onclose={() => (open = null)} />
 {:else if open === 'conflict' && draft.theirs}
   <ConflictSheet own={draft.text} theirs={draft.theirs.text} onoverwrite={() => save(draft.overwrite())} ondiscard={discard} onclose={() => (open = null)} />
+{:else if draft.awaitsConsent}
+  <ConsequencesSheet {draft} onsave={() => save(draft.save(true))} onclose={() => (draft.awaitsConsent = false)} />
 {/if}
 
 <style>

@@ -3,13 +3,14 @@
   import { drafts } from '../../lib/editor/drafting';
   import { base64Of, CARD_MIB_MAX, CARD_TYPES, CARDS_MAX, CARDS_MIB_MAX, checkCards, checkSize, WORLD_MIB_MAX } from '../../lib/editor/files';
   import { draftPath } from '../../lib/editor/paths';
-  import { InvalidWorld, type Problem, type SavedFile, sentence, worldFiles } from '../../lib/editor/requests';
+  import { type IfTaken, InvalidWorld, NameIsTaken, type Problem, type SavedFile, sentence, type TakenName, worldFiles } from '../../lib/editor/requests';
   import { WishEntry } from '../../lib/editor/wish.svelte';
   import { router } from '../../lib/router.svelte';
   import WishEstimate from '../drafting/WishEstimate.svelte';
   import WishFields from '../drafting/WishFields.svelte';
   import Chips from './Chips.svelte';
   import FileButton from './FileButton.svelte';
+  import TakenNameSheet from './TakenNameSheet.svelte';
 
   interface Props {
     /** The worlds that can be copied. */
@@ -26,7 +27,7 @@
     { value: 'template', label: 'The template', about: 'Two characters who talk to each other, and with you.' },
     { value: 'chat', label: 'The chat template', about: 'One character whom people talk with.' },
     { value: 'copy', label: 'A copy of a world', about: 'Its cast, places and rules, without what was said there.' },
-    { value: 'upload', label: 'A world’s file', about: 'One that was downloaded from a Parlor server. It brings its own title.' },
+    { value: 'upload', label: 'A world’s file', about: 'One that was downloaded from a Parlor server. It can replace the world of its name, or be added beside it.' },
   ] as const;
 
   const entry = new WishEntry();
@@ -38,6 +39,7 @@
   let isBusy = $state(false);
   let failure = $state<string | null>(null);
   let problems = $state.raw<readonly Problem[]>([]);
+  let taken = $state.raw<TakenName | null>(null);
 
   $effect(() => entry.keep());
   // A refusal gives way to the estimate as soon as the wish changes.
@@ -84,10 +86,10 @@
     router.go(draftPath(name, true));
   }
 
-  async function send(from: Exclude<typeof start, 'draft'>): Promise<SavedFile> {
+  async function send(from: Exclude<typeof start, 'draft'>, ifTaken: IfTaken): Promise<SavedFile> {
     if (from === 'upload') {
       if (upload === null) throw new Error('Choose a file first.');
-      return worldFiles.upload(upload);
+      return worldFiles.upload(upload, ifTaken);
     }
     if (from !== 'cards') return worldFiles.create({ title, from, original: from === 'copy' ? original : null });
 
@@ -96,17 +98,23 @@
     return worldFiles.create({ title, from: 'cards', cards: encoded });
   }
 
-  async function make(event: SubmitEvent): Promise<void> {
+  function onsubmit(event: SubmitEvent): void {
     event.preventDefault();
+    void make('ask');
+  }
+
+  async function make(ifTaken: IfTaken): Promise<void> {
     if (isBusy) return;
+    taken = null;
     isBusy = true;
     failure = null;
     problems = [];
     try {
       if (start === 'draft') await beginDraft();
-      else await onmade(await send(start));
+      else await onmade(await send(start, ifTaken));
     } catch (error) {
-      failure = sentence(error);
+      if (error instanceof NameIsTaken) taken = error.taken;
+      else failure = sentence(error);
       if (error instanceof InvalidWorld) problems = error.problems;
     }
     isBusy = false;
@@ -115,7 +123,7 @@
 
 <svelte:window {ondrop} ondragover={(event) => event.dataTransfer?.types.includes('Files') && event.preventDefault()} />
 
-<form class="editor-stack" onsubmit={make}>
+<form class="editor-stack" {onsubmit}>
   <div>
     <label class="label" for="world-title">Title</label>
     {#if start === 'upload' || start === 'draft'}
@@ -168,6 +176,8 @@
     <button type="submit" class="button primary" aria-busy={isBusy}>{isBusy ? 'One moment …' : start === 'draft' ? 'Draft the world' : 'Make the world'}</button>
   </div>
 </form>
+
+{#if taken}<TakenNameSheet {taken} onchoose={make} onclose={() => (taken = null)} />{/if}
 
 <style>
   .starts {

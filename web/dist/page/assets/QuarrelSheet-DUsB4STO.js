@@ -1,1 +1,0 @@
-import"./index-C7Nmaq7D.js";import{t as e}from"./Sheet-Cmb6RVpm.js";import{t}from"./QuarrelList-D0iCLN18.js";function n(n,r){e(n,{title:`Who is cross with whom`,about:`An insult is remembered until one of the two apologises.`,get onclose(){return r.onclose},children:(e,n)=>{t(e,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};
