@@ -183,9 +183,10 @@ fn characters(app: &AppState) -> Router {
 /// The chat routes: served here, proxied, or refused.
 fn chat_endpoint(app: &AppState) -> Router {
     let is_served = app.chat_endpoint
+        && app.chat.is_some()
         && app.store.keeps_lines()
         && app.worlds.all().iter().any(|world| has_talks(world));
-    let Some(chat) = app.chat.as_ref().filter(|_| is_served) else {
+    if !is_served {
         let routes = routes::chat_talk();
         return match app.upstreams.chat.clone() {
             Some(proxy) => {
@@ -193,14 +194,11 @@ fn chat_endpoint(app: &AppState) -> Router {
             }
             None => elsewhere::refused(routes, app.clone()),
         };
-    };
+    }
     let endpoint = ChatEndpoint {
-        memory: app.memory.clone(),
-        worlds: app.worlds.clone(),
-        chat: chat.clone(),
+        talks: app.talks.clone(),
         auth: app.auth.clone(),
         clock: app.clock.clone(),
-        ids: app.ids.clone(),
         limits: app.limits.chat,
         text_bytes_max: app.limits.text_bytes_max,
         shutdown: app.shutdown.clone(),

@@ -6,7 +6,6 @@ use crate::limits::RequestLimits;
 use crate::operator::Ops;
 use crate::proxy::HttpProxy;
 use crate::ws::proxy::WebSocketProxy;
-use parlor_memory::MemoryParts;
 use parlor_model::Clock;
 use parlor_ports::bots::BotApi;
 use parlor_ports::bundled_worlds::BundledWorlds;
@@ -17,11 +16,12 @@ use parlor_ports::completion::CharacterCompletion;
 use parlor_ports::director::Director;
 use parlor_ports::model_connector::ModelConnector;
 use parlor_ports::quota::RequestQuota;
-use parlor_ports::rooms::RoomApi;
 use parlor_ports::store::Store;
 use parlor_ports::world_editor::WorldEditor;
 use parlor_ports::worlds::Worlds;
 use parlor_talks::Talks;
+use parlor_talks::rooms::RoomService;
+use parlor_talks::talk::parts::TalkParts;
 use prometheus_client::registry::Registry;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
@@ -91,9 +91,9 @@ pub struct GatewayOptions {
     /// Whether this gateway serves the chat endpoint itself.
     pub chat_endpoint: bool,
     /// Rooms of several people and characters; `None` in a role that serves none.
-    pub rooms: Option<Arc<dyn RoomApi>>,
-    /// What characters remember of people.
-    pub memory: Arc<MemoryParts>,
+    pub rooms: Option<RoomService>,
+    /// What all talks of this process share.
+    pub talk_parts: Arc<TalkParts>,
     pub upstreams: Upstreams,
     /// The API for bots that run elsewhere.
     pub bots: Arc<dyn BotApi>,
@@ -104,13 +104,12 @@ pub struct GatewayOptions {
 impl GatewayOptions {
     /// The service for talks on these ports.
     pub fn talks(&self) -> Talks {
-        Talks {
-            store: self.store.clone(),
-            worlds: self.worlds.clone(),
-            memory: self.memory.clone(),
-            chats: self.chat.clone(),
-            rooms: self.rooms.clone(),
-            ids: self.ids.clone(),
-        }
+        Talks::new(
+            self.store.clone(),
+            self.worlds.clone(),
+            self.talk_parts.clone(),
+            self.ids.clone(),
+        )
+        .serving(self.chat.clone(), self.rooms.clone())
     }
 }

@@ -1,39 +1,19 @@
-//! The port through which people talk with characters: a person joins a session, says lines, and receives its
-//! updates, whoever caused them and in whichever process.
+//! How a person joins a chat and receives its updates, whoever caused them and in whichever process.
 
 use crate::cache::SessionHolder;
 use crate::dialect::SummaryCost;
 use crate::error::PortResult;
-use crate::talk::command::{TalkCommand, TalkOutcome};
-use crate::talk::connection::{TalkConnection, TalkSlot};
+use crate::talk::connection::TalkConnection;
 use crate::talk::error::TalkError;
+use crate::talk::port::TalkPort;
 use crate::talk::turn::TurnNews;
+use crate::talk::visitor::Visitor;
 use async_trait::async_trait;
-use parlor_model::room::RoomLine;
 use parlor_model::room::TalkSetup;
-use parlor_model::transcript::ChatTranscript;
-use parlor_model::{AnswerState, Character, ConversationId, MessageId, Session, SessionLine, Slug};
+use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, Slug};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use uuid::Uuid;
-
-/// A person who wants to join.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Visitor {
-    /// Id of the account.
-    pub account: Uuid,
-    /// Their sign-in name. Stored with their data; never revealed to a character.
-    pub username: String,
-    /// What the character may call them; `None` if they chose no name.
-    pub name: Option<String>,
-}
-
-impl Visitor {
-    /// True if they were a guest when they joined; they may have signed up since.
-    pub fn is_guest(&self) -> bool {
-        parlor_model::account::is_guest(&self.username)
-    }
-}
 
 /// Which session somebody wants to join.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -96,38 +76,11 @@ pub struct ImportCost {
     pub story: SummaryCost,
 }
 
-/// Where people talk with characters.
+/// What chats need beyond [`TalkPort`]. Every process that takes lines has it, so it also counts them.
 #[async_trait]
-pub trait Chat: Send + Sync {
+pub trait Chat: TalkPort {
     /// Joins a session, which is active from then on.
     async fn join(&self, join: JoinRequest) -> Result<JoinResult, TalkError>;
-
-    /// Says a line. When this returns, the line is on disk and will be answered, and everybody in the session is
-    /// notified. Repeating an `id` refers to the same line. With `actions`, its answer may take only those.
-    ///
-    /// # Errors
-    /// [`TalkError`]; after a retryable port error the line may have been said, so retry with the same id.
-    async fn say(
-        &self,
-        slot: TalkSlot,
-        visitor: &Visitor,
-        id: MessageId,
-        text: String,
-        actions: Option<Vec<String>>,
-    ) -> Result<SessionLine, TalkError>;
-
-    /// Adds a [`RoomLine::narration`], unless the session has a line with its id.
-    async fn narrate(&self, session: ConversationId, line: RoomLine) -> Result<(), TalkError>;
-
-    /// Carries out a command and notifies everybody in the session. Any task for the character is on disk when this
-    /// returns. `id` must be new, and becomes the id of whatever the command creates.
-    async fn command(
-        &self,
-        visitor: &Visitor,
-        session: ConversationId,
-        id: Uuid,
-        command: TalkCommand,
-    ) -> Result<TalkOutcome, TalkError>;
 
     /// Counts a line that somebody says outside of any session.
     ///
@@ -141,26 +94,8 @@ pub trait Chat: Send + Sync {
     /// [`TalkError::TooFast`].
     async fn count_import(&self, account: Uuid, bytes: u64) -> Result<(), TalkError>;
 
-    /// Estimates the summaries of a chat that is imported for `partner`. They cost nothing if no model speaks for it.
-    async fn import_cost(
-        &self,
-        world: &Slug,
-        partner: &Arc<Character>,
-        transcript: &ChatTranscript,
-    ) -> ImportCost;
-
-    /// Leaves. The session is closed when nobody else is in it.
-    async fn leave(&self, slot: TalkSlot);
-
-    /// Leaves temporarily, such as between two requests: the session is closed when its lease ends.
-    async fn step_out(&self, slot: TalkSlot);
-
     /// Picks up characters that were just created elsewhere.
     async fn look_for_newcomers(&self);
-
-    /// Deletes one of the account's sessions with all its lines, and disconnects anybody in it. Returns false if the
-    /// account has no such session.
-    async fn delete(&self, account: Uuid, session: ConversationId) -> PortResult<bool>;
 
     /// Disconnects anybody in a session that has become a room.
     async fn disconnect_all(&self, session: ConversationId);

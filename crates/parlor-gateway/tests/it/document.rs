@@ -508,6 +508,8 @@ async fn every_operation_answers_as_documented() {
             // No world here has chat.
             || ["/characters/id/", "/memories/", "/check-ins/"].iter().any(|part| operation.path.contains(part))
             || good.text.contains("no_talks_here")
+            // No character has a dialect here, so none has a prompt.
+            || (operation.path.ends_with("/prompt") && good.text.contains("unknown_character"))
             // No fact, save or persona has that name, no world here is a mystery, and Marla is no game's backend.
             || ["unknown_fact", "unknown_save", "unknown_persona", "no_mystery", "not_a_backend"].iter().any(|code| good.text.contains(code))
             // Fault injection is not enabled.

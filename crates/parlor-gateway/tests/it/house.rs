@@ -15,7 +15,6 @@ use parlor_gateway::auth::{Proxies, SigningKey};
 use parlor_gateway::{
     Auth, AuthMode, AuthService, Gateway, GatewayOptions, Ids, Ops, RequestLimits, Upstreams,
 };
-use parlor_memory::MemoryParts;
 use parlor_model::world::{
     Access, ExchangeKind, InboxKind, Llm, Memory, Pace, Routing, Template, Topology, Trigger,
 };
@@ -37,6 +36,7 @@ use parlor_ports::talk::error::TalkError;
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::ProcessRuntime;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
+use parlor_talks::talk::parts::TalkParts;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -391,7 +391,7 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
         sign_in: AuthMode::Here(auth_service(&house, Arc::new(ManualClock::new(noon())))),
         allowed_hosts: vec!["parlor.example".to_owned()],
         allowed_origins: vec!["https://chat.example".to_owned()],
-        memory: memory_of(&house),
+        talk_parts: talk_parts(&house),
         chat: None,
         chat_endpoint: true,
         rooms: None,
@@ -488,11 +488,11 @@ pub(crate) async fn post(app: &Router, path: &str, body: &str) -> Answer {
 }
 
 /// The memory of a process in which no character answers.
-pub(crate) fn memory_of(house: &Arc<House>) -> Arc<MemoryParts> {
+pub(crate) fn talk_parts(house: &Arc<House>) -> Arc<TalkParts> {
     let process = ProcessRuntime::new(
         Vec::new(),
         house.clone(),
         Arc::new(ManualClock::new(noon())),
     );
-    Arc::new(MemoryParts::new(Arc::new(process)))
+    TalkParts::new(Arc::new(process))
 }

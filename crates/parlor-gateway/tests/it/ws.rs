@@ -1,7 +1,7 @@
 //! Chat connections: when and how they end. Behind the endpoint is a fake chat service with room for one
 //! person.
 
-use crate::house::{House, counting_ids, house, memory_of, noon, world};
+use crate::house::{House, counting_ids, house, noon, talk_parts, world};
 use async_trait::async_trait;
 use futures::{SinkExt, StreamExt};
 use parking_lot::Mutex;
@@ -11,20 +11,24 @@ use parlor_gateway::{
     serve,
 };
 use parlor_model::account::{Account, AccountRole, Username};
+use parlor_model::plot::CastCircle;
 use parlor_model::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine, TalkOptions};
-use parlor_model::transcript::ChatTranscript;
 use parlor_model::world::Access;
 use parlor_model::{
-    AccountId, Character, ConversationId, ConversationStatus, ManualClock, MessageId, Session,
-    SessionLine, Slug, SpeakerRole,
+    AccountId, ConversationId, ConversationStatus, ManualClock, MessageId, Session, SessionLine,
+    SpeakerRole,
 };
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{AccountStore, PasswordHash};
-use parlor_ports::chat::{Chat, ImportCost, JoinRequest, JoinResult, SessionChoice, Visitor};
+use parlor_ports::chat::{Chat, JoinRequest, JoinResult, SessionChoice};
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot, TalkUpdate};
 use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::line::SentRoomLine;
+use parlor_ports::talk::port::TalkPort;
+use parlor_ports::talk::visitor::Visitor;
 use parlor_ports::worlds::Worlds;
+use parlor_talks::Talks;
 use serde_json::Value;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -95,26 +99,46 @@ impl Chat for FakeChat {
         })
     }
 
+    async fn count_import(&self, _: Uuid, _: u64) -> Result<(), TalkError> {
+        Ok(())
+    }
+
+    async fn count_line(&self, _: Uuid) -> Result<(), TalkError> {
+        Ok(())
+    }
+
+    async fn look_for_newcomers(&self) {}
+
+    async fn disconnect_all(&self, _: ConversationId) {}
+
+    async fn delete_all(&self, _: Uuid) -> PortResult<u32> {
+        Ok(0)
+    }
+}
+
+#[async_trait]
+impl TalkPort for FakeChat {
     async fn say(
         &self,
         _: TalkSlot,
         _: &Visitor,
-        id: MessageId,
-        text: String,
-        _: Option<Vec<String>>,
-    ) -> Result<SessionLine, TalkError> {
-        Ok(said(id, text))
+        line: SentRoomLine,
+    ) -> Result<Option<NamedRoomLine>, TalkError> {
+        Ok(Some(named(said(line.id, line.text))))
     }
 
-    async fn narrate(&self, _: ConversationId, _: RoomLine) -> Result<(), TalkError> {
+    async fn narrate(
+        &self,
+        _: ConversationId,
+        _: RoomLine,
+        _: &CastCircle,
+    ) -> Result<(), TalkError> {
         Ok(())
     }
 
     async fn leave(&self, _: TalkSlot) {
         self.left.fetch_add(1, Ordering::SeqCst);
     }
-
-    async fn step_out(&self, _: TalkSlot) {}
 
     async fn command(
         &self,
@@ -126,28 +150,14 @@ impl Chat for FakeChat {
         Err(TalkError::Impossible("the fake chat has no commands"))
     }
 
-    async fn count_import(&self, _: Uuid, _: u64) -> Result<(), TalkError> {
+    async fn step_out(&self, _: TalkSlot) {}
+
+    async fn delete(&self, _: Uuid, talk: ConversationId) -> Result<(), TalkError> {
+        Err(TalkError::UnknownSession(talk))
+    }
+
+    async fn confirm(&self, _: TalkSlot) -> Result<(), TalkError> {
         Ok(())
-    }
-
-    async fn import_cost(&self, _: &Slug, _: &Arc<Character>, _: &ChatTranscript) -> ImportCost {
-        ImportCost::default()
-    }
-
-    async fn count_line(&self, _: Uuid) -> Result<(), TalkError> {
-        Ok(())
-    }
-
-    async fn look_for_newcomers(&self) {}
-
-    async fn delete(&self, _: Uuid, _: ConversationId) -> PortResult<bool> {
-        Ok(false)
-    }
-
-    async fn disconnect_all(&self, _: ConversationId) {}
-
-    async fn delete_all(&self, _: Uuid) -> PortResult<u32> {
-        Ok(0)
     }
 }
 
@@ -165,12 +175,16 @@ fn said(id: MessageId, text: String) -> SessionLine {
 }
 
 fn told(line: SessionLine) -> TalkUpdate {
-    TalkUpdate::line(NamedRoomLine {
+    TalkUpdate::line(named(line))
+}
+
+fn named(line: SessionLine) -> NamedRoomLine {
+    NamedRoomLine {
         line: RoomLine::of_chat(line, TOM),
         from: "Tony".into(),
         to: Vec::new(),
         audience: Vec::new(),
-    })
+    }
 }
 
 type Socket = WebSocketStream<MaybeTlsStream<TcpStream>>;
@@ -248,12 +262,15 @@ fn listener(house: &Arc<House>, chat: Arc<FakeChat>, limits: ChatLimits) -> Role
         trigger: None,
         sign_in: None,
         chat_endpoint: Some(ChatEndpoint {
-            worlds: for_people(),
-            chat,
-            memory: memory_of(house),
+            talks: Talks::new(
+                house.clone(),
+                for_people(),
+                talk_parts(house),
+                counting_ids(),
+            )
+            .serving(Some(chat), None),
             auth: Auth::new(house.clone(), clock.clone()),
             clock,
-            ids: counting_ids(),
             limits,
             text_bytes_max: 100,
             shutdown: CancellationToken::new(),

@@ -50,7 +50,7 @@ pub enum TalkUpdate {
     Presence(Arc<Room>),
     /// Earlier lines, names or the title have changed in ways that are not reported individually.
     Outdated,
-    /// The room had assumed that this connection was lost. No line follows until [`crate::rooms::RoomApi::confirm`] is
+    /// The room had assumed that this connection was lost. No line follows until [`crate::talk::port::TalkPort::confirm`] is
     /// called.
     Withheld,
     /// The talk or the person's seat is gone; no more updates follow.

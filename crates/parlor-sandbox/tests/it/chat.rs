@@ -12,11 +12,14 @@ use parlor_model::{
 use parlor_ports::accounts::PasswordHash;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::{Cache, SessionHolder};
-use parlor_ports::chat::{Chat, JoinRequest, JoinResult, SessionChoice, Visitor};
+use parlor_ports::chat::{Chat, JoinRequest, JoinResult, SessionChoice};
 use parlor_ports::dialect::Dialect;
 use parlor_ports::store::{Store, StoreAdmin};
 use parlor_ports::talk::connection::TalkUpdate;
 use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::line::SentRoomLine;
+use parlor_ports::talk::port::TalkPort;
+use parlor_ports::talk::visitor::Visitor;
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::runtime;
 use parlor_server::process::steps::StepParts;
@@ -206,11 +209,9 @@ async fn say(
     n: u128,
     text: &str,
 ) -> Result<SessionLine, TalkError> {
-    let ann = ann();
-    let said = server
-        .room
-        .say(tab.connection.slot, &ann, line(n), text.to_owned(), None);
-    said.await
+    let sent = SentRoomLine::aloud(line(n), text);
+    let said = server.room.say(tab.connection.slot, &ann(), sent).await?;
+    Ok(said.unwrap().line.into())
 }
 
 /// The next line that somebody is told.
@@ -342,7 +343,7 @@ async fn a_session_refuses_other_people_too_many_lines_and_use_after_deletion() 
     let too_fast = say(&server, &tab, 3, "hi").await;
     assert!(matches!(too_fast, Err(TalkError::TooFast(_))));
 
-    assert_eq!(server.room.delete(ann().account, session()).await, Ok(true));
+    assert_eq!(server.room.delete(ann().account, session()).await, Ok(()));
     loop {
         let told = tokio::time::timeout(PATIENCE, tab.connection.updates.recv()).await;
         if told.expect("the seat should have ended") == Some(TalkUpdate::Gone) {

@@ -4,7 +4,7 @@ use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, Room, SeatNumber};
 use parlor_model::shown_help::ShownHelp;
 use parlor_model::{CrisisHelp, Name};
-use parlor_ports::chat::Visitor;
+use parlor_ports::talk::visitor::Visitor;
 use parlor_ports::worlds::Worlds;
 use std::sync::Arc;
 use std::time::SystemTime;

@@ -5,7 +5,7 @@ use parlor_gateway::webhooks::WebhookSender;
 use parlor_model::World;
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{Chat, Courier};
-use parlor_ports::rooms::RoomApi;
+use parlor_ports::talk::port::TalkPort;
 use parlor_runtime::ids::random_id;
 use parlor_talks::Talks;
 use parlor_talks::chat::{
@@ -63,7 +63,7 @@ impl Server {
     }
 
     /// Starts the service of rooms, and the check-ins, which go to rooms and to chats.
-    pub(super) fn start_rooms(&self, chats: ChatParts) -> Arc<dyn RoomApi> {
+    pub(super) fn start_rooms(&self, chats: ChatParts) -> RoomService {
         let cache = self.parts.cache.clone();
         let options = self.chat_options();
         let connections = self.parts.connections.clone();
@@ -85,7 +85,7 @@ impl Server {
             };
             self.lifecycle.helper(check_ins.run(self.shutdown()));
         }
-        Arc::new(rooms)
+        rooms
     }
 
     fn chat_options(&self) -> ChatOptions {
@@ -120,14 +120,7 @@ impl Server {
 
     /// Starts the task that sends the events of talks to webhooks.
     pub(crate) fn start_webhooks(&self) {
-        let talks = Talks {
-            store: self.parts.store.clone(),
-            worlds: self.parts.runner.worlds().clone(),
-            memory: self.parts.talks.memory.clone(),
-            chats: None,
-            rooms: None,
-            ids: Arc::new(random_id),
-        };
+        let talks = Talks::of_process(self.parts.talks.clone());
         let sender = WebhookSender {
             talks,
             clock: self.parts.clock.clone(),

@@ -105,7 +105,7 @@ impl Server {
 
         Ok(GatewayOptions {
             worlds: parts.runner.worlds().clone(),
-            memory: parts.talks.memory.clone(),
+            talk_parts: parts.talks.clone(),
             bundled_worlds: None,
             world_editor: None,
             companion_sampler: Some(Arc::new(TemplateSampler::default())),

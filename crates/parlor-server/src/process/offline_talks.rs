@@ -9,6 +9,7 @@ use parlor_ports::store::Store;
 use parlor_runtime::ProcessRuntime;
 use parlor_runtime::ids::random_id;
 use parlor_talks::Talks;
+use parlor_talks::talk::parts::TalkParts;
 use parlor_worlds::own::OwnWorlds;
 use parlor_worlds::starters;
 use std::collections::BTreeSet;
@@ -28,14 +29,7 @@ pub async fn for_deleting(
         store.clone(),
         Arc::new(SystemClock),
     ));
-    let talks = Talks {
-        store: store.clone(),
-        worlds: process.worlds().clone(),
-        memory: Arc::new(MemoryParts::new(process.clone())),
-        chats: None,
-        rooms: None,
-        ids: Arc::new(random_id),
-    };
+    let talks = Talks::of_process(TalkParts::new(process.clone()));
     let rooms = talks.rooms_ever_joined(person).await?;
     let names: BTreeSet<_> = rooms.into_iter().map(|room| room.world).collect();
 

@@ -12,7 +12,7 @@ use clap::ValueEnum;
 use parlor_gateway::{
     ChatEndpoint, ChatLimits, GrpcCourier, RoleListener, role_router, serve_deliveries,
 };
-use parlor_runtime::ids::random_id;
+use parlor_talks::Talks;
 use parlor_talks::chat::ChatParts;
 use parlor_workers::worker::cast::CastFilter;
 use std::sync::Arc;
@@ -208,12 +208,10 @@ async fn deliveries(settings: &Settings) -> anyhow::Result<(TcpListener, String)
 /// Starts the service of a `chat-ws`.
 fn start_chat_ws(server: &Server, chat: ChatParts) -> anyhow::Result<ChatEndpoint> {
     Ok(ChatEndpoint {
-        worlds: server.parts.runner.worlds().clone(),
-        chat: server.start_chat(chat),
-        memory: server.parts.talks.memory.clone(),
+        talks: Talks::of_process(server.parts.talks.clone())
+            .serving(Some(server.start_chat(chat)), None),
         auth: server.auth()?,
         clock: server.parts.clock.clone(),
-        ids: Arc::new(random_id),
         limits: ChatLimits::default(),
         text_bytes_max: server.parts.settings.limits.message_bytes,
         shutdown: server.shutdown(),

@@ -2,6 +2,7 @@
 
 mod commands;
 mod destination;
+mod port;
 
 use self::destination::ChatDestination;
 use super::events::AnswerRequest;
@@ -25,13 +26,14 @@ use parlor_model::{
 };
 use parlor_ports::PortResult;
 use parlor_ports::chat::{
-    Chat, ImportCost, JoinRequest, JoinResult, SessionChoice, SessionNotice, SessionPush, Visitor,
+    Chat, ImportCost, JoinRequest, JoinResult, SessionChoice, SessionNotice, SessionPush,
 };
 use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkSlot;
 use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::visitor::Visitor;
 use parlor_runtime::lease::{HeldLease, LeaseRenewal, LeaseTerm};
 use parlor_workers::step::root_span::RootSpan;
 use std::collections::HashSet;
@@ -299,101 +301,6 @@ impl Chat for ChatService {
         Ok(joined)
     }
 
-    async fn say(
-        &self,
-        slot: TalkSlot,
-        visitor: &Visitor,
-        id: MessageId,
-        text: String,
-        actions: Option<Vec<String>>,
-    ) -> Result<SessionLine, TalkError> {
-        let unknown = || TalkError::UnknownSession(slot.talk);
-        let session = self.parts.hub.session(slot).ok_or_else(unknown)?;
-        let world = self
-            .parts
-            .runner
-            .worlds()
-            .get(&session.world)
-            .ok_or_else(unknown)?;
-        let request = answer_request(&world, &session, visitor).ok_or(TalkError::CharacterLeft)?;
-
-        let offered = OfferedLine {
-            world: &world,
-            slot,
-            cast: world
-                .character(&session.character)
-                .map(std::slice::from_ref)
-                .unwrap_or_default(),
-            is_story: None,
-            id,
-            text,
-            actions,
-        };
-        let destination = ChatDestination {
-            service: self,
-            session: &session,
-            visitor,
-            request,
-        };
-        let receipt = accept_line(&self.parts.talks, &self.quota, &destination, offered).await?;
-        Ok(receipt.line.into())
-    }
-
-    async fn narrate(&self, session: ConversationId, line: RoomLine) -> Result<(), TalkError> {
-        let line = NewLine {
-            session,
-            id: line.id,
-            in_story: None,
-            role: line.role,
-            text: line.text,
-            fallback: false,
-            is_cut_off: false,
-            at: line.at,
-            care: None,
-            plot: line.changes.plot,
-            title: None,
-            event: None,
-        };
-        self.writer
-            .write(line)
-            .await?
-            .line()
-            .map(drop)
-            .ok_or(TalkError::UnknownSession(session))
-    }
-
-    async fn leave(&self, slot: TalkSlot) {
-        if !self.parts.hub.leave(slot) {
-            return;
-        }
-        let others = self.parts.cache.release(&self.parts.here, slot.talk);
-        // If the other holders are unknown, the session ends when its lease expires.
-        if others.await == Ok(0) {
-            let now = self.parts.runner.clock().now();
-            if let Err(error) = self.store().close_session(slot.talk, now).await {
-                tracing::debug!(%error, "a session could not be closed; its lease ends it");
-            }
-        }
-    }
-
-    async fn step_out(&self, slot: TalkSlot) {
-        if self.parts.hub.leave(slot) {
-            // Otherwise this process counts as a holder until its lease expires.
-            let release = self.parts.cache.release(&self.parts.here, slot.talk);
-            let _ = release.await;
-        }
-    }
-
-    async fn command(
-        &self,
-        visitor: &Visitor,
-        session: ConversationId,
-        id: Uuid,
-        command: TalkCommand,
-    ) -> Result<TalkOutcome, TalkError> {
-        self.run_command(visitor, session, id, command).await
-    }
-
     async fn count_line(&self, account: Uuid) -> Result<(), TalkError> {
         self.quota.take(account).await
     }
@@ -402,32 +309,12 @@ impl Chat for ChatService {
         self.quota.take_for_copy(account, bytes).await
     }
 
-    async fn import_cost(
-        &self,
-        world: &Slug,
-        partner: &Arc<Character>,
-        transcript: &ChatTranscript,
-    ) -> ImportCost {
-        match self.parts.runner.runtime(world) {
-            Some(runtime) => parlor_memory::import_cost(&runtime, partner, transcript).await,
-            None => ImportCost::default(),
-        }
-    }
-
     async fn look_for_newcomers(&self) {
         for world in self.parts.runner.worlds().all().iter() {
             if has_talks(world) {
                 self.parts.runner.look_for_newcomers(&world.name).await;
             }
         }
-    }
-
-    async fn delete(&self, account: Uuid, session: ConversationId) -> PortResult<bool> {
-        let deleted = self.store().delete_session(session, account).await?;
-        if deleted {
-            self.announce_gone(&[session]).await;
-        }
-        Ok(deleted)
     }
 
     async fn disconnect_all(&self, session: ConversationId) {

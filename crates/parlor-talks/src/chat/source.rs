@@ -78,6 +78,7 @@ impl ChatHub {
         let (updates, is_first) = self.open(slot.talk, source, |open| {
             // Its owner may have chosen another persona since the others joined.
             open.source.session = session.clone();
+            open.source.room = room.clone();
             let is_first = open.listeners.is_empty();
             let updates = open.listeners.add(listener);
             open.note_newcomer(slot, session.lines, found.waits);
@@ -103,12 +104,12 @@ impl ChatHub {
         )
     }
 
-    /// The session as it was when this process's latest client joined it; `None` once this client has left or was
-    /// dropped.
-    pub(crate) fn session(&self, slot: TalkSlot) -> Option<Arc<Session>> {
+    /// The session as it was when this process's latest client joined it, and its seats; `None` once this client has
+    /// left or was dropped.
+    pub(crate) fn session(&self, slot: TalkSlot) -> Option<(Arc<Session>, Arc<Room>)> {
         self.with(slot.talk, |open| {
             let is_listening = open.listeners.is_listening(slot);
-            is_listening.then(|| open.source.session.clone())
+            is_listening.then(|| (open.source.session.clone(), open.source.room.clone()))
         })?
     }
 

@@ -11,14 +11,14 @@ use parlor_model::room::{Room, RoomCharacter, RoomLine};
 use parlor_model::session::title_of;
 use parlor_model::{ConversationId, Name, Session};
 use parlor_ports::PortResult;
-use parlor_ports::chat::Visitor;
 use parlor_ports::room_store::PIECE_LINES;
 use parlor_ports::session_edits::SessionState;
 use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::visitor::Visitor;
 use std::sync::Arc;
 
 impl RoomHost {
-    /// See [`parlor_ports::rooms::RoomApi::make_of_chat`].
+    /// See [`super::RoomService::make_of_chat`].
     pub(super) async fn make_of_chat(
         self: &Arc<Self>,
         owner: &Visitor,

@@ -10,10 +10,10 @@ use parlor_engine::rooms::{RoomRules, TurnRequest};
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId, SessionLine};
 use parlor_ports::PortResult;
-use parlor_ports::chat::Visitor;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::visitor::Visitor;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -1,42 +1,32 @@
 //! Handles people's requests about rooms.
 
 mod destination;
+mod port;
 
-use self::destination::RoomDestination;
 use super::local::LocalRoom;
 use super::new_room::{join_in, take_over};
 use super::{RoomHost, RoomService, full, impossible, rules};
-use crate::talk::accept::{OfferedLine, accept_line};
 use crate::talk::commands::busy;
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
-use crate::talk::prompt_view::PromptViewer;
-use async_trait::async_trait;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::hex::hex;
-use parlor_model::plot::CastCircle;
-use parlor_model::room::{
-    MemberStanding, NamedRoomLine, Room, RoomCharacter, RoomLine, RoomMember, SeatNumber,
-};
+use parlor_model::room::{MemberStanding, Room, RoomCharacter, RoomMember, SeatNumber};
 use parlor_model::transcript::TranscriptSpeaker;
 use parlor_model::{ConversationId, Name, SessionLine};
-use parlor_ports::chat::Visitor;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
-use parlor_ports::rooms::{
-    LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi, RoomCommand, SentRoomLine,
-};
-use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use parlor_ports::rooms::{LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomCommand};
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot};
 use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::prompt_view::{PromptRequest, PromptView};
+use parlor_ports::talk::visitor::Visitor;
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
 use uuid::Uuid;
 use uuid::fmt::Simple;
 
-#[async_trait]
-impl RoomApi for RoomService {
-    async fn create(
+impl RoomService {
+    /// Creates a room and returns it with its invitation code.
+    pub async fn create(
         &self,
         owner: &Visitor,
         new: NewRoom,
@@ -54,7 +44,9 @@ impl RoomApi for RoomService {
         Ok((Arc::new(room), code))
     }
 
-    async fn import(
+    /// Creates a room with lines that all its members have heard, whole or not at all. Nothing answers them, and the
+    /// room has no invitation. A speaker's index refers to [`NewRoom::characters`].
+    pub async fn import(
         &self,
         owner: &Visitor,
         new: NewRoom,
@@ -70,20 +62,9 @@ impl RoomApi for RoomService {
         is_stored.then_some(room).ok_or_else(busy)
     }
 
-    async fn prompt_view(
-        &self,
-        person: &Visitor,
-        request: PromptRequest,
-    ) -> Result<PromptView, TalkError> {
-        let viewer = PromptViewer {
-            parts: &self.0.parts,
-            answerer: &self.0.answerer,
-            person,
-        };
-        viewer.view(request).await
-    }
-
-    async fn make_of_chat(
+    /// Atomically turns one of the owner's chats into a room with the same id and gives `newcomer` a seat in it. An
+    /// answer that is still pending in the chat is said in the room. The caller must deal with the chat's connections.
+    pub async fn make_of_chat(
         &self,
         owner: &Visitor,
         chat: ConversationId,
@@ -92,7 +73,8 @@ impl RoomApi for RoomService {
         self.0.make_of_chat(owner, chat, newcomer).await
     }
 
-    async fn invite(
+    /// Replaces the room's invitation with a new one, which removed members may accept too.
+    pub async fn invite(
         &self,
         owner: Uuid,
         room: ConversationId,
@@ -111,14 +93,20 @@ impl RoomApi for RoomService {
         Ok((changed.await?, code))
     }
 
-    async fn invited_to(&self, invitation: &str) -> Result<Room, TalkError> {
+    /// The room to which an invitation, given by its code or link, currently admits people.
+    pub async fn invited_to(&self, invitation: &str) -> Result<Room, TalkError> {
         let code = code_of(invitation);
         let room = self.0.store().room(room_of(code)?).await?;
         let room = room.filter(|room| room.invitation() == Some(digest(code).as_str()));
         room.ok_or(TalkError::UnknownInvitation)
     }
 
-    async fn accept(&self, visitor: &Visitor, invitation: &str) -> Result<Arc<Room>, TalkError> {
+    /// Accepts an invitation by its code or link. A person who already has a seat keeps it.
+    pub async fn accept(
+        &self,
+        visitor: &Visitor,
+        invitation: &str,
+    ) -> Result<Arc<Room>, TalkError> {
         let host = &self.0;
         let account = visitor.account;
         let code = code_of(invitation);
@@ -154,7 +142,8 @@ impl RoomApi for RoomService {
         })
     }
 
-    async fn command(
+    /// Changes the seats, the title or the options.
+    pub async fn rearrange(
         &self,
         account: Uuid,
         room: ConversationId,
@@ -166,25 +155,8 @@ impl RoomApi for RoomService {
             .await
     }
 
-    async fn talk_command(
-        &self,
-        visitor: &Visitor,
-        room: ConversationId,
-        id: Uuid,
-        command: TalkCommand,
-    ) -> Result<TalkOutcome, TalkError> {
-        self.0.run_command(visitor, room, id, command).await
-    }
-
-    async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), TalkError> {
-        let local = self.0.local_room(room).await?;
-        let locked = local.lock().await;
-        check_owner(&*local.room()?, owner)?;
-        self.0.store().delete_room(room).await?;
-        Ok(locked.refresh().await?)
-    }
-
-    async fn connect(
+    /// Connects a person to the room's table. With `pieces`, lines are also sent as they are generated.
+    pub async fn connect(
         &self,
         visitor: &Visitor,
         id: ConversationId,
@@ -262,77 +234,6 @@ impl RoomApi for RoomService {
             missed,
             updates,
         })
-    }
-
-    async fn say(
-        &self,
-        slot: TalkSlot,
-        line: SentRoomLine,
-    ) -> Result<Option<NamedRoomLine>, TalkError> {
-        let host = &self.0;
-        let local = host.local_room(slot.talk).await?;
-        let room = local.room()?;
-        let runtime = host.runtime(&room.world)?;
-        let world = runtime.engine.world();
-
-        let offered = OfferedLine {
-            world,
-            slot,
-            cast: &room.cast(world),
-            is_story: room.state.options.is_story,
-            id: line.id,
-            text: line.text.clone(),
-            actions: line.actions.clone(),
-        };
-        let destination = RoomDestination {
-            host,
-            local: &local,
-            world,
-            rules: rules(&runtime)?,
-            slot,
-            sent: &line,
-        };
-        let receipt = accept_line(&host.parts, &host.quota, &destination, offered).await?;
-        let current = local.room()?;
-        Ok((!receipt.is_new).then(|| current.named(receipt.line)))
-    }
-
-    async fn narrate(
-        &self,
-        room: ConversationId,
-        line: RoomLine,
-        witnesses: &CastCircle,
-    ) -> Result<(), TalkError> {
-        let local = self.0.local_room(room).await?;
-        let runtime = self.0.runtime(&local.room()?.world)?;
-        let rules = rules(&runtime)?;
-        let locked = local.lock().await;
-        locked
-            .change(|room| Ok(Some(rules.narrate(room, line.clone(), witnesses))))
-            .await
-            .map(drop)
-    }
-
-    async fn confirm(&self, slot: TalkSlot) -> Result<(), TalkError> {
-        self.0.confirm(slot).await
-    }
-
-    async fn disconnect(&self, slot: TalkSlot) {
-        let host = &self.0;
-        host.hub.leave(slot);
-        let Ok(local) = host.local_room(slot.talk).await else {
-            return;
-        };
-        // They will reconnect to the next server and miss nothing.
-        if host.shutdown.is_cancelled() {
-            return;
-        }
-        let locked = local.lock().await;
-        let left = locked.update(|room| local.note_connections(room, host.id));
-        if let Err(error) = left.await {
-            tracing::debug!(%error, room = %slot.talk, "a disconnect can't be recorded yet");
-        }
-        host.speak_in(&local);
     }
 }
 

@@ -1,15 +1,17 @@
 //! Changes to a talk that need no subscription.
 
+use crate::talk::answer::Answerer;
+use crate::talk::prompt_view::PromptViewer;
 use crate::{StoredTalk, TalkForm, TalkRef, Talks};
 use parlor_model::room::{Room, TalkChange};
 use parlor_model::{AccountId, ConversationId, MessageId};
-use parlor_ports::chat::Visitor;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
 use parlor_ports::rooms::RoomCommand;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::error::{TalkError, TalkResult};
 use parlor_ports::talk::prompt_view::{PromptRequest, PromptView};
+use parlor_ports::talk::visitor::Visitor;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -32,14 +34,8 @@ impl Talks {
         talk: TalkRef,
         command: TalkCommand,
     ) -> TalkResult<TalkOutcome> {
-        let id = (self.ids)();
-        Ok(match self.form_of(talk).await? {
-            TalkForm::Chat => self.chats()?.command(visitor, talk.id, id, command).await?,
-            TalkForm::Room => {
-                let rooms = self.rooms()?;
-                rooms.talk_command(visitor, talk.id, id, command).await?
-            }
-        })
+        let port = self.port(self.form_of(talk).await?)?;
+        port.command(visitor, talk.id, (self.ids)(), command).await
     }
 
     /// Changes the title or the options of a talk that this person owns, or their persona in any of their talks. Returns
@@ -80,12 +76,12 @@ impl Talks {
         let rooms = self.rooms()?;
         let Some(choice) = change.persona.take() else {
             return rooms
-                .command(account, id, RoomCommand::Change(change))
+                .rearrange(account, id, RoomCommand::Change(change))
                 .await;
         };
         if change != TalkChange::default() {
             rooms
-                .command(account, id, RoomCommand::Change(change))
+                .rearrange(account, id, RoomCommand::Change(change))
                 .await?;
         }
 
@@ -96,7 +92,7 @@ impl Talks {
                 None => self.visitor(account).await?.name,
             },
         };
-        rooms.command(account, id, appear).await
+        rooms.rearrange(account, id, appear).await
     }
 
     /// Permanently deletes a talk that this person owns, and ends all subscriptions to it.
@@ -107,14 +103,11 @@ impl Talks {
             self.withhold_answers_to_talk(&found.room).await?;
         }
 
-        if self.form_of(talk).await? == TalkForm::Room {
-            return self.rooms()?.delete(account, talk.id).await;
+        let port = self.port(self.form_of(talk).await?)?;
+        match port.delete(account, talk.id).await {
+            Err(TalkError::UnknownSession(_)) => Err(talk.unknown()),
+            deleted => deleted,
         }
-        let is_deleted = match &self.chats {
-            Some(chats) => chats.delete(account, talk.id).await?,
-            None => self.store.delete_session(talk.id, account).await?,
-        };
-        is_deleted.then_some(()).ok_or_else(|| talk.unknown())
     }
 
     /// Permanently deletes an account with all its data, and ends the subscriptions to its chats. Returns false if there
@@ -136,13 +129,17 @@ impl Talks {
         is_operator: bool,
     ) -> TalkResult<PromptView> {
         self.find(account, talk).await?;
-        let viewer = self.visitor(account).await?;
+        let viewer = PromptViewer {
+            parts: &self.parts,
+            answerer: &Answerer::new(self.parts.clone()),
+            person: &self.visitor(account).await?,
+        };
         let request = PromptRequest {
             talk: talk.id,
             answer,
             is_operator,
         };
-        self.rooms()?.prompt_view(&viewer, request).await
+        viewer.view(request).await
     }
 
     /// What a character remembers of a person when the two are alone, from all their talks.
@@ -151,6 +148,6 @@ impl Talks {
         of: &Acquaintance,
         query: NotebookQuery,
     ) -> TalkResult<Vec<NotebookEntry>> {
-        Ok(parlor_memory::notebook(&self.memory, of, query).await?)
+        Ok(parlor_memory::notebook(&self.parts.memory, of, query).await?)
     }
 }

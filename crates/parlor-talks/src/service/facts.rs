@@ -1,14 +1,14 @@
 //! Makes something happen in a world, or in one talk.
 
-use crate::{StoredTalk, TalkForm, TalkRef, Talks};
+use crate::{StoredTalk, TalkRef, Talks};
 use parlor_model::plot::{CastCircle, FACT_CHARS_MAX, FACTS_MAX, FactPoster, PostedFact};
 use parlor_model::room::RoomLine;
 use parlor_model::text::printable;
 use parlor_model::{FactId, LineEdit, MessageId, World};
-use parlor_ports::chat::Visitor;
 use parlor_ports::facts::{FACTS_FRESH_FOR, FactPosting};
 use parlor_ports::talk::command::TalkCommand;
 use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_ports::talk::visitor::Visitor;
 
 impl Talks {
     /// Checks the text of a fact, and returns it as it is stored.
@@ -70,11 +70,9 @@ impl Talks {
         line: RoomLine,
         witnesses: &CastCircle,
     ) -> TalkResult<()> {
-        match talk.form() {
-            TalkForm::Chat => self.chats()?.narrate(talk.room.id, line).await?,
-            TalkForm::Room => self.rooms()?.narrate(talk.room.id, line, witnesses).await?,
-        }
-        Ok(())
+        self.port(talk.form())?
+            .narrate(talk.room.id, line, witnesses)
+            .await
     }
 
     /// Deletes narration as the talk's owner would, from its branches too. Returns false for any other line.

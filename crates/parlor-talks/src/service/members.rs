@@ -5,9 +5,9 @@ use crate::service::planner::RoomPlanner;
 use crate::{TalkForm, TalkRef, Talks};
 use parlor_model::room::{Room, RoomCharacter};
 use parlor_model::{ConversationId, Name, Slug};
-use parlor_ports::chat::Visitor;
 use parlor_ports::rooms::RoomCommand;
 use parlor_ports::talk::error::TalkResult;
+use parlor_ports::talk::visitor::Visitor;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -49,7 +49,7 @@ impl Talks {
         room: ConversationId,
         command: RoomCommand,
     ) -> TalkResult<Arc<Room>> {
-        self.rooms()?.command(account, room, command).await
+        self.rooms()?.rearrange(account, room, command).await
     }
 
     /// The room in which an invitation, given by its code or link, gives a seat now.

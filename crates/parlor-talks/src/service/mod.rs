@@ -1,8 +1,7 @@
 //! [`Talks`] is the one service through which people begin, read, change and delete their chats and rooms.
 //!
 //! The HTTP API, the WebSockets and the library all call it, so a rule about talks is written here once. It knows which
-//! tables hold a talk and which port changes it, and it knows nothing of HTTP. The ports [`Chat`] and [`RoomApi`]
-//! below it store lines and have them answered.
+//! tables hold a talk and it knows nothing of HTTP. Below it, a [`TalkPort`] stores lines and has them answered.
 
 mod awaited;
 mod begin;
@@ -40,13 +39,17 @@ pub use tracer::{TalkTracer, TracedTalk};
 pub use transcripts::{ImportSummaries, ImportedTalk};
 
 use crate::error;
+use crate::rooms::RoomService;
+use crate::talk::parts::TalkParts;
 use parlor_memory::MemoryParts;
 use parlor_model::{AccountId, World};
-use parlor_ports::chat::{Chat, Visitor};
-use parlor_ports::rooms::RoomApi;
+use parlor_ports::chat::Chat;
 use parlor_ports::store::Store;
 use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_ports::talk::port::TalkPort;
+use parlor_ports::talk::visitor::Visitor;
 use parlor_ports::worlds::Worlds;
+use parlor_runtime::ids::random_id;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -55,17 +58,54 @@ use uuid::Uuid;
 pub struct Talks {
     pub store: Arc<dyn Store>,
     pub worlds: Worlds,
-    /// Every process has it, so that whichever deletes something also withholds the answers that drew on it.
-    pub memory: Arc<MemoryParts>,
+    /// Every process has them, so that whichever deletes something also withholds the answers that drew on it.
+    parts: Arc<TalkParts>,
     /// `None` in a process that only reads chats.
-    pub chats: Option<Arc<dyn Chat>>,
+    chats: Option<Arc<dyn Chat>>,
     /// `None` in a process that only reads rooms.
-    pub rooms: Option<Arc<dyn RoomApi>>,
+    rooms: Option<RoomService>,
     /// The source of new random ids.
     pub ids: Arc<dyn Fn() -> Uuid + Send + Sync>,
 }
 
 impl Talks {
+    /// A service that reads talks and deletes people's data, but takes no lines.
+    pub fn new(
+        store: Arc<dyn Store>,
+        worlds: Worlds,
+        parts: Arc<TalkParts>,
+        ids: Arc<dyn Fn() -> Uuid + Send + Sync>,
+    ) -> Self {
+        Self {
+            store,
+            worlds,
+            parts,
+            chats: None,
+            rooms: None,
+            ids,
+        }
+    }
+
+    /// Like [`Self::new`], with the store and the worlds of the process, and random ids.
+    pub fn of_process(parts: Arc<TalkParts>) -> Self {
+        Self::new(
+            parts.store().clone(),
+            parts.worlds().clone(),
+            parts,
+            Arc::new(random_id),
+        )
+    }
+
+    /// Lets it take lines in the kinds of talk that this process serves.
+    #[must_use]
+    pub fn serving(self, chats: Option<Arc<dyn Chat>>, rooms: Option<RoomService>) -> Self {
+        Self {
+            chats,
+            rooms,
+            ..self
+        }
+    }
+
     /// The person with this account, with the name that characters and other members may call them.
     pub async fn visitor(&self, account: Uuid) -> TalkResult<Visitor> {
         let found = self.store.account(AccountId(account)).await?;
@@ -90,11 +130,19 @@ impl Talks {
         })
     }
 
+    /// The one place that chooses who carries out a change to a talk.
+    fn port(&self, form: TalkForm) -> TalkResult<&dyn TalkPort> {
+        Ok(match form {
+            TalkForm::Chat => &**self.chats()?,
+            TalkForm::Room => self.rooms()?,
+        })
+    }
+
     fn chats(&self) -> TalkResult<&Arc<dyn Chat>> {
         self.chats.as_ref().ok_or(TalkError::NoChatsHere)
     }
 
-    fn rooms(&self) -> TalkResult<&Arc<dyn RoomApi>> {
+    fn rooms(&self) -> TalkResult<&RoomService> {
         self.rooms.as_ref().ok_or(TalkError::NoRoomsHere)
     }
 }

@@ -7,9 +7,9 @@ use parlor_model::nameless::NAMELESS;
 use parlor_model::persona::Persona;
 use parlor_model::room::{PERSON_SEAT, Room, TalkChange};
 use parlor_model::talk_options::PersonaChoice;
-use parlor_ports::chat::Visitor;
 use parlor_ports::sessions::SessionFilter;
 use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_ports::talk::visitor::Visitor;
 use uuid::Uuid;
 
 /// How many of a person's chats are read at a time.

@@ -3,15 +3,18 @@
 use crate::service::awaited::{AskedLine, AwaitedAnswer};
 use crate::{CastView, TalkForm, TalkRef, Talks};
 use chrono::{DateTime, Utc};
+use parlor_model::Session;
 use parlor_model::plot::CastCircle;
-use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, Room, RoomLine};
+use parlor_model::room::{NamedRoomLine, Room, RoomLine};
 use parlor_model::{MessageId, SessionLine};
 use parlor_ports::PortError;
-use parlor_ports::chat::{Chat, Visitor};
-use parlor_ports::rooms::{RoomApi, RoomCommand, SentRoomLine};
+use parlor_ports::rooms::RoomCommand;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkSlot;
 use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_ports::talk::line::SentRoomLine;
+use parlor_ports::talk::port::TalkPort;
+use parlor_ports::talk::visitor::Visitor;
 use std::sync::Arc;
 
 /// What a subscriber asks for.
@@ -22,17 +25,11 @@ pub enum SeatRequest {
     Seating(RoomCommand),
 }
 
-/// The port that holds a seat's connection.
-pub(crate) enum SeatPort {
-    /// With the chat's two seats, which name the speakers of its lines.
-    Chat(Arc<dyn Chat>, Arc<Room>),
-    Room(Arc<dyn RoomApi>),
-}
-
 /// Its holder must call [`Self::leave`] or [`Self::step_out`] at the end.
 pub struct TalkSeat {
     pub(crate) talks: Talks,
-    pub(crate) port: SeatPort,
+    /// Set if the talk is a chat.
+    pub(crate) chat: Option<Arc<Session>>,
     pub(crate) visitor: Visitor,
     pub(crate) slot: TalkSlot,
 }
@@ -43,38 +40,32 @@ impl TalkSeat {
     }
 
     pub fn form(&self) -> TalkForm {
-        match self.port {
-            SeatPort::Chat(..) => TalkForm::Chat,
-            SeatPort::Room(_) => TalkForm::Room,
+        match self.chat {
+            Some(_) => TalkForm::Chat,
+            None => TalkForm::Room,
         }
+    }
+
+    fn port(&self) -> TalkResult<&dyn TalkPort> {
+        self.talks.port(self.form())
     }
 
     /// False once a chat's character is hidden from the person. If the character has left the cast, saying a line
     /// reports that.
     pub fn may_meet(&self) -> bool {
-        let SeatPort::Chat(_, talk) = &self.port else {
+        let Some(chat) = &self.chat else {
             return true;
         };
-        let world = self.talks.worlds.get(&talk.world);
-        let member = talk.member(CHARACTER_SEAT);
-        let slug = member.and_then(|member| Some(&member.character.as_ref()?.slug));
+        let world = self.talks.worlds.get(&chat.world);
         let me = world
             .as_ref()
-            .zip(slug)
-            .and_then(|(world, slug)| world.character(slug));
+            .and_then(|world| world.character(&chat.character));
         me.is_none_or(|me| CastView::of(&self.visitor).may_see(me))
     }
 
     /// Says a line. Returns it at least if it had been said before.
     pub async fn say(&self, line: SentRoomLine) -> TalkResult<Option<NamedRoomLine>> {
-        match &self.port {
-            SeatPort::Room(rooms) => Ok(rooms.say(self.slot, line).await?),
-            SeatPort::Chat(chats, talk) => {
-                let said = chats.say(self.slot, &self.visitor, line.id, line.text, line.actions);
-                let said = RoomLine::of_chat(said.await?, self.slot.account);
-                Ok(Some(talk.named(said)))
-            }
-        }
+        self.port()?.say(self.slot, &self.visitor, line).await
     }
 
     pub async fn command(&self, command: TalkCommand) -> TalkResult<TalkOutcome> {
@@ -106,14 +97,9 @@ impl TalkSeat {
         line.changes.add_plot(allowed);
 
         self.talks.count_as_line(self.slot.account).await?;
-        match &self.port {
-            SeatPort::Chat(chats, _) => chats.narrate(talk.id, line).await?,
-            SeatPort::Room(rooms) => {
-                rooms
-                    .narrate(talk.id, line, &CastCircle::everybody())
-                    .await?
-            }
-        }
+        self.port()?
+            .narrate(talk.id, line, &CastCircle::everybody())
+            .await?;
         Ok(SeatRequest::Command(TalkCommand::GoOn {
             id: Some(RoomLine::reaction_request(event.id)),
             to: event.to.into_iter().next(),
@@ -181,25 +167,20 @@ impl TalkSeat {
 
     /// Asks for the lines that a room has withheld.
     pub(crate) async fn confirm(&self) -> TalkResult<()> {
-        if let SeatPort::Room(rooms) = &self.port {
-            rooms.confirm(self.slot).await?;
-        }
-        Ok(())
+        self.port()?.confirm(self.slot).await
     }
 
     /// Ends the subscription.
     pub async fn leave(&self) {
-        match &self.port {
-            SeatPort::Chat(chats, _) => chats.leave(self.slot).await,
-            SeatPort::Room(rooms) => rooms.disconnect(self.slot).await,
+        if let Ok(port) = self.port() {
+            port.leave(self.slot).await;
         }
     }
 
     /// Ends a subscription that another may soon follow, such as that of one request.
     pub async fn step_out(&self) {
-        match &self.port {
-            SeatPort::Chat(chats, _) => chats.step_out(self.slot).await,
-            SeatPort::Room(rooms) => rooms.disconnect(self.slot).await,
+        if let Ok(port) = self.port() {
+            port.step_out(self.slot).await;
         }
     }
 }

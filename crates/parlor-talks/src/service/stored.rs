@@ -217,7 +217,7 @@ impl Talks {
         reader: Uuid,
         lines: &[NamedRoomLine],
     ) -> TalkResult<Vec<Option<WithheldReason>>> {
-        Ok(parlor_memory::withheld_reasons(&self.memory, &talk.room, reader, lines).await?)
+        Ok(parlor_memory::withheld_reasons(&self.parts.memory, &talk.room, reader, lines).await?)
     }
 
     /// A page of all of a talk's lines, whoever heard them. A chat that has just become a room is read there.

@@ -1,14 +1,14 @@
 //! A person's subscription to a talk: the lines that they have missed, and then everything that happens in it.
 
-use crate::service::seat::SeatPort;
 use crate::{AwaitedAnswer, TalkForm, TalkRef, TalkSeat, Talks};
 use parlor_model::Session;
 use parlor_model::room::{NamedRoomLine, Room};
 use parlor_ports::PortResult;
-use parlor_ports::chat::{JoinRequest, SessionChoice, Visitor};
+use parlor_ports::chat::{JoinRequest, SessionChoice};
 use parlor_ports::rooms::LastLine;
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkUpdate};
 use parlor_ports::talk::error::TalkResult;
+use parlor_ports::talk::visitor::Visitor;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::mpsc;
@@ -65,11 +65,12 @@ impl Talks {
             _ => self.find(visitor.account, talk).await?.chat,
         };
         let Some(chat) = chat else {
-            let rooms = self.rooms()?.clone();
-            let connection = rooms.connect(&visitor, talk.id, after, pieces).await?;
+            let connection = self
+                .rooms()?
+                .connect(&visitor, talk.id, after, pieces)
+                .await?;
             let room = connection.room.clone();
-            let port = SeatPort::Room(rooms);
-            return Ok((room, self.subscription(port, visitor, connection)));
+            return Ok((room, self.subscription(None, visitor, connection)));
         };
 
         let after = after.and_then(|line| match line {
@@ -91,13 +92,12 @@ impl Talks {
     }
 
     pub(crate) async fn subscribe_to_chat(&self, request: JoinRequest) -> TalkResult<JoinedChat> {
-        let chats = self.chats()?.clone();
         let visitor = request.visitor.clone();
-        let joined = chats.join(request).await?;
+        let joined = self.chats()?.join(request).await?;
 
         let room = joined.connection.room.clone();
-        let port = SeatPort::Chat(chats, room.clone());
-        let subscription = self.subscription(port, visitor, joined.connection);
+        let subscription =
+            self.subscription(Some(joined.session.clone()), visitor, joined.connection);
         Ok(JoinedChat {
             session: joined.session,
             room,
@@ -107,13 +107,13 @@ impl Talks {
 
     fn subscription(
         &self,
-        port: SeatPort,
+        chat: Option<Arc<Session>>,
         visitor: Visitor,
         connection: TalkConnection,
     ) -> TalkSubscription {
         let seat = TalkSeat {
             talks: self.clone(),
-            port,
+            chat,
             visitor,
             slot: connection.slot,
         };

@@ -11,10 +11,11 @@ use parlor_model::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker, session_lines};
 use parlor_model::{ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortError;
-use parlor_ports::chat::{ImportCost, Visitor};
+use parlor_ports::chat::ImportCost;
 use parlor_ports::room_store::PIECE_LINES;
 use parlor_ports::rooms::NewRoom;
 use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_ports::talk::visitor::Visitor;
 
 /// What an imported file has become.
 pub enum ImportedTalk {
@@ -85,10 +86,12 @@ impl Talks {
         partner: &ChatPartner,
         transcript: &ChatTranscript,
     ) -> TalkResult<ImportCost> {
-        let chats = self.chats()?;
-        Ok(chats
-            .import_cost(&partner.world.name, &partner.character, transcript)
-            .await)
+        let world = &partner.world.name;
+        let runtime = self
+            .parts
+            .runtime(world)
+            .ok_or_else(|| TalkError::NoRooms(world.clone()))?;
+        Ok(parlor_memory::import_cost(&runtime, &partner.character, transcript).await)
     }
 
     /// Stores a transcript as a new chat with this partner, whole or not at all. A group chat becomes a room in the

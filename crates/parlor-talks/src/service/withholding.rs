@@ -105,6 +105,6 @@ impl Talks {
         taken_back: TakenBack,
         talk: Option<&Room>,
     ) -> TalkResult<()> {
-        Ok(parlor_memory::withhold(&self.memory, of, taken_back, talk).await?)
+        Ok(parlor_memory::withhold(&self.parts.memory, of, taken_back, talk).await?)
     }
 }

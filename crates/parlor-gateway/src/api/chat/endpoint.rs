@@ -7,7 +7,6 @@ use crate::api::talk::encoder::ChatFrames;
 use crate::api::talk::socket::TalkSocket;
 use crate::auth::{Auth, Person};
 use crate::extract::{Path, Query};
-use crate::ids::Ids;
 use crate::limits::{ChatLimits, RequestLimits};
 use crate::problem::Problem;
 use crate::ws::frame::ServerFrame;
@@ -21,13 +20,11 @@ use axum::extract::{FromRef, State};
 use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use parlor_memory::MemoryParts;
 use parlor_model::room::{TalkOptions, TalkSetup};
 use parlor_model::session::character_id;
 use parlor_model::{Clock, ConversationId};
-use parlor_ports::chat::{Chat, SessionChoice};
+use parlor_ports::chat::SessionChoice;
 use parlor_ports::talk::error::TalkError;
-use parlor_ports::worlds::Worlds;
 use parlor_talks::Talks;
 use serde::Deserialize;
 use std::sync::Arc;
@@ -37,16 +34,10 @@ const ROUTE: &str = "/ws/{character}";
 
 #[derive(Clone)]
 pub struct ChatEndpoint {
-    /// The worlds whose characters people talk with.
-    pub worlds: Worlds,
-    pub chat: Arc<dyn Chat>,
-    /// What characters remember of people.
-    pub memory: Arc<MemoryParts>,
+    pub talks: Talks,
     /// Identifies the caller.
     pub auth: Auth,
     pub clock: Arc<dyn Clock>,
-    /// Ids of sessions and lines.
-    pub ids: Ids,
     pub limits: ChatLimits,
     /// Longest text of a line, in bytes.
     pub text_bytes_max: usize,
@@ -71,16 +62,8 @@ impl FromRef<ChatEndpoint> for Auth {
 
 impl FromRef<ChatEndpoint> for TalkDoor {
     fn from_ref(endpoint: &ChatEndpoint) -> Self {
-        let talks = Talks {
-            store: endpoint.auth.store.clone(),
-            worlds: endpoint.worlds.clone(),
-            memory: endpoint.memory.clone(),
-            chats: Some(endpoint.chat.clone()),
-            rooms: None,
-            ids: endpoint.ids.clone(),
-        };
         Self {
-            talks,
+            talks: endpoint.talks.clone(),
             auth: endpoint.auth.clone(),
             limits: endpoint.limits,
             text_bytes_max: endpoint.text_bytes_max,
@@ -182,7 +165,7 @@ impl ChatEndpoint {
                     title: None,
                     options: TalkOptions::greeted_by(&*partner.character),
                 };
-                SessionChoice::New(ConversationId((self.ids)()), setup)
+                SessionChoice::New(ConversationId((self.talks.ids)()), setup)
             }
             Some(session) => SessionChoice::Resume {
                 session: session.parse().map_err(|_| CloseReason::UNKNOWN)?,

@@ -8,8 +8,8 @@ use crate::state::AppState;
 use axum::extract::{FromRef, FromRequestParts, MatchedPath};
 use axum::http::request::Parts;
 use parlor_model::MessageId;
-use parlor_ports::chat::Visitor;
 use parlor_ports::talk::error::TalkResult;
+use parlor_ports::talk::visitor::Visitor;
 use parlor_talks::{TalkForm, TalkRef, Talks};
 use tokio_util::sync::CancellationToken;
 

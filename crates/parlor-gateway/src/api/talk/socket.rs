@@ -7,10 +7,10 @@ use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket};
 use axum::extract::ws::{Utf8Bytes, WebSocket};
 use parlor_model::room::NamedRoomLine;
 use parlor_ports::retention::UsedThing;
-use parlor_ports::rooms::SentRoomLine;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkUpdate;
 use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::line::SentRoomLine;
 use parlor_talks::{SeatRequest, SubscriptionEvent, TalkSeat};
 
 pub(crate) struct TalkSocket {

@@ -7,7 +7,7 @@ use parlor_engine::rooms::RoomRules;
 use parlor_model::plot::CastCircle;
 use parlor_model::room::{Room, RoomLine, TalkChange};
 use parlor_model::{ConversationId, LineEdit, MessageId, Roll, SpeakerRole};
-use parlor_ports::rooms::{RoomApi, RoomCommand};
+use parlor_ports::rooms::RoomCommand;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkUpdate;
 use parlor_talks::TalkForm;
@@ -60,7 +60,11 @@ impl<'a> Table<'a> {
             seat = house.sit(ann(), id).await;
         }
         let note = RoomCommand::Change(with_note("Ann owes money to zqlenderann."));
-        house.rooms.command(ann().account, id, note).await.unwrap();
+        house
+            .rooms
+            .rearrange(ann().account, id, note)
+            .await
+            .unwrap();
         Self {
             house,
             id,
@@ -89,7 +93,7 @@ impl<'a> Table<'a> {
         let account = self.seats[who].who.account;
         self.house
             .rooms
-            .command(account, self.id, command)
+            .rearrange(account, self.id, command)
             .await
             .unwrap();
     }
@@ -351,7 +355,7 @@ async fn a_shared_story_reaches_present_and_later_members_except_for_its_crisis_
         ..TalkChange::default()
     };
     rooms
-        .command(owner, id, RoomCommand::Change(share))
+        .rearrange(owner, id, RoomCommand::Change(share))
         .await
         .unwrap();
     assert_eq!(audiences().await, [3, 3, 2, 2]);

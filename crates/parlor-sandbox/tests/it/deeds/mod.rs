@@ -10,12 +10,15 @@ use crate::chat::{PATIENCE, Place, Server, ann, join};
 use parlor_cache::MemoryCache;
 use parlor_model::room::{RoomCharacter, RoomLine, TalkSetup};
 use parlor_model::{ConversationId, Dice, MessageId, Name, Roll, Slug, SpeakerRole};
-use parlor_ports::chat::{Chat, JoinRequest, SessionChoice, Visitor};
+use parlor_ports::chat::{Chat, JoinRequest, SessionChoice};
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::rooms::{NewRoom, RoomApi, SentRoomLine};
+use parlor_ports::rooms::NewRoom;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::{TalkConnection, TalkUpdate};
 use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::line::SentRoomLine;
+use parlor_ports::talk::port::TalkPort;
+use parlor_ports::talk::visitor::Visitor;
 use parlor_talks::Talks;
 use parlor_talks::chat::ChatOptions;
 use parlor_talks::rooms::RoomService;
@@ -51,7 +54,7 @@ fn character(name: &str) -> (RoomCharacter, Name) {
 
 struct TalkHouse {
     server: Server,
-    rooms: Arc<RoomService>,
+    rooms: RoomService,
     parrot: Arc<MarkerParrot>,
     _place: Place,
 }
@@ -90,21 +93,21 @@ impl TalkHouse {
         );
         Self {
             server,
-            rooms: Arc::new(rooms),
+            rooms,
             parrot,
             _place: place,
         }
     }
 
     fn talks(&self) -> Talks {
-        Talks {
-            store: self.server.store.clone(),
-            worlds: self.server.parts.runner.worlds().clone(),
-            memory: self.server.parts.talks.memory.clone(),
-            chats: Some(self.server.room.clone()),
-            rooms: Some(self.rooms.clone()),
-            ids: Arc::new(fresh),
-        }
+        let parts = &self.server.parts;
+        Talks::new(
+            self.server.store.clone(),
+            parts.runner.worlds().clone(),
+            parts.talks.clone(),
+            Arc::new(fresh),
+        )
+        .serving(Some(self.server.room.clone()), Some(self.rooms.clone()))
     }
 
     fn let_answers_get(&self, reach: AnswerStage) {
@@ -168,47 +171,31 @@ impl Seat<'_> {
         self.connection.slot.talk
     }
 
+    fn port(&self) -> &dyn TalkPort {
+        match self.connection.room.is_chat() {
+            true => &*self.house.server.room,
+            false => &self.house.rooms,
+        }
+    }
+
     async fn send(&self, text: &str, whisper: bool) -> MessageId {
         let id = MessageId(fresh());
-        let slot = self.connection.slot;
-        let text = text.to_owned();
-        if self.connection.room.is_chat() {
-            self.house
-                .server
-                .room
-                .say(slot, &self.who, id, text, None)
-                .await
-                .unwrap();
-        } else {
-            let line = SentRoomLine {
-                actions: None,
-                id,
-                text,
-                to: vec!["1".to_owned()],
-                whisper,
-                is_owed: false,
-            };
-            self.house.rooms.say(slot, line).await.unwrap();
-        }
+        let line = SentRoomLine {
+            to: vec!["1".to_owned()],
+            whisper,
+            ..SentRoomLine::aloud(id, text)
+        };
+        self.port()
+            .say(self.connection.slot, &self.who, line)
+            .await
+            .unwrap();
         id
     }
 
     async fn command(&self, command: TalkCommand) -> Result<TalkOutcome, TalkError> {
-        let house = self.house;
-        let talk = self.talk();
-        match self.connection.room.is_chat() {
-            true => Ok(house
-                .server
-                .room
-                .command(&self.who, talk, fresh(), command)
-                .await?),
-            false => {
-                house
-                    .rooms
-                    .talk_command(&self.who, talk, fresh(), command)
-                    .await
-            }
-        }
+        self.port()
+            .command(&self.who, self.talk(), fresh(), command)
+            .await
     }
 
     async fn until(&mut self, is_it: impl Fn(&TalkUpdate) -> bool) -> TalkUpdate {

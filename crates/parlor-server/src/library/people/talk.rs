@@ -7,12 +7,13 @@ use crate::library::{ParlorError, ParlorLine, TalkEvents};
 use parlor_model::room::{RoomLine, TalkChange};
 use parlor_model::talk_options::ReplyLength;
 use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId};
-use parlor_ports::chat::Visitor;
 use parlor_ports::retention::UsedThing;
-use parlor_ports::rooms::{LastLine, RoomCommand, SentRoomLine};
+use parlor_ports::rooms::{LastLine, RoomCommand};
 use parlor_ports::talk::command::TalkCommand;
 use parlor_ports::talk::connection::TalkUpdate;
 use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::line::SentRoomLine;
+use parlor_ports::talk::visitor::Visitor;
 use parlor_talks::{
     AwaitedAnswer, CastView, LinePage, SeatRequest, StoredTalk, SubscriptionEvent, TalkForm,
     TalkSubscription, Talks,

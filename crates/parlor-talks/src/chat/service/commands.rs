@@ -11,10 +11,10 @@ use parlor_model::{
     SessionLine, SpeakerRole,
 };
 use parlor_ports::PortResult;
-use parlor_ports::chat::Visitor;
 use parlor_ports::session_edits::SessionBranch;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::visitor::Visitor;
 use uuid::Uuid;
 
 impl ChatService {

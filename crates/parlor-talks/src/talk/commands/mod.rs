@@ -18,10 +18,10 @@ use parlor_memory::{return_to_notebooks, withhold_for_line};
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, LineEdit, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::PortError;
-use parlor_ports::chat::Visitor;
 use parlor_ports::guests::GuestSpending;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::visitor::Visitor;
 use rules::Deed;
 use uuid::Uuid;
 

@@ -11,7 +11,8 @@ use parlor_model::{
     AnswerState, ConversationStatus, LineChanges, MessageId, Session, SessionLine, Slug,
     SpeakerRole,
 };
-use parlor_ports::chat::{JoinRequest, SessionChoice, SessionNotice, SessionPush, Visitor};
+use parlor_ports::chat::{JoinRequest, SessionChoice, SessionNotice, SessionPush};
+use parlor_ports::talk::visitor::Visitor;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::mpsc::Receiver;

@@ -1,0 +1,110 @@
+//! How rooms do what every talk can.
+
+use super::check_owner;
+use super::destination::RoomDestination;
+use crate::rooms::{RoomService, rules};
+use crate::talk::accept::{OfferedLine, accept_line};
+use async_trait::async_trait;
+use parlor_model::ConversationId;
+use parlor_model::plot::CastCircle;
+use parlor_model::room::{NamedRoomLine, RoomLine};
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use parlor_ports::talk::connection::TalkSlot;
+use parlor_ports::talk::error::TalkError;
+use parlor_ports::talk::line::SentRoomLine;
+use parlor_ports::talk::port::TalkPort;
+use parlor_ports::talk::visitor::Visitor;
+use uuid::Uuid;
+
+#[async_trait]
+impl TalkPort for RoomService {
+    async fn say(
+        &self,
+        slot: TalkSlot,
+        _: &Visitor,
+        line: SentRoomLine,
+    ) -> Result<Option<NamedRoomLine>, TalkError> {
+        let host = &self.0;
+        let local = host.local_room(slot.talk).await?;
+        let room = local.room()?;
+        let runtime = host.runtime(&room.world)?;
+        let world = runtime.engine.world();
+
+        let offered = OfferedLine {
+            world,
+            slot,
+            cast: &room.cast(world),
+            is_story: room.state.options.is_story,
+            id: line.id,
+            text: line.text.clone(),
+            actions: line.actions.clone(),
+        };
+        let destination = RoomDestination {
+            host,
+            local: &local,
+            world,
+            rules: rules(&runtime)?,
+            slot,
+            sent: &line,
+        };
+        let receipt = accept_line(&host.parts, &host.quota, &destination, offered).await?;
+        let current = local.room()?;
+        Ok((!receipt.is_new).then(|| current.named(receipt.line)))
+    }
+
+    async fn narrate(
+        &self,
+        room: ConversationId,
+        line: RoomLine,
+        witnesses: &CastCircle,
+    ) -> Result<(), TalkError> {
+        let local = self.0.local_room(room).await?;
+        let runtime = self.0.runtime(&local.room()?.world)?;
+        let rules = rules(&runtime)?;
+        let locked = local.lock().await;
+        locked
+            .change(|room| Ok(Some(rules.narrate(room, line.clone(), witnesses))))
+            .await
+            .map(drop)
+    }
+
+    async fn command(
+        &self,
+        visitor: &Visitor,
+        room: ConversationId,
+        id: Uuid,
+        command: TalkCommand,
+    ) -> Result<TalkOutcome, TalkError> {
+        self.0.run_command(visitor, room, id, command).await
+    }
+
+    async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), TalkError> {
+        let local = self.0.local_room(room).await?;
+        let locked = local.lock().await;
+        check_owner(&*local.room()?, owner)?;
+        self.0.store().delete_room(room).await?;
+        Ok(locked.refresh().await?)
+    }
+
+    async fn confirm(&self, slot: TalkSlot) -> Result<(), TalkError> {
+        self.0.confirm(slot).await
+    }
+
+    async fn leave(&self, slot: TalkSlot) {
+        let host = &self.0;
+        host.hub.leave(slot);
+        let Ok(local) = host.local_room(slot.talk).await else {
+            return;
+        };
+        // They will reconnect to the next server and miss nothing.
+        if host.shutdown.is_cancelled() {
+            return;
+        }
+        let locked = local.lock().await;
+        let left = locked.update(|room| local.note_connections(room, host.id));
+        if let Err(error) = left.await {
+            tracing::debug!(%error, room = %slot.talk, "a disconnect can't be recorded yet");
+        }
+        host.speak_in(&local);
+    }
+}
