@@ -43,14 +43,7 @@ impl MemoryReading {
         memory: PersonMemory,
         sources: &[PastSource],
     ) -> PortResult<Self> {
-        let rooms = snapshots(sources)
-            .await
-            .into_iter()
-            .filter_map(|snapshot| snapshot.room);
-        let rooms: Vec<_> = rooms.collect();
-        let members = rooms.iter().flat_map(|room| &room.members);
-        let people = members
-            .filter_map(|member| member.account)
+        let people = people_in(&snapshots(sources).await)
             .chain(search.person)
             .collect();
 
@@ -65,6 +58,15 @@ impl MemoryReading {
             forgetting,
         })
     }
+}
+
+/// The accounts of everybody who has had a seat in these rooms.
+pub(crate) fn people_in(snapshots: &[PastSnapshot]) -> impl Iterator<Item = Uuid> {
+    snapshots
+        .iter()
+        .filter_map(|snapshot| snapshot.room.as_ref())
+        .flat_map(|room| &room.members)
+        .filter_map(|member| member.account)
 }
 
 pub(crate) async fn snapshots(sources: &[PastSource]) -> Vec<PastSnapshot> {

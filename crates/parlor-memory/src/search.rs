@@ -4,6 +4,7 @@ use crate::parts::MemoryParts;
 use crate::past_cache::PastSource;
 use crate::turn::{TalkHistory, TurnContext};
 use chrono::{DateTime, Utc};
+use parlor_model::crisis::CrisisHelp;
 use parlor_model::plot::Playthrough;
 use parlor_model::room::{Room, RoomCharacter, SeatNumber};
 use parlor_model::world::PeopleMemory;
@@ -185,4 +186,19 @@ impl MemorySearch {
         }
         Ok(sources)
     }
+}
+
+/// Updates the indexes of a person's rooms and chats with a character, and returns them.
+pub(crate) async fn all_sources(
+    parts: &MemoryParts,
+    phrases: &Arc<CrisisHelp>,
+    of: &Acquaintance,
+) -> PortResult<Vec<PastSource>> {
+    let store = parts.store();
+    let mut sources = Vec::new();
+    for (id, revision) in store.shared_rooms(of, ROOMS_MAX).await? {
+        sources.push(parts.past.room(store, phrases, id, revision).await?);
+    }
+    sources.push(parts.past.chats(store, phrases, of, None).await?);
+    Ok(sources)
 }

@@ -3,8 +3,11 @@
 
 use super::reach::{MemoryReading, snapshots};
 use super::search::MemorySearch;
+use crate::forgetting::Forgetting;
 use crate::parts::MemoryParts;
 use crate::past_cache::off_thread;
+use crate::reach::people_in;
+use crate::search::all_sources;
 use parlor_model::past_talks::{EchoSearch, EchoingAnswer, GivenWords, TakenBack, TakenBackLine};
 use parlor_model::room::{Room, RoomLine, TalkOptions};
 use parlor_model::world::PeopleMemory;
@@ -35,16 +38,19 @@ pub async fn withhold_for_line(
 }
 
 /// Marks the answers in all talks of one person with one character. It can safely be repeated.
+///
+/// The world need not be running. It only tells which answers have another source, so without it more are withheld, and
+/// never fewer.
 pub async fn withhold(
     parts: &MemoryParts,
     of: &Acquaintance,
     taken_back: TakenBack,
     said_in: Option<&Room>,
 ) -> PortResult<()> {
-    let Some(world) = parts.process.worlds().get(&of.world) else {
-        return Ok(());
-    };
-    let recalls_other_talks = world.memory.people == PeopleMemory::Always;
+    let world = parts.process.worlds().get(&of.world);
+    let recalls_other_talks = world
+        .as_ref()
+        .is_none_or(|world| world.memory.people == PeopleMemory::Always);
     let store = &**parts.store();
     // Deleting one talk never changes the history of another.
     let mark_of = match taken_back {
@@ -79,7 +85,7 @@ pub async fn withhold(
 
 async fn echoing_answers(
     parts: &MemoryParts,
-    world: Arc<World>,
+    world: Option<Arc<World>>,
     of: &Acquaintance,
     taken_back: TakenBack,
     said_in: Option<&Room>,
@@ -90,17 +96,19 @@ async fn echoing_answers(
     let characters: Vec<_> = slugs
         .filter(|slug| **slug != of.character)
         .chain([&of.character])
-        .filter_map(|slug| world.character(slug).cloned())
+        .filter_map(|slug| world.as_ref()?.character(slug).cloned())
         .collect();
     let of_members = match said_in {
         Some(talk) => names_and_personas(store, talk, &taken_back).await?,
         None => Vec::new(),
     };
 
-    let search = MemorySearch::for_notebook(world, of);
-    let sources = search.sources(parts, false).await?;
-    let reading = MemoryReading::load(store, search, PersonMemory::default(), &sources).await?;
-    let snapshots = snapshots(&sources).await;
+    let phrases = world
+        .map(|world| world.crisis_phrases.clone())
+        .unwrap_or_default();
+    let snapshots = snapshots(&all_sources(parts, &phrases, of).await?).await;
+    let people = people_in(&snapshots).chain([of.owner]).collect();
+    let forgetting = Forgetting::load(store, &of.world, &of.character, people).await?;
 
     off_thread(move || {
         let indexes: Vec<_> = snapshots.iter().map(|one| &*one.index).collect();
@@ -109,7 +117,7 @@ async fn echoing_answers(
             indexes: &indexes,
             taken_back: &taken_back,
             given: &GivenWords::of(authored.chain(of_members.iter().map(String::as_str))),
-            is_gone: &|line| reading.forgetting.hides(line),
+            is_gone: &|line| forgetting.hides(line),
         };
         search.answers()
     })

@@ -3,15 +3,12 @@
 use crate::config::Settings;
 use crate::process::catalogue::{CastVersions, CatalogueState};
 use crate::process::runtime;
-use parlor_memory::MemoryParts;
 use parlor_model::{Clock, Slug, SystemClock, World};
 use parlor_ports::store::Store;
 use parlor_runtime::ProcessRuntime;
-use parlor_runtime::ids::random_id;
 use parlor_talks::Talks;
 use parlor_talks::talk::parts::TalkParts;
 use parlor_worlds::own::OwnWorlds;
-use parlor_worlds::starters;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -35,9 +32,9 @@ pub async fn for_deleting(
 
     let versions = CastVersions::read(&*store, false).await?;
     for name in names {
-        let file = match known.iter().find(|world| world.name == name) {
-            Some(world) => world.clone(),
-            None => world_without_server(settings, &name)?,
+        let running = known.iter().find(|world| world.name == name).cloned();
+        let Some(file) = running.or_else(|| world_without_server(settings, &name)) else {
+            continue;
         };
         let grown = CatalogueState::of(file.clone())
             .follow(&*store, &versions, SystemClock.now())
@@ -53,13 +50,10 @@ pub async fn for_deleting(
     Ok(talks)
 }
 
-/// The world of this name that was made on the page or is bundled, or else the template. A world's file only tells which
-/// words a character has from its author, so without it more answers are withheld, and never fewer.
-fn world_without_server(settings: &Settings, name: &Slug) -> anyhow::Result<Arc<World>> {
-    let own = OwnWorlds::in_data_dir(&settings.data_dir).load(name);
-    own.or_else(|_| parlor_worlds::load_bundled(name.as_str()))
-        .or_else(|_| {
-            let bundle = starters::from_template(name, name.as_str(), true)?.bundle;
-            Ok(parlor_worlds::load_from(name.as_str(), &bundle.text, &bundle.files)?.0)
-        })
+/// The world of this name that was made on the page or is bundled. Answers are withheld without it, too.
+fn world_without_server(settings: &Settings, name: &Slug) -> Option<Arc<World>> {
+    OwnWorlds::in_data_dir(&settings.data_dir)
+        .load(name)
+        .or_else(|_| parlor_worlds::load_bundled(name.as_str()))
+        .ok()
 }

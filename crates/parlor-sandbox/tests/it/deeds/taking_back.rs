@@ -5,6 +5,10 @@ use super::parrot::markers;
 use parlor_model::LineEdit;
 use parlor_ports::talk::command::TalkCommand;
 use parlor_ports::talk::connection::TalkUpdate;
+use parlor_runtime::ProcessRuntime;
+use parlor_talks::Talks;
+use parlor_talks::talk::parts::TalkParts;
+use std::sync::Arc;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn answers_that_repeated_a_line_are_removed_with_it_from_all_prompts() {
@@ -49,4 +53,28 @@ async fn a_withheld_answer_returns_to_the_prompts_once_it_is_rewritten() {
         }
         assert_eq!(markers(&seat.ask("Well?").await.text), markers("zqsword"));
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn deleting_a_talk_withholds_answers_even_if_its_world_is_closed() {
+    let house = TalkHouse::open(true).await;
+    let mut first = house.begin(true).await;
+    first.ask("My town is zqlyon.").await;
+    let mut second = house.begin(true).await;
+    assert!(second.ask("Where do I live?").await.text.contains("zqlyon"));
+
+    let server = &house.server;
+    let without_worlds = ProcessRuntime::new(
+        Vec::new(),
+        server.store.clone(),
+        server.parts.runner.clock().clone(),
+    );
+    Talks::of_process(TalkParts::new(Arc::new(without_worlds)))
+        .serving(Some(server.room.clone()), None)
+        .delete(first.who.account, first.talk().into())
+        .await
+        .unwrap();
+
+    let answer = house.begin(true).await.ask("What do you know?").await;
+    assert!(!answer.text.contains("zqlyon"), "{}", answer.text);
 }
