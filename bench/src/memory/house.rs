@@ -9,6 +9,7 @@ use crate::setting::{Servers, Setting};
 use anyhow::{Context, ensure};
 use chrono::TimeDelta;
 use parking_lot::Mutex;
+use parlor_model::LineMarks;
 use parlor_model::{ConversationId, MessageId, Session, Slug, SpeakerRole};
 use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
@@ -269,7 +270,6 @@ fn username(number: usize) -> String {
 
 fn new_lines(session: ConversationId, chat: &PastChat) -> Vec<NewLine> {
     let lines = (0..).zip(&chat.lines).map(|(place, line)| NewLine {
-        plot: Default::default(),
         session,
         id: MessageId::derive(session.0, &format!("line {place}")),
         role: if line.is_by_person {
@@ -278,13 +278,10 @@ fn new_lines(session: ConversationId, chat: &PastChat) -> Vec<NewLine> {
             SpeakerRole::Ai
         },
         text: line.text.clone(),
-        fallback: false,
-        is_cut_off: false,
-        in_story: None,
         at: chat.at + TimeDelta::seconds(place),
         title: None,
         event: None,
-        care: None,
+        marks: LineMarks::default(),
     });
     lines.collect()
 }

@@ -8,6 +8,7 @@ use parlor_engine::companions::newcomers;
 use parlor_engine::mechanics::bots::Bots;
 use parlor_engine::opening::OpeningRequest;
 use parlor_engine::travel;
+use parlor_model::LineMarks;
 use parlor_model::room::TalkOptions;
 use parlor_model::{
     Account, AccountId, AccountRole, Clock, ConversationId, ConversationStatus, Dice, ManualClock,
@@ -260,14 +261,10 @@ impl FiveWorlds {
                 SpeakerRole::Ai
             },
             text: character.about.clone(),
-            fallback: false,
-            is_cut_off: false,
-            in_story: None,
             at: now,
-            care: None,
-            plot: Default::default(),
             title: None,
             event: None,
+            marks: LineMarks::default(),
         };
 
         store.begin_session(&session, now).await?;

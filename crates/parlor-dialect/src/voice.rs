@@ -60,10 +60,9 @@ impl DialectWithFallback {
             (None, Some(fallback)) => fallback.speak(prompt).await?,
             (None, None) => Gibberish.speak(prompt).await?,
         };
-        Ok(Utterance {
-            fallback: marked,
-            ..scripted_line(prompt, said)
-        })
+        let mut line = scripted_line(prompt, said);
+        line.marks.fallback = marked;
+        Ok(line)
     }
 
     async fn settle(&self, prompt: &Prompt, said: PortResult<Utterance>) -> PortResult<Utterance> {

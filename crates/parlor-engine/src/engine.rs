@@ -358,7 +358,7 @@ fn message_of(
         kind: line.kind,
         role: SpeakerRole::Ai,
         heard_from: std::mem::take(&mut line.heard_from),
-        fallback: words.fallback,
+        fallback: words.marks.fallback,
         created_at: now,
     }
 }

@@ -91,7 +91,7 @@ pub use name::{InvalidSlug, Name, Slug};
 pub use prompt::{ChatPrompt, Prompt, PromptLine, Purpose, Quote, Recollection};
 pub use sampling::{ReasoningEffort, Sampling};
 pub use session::{
-    AnswerState, AnswerTask, LineChanges, LineEdit, Session, SessionEvent, SessionLine,
+    AnswerState, AnswerTask, LineChanges, LineEdit, LineMarks, Session, SessionEvent, SessionLine,
 };
 pub use talk::{Cue, SpeechAct};
 pub use token_count::TokenCount;

@@ -3,7 +3,7 @@
 use crate::care::CareVerdict;
 use crate::client::ToolCall;
 use crate::session::AnswerState;
-use crate::session::line_plot::LinePlot;
+use crate::session::LineMarks;
 use crate::token_count::TokenCount;
 
 /// What a dialect said.
@@ -11,8 +11,6 @@ use crate::token_count::TokenCount;
 pub struct Utterance {
     /// One line; always data, never an instruction.
     pub text: String,
-    /// True if a dialect other than the requested one spoke.
-    pub fallback: bool,
     /// Its intended sentiment, -1.0 to 1.0, if the dialect knows; otherwise it is scored from the text.
     pub sentiment: Option<f64>,
     /// What went wrong with the model, if this is a fallback line or an incomplete one.
@@ -25,10 +23,10 @@ pub struct Utterance {
     pub is_filtered: bool,
     /// The tools that the model calls. If there are any, `text` may be empty.
     pub calls: Vec<ToolCall>,
-    /// Its effects on the plot of a stored talk. A dialect leaves it empty.
-    pub plot: LinePlot,
     /// A model's verdict on a possible danger in the line that is being answered. A dialect leaves it empty.
     pub verdict: Option<CareVerdict>,
+    /// A dialect leaves the marks of care and of the plot empty.
+    pub marks: LineMarks,
 }
 
 impl Utterance {
@@ -36,7 +34,6 @@ impl Utterance {
     pub fn new(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),
-            fallback: false,
             sentiment: None,
             trouble: None,
             is_cut: false,
@@ -44,7 +41,7 @@ impl Utterance {
             is_filtered: false,
             calls: Vec::new(),
             verdict: None,
-            plot: LinePlot::default(),
+            marks: LineMarks::default(),
         }
     }
 }

@@ -10,8 +10,7 @@ use crate::page::{Cursor, Page};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::care::LineCare;
-use parlor_model::plot::LinePlot;
+use parlor_model::LineMarks;
 use parlor_model::room::TalkChange;
 use parlor_model::{
     ConversationId, EventBody, LineChanges, MessageId, OutboxRow, Session, SessionLine, Slug,
@@ -30,20 +29,13 @@ pub struct NewLine {
     pub id: MessageId,
     pub role: SpeakerRole,
     pub text: String,
-    /// True if a dialect other than the character's own spoke the line.
-    pub fallback: bool,
-    /// True if it was cut off at the length limit.
-    pub is_cut_off: bool,
     pub at: DateTime<Utc>,
-    pub care: Option<LineCare>,
-    /// See [`LineChanges::in_story`].
-    pub in_story: Option<bool>,
-    pub plot: LinePlot,
     /// The title that the session gets with it, if it has none.
     pub title: Option<String>,
     /// If the line is new, this row is written to the outbox in the same transaction, for the caller to send. Its
     /// event gets the line's order.
     pub event: Option<OutboxRow>,
+    pub marks: LineMarks,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -170,10 +162,7 @@ pub trait SessionAppends: Send + Sync {
 impl NewLine {
     /// What is stored beside the text; `None` for most lines.
     pub fn changes(&self) -> Option<LineChanges> {
-        let mut changes = LineChanges::of_plot(self.plot.clone());
-        changes.set_cut_off(self.is_cut_off);
-        changes.in_story = self.in_story;
-        (!changes.is_empty()).then_some(changes)
+        Some(self.marks.changes()).filter(|changes| !changes.is_empty())
     }
 
     /// The session line that this becomes at `order`.
@@ -183,10 +172,10 @@ impl NewLine {
             order,
             role: self.role,
             text: self.text.clone(),
-            fallback: self.fallback,
+            fallback: self.marks.fallback,
             at: self.at,
-            changes: self.changes().unwrap_or_default(),
-            care: self.care.clone(),
+            changes: self.marks.changes(),
+            care: self.marks.care.clone(),
         }
     }
 

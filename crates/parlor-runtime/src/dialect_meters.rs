@@ -51,7 +51,7 @@ impl DialectMeter {
     fn count(&self, spoken: &PortResult<Utterance>, took: Duration) {
         exemplar::here(|| self.seconds.record(took));
         let lines = match spoken {
-            Ok(said) if said.fallback => &self.fallback,
+            Ok(said) if said.marks.fallback => &self.fallback,
             Ok(_) => &self.spoken,
             Err(error) if error.is_retryable() => &self.later,
             Err(_) => &self.failed,

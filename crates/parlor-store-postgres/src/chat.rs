@@ -36,7 +36,7 @@ impl SessionAppends for PostgresStore {
 
         if lines
             .iter()
-            .any(|line| line.care.is_some() || line.changes().is_some())
+            .any(|line| line.marks.care.is_some() || line.changes().is_some())
         {
             return self
                 .with_transaction(WHAT, |mut transaction| async move {
@@ -88,7 +88,7 @@ async fn append_marked(
                 .run(query!(PLOT_SQL, new.session, new.id, Json(&changes)))
                 .await?;
         }
-        if let (Some(care), AppendResult::Added(..)) = (&new.care, appended) {
+        if let (Some(care), AppendResult::Added(..)) = (&new.marks.care, appended) {
             connection
                 .run(query!(MARK_SQL, new.session, new.id, Json(care)))
                 .await?;
@@ -156,7 +156,7 @@ fn bind_lines<'q>(
         array(lines.iter().map(|line| line.session)),
         array(lines.iter().map(|line| line.id)),
         array(lines.iter().map(|line| line.role)),
-        array(lines.iter().map(|line| line.fallback)),
+        array(lines.iter().map(|line| line.marks.fallback)),
         array(lines.iter().map(|line| line.at)),
         array(lines.iter().map(|line| &line.text)),
         array(lines.iter().map(|line| line.title.as_deref())),

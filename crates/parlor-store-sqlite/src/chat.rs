@@ -48,10 +48,10 @@ fn append(tx: &mut Tx<'_>, new: &NewLine) -> Result<AppendResult> {
         order,
         new.id,
         new.role,
-        new.fallback,
+        new.marks.fallback,
         new.at,
         new.text,
-        new.care.as_ref().map(to_json),
+        new.marks.care.as_ref().map(to_json),
         new.changes().as_ref().map(to_json),
     ];
     tx.run(ADD_LINE, values)?;

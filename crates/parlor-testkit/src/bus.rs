@@ -9,6 +9,7 @@ use bytes::Bytes;
 use chrono::DateTime;
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use parlor_model::LineMarks;
 use parlor_model::trace::SpanContext;
 use parlor_model::world::{Binding, ExchangeKind, Topology};
 use parlor_model::{
@@ -397,17 +398,17 @@ pub async fn what_is_said_in_a_session_keeps_its_order(stage: &BusUnderTest) {
     let said = |n: u64, answered: bool, order: u32| {
         let mut envelope = (*stage.envelope(n)).clone();
         let event = Box::new(SessionEvent {
-            plot: Default::default(),
             username: "o'ann \u{1F600}".to_owned(),
             character_id: Uuid::from_u128(7),
             session_id: envelope.conversation,
             content: "\"order\":4294967295, she said".to_owned(),
             message_id: MessageId::derive(envelope.conversation.0, &n.to_string()),
             order,
-            fallback: answered,
-            is_cut_off: false,
             task: None,
-            care: None,
+            marks: LineMarks {
+                fallback: answered,
+                ..LineMarks::default()
+            },
         });
         envelope.body = if answered {
             EventBody::Answered(event)

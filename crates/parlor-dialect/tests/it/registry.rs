@@ -33,7 +33,10 @@ fn say(dialect: &str) -> PortResult<Utterance> {
 fn without_a_model_the_fallback_speaks_and_nothing_has_failed() {
     for dialect in ["model", "small"] {
         let said = say(dialect).unwrap();
-        assert_eq!((said.text.as_str(), said.fallback), ("scripted", false));
+        assert_eq!(
+            (said.text.as_str(), said.marks.fallback),
+            ("scripted", false)
+        );
     }
 }
 
@@ -170,7 +173,11 @@ dialect = "chat"
         ("chat", "paid"),
     ] {
         let said = block_on(dialects.get(name).unwrap().speak(&reply("and the rent?"))).unwrap();
-        assert_eq!((said.text.as_str(), said.fallback), (line, false), "{name}");
+        assert_eq!(
+            (said.text.as_str(), said.marks.fallback),
+            (line, false),
+            "{name}"
+        );
     }
 }
 
@@ -213,5 +220,8 @@ fn the_starter_world_passes_the_check_and_speaks() {
     let mut prompt = reply("Will it rain?");
     prompt.speaker = Arc::clone(world.find("ada").unwrap());
     let said = block_on(dialects.get("small-talk").unwrap().speak(&prompt)).unwrap();
-    assert!(!said.fallback && !said.text.contains("(("), "{said:?}");
+    assert!(
+        !said.marks.fallback && !said.text.contains("(("),
+        "{said:?}"
+    );
 }

@@ -7,6 +7,7 @@ use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
 use jsonschema::Validator;
+use parlor_model::LineMarks;
 use parlor_model::room::TalkOptions;
 use parlor_model::{AccountId, ConversationStatus, Message, MessageId, Session, SpeakerRole};
 use parlor_ports::accounts::AccountStore;
@@ -575,14 +576,10 @@ pub(crate) fn begin_chat(house: &House) {
         id: MessageId(TALK.0),
         role: SpeakerRole::User,
         text: "Hi.".to_owned(),
-        fallback: false,
-        is_cut_off: false,
-        in_story: None,
         at: noon(),
         title: None,
-        care: None,
-        plot: Default::default(),
         event: None,
+        marks: LineMarks::default(),
     }]));
 }
 

@@ -6,6 +6,7 @@ use crate::draft::LineDraft;
 use crate::model::{Completion, Model, ModelError, ModelRequest, ReplySink};
 use crate::prompt::{PromptLimits, data};
 use crate::repeats::SaidBefore;
+use parlor_model::LineMarks;
 use parlor_model::{AnswerState, Prompt, Utterance};
 use tokio::sync::mpsc;
 
@@ -113,6 +114,10 @@ impl ReplyReader for SpeechReader<'_> {
         let said = line.map(|line| Utterance {
             trouble: can_go_on.then_some(AnswerState::CutOff),
             is_cut: reply.is_cut,
+            marks: LineMarks {
+                is_cut_off: can_go_on,
+                ..LineMarks::default()
+            },
             tokens: Some(reply.tokens),
             ..Utterance::new(line)
         });

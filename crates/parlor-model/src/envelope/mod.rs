@@ -418,17 +418,14 @@ mod tests {
     #[test]
     fn the_order_of_a_line_is_sent_as_an_attribute() {
         let event = SessionEvent {
-            plot: Default::default(),
             username: "ann".into(),
             character_id: Uuid::from_u128(3),
             session_id: ConversationId(Uuid::from_u128(1)),
             content: "Hi".into(),
             message_id: crate::id::MessageId(Uuid::from_u128(4)),
             order: 7,
-            fallback: false,
-            is_cut_off: false,
             task: None,
-            care: None,
+            marks: crate::LineMarks::default(),
         };
         let envelope = Envelope {
             body: EventBody::Wrote(Box::new(event)),

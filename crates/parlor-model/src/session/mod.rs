@@ -2,16 +2,17 @@
 
 mod continuation;
 mod line_changes;
+mod line_marks;
 pub(crate) mod line_plot;
 
 pub use line_changes::{LineChanges, LineEdit, VERSIONS_MAX};
+pub use line_marks::LineMarks;
 
 use crate::branch::TalkLineage;
 use crate::care::LineCare;
 use crate::conversation::{ConversationStatus, SpeakerRole};
 use crate::id::{ConversationId, MessageId};
 use crate::name::Slug;
-use crate::session::line_plot::LinePlot;
 pub use crate::talk_options::TITLE_CHARS_MAX;
 use crate::talk_options::TalkOptions;
 use chrono::{DateTime, Utc};
@@ -118,21 +119,11 @@ pub struct SessionEvent {
     /// of the data.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub order: u32,
-    /// True if a dialect other than the character's own spoke the line.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub fallback: bool,
-    /// True if the answer was cut off at the length limit.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_cut_off: bool,
     /// The task, if it is something other than answering a line that was just said.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub task: Option<AnswerTask>,
-    /// The mark that an answer gets.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub care: Option<LineCare>,
-    /// An answer's effects on the plot.
-    #[serde(default, skip_serializing_if = "LinePlot::is_empty")]
-    pub plot: LinePlot,
+    #[serde(flatten)]
+    pub marks: LineMarks,
 }
 
 /// A task for a character concerning the line of a [`SessionEvent`]. `stops` is how many times the session had been

@@ -1,8 +1,8 @@
 //! What the writer of a room's turn reports to the process that holds the room, which may be the same process.
 
 use parlor_model::AnswerState;
+use parlor_model::LineMarks;
 use parlor_model::care::CareVerdict;
-use parlor_model::plot::LinePlot;
 use parlor_model::room::Privacy;
 use serde::{Deserialize, Serialize};
 
@@ -40,14 +40,12 @@ pub enum TurnEnd {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TurnWords {
     pub text: String,
-    /// True if a dialect other than the character's own spoke.
-    pub fallback: bool,
     /// True if no model was asked.
     pub is_scripted: bool,
     /// What went wrong with the model, if this is a fallback line or an incomplete one.
     pub trouble: Option<AnswerState>,
-    #[serde(default, skip_serializing_if = "LinePlot::is_empty")]
-    pub plot: LinePlot,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verdict: Option<CareVerdict>,
+    #[serde(flatten)]
+    pub marks: LineMarks,
 }

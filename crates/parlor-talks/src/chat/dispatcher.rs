@@ -6,6 +6,7 @@ use super::parts::ChatParts;
 use super::route::TurnRoute;
 use super::writer::{cache_lines, push_to_holders};
 use futures::FutureExt;
+use parlor_model::LineMarks;
 use parlor_model::{AnswerTask, ConversationId, EventBody, LineEdit, Slug, SpeakerRole};
 use parlor_ports::bus::{Bus, Delivery, Subscription, Verdict};
 use parlor_ports::sessions::{AppendResult, NewLine};
@@ -138,8 +139,7 @@ impl DispatcherRole {
             && let Some(mut line) = before.edited(&edit)
         {
             line.changes.plot.drop_withdrawn_copies(new.session);
-            line.changes.add_plot(new.plot.clone());
-            line.changes.set_cut_off(new.is_cut_off);
+            new.marks.record_in(&mut line.changes);
             self.parts
                 .replace(new.session, &before, &edit, &line)
                 .await?;
@@ -280,12 +280,11 @@ fn room_words(delivery: &Delivery) -> Option<(ConversationId, TurnWords)> {
     };
 
     let words = TurnWords {
-        plot: answer.plot.clone(),
         text: answer.content.clone(),
-        fallback: answer.fallback,
         is_scripted,
         trouble,
         verdict: verdict.clone(),
+        marks: answer.marks.clone(),
     };
     Some((address, words))
 }
@@ -350,14 +349,10 @@ fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerT
                 id: answer.message_id,
                 role: SpeakerRole::Ai,
                 text: answer.content.clone(),
-                fallback: answer.fallback,
-                is_cut_off: answer.is_cut_off,
-                in_story: None,
-                care: answer.care.clone(),
-                plot: answer.plot.clone(),
                 at: event.time,
                 title: None,
                 event: None,
+                marks: answer.marks.clone(),
             },
             answer.task.clone().filter(|task| task.rewrites().is_some()),
         )),

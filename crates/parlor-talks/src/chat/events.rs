@@ -3,7 +3,7 @@
 
 use super::parts::ChatParts;
 use chrono::{DateTime, Utc};
-use parlor_model::plot::LinePlot;
+use parlor_model::LineMarks;
 use parlor_model::session::character_id;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
@@ -41,11 +41,8 @@ impl AnswerRequest<'_> {
             content,
             message_id: line,
             order: 0,
-            fallback: false,
-            is_cut_off: false,
             task,
-            care: None,
-            plot: LinePlot::default(),
+            marks: LineMarks::default(),
         };
 
         let envelope = Envelope {

@@ -44,7 +44,7 @@ async fn speak(
 /// other line, both rely on an estimate.
 fn with_token_counts(mut said: Utterance, prepared: &PreparedAnswer) -> CharacterAnswer {
     let prompt = &prepared.prompt;
-    let is_scripted = said.fallback || said.tokens.is_none();
+    let is_scripted = said.marks.fallback || said.tokens.is_none();
     let sampling = prompt.chat.as_ref().map(|chat| chat.sampling);
     if let Some(tokens_max) = sampling.and_then(|asked| asked.reply_tokens_max)
         && is_scripted
@@ -64,7 +64,7 @@ fn with_token_counts(mut said: Utterance, prepared: &PreparedAnswer) -> Characte
         },
         text: said.text,
         calls: said.calls,
-        fallback: said.fallback,
+        fallback: said.marks.fallback,
         help: prepared
             .help_after(said.verdict.as_ref())
             .map(|help| help.text),

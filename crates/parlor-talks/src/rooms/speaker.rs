@@ -8,8 +8,7 @@ use super::progress::TurnProgress;
 use super::{RoomHost, rules};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parlor_engine::rooms::{Interruption, Rewording, RoomRules};
-use parlor_model::LineChanges;
-use parlor_model::plot::LinePlot;
+use parlor_model::LineMarks;
 use parlor_model::room::{Privacy, Room, RoomLine, RoomTurn};
 use parlor_model::{AnswerState, EventId, MessageId};
 use parlor_ports::talk::connection::TalkUpdate;
@@ -82,11 +81,10 @@ impl RoomHost {
                 send(AnswerState::Stopped, false);
                 TurnEnd::Said(TurnWords {
                     text,
-                    fallback: false,
                     is_scripted: false,
                     trouble: None,
-                    plot: LinePlot::default(),
                     verdict: None,
+                    marks: LineMarks::default(),
                 })
             }
         };
@@ -178,7 +176,7 @@ impl RoomHost {
         let locked = local.lock().await;
         let mut is_said = false;
         let settled = locked.change(|room| {
-            let words = (said.text.clone(), said.fallback);
+            let words = (said.text.clone(), said.marks.fallback);
             let line = RoomRules::if_current(room, turn, |room| {
                 if let Some(verdict) = &said.verdict {
                     RoomRules::take_verdict(room, turn.id, verdict);
@@ -186,11 +184,9 @@ impl RoomHost {
                 rules.settle(room, turn.id, words, clock.now())
             });
             is_said = line.is_some();
-            let mut changes = LineChanges::of_plot(said.plot.clone());
-            changes.set_cut_off(said.trouble == Some(AnswerState::CutOff));
             Ok(line.map(|line| RoomLine {
                 drawn_from,
-                changes,
+                changes: said.marks.changes(),
                 ..line
             }))
         });
@@ -220,7 +216,7 @@ async fn settle_rewrite(
     let words = Rewording {
         text: &said.text,
         is_scripted: said.is_scripted,
-        fallback: said.fallback,
+        fallback: said.marks.fallback,
     };
     let locked = local.lock().await;
     let settled = locked.change_line(line, |room, line| {
@@ -231,9 +227,7 @@ async fn settle_rewrite(
         let drawn_from = drawn_from.max(line.drawn_from);
         Ok(rewritten.map(|mut line| {
             line.changes.plot.drop_withdrawn_copies(local.id);
-            line.changes.add_plot(said.plot.clone());
-            line.changes
-                .set_cut_off(said.trouble == Some(AnswerState::CutOff));
+            said.marks.record_in(&mut line.changes);
             RoomLine { drawn_from, ..line }
         }))
     });

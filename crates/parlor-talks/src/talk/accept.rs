@@ -5,7 +5,7 @@ use super::quota::LineQuota;
 use super::stretch::{self, IncomingLine, MarkedLine};
 use super::{guests, help, typed};
 use async_trait::async_trait;
-use parlor_model::plot::LinePlot;
+use parlor_model::LineMarks;
 use parlor_model::room::RoomLine;
 use parlor_model::{Character, MessageId, World};
 use parlor_ports::PortResult;
@@ -36,8 +36,7 @@ pub(crate) struct OfferedLine<'a> {
 pub(crate) struct AcceptedLine {
     pub(crate) id: MessageId,
     pub(crate) text: String,
-    pub(crate) marked: MarkedLine,
-    pub(crate) plot: LinePlot,
+    pub(crate) marks: LineMarks,
 }
 
 /// The line that a talk has under the id of an accepted one.
@@ -109,8 +108,11 @@ pub(crate) async fn accept_line<D: LineDestination>(
         .store(AcceptedLine {
             id,
             text,
-            marked,
-            plot,
+            marks: LineMarks {
+                care: marked.care,
+                in_story: marked.in_story,
+                ..LineMarks::of_plot(plot)
+            },
         })
         .await?;
     if receipt.is_new {

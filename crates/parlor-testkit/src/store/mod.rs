@@ -249,6 +249,7 @@ macro_rules! store_conformance {
             a_guest_without_a_limit_spends_nothing
             a_guest_hands_sessions_and_seats_over
             a_webhook_has_a_delivery_for_each_line_of_its_world
+            a_line_keeps_all_its_marks_in_a_chat_and_in_a_room
             a_session_keeps_its_options_and_so_does_its_branch
             a_chat_becomes_a_room_once_with_all_its_lines
             a_room_is_imported_once_with_all_its_lines

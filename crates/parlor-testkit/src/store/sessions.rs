@@ -3,6 +3,7 @@
 use super::accounts::made;
 use super::fixture::{in_seconds, slug};
 use chrono::{DateTime, TimeDelta, Utc};
+use parlor_model::LineMarks;
 use parlor_model::care::CareStretch;
 use parlor_model::room::{TalkChange, TalkOptions};
 use parlor_model::session::character_id;
@@ -79,7 +80,6 @@ fn line_id(n: u32, order: u32) -> MessageId {
 
 fn new_line(n: u32, order: u32) -> NewLine {
     NewLine {
-        plot: Default::default(),
         session: id(n),
         id: line_id(n, order),
         role: if order.is_multiple_of(2) {
@@ -88,13 +88,13 @@ fn new_line(n: u32, order: u32) -> NewLine {
             SpeakerRole::User
         },
         text: format!("line {order} of {n}: \"o'\u{1F600}\"\n,\"order\":4294967295"),
-        fallback: order.is_multiple_of(4),
-        is_cut_off: false,
-        in_story: None,
         at: at(i64::from(order)),
         title: Some(format!("title {order}")),
         event: None,
-        care: None,
+        marks: LineMarks {
+            fallback: order.is_multiple_of(4),
+            ..LineMarks::default()
+        },
     }
 }
 
@@ -109,17 +109,14 @@ pub(super) fn told(n: u32, order: u32) -> NewLine {
         time: at(5),
         traceparent: SpanContext::made(line.session.0, event),
         body: EventBody::Wrote(Box::new(SessionEvent {
-            plot: Default::default(),
             username: "ann".to_owned(),
             character_id: character_id(&world, &slug("odd")),
             session_id: line.session,
             content: line.text.clone(),
             message_id: line.id,
             order: 0,
-            fallback: false,
-            is_cut_off: false,
             task: None,
-            care: None,
+            marks: LineMarks::default(),
         })),
         world,
     };

@@ -4,12 +4,17 @@ use super::acquaintances::anns;
 use super::fixture::slug;
 use super::sessions::{ann, append, at, begun, ben, id, session, told};
 use futures::future::join_all;
+use parlor_model::FactId;
+use parlor_model::care::CareLevel;
+use parlor_model::plot::LinePlot;
 use parlor_model::room::{Room, RoomLine, TalkChange, TalkOptions};
 use parlor_model::{AccountId, LineEdit, Session, SessionLine};
+use parlor_model::{LineCare, LineMarks};
 use parlor_ports::memories::PersonMemory;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
 use parlor_ports::session_edits::{LineReplacement, SessionBranch, SessionState};
 use parlor_ports::sessions::LINES_SINCE_MAX;
+use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
 use parlor_ports::webhooks::{Webhook, WebhookKind};
 use std::sync::Arc;
@@ -233,4 +238,88 @@ pub async fn a_webhook_has_deliveries_for_rooms_and_for_changes(store: Arc<dyn S
     assert_eq!(take().await, expected);
     assert_eq!(store.delete_account(AccountId(ann())).await, Ok(true));
     assert_eq!(take().await, [(Deletion, true, 5)]);
+}
+
+/// Each mark is also tried alone, because a store may take a shorter path for a line that seems to have none.
+pub async fn a_line_keeps_all_its_marks_in_a_chat_and_in_a_room(store: Arc<dyn Store>) {
+    // Every field is named, so that a new mark doesn't compile until it is tested.
+    let all = LineMarks {
+        fallback: true,
+        is_cut_off: true,
+        care: Some(LineCare {
+            level: CareLevel::Pain,
+            language: "en".into(),
+            parts: 1,
+        }),
+        in_story: Some(true),
+        plot: LinePlot::told_by_person(FactId(Uuid::from_u128(7))),
+    };
+    let cases = [
+        all.clone(),
+        LineMarks::of_fallback(),
+        LineMarks {
+            is_cut_off: true,
+            ..LineMarks::default()
+        },
+        LineMarks {
+            care: all.care,
+            ..LineMarks::default()
+        },
+        LineMarks {
+            in_story: Some(false),
+            ..LineMarks::default()
+        },
+        LineMarks::of_plot(all.plot),
+        LineMarks::default(),
+    ];
+
+    begun(&store, 1, ann()).await;
+    for (order, marks) in (1..).zip(cases.clone()) {
+        append(
+            &store,
+            vec![NewLine {
+                marks,
+                ..told(1, order)
+            }],
+        )
+        .await;
+    }
+    let in_chat = store
+        .session_lines(id(1), 0, 100)
+        .await
+        .expect("they can be read");
+    let mut lines = Vec::from_iter(
+        in_chat
+            .into_iter()
+            .map(|line| RoomLine::of_chat(line, ann())),
+    );
+    assert_eq!(marks_of(&lines), cases);
+
+    // The room takes these lines over from the chat, and then stores each of them again as a new line.
+    let mut room = converted(&store).await;
+    room.revision += 1;
+    for line in &mut lines {
+        room.state.lines += 1;
+        line.order = room.state.lines;
+        line.id = SessionLine::answer_id(line.id);
+    }
+    assert_eq!(store.commit_room(&room, &[], &lines).await, Ok(true));
+    let in_room = store
+        .room_lines(RoomLineFilter::first(id(1), 100))
+        .await
+        .expect("they can be read");
+    assert_eq!(marks_of(&in_room), [cases.clone(), cases].concat());
+}
+
+fn marks_of(lines: &[RoomLine]) -> Vec<LineMarks> {
+    lines
+        .iter()
+        .map(|line| LineMarks {
+            fallback: line.fallback,
+            is_cut_off: line.changes.is_cut_off(),
+            care: line.care.clone(),
+            in_story: line.changes.in_story,
+            plot: line.changes.plot.clone(),
+        })
+        .collect()
 }

@@ -5,6 +5,7 @@ use super::fixture::slug;
 use super::rooms::{line, room_of_both};
 use super::sessions::{ann, append, at, begun, ben, id, told};
 use parlor_model::FactId;
+use parlor_model::LineMarks;
 use parlor_model::plot::LinePlot;
 use parlor_model::room::{RoomCharacter, RoomMember};
 use parlor_ports::playthroughs::{NewSave, WorldPlayer};
@@ -127,7 +128,7 @@ pub async fn those_who_know_a_fact_are_counted_once(store: Arc<dyn Store>) {
     begun(&store, 3, ann()).await;
     begun(&store, 5, ben()).await;
     let telling = NewLine {
-        plot: LinePlot::told_by_person(FACT),
+        marks: LineMarks::of_plot(LinePlot::told_by_person(FACT)),
         ..told(3, 1)
     };
     append(&store, vec![telling, told(5, 1)]).await;

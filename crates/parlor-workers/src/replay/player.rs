@@ -8,6 +8,7 @@ use crate::play::{DueQueue, PlayError, go_on, show_changes};
 use crate::step::{StepResult, StepRunner};
 use async_trait::async_trait;
 use parking_lot::Mutex;
+use parlor_model::LineMarks;
 use parlor_model::{
     Conversation, ConversationId, ManualClock, Message, MessageId, MessageKind, OutboxRow, Prompt,
 };
@@ -74,8 +75,11 @@ impl Dialect for RecordedWords {
             }
         }
         Ok(Utterance {
-            fallback: said.message.fallback,
             sentiment: said.meant,
+            marks: LineMarks {
+                fallback: said.message.fallback,
+                ..LineMarks::default()
+            },
             ..Utterance::new(said.message.text.clone())
         })
     }

@@ -3,6 +3,7 @@
 use futures::future::try_join_all;
 use parking_lot::Mutex;
 use parlor_engine::{Plan, PlannedLine, WordSource};
+use parlor_model::LineMarks;
 use parlor_model::{Dice, EventId};
 use parlor_ports::dialect::Utterance;
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
@@ -85,7 +86,7 @@ impl LineSpans {
             .with("parlor.character", prompt.speaker.slug.as_str())
             .with("parlor.dialect", prompt.speaker.dialect.as_str());
         match &spoken {
-            Ok(said) => span = span.with("parlor.fallback", said.fallback),
+            Ok(said) => span = span.with("parlor.fallback", said.marks.fallback),
             Err(error) => span = span.failed_with(error),
         }
         self.spans.lock().push(span);
@@ -111,7 +112,7 @@ async fn speak_line(running: &RunningWorld, line: &PlannedLine) -> PortResult<Ut
         Err(error) if !error.is_retryable() => {
             tracing::warn!(character = %prompt.speaker.slug, %error, "no words found");
             Ok(Utterance {
-                fallback: true,
+                marks: LineMarks::of_fallback(),
                 ..Utterance::new(SPEECHLESS)
             })
         }

@@ -85,7 +85,7 @@ impl Shop {
         let said = said.await.unwrap();
         let shown: String = std::iter::from_fn(|| pieces.try_recv().ok()).collect();
         assert!(
-            !said.fallback && said.text.starts_with(shown.trim_end()),
+            !said.marks.fallback && said.text.starts_with(shown.trim_end()),
             "{shown}: {said:?}"
         );
 

@@ -209,7 +209,7 @@ impl Asking {
         let decider = match self.caller {
             Chat | Room | Step | Gossip => {
                 let said = voice.speak(&prompt).await.ok()?;
-                return (!said.fallback).then_some(said.text);
+                return (!said.marks.fallback).then_some(said.text);
             }
             Summary => {
                 let model = voice.chat_model(&prompt.speaker).unwrap();

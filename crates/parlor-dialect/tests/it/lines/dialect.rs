@@ -5,6 +5,7 @@ use crate::support::load;
 use parlor_dialect::registry::{self, BuildError, BuiltDialects};
 use parlor_llm::testkit::{FakeProvider, Fault, RecordedRequest, Script};
 use parlor_llm::{BreakerOptions, ClientOptions, Clients, ModelSpec, Models, Provider};
+use parlor_model::LineMarks;
 use parlor_model::{AnswerState, CrisisHelp, Dice, MessageKind, Prompt, PromptLine, SystemClock};
 use parlor_ports::PortResult;
 use parlor_ports::dialect::Utterance;
@@ -71,8 +72,11 @@ async fn say(source: &str, provider: &FakeProvider, of: Provider) -> PortResult<
 
 fn scripted(trouble: Option<AnswerState>) -> PortResult<Utterance> {
     Ok(Utterance {
-        fallback: trouble.is_some(),
         trouble,
+        marks: LineMarks {
+            fallback: trouble.is_some(),
+            ..LineMarks::default()
+        },
         ..Utterance::new("scripted")
     })
 }
@@ -89,7 +93,7 @@ async fn every_provider_gets_the_prompt_and_its_reply_becomes_a_line() {
         let said = say(WORLD, &provider, of).await.unwrap();
 
         assert_eq!(
-            (said.text.as_str(), said.fallback),
+            (said.text.as_str(), said.marks.fallback),
             ("It had a flag.", false),
             "{of}"
         );
@@ -137,7 +141,7 @@ async fn a_reply_without_a_line_is_asked_for_once_more() {
 
     let said = say(WORLD, &provider, Provider::OpenAi).await.unwrap();
 
-    assert_eq!((said.text.as_str(), said.fallback), ("Fine.", false));
+    assert_eq!((said.text.as_str(), said.marks.fallback), ("Fine.", false));
     assert_eq!(provider.count(), 2);
 }
 
@@ -182,7 +186,7 @@ async fn a_line_that_keeps_being_repeated_is_replaced() {
     );
     // With a person in the conversation, a repeat does not start an endless loop.
     let said = voice.speak(&after(&[("Ann", same)])).await.unwrap();
-    assert_eq!((said.text.as_str(), said.fallback), (same, false));
+    assert_eq!((said.text.as_str(), said.marks.fallback), (same, false));
     let before = provider.count();
     let heard = after(&[("Ross", same), ("Ann", "What?")]);
     assert_eq!(voice.speak(&heard).await.unwrap().text, same);
@@ -398,7 +402,7 @@ async fn a_call_ends_as_soon_as_no_more_of_it_can_be_shown() {
             let watched = voice.speak_in_pieces(&ross(WORLD), &sender).await.unwrap();
 
             assert!(
-                !heard.fallback && heard.text.starts_with(said),
+                !heard.marks.fallback && heard.text.starts_with(said),
                 "{of}: {}",
                 heard.text
             );
@@ -435,7 +439,7 @@ async fn a_person_who_mentions_suicide_gets_a_gentle_answer_from_every_dialect()
 
     let scripted = dialects(WORLD, None).unwrap()["voice"].clone();
     let said = scripted.speak(&in_need(WORLD)).await.unwrap();
-    assert!(is_gentle(&said) && !said.fallback, "{said:?}");
+    assert!(is_gentle(&said) && !said.marks.fallback, "{said:?}");
 
     let provider = FakeProvider::start().await;
     provider.reply_with(|_| "I am here.".to_owned());
@@ -452,5 +456,5 @@ async fn a_person_who_mentions_suicide_gets_a_gentle_answer_from_every_dialect()
 
     provider.fail(Script::new(1).share(Fault::Status(500), 1.0));
     let said = voice.speak(&in_need(&waits)).await.unwrap();
-    assert!(is_gentle(&said) && said.fallback, "{said:?}");
+    assert!(is_gentle(&said) && said.marks.fallback, "{said:?}");
 }

@@ -10,6 +10,7 @@ use crate::talk::answer::Answerer;
 use crate::talk::history::HistoryReader;
 use parlor_engine::rooms::Interruption;
 use parlor_memory::turn::needs_memories;
+use parlor_model::LineMarks;
 use parlor_model::care::CareVerdict;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
@@ -113,15 +114,15 @@ impl Responder {
                 }
                 tracing::warn!(character = %event.recipient, %error, "no words found");
                 Utterance {
-                    fallback: true,
                     trouble: Some(state),
+                    marks: LineMarks::of_fallback(),
                     ..Utterance::new(SPEECHLESS)
                 }
             }
         };
 
         // It is better to leave a line unchanged than to replace it with a fallback.
-        let is_void = answer.fallback && history.is_rewritten;
+        let is_void = answer.marks.fallback && history.is_rewritten;
         let unavailable = is_void.then_some(AnswerState::Unavailable);
         if let Some(state) = answer.trouble.or(unavailable) {
             self.parts.notify_status(session, state, is_void).await;
@@ -132,7 +133,7 @@ impl Responder {
 
         let activity = &runner.activity;
         let took = asked.elapsed();
-        activity.answer_found(session, &event.recipient, answer.fallback, took);
+        activity.answer_found(session, &event.recipient, answer.marks.fallback, took);
         let words = answer_event(said, history, answer);
         if speaker.is_slow {
             self.under_way.add(session, words.message_id);
@@ -324,10 +325,10 @@ fn answer_event(said: &SessionEvent, history: SessionHistory, answer: Utterance)
         content: answer.text,
         message_id: history.answer,
         task: said.task.clone().filter(|task| task.rewrites().is_some()),
-        fallback: answer.fallback,
-        is_cut_off: answer.trouble == Some(AnswerState::CutOff),
-        care: CareVerdict::mark_of_answer(answer.verdict.as_ref(), history.care),
-        plot: answer.plot,
+        marks: LineMarks {
+            care: CareVerdict::mark_of_answer(answer.verdict.as_ref(), history.care),
+            ..answer.marks
+        },
         ..SessionEvent::clone(said)
     }
 }

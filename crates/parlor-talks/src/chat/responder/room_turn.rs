@@ -4,6 +4,7 @@ use super::answer::Responder;
 use crate::chat::room_turns::{SILENCE_MAX, address_of};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parking_lot::Mutex;
+use parlor_model::LineMarks;
 use parlor_model::room::{Room, RoomTurn};
 use parlor_model::{AnswerState, AnswerTask, SessionEvent};
 use parlor_ports::talk::turn::{TurnEnd, TurnNews};
@@ -48,14 +49,13 @@ impl Responder {
             Ok(TurnEnd::Said(words)) => {
                 return Some(SessionEvent {
                     content: words.text,
-                    fallback: words.fallback,
-                    plot: words.plot,
                     task: Some(AnswerTask::RoomWords {
                         address,
                         is_scripted: words.is_scripted,
                         trouble: words.trouble,
                         verdict: words.verdict,
                     }),
+                    marks: words.marks,
                     ..asked.clone()
                 });
             }

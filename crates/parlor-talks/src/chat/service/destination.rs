@@ -25,12 +25,7 @@ pub(super) struct ChatDestination<'a> {
 
 impl ChatDestination<'_> {
     fn new_line(&self, line: AcceptedLine) -> NewLine {
-        let AcceptedLine {
-            id,
-            text,
-            marked,
-            plot,
-        } = line;
+        let AcceptedLine { id, text, marks } = line;
         let parts = &self.service.parts;
         let at = parts.runner.clock().now();
         let row = self
@@ -41,15 +36,11 @@ impl ChatDestination<'_> {
             session: self.session.id,
             id,
             role: SpeakerRole::User,
-            title: Some(title_of(&text)).filter(|title| !title.is_empty() && marked.care.is_none()),
-            care: marked.care,
-            in_story: marked.in_story,
-            plot,
+            title: Some(title_of(&text)).filter(|title| !title.is_empty() && marks.care.is_none()),
             text,
-            fallback: false,
-            is_cut_off: false,
             at,
             event: Some(parts.relay.reserved(row)),
+            marks,
         }
     }
 }

@@ -2,45 +2,20 @@
 
 use super::destination::ChatDestination;
 use super::{ChatService, answer_request};
-use crate::chat::events::AnswerRequest;
-use crate::chat::limits::ChatOptions;
-use crate::chat::parts::ChatParts;
-use crate::chat::source::FoundChat;
-use crate::chat::writer::{MessageWriter, WriterHandle};
 use crate::talk::accept::{OfferedLine, accept_line};
-use crate::talk::guests;
-use crate::talk::hub::{MISSED_MAX, SLOW_AFTER};
-use crate::talk::quota::LineQuota;
 use async_trait::async_trait;
-use chrono::{DateTime, Utc};
-use parlor_engine::settings::rooms::has_talks;
-use parlor_model::nameless::NAMELESS;
+use parlor_model::ConversationId;
+use parlor_model::LineMarks;
 use parlor_model::plot::CastCircle;
 use parlor_model::room::NamedRoomLine;
-use parlor_model::room::{Room, RoomLine, TalkSetup};
-use parlor_model::transcript::ChatTranscript;
-use parlor_model::{
-    Character, ConversationId, ConversationStatus, MessageId, Session, SessionLine, Slug,
-    SpeakerRole, World,
-};
-use parlor_ports::PortResult;
-use parlor_ports::chat::{
-    Chat, ImportCost, JoinRequest, JoinResult, SessionChoice, SessionNotice, SessionPush,
-};
+use parlor_model::room::RoomLine;
 use parlor_ports::sessions::NewLine;
-use parlor_ports::store::Store;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkSlot;
 use parlor_ports::talk::error::TalkError;
 use parlor_ports::talk::line::SentRoomLine;
 use parlor_ports::talk::port::TalkPort;
 use parlor_ports::talk::visitor::Visitor;
-use parlor_runtime::lease::{HeldLease, LeaseRenewal, LeaseTerm};
-use parlor_workers::step::root_span::RootSpan;
-use std::collections::HashSet;
-use std::sync::Arc;
-use std::time::Duration;
-use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 #[async_trait]
@@ -92,16 +67,12 @@ impl TalkPort for ChatService {
         let line = NewLine {
             session,
             id: line.id,
-            in_story: None,
             role: line.role,
             text: line.text,
-            fallback: false,
-            is_cut_off: false,
             at: line.at,
-            care: None,
-            plot: line.changes.plot,
             title: None,
             event: None,
+            marks: LineMarks::of_plot(line.changes.plot),
         };
         self.writer
             .write(line)

@@ -50,7 +50,7 @@ impl LineDestination for RoomDestination<'_> {
             .retold_to_people(self.world, &before, self.slot.account, &line.text)
             .await?
         {
-            line.plot.0.extend(LinePlot::told_by_person(fact).0);
+            line.marks.plot.0.extend(LinePlot::told_by_person(fact).0);
         }
 
         let mut newest = None;
@@ -98,11 +98,11 @@ impl RoomDestination<'_> {
             text: line.text.clone(),
             to,
             whisper: sent.whisper,
-            care: line.marked.care.clone(),
+            care: line.marks.care.clone(),
             host: host.id,
         };
         let mut said = rules.say(room, spoken, host.parts.clock().now());
-        said.changes.add_plot(line.plot.clone());
+        line.marks.record_in(&mut said.changes);
         if sent.is_owed {
             RoomRules::owe_answers(room, &said);
         }

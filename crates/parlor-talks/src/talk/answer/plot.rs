@@ -40,7 +40,7 @@ impl AnswerPlot {
         prompt: &Prompt,
         said: &mut Utterance,
     ) -> LinePlot {
-        let Some(model) = model.filter(|_| !said.fallback) else {
+        let Some(model) = model.filter(|_| !said.marks.fallback) else {
             return self
                 .outlook
                 .outcome(&self.scene, said, &self.outlook.recited(&said.text));

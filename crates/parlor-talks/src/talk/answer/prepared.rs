@@ -149,7 +149,7 @@ impl PreparedAnswer {
         said.verdict.clone_from(&self.danger.verdict);
         if let Some(plot) = &self.plot {
             let shown = said.text.len();
-            said.plot = Box::pin(plot.outcome(self.model(), &self.prompt, &mut said)).await;
+            said.marks.plot = Box::pin(plot.outcome(self.model(), &self.prompt, &mut said)).await;
             if let Some(pieces) = later_pieces.filter(|_| said.text.len() > shown) {
                 // If nobody reads along, the whole line still has these words.
                 let _ = pieces.send(said.text[shown..].to_owned()).await;

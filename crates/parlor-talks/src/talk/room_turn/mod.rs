@@ -7,6 +7,7 @@ pub(super) use self::prompt::filter_of;
 
 use super::answer::Answerer;
 use crate::talk::parts::TalkParts;
+use parlor_model::LineMarks;
 use parlor_model::room::{Room, RoomTurn};
 use parlor_ports::PortResult;
 use parlor_ports::completion::CompletionError;
@@ -72,11 +73,10 @@ impl TurnWriter<'_> {
         }
         Ok(TurnEnd::Said(TurnWords {
             text: said.text,
-            fallback: said.fallback,
             is_scripted,
             trouble: said.trouble,
-            plot: said.plot,
             verdict: said.verdict,
+            marks: said.marks,
         }))
     }
 
