@@ -39,6 +39,19 @@ mod crisis {
     }
 }
 
+#[expect(
+    dead_code,
+    unreachable_pub,
+    reason = "phrases need only the rules for letters and signs"
+)]
+#[path = "src/words"]
+mod words {
+    pub(crate) mod folding;
+    mod tokens;
+
+    pub(crate) use tokens::{TextTokenKind, is_apostrophe};
+}
+
 const LANGUAGES: &str = "src/crisis/languages";
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {

@@ -81,17 +81,14 @@ pub fn shorten(text: &str, chars_max: usize) -> String {
 
 /// Normalises a text for searching: lower case, without accents.
 pub fn searchable(text: &str) -> String {
-    use unicode_normalization::UnicodeNormalization;
     if text.is_ascii() {
         return text.to_ascii_lowercase();
     }
-    let letters = text.nfkd().filter(|c| !('\u{300}'..='\u{36f}').contains(c));
-    let plain = letters.flat_map(char::to_lowercase).map(|c| match c {
-        'ς' => 'σ',
-        '’' => '\'',
-        other => other,
-    });
-    plain.collect()
+    // A capital sigma has one small form this way, wherever it stands.
+    crate::words::plain_spelling(text)
+        .chars()
+        .flat_map(char::to_lowercase)
+        .collect()
 }
 
 /// The 32-bit FNV-1a hash, which is the same in every process and version.

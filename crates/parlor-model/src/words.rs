@@ -1,17 +1,26 @@
-//! Splits and normalises a text into its search terms, the same way for every store.
+//! The words of a text.
+//!
+//! Whatever matches phrases against a line reads its [`tokens()`], and ignores what [`plain_spelling`] ignores.
+//!
+//! This file makes search terms, the same way for every store. The stores keep those terms in their indexes, so their rules
+//! are part of the data format, and can't follow a change to the matchers.
 //!
 //! Words are split by the Unicode rules (UAX #29), lower-cased and stripped of accents: `Grüße` is found by
 //! `grusse`. Scripts without spaces between words (Chinese, Japanese, Thai, ..) and Korean, whose words end in
 //! grammatical suffixes, are split into characters and adjacent pairs: 天气很好 is found by 天气. Vowel signs, as in
 //! Hindi, are kept because they are part of the word.
 
+pub(crate) mod folding;
 mod function_words;
 mod marks;
 mod snippet;
+mod tokens;
 
+pub use self::folding::plain_spelling;
 pub use self::function_words::{is_foreign, remove_function_words};
 pub use self::marks::{bond_mark, marks_of, witness_mark, world_mark};
 pub use self::snippet::{Snippet, snippet};
+pub use self::tokens::{TextToken, TextTokenKind, TextTokens, is_apostrophe, tokens};
 use std::collections::HashSet;
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;

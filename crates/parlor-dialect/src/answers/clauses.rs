@@ -2,10 +2,10 @@
 
 use super::english::{ClauseKind, ENGLISH, SOMEBODY};
 use parlor_model::text::{searchable, tail};
+use parlor_model::words::{TextToken, TextTokenKind, tokens};
 
 /// How many bytes of a line are read. The end is used, since that is what people expect an answer to.
 const READ_BYTES_MAX: usize = 2_000;
-const CLAUSE_ENDS: [char; 8] = ['.', '!', '?', ',', ';', ':', '\n', '…'];
 const QUESTION_WORDS: [&str; 6] = ["what", "where", "who", "how", "why", "when"];
 const HELPING_VERBS: [&str; 14] = [
     "am", "is", "are", "was", "do", "does", "did", "have", "can", "could", "should", "would",
@@ -59,19 +59,28 @@ pub(super) struct NamesAround<'a> {
 pub(super) fn clauses(line: &str, names: &NamesAround<'_>) -> Vec<TypedClause> {
     let own = words_of(names.own);
     let line = tail(line, READ_BYTES_MAX);
+    let all: Vec<_> = tokens(line).collect();
+    let parts: Vec<_> = all
+        .split_inclusive(|token| token.kind.ends_clause())
+        .map(|part| (typed_words(line, part), asks(part)))
+        .collect();
+
     // In "Oh, really?" the filler is all that is said.
-    let is_all_filler = without_address(words_of(line), &own).iter().all(opens);
-    let read = if is_all_filler {
-        all_words_of
-    } else {
-        words_of
-    };
+    let said = parts
+        .iter()
+        .flat_map(|(words, _)| words)
+        .filter(|word| !is_filler(word));
+    let is_all_filler = without_address(said.cloned().collect(), &own)
+        .iter()
+        .all(opens);
+
     let mut clauses = Vec::new();
-    for part in line.split_inclusive(CLAUSE_ENDS) {
-        let words = without_address(read(part), &own);
+    for (mut words, is_asked) in parts {
+        words.retain(|word| is_all_filler || !is_filler(word));
+        let words = without_address(words, &own);
         if words.is_empty() {
             // "You like jazz, Ross?"
-            if let Some(TypedClause { kind, .. }) = clauses.last_mut().filter(|_| asks(part)) {
+            if let Some(TypedClause { kind, .. }) = clauses.last_mut().filter(|_| is_asked) {
                 *kind = ClauseKind::Asked;
             }
             continue;
@@ -79,7 +88,7 @@ pub(super) fn clauses(line: &str, names: &NamesAround<'_>) -> Vec<TypedClause> {
         let pieces = split(words);
         let last = pieces.len() - 1;
         for (at, words) in pieces.into_iter().enumerate() {
-            clauses.push(clause(words, at == last && asks(part), names));
+            clauses.push(clause(words, at == last && is_asked, names));
         }
     }
 
@@ -94,21 +103,32 @@ pub(super) fn clauses(line: &str, names: &NamesAround<'_>) -> Vec<TypedClause> {
     clauses
 }
 
-fn asks(part: &str) -> bool {
-    part.ends_with('?')
+fn asks(part: &[TextToken<'_>]) -> bool {
+    part.last()
+        .is_some_and(|token| token.kind == TextTokenKind::QuestionMark)
+}
+
+fn is_filler(word: &TypedWord) -> bool {
+    ENGLISH.fillers.contains(&word.plain)
 }
 
 /// The words of `text`, without fillers.
 pub(super) fn words_of(text: &str) -> Vec<TypedWord> {
-    let mut words = all_words_of(text);
-    words.retain(|word| !ENGLISH.fillers.contains(&word.plain));
+    let mut words = typed_words(text, &Vec::from_iter(tokens(text)));
+    words.retain(|word| !is_filler(word));
     words
 }
 
-fn all_words_of(text: &str) -> Vec<TypedWord> {
+/// Tokens that touch each other are one word here, because a name is repeated as it was written: "Jean-Luc", "R&B".
+fn typed_words(line: &str, tokens: &[TextToken<'_>]) -> Vec<TypedWord> {
     let mut words = Vec::new();
-    for written in text.split_whitespace() {
-        let written = written.trim_matches(|c: char| !c.is_alphanumeric() && c != '&');
+    for touching in tokens.chunk_by(|one, next| one.end() == next.start && one.text != "\n") {
+        let mut spoken = touching
+            .iter()
+            .filter(|token| token.kind.is_word() || token.text == "&");
+        let Some(first) = spoken.next() else { continue };
+        let written = &line[first.start..spoken.next_back().unwrap_or(first).end()];
+
         let lower = searchable(written);
         let plain = lower.replace('\'', "");
         let spellings = &ENGLISH.spellings;

@@ -2,6 +2,7 @@
 
 use foldhash::HashMap;
 use parlor_model::text::tail;
+use parlor_model::words::{is_apostrophe, tokens};
 use std::ops::RangeInclusive;
 
 /// How many bytes of a heard line are analyzed. The end is used, since the last words matter most.
@@ -22,78 +23,20 @@ pub(super) struct LineWord<'a> {
     pub(super) first: bool,
 }
 
-pub(super) fn words(line: &str) -> LineWords<'_> {
-    LineWords {
-        line,
-        at: 0,
-        sentence: 0,
-        first: true,
-    }
-}
-
-pub(super) struct LineWords<'a> {
-    line: &'a str,
-    at: usize,
-    sentence: u32,
-    first: bool,
-}
-
-impl LineWords<'_> {
-    /// Whether the character at `at` is a letter or digit, and its length in bytes. ASCII has a fast path, because
-    /// most of the time per line is spent here.
-    fn letter(&self, at: usize) -> (bool, usize) {
-        match self.line.as_bytes()[at] {
-            byte if byte.is_ascii() => (byte.is_ascii_alphanumeric(), 1),
-            _ => {
-                let c = self.line[at..].chars().next().unwrap_or_default();
-                (c.is_alphanumeric(), c.len_utf8())
-            }
+pub(super) fn words(line: &str) -> impl Iterator<Item = LineWord<'_>> {
+    let mut sentence = 0;
+    let mut first = true;
+    tokens(line).filter_map(move |token| {
+        if token.kind.ends_sentence() && !first {
+            sentence += 1;
+            first = true;
         }
-    }
-
-    /// Advances to the next word, counting the sentence ends that it passes.
-    fn skip_to_word(&mut self) {
-        while self.at < self.line.len() {
-            let (letter, width) = self.letter(self.at);
-            if letter {
-                break;
-            }
-            let ends = matches!(self.line.as_bytes()[self.at], b'.' | b'!' | b'?');
-            if ends && !self.first {
-                self.sentence += 1;
-                self.first = true;
-            }
-            self.at += width;
-        }
-    }
-}
-
-impl<'a> Iterator for LineWords<'a> {
-    type Item = LineWord<'a>;
-
-    fn next(&mut self) -> Option<LineWord<'a>> {
-        self.skip_to_word();
-        let start = self.at;
-        while self.at < self.line.len() {
-            let (letter, width) = self.letter(self.at);
-            let rest = &self.line.as_bytes()[self.at..];
-            if !letter && rest[0] != b'\'' && !rest.starts_with("’".as_bytes()) {
-                break;
-            }
-            self.at += width;
-        }
-        let text = self.line[start..self.at].trim_end_matches(['\'', '’']);
-        if text.is_empty() {
-            return None;
-        }
-        let word = LineWord {
-            text,
-            sentence: self.sentence,
-            first: self.first,
-        };
-        self.first = false;
-        Some(word)
-    }
+        token.kind.is_word().then(|| LineWord {
+            text: token.text,
+            sentence,
+            first: std::mem::take(&mut first),
+        })
+    })
 }
 
 /// A phrase that triggers a cue, stored without its first word.
@@ -184,8 +127,8 @@ fn is_word(mine: &str, theirs: &str) -> bool {
 
 /// A word without the possessive `'s`.
 fn bare(word: &str) -> &str {
-    word.strip_suffix("'s")
-        .or_else(|| word.strip_suffix("’s"))
+    word.strip_suffix('s')
+        .and_then(|rest| rest.strip_suffix(is_apostrophe))
         .unwrap_or(word)
 }
 
@@ -244,7 +187,7 @@ fn most_distinctive<'a>(
 
 fn is_distinctive(word: &str, names: &[&str]) -> bool {
     let lower = word.to_lowercase();
-    !word.contains(['\'', '’'])
+    !word.contains(is_apostrophe)
         && word.chars().any(char::is_alphabetic)
         && !is_stop_word(&lower)
         && !names

@@ -1,7 +1,7 @@
 //! A line as patterns see it: word ids in clauses and sentences, with quotations removed.
 
 use super::pattern::{LISTENER, Lexicon, WordId};
-use super::tokens::{LineToken, cut, fold};
+use parlor_model::words::{TextToken, TextTokenKind, plain_spelling, tokens};
 use std::borrow::Cow;
 use std::ops::Range;
 
@@ -36,12 +36,11 @@ impl TokenizedLine {
     /// Tokenizes a text that is said to `listener`.
     pub(super) fn read(text: &str, listener: &str, vocabulary: &Lexicon) -> Self {
         let text = &text[..text.floor_char_boundary(BYTES_MAX)];
-        let mut names = Vec::new();
-        cut(&fold(listener), |token| {
-            if let LineToken::Word(word) | LineToken::Dense(word) = token {
-                names.push(word.to_lowercase());
-            }
-        });
+        let names = tokens(&plain_spelling(listener))
+            .filter(|token| token.kind.is_word())
+            .flat_map(|token| token.parts())
+            .map(str::to_lowercase)
+            .collect();
 
         let mut reader = Tokenizer {
             vocabulary,
@@ -55,7 +54,9 @@ impl TokenizedLine {
             sentence: 0,
             capitals: 0,
         };
-        cut(&fold(&unquoted(text)), |token| reader.take(&token));
+        for token in tokens(&plain_spelling(&unquoted(text))) {
+            reader.take(token);
+        }
         reader.end_clause();
         reader.line
     }
@@ -75,40 +76,46 @@ struct Tokenizer<'a> {
 }
 
 impl Tokenizer<'_> {
-    fn take(&mut self, token: &LineToken<'_>) {
-        match token {
-            LineToken::Word(word)
-                if TITLES.iter().any(|title| word.eq_ignore_ascii_case(title)) => {}
-            LineToken::Word(word) => {
-                let mut letters = word.chars();
-                let has_capital = letters.next().is_some_and(char::is_uppercase)
-                    && letters.next().is_some_and(char::is_lowercase);
-                self.capitals += usize::from(has_capital);
-                if word.is_ascii() {
-                    (*word).clone_into(&mut self.lowered);
-                    self.lowered.make_ascii_lowercase();
-                } else {
-                    self.lowered = word.to_lowercase();
-                }
+    fn take_word(&mut self, word: &str) {
+        if TITLES.iter().any(|title| word.eq_ignore_ascii_case(title)) {
+            return;
+        }
 
-                let known = self.vocabulary.word(&self.lowered);
-                let is_name = known.is_none() && self.names.contains(&self.lowered);
-                let number = if is_name { Some(LISTENER) } else { known };
-                self.line.words.push(number.unwrap_or_default());
-            }
-            LineToken::Dense(run) => {
+        let mut letters = word.chars();
+        let has_capital = letters.next().is_some_and(char::is_uppercase)
+            && letters.next().is_some_and(char::is_lowercase);
+        self.capitals += usize::from(has_capital);
+        if word.is_ascii() {
+            word.clone_into(&mut self.lowered);
+            self.lowered.make_ascii_lowercase();
+        } else {
+            self.lowered = word.to_lowercase();
+        }
+
+        let known = self.vocabulary.word(&self.lowered);
+        let is_name = known.is_none() && self.names.contains(&self.lowered);
+        let number = if is_name { Some(LISTENER) } else { known };
+        self.line.words.push(number.unwrap_or_default());
+    }
+
+    fn take(&mut self, token: TextToken<'_>) {
+        match token.kind {
+            TextTokenKind::Word => token.parts().for_each(|part| self.take_word(part)),
+            TextTokenKind::Joiner => {}
+            TextTokenKind::Dense => {
+                let run = token.text;
                 let mut names = self.names.iter();
                 let after_name = names.find_map(|name| run.strip_prefix(name.as_str()));
                 self.line.words.extend(after_name.map(|_| LISTENER));
                 let rest = after_name.unwrap_or(run);
                 self.line.words.extend(self.vocabulary.split(rest));
             }
-            LineToken::Pause => self.end_clause(),
-            LineToken::Stop => {
+            TextTokenKind::Pause | TextTokenKind::Symbol => self.end_clause(),
+            TextTokenKind::Stop => {
                 self.end_clause();
                 self.sentence += 1;
             }
-            LineToken::QuestionMark => {
+            TextTokenKind::QuestionMark => {
                 self.end_clause();
                 if let Some(last) = self.line.clauses.last_mut() {
                     last.ends_question = true;

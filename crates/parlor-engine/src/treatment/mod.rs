@@ -13,7 +13,6 @@ mod language;
 mod line;
 mod pattern;
 mod reading;
-mod tokens;
 
 use language::Languages;
 use line::TokenizedLine;

@@ -1,7 +1,7 @@
 //! Word patterns, as written in the files in `languages/`.
 
-use super::tokens::{LineToken, cut, fold};
 use foldhash::HashMap;
+use parlor_model::words::{TextTokenKind, plain_spelling, tokens};
 use std::collections::BTreeMap;
 
 /// A word's id. 0 is any word that no file contains.
@@ -49,17 +49,16 @@ impl Lexicon {
     /// Adds a phrase's words to the lexicon.
     fn add(&mut self, phrase: &str) -> Phrase {
         let mut words = Vec::new();
-        cut(&fold(phrase), |token| {
-            let (LineToken::Word(word) | LineToken::Dense(word)) = token else {
-                return;
-            };
-            if matches!(token, LineToken::Dense(_)) {
-                self.dense_max = self.dense_max.max(word.chars().count());
+        for token in tokens(&plain_spelling(phrase)).filter(|token| token.kind.is_word()) {
+            if token.kind == TextTokenKind::Dense {
+                self.dense_max = self.dense_max.max(token.text.chars().count());
             }
-            let next = u32::try_from(self.numbers.len()).unwrap_or(u32::MAX - 2) + LISTENER + 1;
-            let number = self.numbers.entry(word.to_lowercase().into());
-            words.push(*number.or_insert(next));
-        });
+            for word in token.parts() {
+                let next = u32::try_from(self.numbers.len()).unwrap_or(u32::MAX - 2) + LISTENER + 1;
+                let number = self.numbers.entry(word.to_lowercase().into());
+                words.push(*number.or_insert(next));
+            }
+        }
         words.into()
     }
 }

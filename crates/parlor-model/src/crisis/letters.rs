@@ -3,6 +3,8 @@
 //! Case, accents, apostrophes, doubled letters, digits used as letters and Unicode encoding make no difference. Word
 //! and sentence boundaries are stored alongside the letters.
 
+use crate::words::folding::{is_invisible, is_left_out, plain_letter};
+use crate::words::{TextTokenKind, is_apostrophe};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
@@ -119,26 +121,12 @@ struct LetterReader {
 impl LetterReader {
     fn read(&mut self, c: char) {
         match c {
-            '\''
-            | '’'
-            | '‘'
-            | '`'
-            | '´'
-            | 'ʼ'
-            | 'ʻ'
-            | '′'
-            | '＇'
-            | '\u{200b}'..='\u{200d}'
-            | '\u{2060}'
-            | '\u{feff}'
-            | '\u{ad}' => {}
+            c if is_apostrophe(c) || is_invisible(c) => {}
             '*' if self.gap.is_none() && !self.letters.is_empty() => self.hidden += 1,
             '.' => self.stops += 1,
-            '!' | '?' | '。' | '！' | '？' | '।' | '؟' | '۔' | '॥' | '።' | '։' => {
-                self.pause(Gap::Sentence);
-            }
-            '-' | '_' | '‐' | '‑' | '/' => self.pause(Gap::Word),
-            c if c.is_whitespace() && c != '\n' => self.pause(Gap::Word),
+            // People who are upset break a sentence into several lines.
+            '\n' => self.pause(Gap::Pause),
+            c if c.is_whitespace() || c == '/' => self.pause(Gap::Word),
             c if c.is_ascii_alphanumeric() => self.letter(c.to_ascii_lowercase()),
             c if c.is_alphanumeric() || is_combining_mark(c) || matches!(c, '@' | '$') => {
                 for part in std::iter::once(c).nfkd() {
@@ -147,7 +135,11 @@ impl LetterReader {
                     }
                 }
             }
-            _ => self.pause(Gap::Pause),
+            sign => self.pause(match TextTokenKind::of_sign(sign) {
+                TextTokenKind::Joiner => Gap::Word,
+                kind if kind.ends_sentence() => Gap::Sentence,
+                _ => Gap::Pause,
+            }),
         }
     }
 
@@ -219,27 +211,10 @@ impl LetterReader {
     }
 }
 
-/// Marks that are often omitted: Arabic and Hebrew vowels, and the dot of a borrowed consonant in Indian scripts.
-fn is_left_out(c: char) -> bool {
-    matches!(c,
-        '\u{340}'..='\u{36f}' | '\u{591}'..='\u{5c7}' | '\u{640}' | '\u{64b}'..='\u{65f}' | '\u{670}'
-        | '\u{93c}' | '\u{9bc}' | '\u{a3c}' | '\u{abc}' | '\u{fe00}'..='\u{fe0f}')
-}
-
 /// The letter that `c` is normalised to; inside a word, digits count as letters too.
 fn plain(c: char, is_inside: bool) -> char {
     match c {
         'ß' => 's',
-        'ı' => 'i',
-        'ø' => 'o',
-        'ł' => 'l',
-        'đ' | 'ð' => 'd',
-        'ə' => 'e',
-        'ς' => 'σ',
-        'ى' | 'ی' => 'ي',
-        'ک' => 'ك',
-        'ة' | 'ہ' | 'ھ' | 'ە' => 'ه',
-        'ँ' => 'ं',
         '$' => 's',
         '@' => 'a',
         '0' if is_inside => 'o',
@@ -248,7 +223,7 @@ fn plain(c: char, is_inside: bool) -> char {
         '4' if is_inside => 'a',
         '5' if is_inside => 's',
         'ァ'..='ヶ' => char::from_u32(u32::from(c) - 0x60).unwrap_or(c),
-        c => c,
+        c => plain_letter(c),
     }
 }
 
