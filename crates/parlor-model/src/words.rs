@@ -10,12 +10,15 @@
 //! grammatical suffixes, are split into characters and adjacent pairs: 天气很好 is found by 天气. Vowel signs, as in
 //! Hindi, are kept because they are part of the word.
 
+mod common;
 pub(crate) mod folding;
 mod function_words;
 mod marks;
 mod snippet;
 mod tokens;
 
+pub(crate) use self::common::common_words;
+pub use self::common::{Commonness, is_common, is_filler};
 pub use self::folding::plain_spelling;
 pub use self::function_words::{is_foreign, remove_function_words};
 pub use self::marks::{bond_mark, marks_of, witness_mark, world_mark};
@@ -58,12 +61,6 @@ pub fn query(text: &str) -> Vec<String> {
     let words = WordCutter::default().cut(text).into_iter();
     let words = words.map(|word| word.text);
     words.filter(|word| seen.insert(word.clone())).collect()
-}
-
-/// True for the commonest English words, which say nothing about a line's subject. Those of other languages are
-/// recognised by their frequency.
-pub fn is_filler(word: &str) -> bool {
-    FILLERS.binary_search(&word).is_ok()
 }
 
 #[derive(Default)]
@@ -180,20 +177,6 @@ fn is_accent(c: char) -> bool {
     matches!(u32::from(c), 0x0300..=0x036F | 0x0591..=0x05C7 | 0x064B..=0x065F | 0x0670)
 }
 
-#[rustfmt::skip] // one word a line would be a long page
-const FILLERS: [&str; 119] = [
-    "a", "about", "actually", "after", "again", "all", "also", "always", "am", "an", "and", "any",
-    "are", "as", "at", "be", "because", "been", "before", "but", "by", "can", "cant", "could",
-    "did", "didnt", "do", "does", "doesnt", "dont", "for", "from", "get", "go", "going", "got",
-    "had", "has", "have", "he", "hello", "her", "here", "hey", "hi", "him", "his", "how", "i",
-    "if", "ill", "im", "in", "into", "is", "isnt", "it", "its", "ive", "just", "know", "let",
-    "like", "me", "more", "my", "never", "no", "not", "now", "of", "oh", "okay", "on", "one",
-    "or", "our", "out", "really", "said", "say", "she", "should", "so", "some", "still", "than",
-    "that", "the", "them", "then", "there", "they", "thing", "this", "to", "too", "up", "us",
-    "very", "want", "was", "wasnt", "we", "well", "were", "what", "when", "where", "which", "who",
-    "why", "will", "with", "would", "yes", "you", "your", "youre",
-];
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -201,12 +184,6 @@ mod tests {
 
     fn texts(text: &str) -> Vec<String> {
         words(text).into_iter().map(|word| word.text).collect()
-    }
-
-    #[test]
-    fn fillers_are_sorted_for_the_search() {
-        assert!(FILLERS.is_sorted());
-        assert!(is_filler("the") && !is_filler("sandwich"));
     }
 
     #[test]

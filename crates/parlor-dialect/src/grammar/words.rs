@@ -2,7 +2,7 @@
 
 use foldhash::HashMap;
 use parlor_model::text::tail;
-use parlor_model::words::{is_apostrophe, tokens};
+use parlor_model::words::{Commonness, is_apostrophe, is_common, tokens};
 use std::ops::RangeInclusive;
 
 /// How many bytes of a heard line are analyzed. The end is used, since the last words matter most.
@@ -160,7 +160,7 @@ pub(super) fn noun_of(line: &str, names: &[&str]) -> Option<String> {
 
 /// True for a word, in lower case, that says nothing about a line's subject.
 pub(crate) fn is_stop_word(word: &str) -> bool {
-    word.len() < *KEYWORD_CHARS.start() || STOP_WORDS.binary_search(&word).is_ok()
+    word.len() < *KEYWORD_CHARS.start() || is_common(word, Commonness::Stop)
 }
 
 fn most_distinctive<'a>(
@@ -195,37 +195,6 @@ fn is_distinctive(word: &str, names: &[&str]) -> bool {
             .any(|name| name.split(' ').any(|part| part.eq_ignore_ascii_case(word)))
 }
 
-/// Words that say nothing about a line's subject. Sorted.
-#[rustfmt::skip] // one word a line would be a long page
-const STOP_WORDS: [&str; 252] = [
-    "about", "above", "absolutely", "actually", "after", "again", "against", "all", "almost",
-    "also", "although", "always", "and", "another", "answer", "any", "anybody", "anyone",
-    "anything", "anyway", "anywhere", "are", "around", "ask", "asked", "away", "back",
-    "because", "been", "before", "behind", "being", "believe", "besides", "between", "both",
-    "bring", "but", "call", "called", "came", "can", "cannot", "come", "completely", "could",
-    "course", "definitely", "did", "does", "doing", "done", "down", "during", "each", "either",
-    "else", "even", "ever", "every", "everybody", "everyone", "everything", "everywhere",
-    "exactly", "feel", "few", "find", "fine", "first", "for", "forget", "found", "from", "gave",
-    "get", "getting", "give", "goes", "going", "gone", "gonna", "good", "got", "gotta", "great",
-    "had", "half", "has", "have", "having", "hear", "heard", "hello", "her", "here", "hers",
-    "herself", "hey", "him", "himself", "his", "honestly", "how", "however", "into", "its",
-    "itself", "just", "keep", "kind", "knew", "know", "last", "least", "less", "let", "like",
-    "literally", "little", "look", "lot", "made", "make", "many", "may", "maybe", "mean",
-    "might", "moment", "more", "most", "much", "must", "myself", "need", "neither", "never",
-    "next", "nice", "nobody", "none", "nor", "not", "nothing", "now", "nowhere", "obviously",
-    "off", "often", "okay", "once", "one", "only", "other", "others", "our", "ours", "out",
-    "over", "own", "people", "perhaps", "please", "probably", "put", "question", "quite",
-    "rather", "really", "right", "said", "same", "say", "saying", "see", "seriously", "shall",
-    "she", "should", "some", "somebody", "somehow", "someone", "something", "sometimes",
-    "somewhere", "sorry", "still", "such", "sure", "take", "talking", "tell", "telling", "than",
-    "thank", "thanks", "that", "the", "their", "them", "then", "there", "these", "they",
-    "thing", "things", "think", "thinking", "this", "those", "though", "through", "today",
-    "told", "tomorrow", "too", "totally", "two", "under", "until", "very", "wait", "wanna",
-    "want", "was", "well", "went", "were", "what", "whatever", "when", "where", "which", "who",
-    "whoa", "whoever", "whole", "why", "will", "with", "without", "would", "yeah", "yes",
-    "yesterday", "yet", "you", "your", "yours", "yourself",
-];
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -240,11 +209,6 @@ mod tests {
 
     fn found(index: &CueIndex, line: &str) -> Vec<u16> {
         index.find(line).cues.into_iter().map(|cue| cue.0).collect()
-    }
-
-    #[test]
-    fn the_stop_words_are_sorted_for_the_search() {
-        assert!(STOP_WORDS.is_sorted());
     }
 
     #[test]

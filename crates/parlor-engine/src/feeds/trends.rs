@@ -2,16 +2,11 @@
 
 use parlor_model::{Slug, words};
 use std::collections::{HashMap, HashSet};
-use std::sync::LazyLock;
 
 /// The most times that one author counts toward a word, so that nobody can start a trend by repetition.
 const TIMES_EACH_MAX: u32 = 3;
 /// Shorter words carry no meaning.
 const CHARS_MIN: usize = 2;
-
-/// Common English words that are worth searching for, unlike fillers, but name no subject.
-static NO_SUBJECTS: LazyLock<HashSet<&str>> =
-    LazyLock::new(|| include_str!("no_subjects.txt").split_whitespace().collect());
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Trend {
@@ -172,8 +167,7 @@ fn is_subject(word: &str) -> bool {
     let is_contraction = matches!(ending, Some("t" | "m" | "d" | "ll" | "re" | "ve"));
     word.chars().count() >= CHARS_MIN
         && !is_contraction
-        && !words::is_filler(word)
-        && !NO_SUBJECTS.contains(word)
+        && !words::is_common(word, words::Commonness::Number)
 }
 
 #[cfg(test)]

@@ -16,8 +16,10 @@ use uuid::Uuid;
 
 /// English words that any answer may contain by chance.
 static EVERYDAY_TERMS: LazyLock<HashSet<Term>> = LazyLock::new(|| {
-    let words = include_str!("everyday_words.txt").split_whitespace();
-    words.map(Term::of).collect()
+    words::common_words()
+        .filter(|(_, degree)| *degree != words::Commonness::Number)
+        .map(|(word, _)| Term::of(word))
+        .collect()
 });
 
 #[derive(Debug, Clone, PartialEq, Eq)]
