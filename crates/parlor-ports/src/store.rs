@@ -46,7 +46,7 @@ use crate::session_edits::SessionEdits;
 use crate::sessions::{SessionAppends, Sessions};
 use crate::store_size::{SizeSamples, StoreSize};
 use crate::stories::StoryStore;
-use crate::travel::TravelStore;
+use crate::travel::{TravelReports, TravelStore};
 use crate::usage::UsageStore;
 use crate::webhooks::Webhooks;
 use crate::witnesses::Witnesses;
@@ -383,6 +383,7 @@ pub trait Store:
     + Guests
     + Webhooks
     + TravelStore
+    + TravelReports
     + Directory
     + BotActivity
     + Feeds

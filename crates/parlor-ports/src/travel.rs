@@ -11,7 +11,6 @@ use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::travel::PlaceRecord;
 use parlor_model::{EventId, Move, MoveState, MovedBy, NewTravelRun, OutboxRow, RunId, Slug};
-use std::collections::BTreeMap;
 
 /// A request for the state of a place, as needed to handle an arrival.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -80,31 +79,6 @@ pub struct Occupancy {
     pub people: Vec<Whereabouts>,
 }
 
-/// Groups a world's characters into crowds, ordered by place. Keeps the first `named` people (at least one) of each
-/// place. A helper for stores.
-pub fn gather(people: impl IntoIterator<Item = Whereabouts>, named: u32) -> Vec<Occupancy> {
-    let named = usize::try_from(named.max(1)).unwrap_or(usize::MAX);
-    let mut crowds: BTreeMap<Slug, Occupancy> = BTreeMap::new();
-    for found in people {
-        let crowd = crowds
-            .entry(found.place.clone())
-            .or_insert_with(|| Occupancy {
-                place: found.place.clone(),
-                here: 0,
-                coming: 0,
-                people: Vec::new(),
-            });
-        match found.state {
-            MoveState::Arrived => crowd.here += 1,
-            MoveState::Sent => crowd.coming += 1,
-        }
-        if crowd.people.len() < named {
-            crowd.people.push(found);
-        }
-    }
-    crowds.into_values().collect()
-}
-
 /// Storage for travel runs and moves.
 #[async_trait]
 #[delegable]
@@ -118,26 +92,6 @@ pub trait TravelStore: Send + Sync {
     /// from an earlier run can no longer arrive. Returns false and does nothing if the world has already had a run
     /// with this id.
     async fn begin_travel(&self, run: NewTravelRun) -> PortResult<bool>;
-
-    /// The world's current run; `None` before the first.
-    async fn run(&self, world: &Slug) -> PortResult<Option<TravelRun>>;
-
-    /// A consistent snapshot of who is where in the current run, ordered by place slug: nobody is in two places.
-    /// Lists up to `named` people (at least one) per place and omits empty places.
-    async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>>;
-
-    /// A character's location in the world's current run.
-    async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>>;
-
-    /// A character's moves in the selected runs of a world, oldest first, after a cursor.
-    async fn journey(
-        &self,
-        world: &Slug,
-        character: &Slug,
-        runs: RunFilter,
-        after: Option<Cursor>,
-        limit: u32,
-    ) -> PortResult<Page<Move>>;
 
     /// The latest moves of the current run that left the place or involved one of these characters, oldest first,
     /// without duplicates. For the place, the search goes back only as far as the store can scan without an index.
@@ -158,13 +112,27 @@ pub trait TravelStore: Send + Sync {
     async fn relieve(&self, waits: EventId, start: Move, sends: OutboxRow) -> PortResult<bool>;
 }
 
-/// The cursor from which to read a journey when only the run with this number is wanted. A cursor holds the number of a
-/// run and the number of a move in it. A cursor of another run is replaced by the beginning of this one.
-pub fn within_run(after: Cursor, run: i64) -> Cursor {
-    let minor = if after.major == run || after.major == 0 {
-        after.minor
-    } else {
-        0
-    };
-    Cursor { major: run, minor }
+/// What people ask about travel. No move waits for these reads.
+#[async_trait]
+#[delegable]
+pub trait TravelReports: Send + Sync {
+    /// The world's current run; `None` before the first.
+    async fn run(&self, world: &Slug) -> PortResult<Option<TravelRun>>;
+
+    /// A consistent snapshot of who is where in the current run, ordered by place slug: nobody is in two places.
+    /// Lists up to `named` people (at least one) per place and omits empty places.
+    async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>>;
+
+    /// A character's location in the world's current run.
+    async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>>;
+
+    /// A character's moves in the selected runs of a world, oldest first, after a cursor.
+    async fn journey(
+        &self,
+        world: &Slug,
+        character: &Slug,
+        runs: RunFilter,
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> PortResult<Page<Move>>;
 }

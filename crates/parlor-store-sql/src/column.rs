@@ -11,8 +11,8 @@ use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
 use parlor_model::world::Topic;
 use parlor_model::{
     AccountId, Activity, ConversationId, ConversationKind, ConversationStatus, Difficulty,
-    LatencyBreakdown, LineChanges, LineKey, MessageId, MessageKind, Mood, MoveState, MovedBy, Name,
-    PastConversation, RunId, Slug, SpeakerRole, Tie,
+    LatencyBreakdown, LineChanges, LineKey, MessageId, MessageKind, Mood, Move, MoveState, MovedBy,
+    Name, PastConversation, RunId, Slug, SpeakerRole, Tie,
 };
 use parlor_ports::accounts::{GrantKind, PasswordHash, PublicKey};
 use parlor_ports::archive::Month;
@@ -184,6 +184,6 @@ decode_columns! {
     Vec<PastConversation> => |column| Ok(PastConversation::from_bytes(&column.bytes()?));
 
     CareStretch, CheckIn, LineCare, RecoveryRecord, RetentionState, RoleReport, Topic => |column| column.json();
-    Playthrough, PostedFact, RoomLine, RoomState, Vec<(String, String)>, WorldOutline => |column| column.json();
+    Move, Playthrough, PostedFact, RoomLine, RoomState, Vec<(String, String)>, WorldOutline => |column| column.json();
     LineChanges, ConversationDetails, TalkOptions, Vec<ConversationId>, Vec<RoomMember> => |column| column.json_or_default();
 }

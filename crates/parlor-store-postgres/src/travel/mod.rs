@@ -10,12 +10,9 @@ use crate::row::{first, json_text, ordinal, pace_from_micros, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::travel::{HERE_MAX, PlaceRecord};
-use parlor_model::{Effects, EventId, Move, NewTravelRun, OutboxRow, RunId, Slug};
+use parlor_model::{Effects, EventId, Move, NewTravelRun, OutboxRow, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::page::{Cursor, Page};
-use parlor_ports::travel::{
-    Occupancy, PastRequest, PlaceRequest, RunFilter, TravelRun, TravelStore, Whereabouts, gather,
-};
+use parlor_ports::travel::{PastRequest, PlaceRequest, TravelStore};
 use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use std::collections::{BTreeSet, HashMap};
@@ -62,25 +59,6 @@ macro_rules! this_run {
     };
 }
 use this_run;
-
-const RUN_SQL: &str = "
-SELECT id, number, began_at FROM journey_runs WHERE world = $1 ORDER BY number DESC LIMIT 1";
-const COUNTS_SQL: &str = "
-SELECT made_by, sum(moves)::bigint FROM (
-    SELECT made_by, count(*) AS moves FROM moves WHERE run = $1 GROUP BY made_by
-    UNION ALL SELECT made_by, moves FROM removed_moves WHERE run = $1
-) counted WHERE made_by <> 'start' GROUP BY made_by ORDER BY made_by";
-/// Reads by primary key, so in name order. Numbering people within each place takes much longer.
-const CROWDS_SQL: &str = concat!(
-    "SELECT character, place, state, since, tired, moves FROM whereabouts WHERE world = $1 AND run = ",
-    this_run!(),
-    " ORDER BY character"
-);
-const WHERE_IS_SQL: &str = concat!(
-    "SELECT character, place, state, since, tired, moves FROM whereabouts
-    WHERE world = $1 AND character = $2 AND run = ",
-    this_run!(),
-);
 
 /// Waits for any other transaction that is beginning a run of this world.
 const LOCK_RUNS_SQL: &str = "SELECT pg_advisory_xact_lock(hashtextextended($1, 9))";
@@ -134,48 +112,6 @@ impl TravelStore for PostgresStore {
         self.finish(transaction, &[sends], true).await?;
         self.tick();
         Ok(true)
-    }
-
-    async fn run(&self, world: &Slug) -> PortResult<Option<TravelRun>> {
-        self.with_connection("can't read a run", |mut connection| async move {
-            let run = connection.row(query!(RUN_SQL, world), decode).await?;
-            let Some((id, number, at)): Option<(RunId, _, _)> = run else {
-                return Ok(None);
-            };
-            let moves = connection.rows(query!(COUNTS_SQL, id), decode).await?;
-            Ok(Some(TravelRun {
-                id,
-                number,
-                at,
-                moves,
-            }))
-        })
-        .await
-    }
-
-    async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>> {
-        let list = query!(CROWDS_SQL, world);
-        let people = self.rows("can't list who is where", list, decode);
-        Ok(gather(people.await?, named))
-    }
-
-    async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>> {
-        let find = query!(WHERE_IS_SQL, world, character);
-        self.row("can't find where somebody is", find, decode).await
-    }
-
-    async fn journey(
-        &self,
-        world: &Slug,
-        character: &Slug,
-        runs: RunFilter,
-        after: Option<Cursor>,
-        limit: u32,
-    ) -> PortResult<Page<Move>> {
-        self.with_connection("can't read a journey", |mut connection| async move {
-            past::journey(&mut connection, (world, character), runs, after, limit).await
-        })
-        .await
     }
 
     async fn recent_moves(&self, request: &PastRequest) -> PortResult<Vec<Move>> {

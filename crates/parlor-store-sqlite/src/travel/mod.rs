@@ -8,7 +8,6 @@ use crate::core::arrivals::{CROWD, current, insert, is_made, log};
 use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
 use crate::core::pacing;
-use crate::decode::decode;
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -18,10 +17,7 @@ use async_trait::async_trait;
 use parlor_model::travel::{HERE_MAX, Occupant, PlaceRecord};
 use parlor_model::{EventId, Move, MoveState, NewTravelRun, OutboxRow, RunId, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::page::{Cursor, Page};
-use parlor_ports::travel::{
-    Occupancy, PastRequest, PlaceRequest, RunFilter, TravelRun, TravelStore, Whereabouts, gather,
-};
+use parlor_ports::travel::{PastRequest, PlaceRequest, TravelStore};
 use rusqlite::{Connection, OptionalExtension, Row};
 
 const PLACE_ALL: &str = "INSERT INTO whereabouts \
@@ -32,14 +28,6 @@ pub(crate) const HERE: &str = "SELECT character, tired, since FROM whereabouts \
      WHERE world = ?1 AND place = ?2 AND state = 1 AND run = ?3 ORDER BY since LIMIT ?4";
 const ARRIVING: &str = "SELECT character, tired, since FROM whereabouts \
      WHERE world = ?1 AND character = ?2 AND move = ?3 AND state = 0";
-/// Reads by primary key, so in name order. Numbering people within each place takes ten times as long.
-const CROWDS: &str = "SELECT character, place, state, since, tired, moves FROM whereabouts \
-     WHERE world = ?1 AND run = ?2 ORDER BY character";
-const COUNTS: &str = "SELECT made_by, sum(moves) FROM (
-         SELECT made_by, count(*) AS moves FROM moves WHERE run = ?1 GROUP BY made_by
-         UNION ALL SELECT made_by, moves FROM removed_moves WHERE run = ?1)
-     WHERE made_by > 0 GROUP BY made_by";
-const WHEREABOUTS: &str = "SELECT character, place, state, since, tired, moves FROM whereabouts";
 /// The columns that [`read_move`] reads.
 const MOVE: &str = "SELECT m.id, m.data, m.state, m.arrived_at";
 
@@ -57,54 +45,6 @@ impl TravelStore for SqliteStore {
         let sends: Vec<_> = run.sends.iter().map(EncodedRow::encode).collect();
         self.write("begin a run", move |tx| begin(tx, &run, &sends))
             .await
-    }
-
-    async fn run(&self, world: &Slug) -> PortResult<Option<TravelRun>> {
-        self.read_in(world, "read a run", |conn, world| {
-            let Some((id, number, at)) = current(conn, world)? else {
-                return Ok(None);
-            };
-            let moves = conn.rows(COUNTS, params![id], decode)?;
-            Ok(Some(TravelRun {
-                id,
-                number: number.unsigned_abs(),
-                at,
-                moves,
-            }))
-        })
-        .await
-    }
-
-    async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>> {
-        self.read_run(world, "list who is where", move |conn, world, run| {
-            let people = conn.rows(CROWDS, params![world, run], decode)?;
-            Ok(gather(people, named))
-        })
-        .await
-    }
-
-    async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>> {
-        let character = character.clone();
-        let find = format!("{WHEREABOUTS} WHERE world = ?1 AND run = ?2 AND character = ?3");
-        self.read_run(world, "find where somebody is", move |conn, world, run| {
-            conn.row(&find, params![world, run, character], decode)
-        })
-        .await
-    }
-
-    async fn journey(
-        &self,
-        world: &Slug,
-        character: &Slug,
-        runs: RunFilter,
-        after: Option<Cursor>,
-        limit: u32,
-    ) -> PortResult<Page<Move>> {
-        let character = character.clone();
-        self.read_run(world, "read a journey", move |conn, world, _| {
-            past::journey(conn, (world, &character), runs, after, limit)
-        })
-        .await
     }
 
     async fn recent_moves(&self, request: &PastRequest) -> PortResult<Vec<Move>> {

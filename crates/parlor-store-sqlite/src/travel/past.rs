@@ -1,50 +1,15 @@
-//! Travel history: a character's journey, and the latest moves around a place.
+//! The latest moves around a place.
 
 use super::{MOVE, read_move};
-use crate::core::arrivals::current;
 use crate::fault::Result;
 use crate::parameter::params;
-use crate::statements::Statements;
-use parlor_model::{Move, RunId, Slug};
-use parlor_ports::page::{Cursor, Page};
-use parlor_ports::travel::{PastRequest, RunFilter, within_run};
-use rusqlite::{Connection, Row};
+use parlor_model::{Move, RunId};
+use parlor_ports::travel::PastRequest;
+use rusqlite::Connection;
 use std::collections::BTreeMap;
 
 /// How many of the latest moves are scanned for those of one place.
 const LOOKED_THROUGH: u32 = 1_000;
-
-/// A page of a character's moves. A cursor is the run's number and the move's number within it.
-pub(super) fn journey(
-    conn: &Connection,
-    (world, character): (i64, &Slug),
-    runs: RunFilter,
-    after: Option<Cursor>,
-    limit: u32,
-) -> Result<Page<Move>> {
-    let after = after.unwrap_or(Cursor::START);
-    let latest = current(conn, world)?.map_or(0, |(_, number, _)| number);
-    let after = match runs {
-        RunFilter::All => after,
-        RunFilter::Latest => within_run(after, latest),
-    };
-    let placed = |row: &Row<'_>| {
-        let major = row.get(4)?;
-        let minor = row.get(0)?;
-        Ok((Cursor { major, minor }, read_move(row)?))
-    };
-    let asked = params![world, character, after.major, after.minor, limit];
-    let rows = conn.rows(
-        "SELECT t.nth, m.data, m.state, m.arrived_at, r.number FROM journey_runs AS r
-         JOIN travellers AS t ON t.run = r.id AND t.character = ?2
-         JOIN moves AS m ON m.seq = t.move
-         WHERE r.world = ?1 AND r.number >= ?3 AND (r.number > ?3 OR t.nth > ?4)
-         ORDER BY r.number, t.nth LIMIT ?5 + 1",
-        asked,
-        placed,
-    )?;
-    Ok(Page::of_items(rows, limit))
-}
 
 /// Moves that left the place or involved one of the people, oldest first, without duplicates.
 pub(super) fn recent_moves(

@@ -1,0 +1,138 @@
+//! Who is where in a world, and how they got there.
+
+use crate::database::Database;
+use crate::query::query;
+use crate::statement::statements;
+use async_trait::async_trait;
+use parlor_model::{Move, MoveState, MovedBy, RunId, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::page::{Cursor, Page};
+use parlor_ports::travel::{Occupancy, RunFilter, TravelReports, TravelRun, Whereabouts};
+use std::collections::BTreeMap;
+
+const WORLD: &str = "{$1|(SELECT id FROM worlds WHERE name = $1)}";
+const LATEST: &str = "ORDER BY number DESC LIMIT 1";
+const WHEREABOUTS: &str = "SELECT character, place, state, since, tired, moves FROM whereabouts";
+
+statements! {
+    RUN = "SELECT id, number, {began_at|at} FROM journey_runs WHERE world =", WORLD, LATEST;
+    COUNTS = "SELECT made_by, sum(moves)::bigint FROM (
+        SELECT made_by, count(*) AS moves FROM moves WHERE run = $1 GROUP BY made_by
+        UNION ALL SELECT made_by, moves FROM removed_moves WHERE run = $1) AS counted GROUP BY made_by ORDER BY made_by";
+    /// Reads by primary key, so in name order. Numbering people within each place takes ten times as long.
+    CROWDS = WHEREABOUTS, "WHERE world =", WORLD,
+        "AND run = (SELECT id FROM journey_runs WHERE world =", WORLD, LATEST, ") ORDER BY character";
+    WHERE_IS = WHEREABOUTS, "WHERE character = $2 AND world =", WORLD,
+        "AND run = (SELECT id FROM journey_runs WHERE world =", WORLD, LATEST, ")";
+    JOURNEY = "SELECT r.number, t.nth, m.data, m.state, m.arrived_at FROM journey_runs r
+        JOIN travellers t ON t.run = r.id AND t.character = $2 JOIN moves m ON m.{id|seq} = t.move
+        WHERE r.world =", WORLD, "AND r.number >= $3 AND (r.number > $3 OR t.nth > $4) ORDER BY r.number, t.nth LIMIT $5";
+}
+
+#[async_trait]
+impl TravelReports for dyn Database {
+    async fn run(&self, world: &Slug) -> PortResult<Option<TravelRun>> {
+        let Some((id, number, at)) = self
+            .row::<(RunId, _, _)>("read a run", query!(RUN, world))
+            .await?
+        else {
+            return Ok(None);
+        };
+
+        let mut moves: Vec<(MovedBy, u64)> = self
+            .rows("count a run's moves", query!(COUNTS, id.0))
+            .await?;
+        moves.retain(|(by, _)| *by != MovedBy::Start);
+        Ok(Some(TravelRun {
+            id,
+            number,
+            at,
+            moves,
+        }))
+    }
+
+    async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>> {
+        let people = self
+            .rows("list who is where", query!(CROWDS, world))
+            .await?;
+        Ok(gather(people, named))
+    }
+
+    async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>> {
+        self.row("find where somebody is", query!(WHERE_IS, world, character))
+            .await
+    }
+
+    async fn journey(
+        &self,
+        world: &Slug,
+        character: &Slug,
+        runs: RunFilter,
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> PortResult<Page<Move>> {
+        let mut after = after.unwrap_or(Cursor::START);
+        if runs == RunFilter::Latest {
+            let latest: Option<(RunId, i64)> = self.row("read a run", query!(RUN, world)).await?;
+            after = within_run(after, latest.map_or(0, |(_, number)| number));
+        }
+
+        let one_more = i64::from(limit) + 1;
+        let list = query!(
+            JOURNEY,
+            world,
+            character,
+            after.major,
+            after.minor,
+            one_more
+        );
+        let rows: Vec<(Cursor, Move, _, _)> = self.rows("read a journey", list).await?;
+        let moves = rows.into_iter().map(|(at, made, state, arrived_at)| {
+            (
+                at,
+                Move {
+                    state,
+                    arrived_at,
+                    ..made
+                },
+            )
+        });
+        Ok(Page::of_items(Vec::from_iter(moves), limit))
+    }
+}
+
+/// Groups a world's characters into crowds, ordered by place. Keeps the first `named` people (at least one) of each
+/// place.
+fn gather(people: impl IntoIterator<Item = Whereabouts>, named: u32) -> Vec<Occupancy> {
+    let named = usize::try_from(named.max(1)).unwrap_or(usize::MAX);
+    let mut crowds: BTreeMap<Slug, Occupancy> = BTreeMap::new();
+    for found in people {
+        let crowd = crowds
+            .entry(found.place.clone())
+            .or_insert_with(|| Occupancy {
+                place: found.place.clone(),
+                here: 0,
+                coming: 0,
+                people: Vec::new(),
+            });
+        match found.state {
+            MoveState::Arrived => crowd.here += 1,
+            MoveState::Sent => crowd.coming += 1,
+        }
+        if crowd.people.len() < named {
+            crowd.people.push(found);
+        }
+    }
+    crowds.into_values().collect()
+}
+
+/// The cursor from which to read a journey when only the run with this number is wanted. A cursor holds the number of a
+/// run and the number of a move in it. A cursor of another run is replaced by the beginning of this one.
+fn within_run(after: Cursor, run: i64) -> Cursor {
+    let minor = if after.major == run || after.major == 0 {
+        after.minor
+    } else {
+        0
+    };
+    Cursor { major: run, minor }
+}
