@@ -28,9 +28,9 @@ use parlor_model::plot::FactPoster;
 use parlor_model::room::Room;
 use parlor_model::world::Access;
 use parlor_model::{Character, World};
+use parlor_ports::accounts::AccountStore;
 use parlor_ports::catalogue::CatalogueListing;
 use parlor_ports::keys::{KEY_SIGN, KeyRecord};
-use parlor_ports::store::Store;
 use parlor_ports::talk::error::TalkError;
 use parlor_talks::CastView;
 use std::sync::Arc;
@@ -75,7 +75,7 @@ impl From<Option<KeyRecord>> for Viewer {
 }
 
 impl Identity {
-    async fn of(parts: &Parts, auth: &Auth, store: &dyn Store) -> Self {
+    async fn of(parts: &Parts, auth: &Auth, store: &dyn AccountStore) -> Self {
         let person = match auth.person_of(&parts.method, &parts.headers).await {
             Ok(Some(person)) => person,
             Ok(None) => return Self::Nobody(None),
@@ -102,7 +102,7 @@ impl Viewer {
     pub(crate) async fn of(
         parts: &mut Parts,
         auth: &Auth,
-        store: &dyn Store,
+        store: &dyn AccountStore,
         ops: Ops,
         allowed_hosts: &[String],
     ) -> Self {

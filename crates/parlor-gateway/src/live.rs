@@ -18,7 +18,7 @@ use frame::FrameBatch;
 use metrics::gauge;
 use parlor_ports::PortError;
 use parlor_ports::page::Cursor;
-use parlor_ports::store::Store;
+use parlor_ports::store::Changes;
 use parlor_ports::worlds::Worlds;
 use parlor_telemetry::metric::LIVE_READERS;
 use std::sync::Arc;
@@ -40,7 +40,7 @@ const RETRY_MIN: Duration = Duration::from_millis(100);
 const RETRY_MAX: Duration = Duration::from_secs(2);
 
 pub(crate) struct LiveView {
-    store: Arc<dyn Store>,
+    store: Arc<dyn Changes>,
     /// Worlds whose changes are shown.
     worlds: Worlds,
     batches: broadcast::Sender<Arc<FrameBatch>>,

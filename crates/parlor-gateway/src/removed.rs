@@ -5,7 +5,7 @@ use axum::http::StatusCode;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::archive::{HistoryKind, Month};
-use parlor_ports::store::Store;
+use parlor_ports::retention::RetentionStore;
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -22,7 +22,7 @@ pub(crate) struct MonthGap {
 }
 
 pub(crate) async fn gaps(
-    store: &dyn Store,
+    store: &dyn RetentionStore,
     world: &Slug,
     kind: HistoryKind,
 ) -> PortResult<Vec<MonthGap>> {

@@ -10,7 +10,7 @@ use parlor_model::withheld::WithheldReason;
 use parlor_model::{LineKey, LineOrigin, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::notebook::NotebookMark;
-use parlor_ports::store::Store;
+use parlor_ports::store::PersonMemoryStore;
 use uuid::Uuid;
 
 /// What one character has forgotten.
@@ -27,7 +27,7 @@ pub struct Forgetting {
 
 impl Forgetting {
     pub async fn load(
-        store: &dyn Store,
+        store: &dyn PersonMemoryStore,
         world: &Slug,
         character: &Slug,
         people: HashSet<Uuid>,

@@ -7,7 +7,7 @@ use parlor_model::nameless::NAMELESS;
 use parlor_model::room::TalkOptions;
 use parlor_model::{AccountId, ConversationId, Name};
 use parlor_ports::PortResult;
-use parlor_ports::store::Store;
+use parlor_ports::store::PersonMemoryStore;
 use uuid::Uuid;
 
 /// The personas of a person's chats with one character.
@@ -19,7 +19,10 @@ pub(crate) struct ChatPersonas {
 }
 
 impl ChatPersonas {
-    pub(crate) async fn load(store: &dyn Store, search: &MemorySearch) -> PortResult<Self> {
+    pub(crate) async fn load(
+        store: &dyn PersonMemoryStore,
+        search: &MemorySearch,
+    ) -> PortResult<Self> {
         let is_needed = search.has_chats() && search.current_talk.is_some();
         let Some(of) = search.acquaintance().filter(|_| is_needed) else {
             return Ok(Self::default());

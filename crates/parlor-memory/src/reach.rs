@@ -23,7 +23,7 @@ use parlor_model::room::{CHARACTER_SEAT, NARRATOR, Privacy, Room, RoomLine, Seat
 use parlor_model::{Name, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::memories::PersonMemory;
-use parlor_ports::store::Store;
+use parlor_ports::store::PersonMemoryStore;
 use std::cell::{OnceCell, RefCell};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -38,7 +38,7 @@ pub(crate) struct MemoryReading {
 
 impl MemoryReading {
     pub(crate) async fn load(
-        store: &dyn Store,
+        store: &dyn PersonMemoryStore,
         search: MemorySearch,
         memory: PersonMemory,
         sources: &[PastSource],

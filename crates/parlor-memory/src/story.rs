@@ -12,7 +12,7 @@ use parlor_model::prompt::PromptStory;
 use parlor_model::{AnswerState, ConversationId, Prompt};
 use parlor_ports::PortResult;
 use parlor_ports::dialect::{ChatModel, SummarySubject};
-use parlor_ports::store::Store;
+use parlor_ports::stories::StoryStore;
 use parlor_runtime::WorldRuntime;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -28,7 +28,7 @@ const SETBACKS_MAX: usize = 10_000;
 const GAP: &str = "(A part of the story is missing here.)";
 
 pub(crate) struct StoryWriter {
-    store: Arc<dyn Store>,
+    store: Arc<dyn StoryStore>,
     /// The talks that are being summarized, each with a token that is cancelled when that work ends.
     writing: Mutex<HashMap<ConversationId, CancellationToken>>,
     /// No answer in these talks waits for a summary, until one has caught up.
@@ -53,7 +53,7 @@ pub(crate) struct StoryNeed<'a> {
 }
 
 impl StoryWriter {
-    pub(crate) fn new(store: Arc<dyn Store>) -> Self {
+    pub(crate) fn new(store: Arc<dyn StoryStore>) -> Self {
         Self {
             store,
             writing: Mutex::default(),

@@ -13,7 +13,7 @@ use parlor_model::room::{Room, RoomLine};
 use parlor_model::{AnswerState, ConversationId, MessageKind, Prompt, PromptLine, World, words};
 use parlor_ports::dialect::SummarySubject;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
-use parlor_ports::store::Store;
+use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::WorldRuntime;
 use std::collections::{HashMap, HashSet};
@@ -52,7 +52,7 @@ pub(crate) fn for_talk<'a>(reach: &MemoryReach<'a>) -> &'a str {
 }
 
 pub(crate) struct Summaries {
-    store: Arc<dyn Store>,
+    store: Arc<dyn PersonMemoryStore>,
     /// The acquaintances whose summaries are being renewed.
     renewing: Mutex<HashSet<Acquaintance>>,
     /// For each acquaintance, how many summaries in a row were refused or have failed.
@@ -60,7 +60,7 @@ pub(crate) struct Summaries {
 }
 
 impl Summaries {
-    pub(crate) fn new(store: Arc<dyn Store>) -> Self {
+    pub(crate) fn new(store: Arc<dyn PersonMemoryStore>) -> Self {
         Self {
             store,
             renewing: Mutex::default(),

@@ -9,7 +9,7 @@ use parlor_model::room::{NamedRoomLine, Room, RoomLine};
 use parlor_model::withheld::WithheldReason;
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
-use parlor_ports::store::Store;
+use parlor_ports::store::PersonMemoryStore;
 use uuid::Uuid;
 
 /// For each line, why one of the characters who heard it doesn't have it when it answers `reader`.
@@ -60,7 +60,7 @@ pub async fn withheld_reasons(
 
 /// Undoes this person's removal of a line from their notebooks. A correction of it stays, as an entry of its own.
 pub async fn return_to_notebooks(
-    store: &dyn Store,
+    store: &dyn PersonMemoryStore,
     talk: &Room,
     person: Uuid,
     line: &RoomLine,

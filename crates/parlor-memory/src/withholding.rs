@@ -1,8 +1,7 @@
 //! Keeps the answers that drew on a line out of prompts when that line is taken back. They stay in their talks for people
 //! to read.
 
-use super::reach::{MemoryReading, snapshots};
-use super::search::MemorySearch;
+use super::reach::snapshots;
 use crate::forgetting::Forgetting;
 use crate::parts::MemoryParts;
 use crate::past_cache::off_thread;
@@ -13,9 +12,9 @@ use parlor_model::room::{Room, RoomLine, TalkOptions};
 use parlor_model::world::PeopleMemory;
 use parlor_model::{ConversationId, World};
 use parlor_ports::PortResult;
-use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::NotebookMark;
-use parlor_ports::store::Store;
+use parlor_ports::store::PersonMemoryStore;
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -126,7 +125,7 @@ async fn echoing_answers(
 
 /// The members' names, and the descriptions of their personas if only single lines are taken back.
 async fn names_and_personas(
-    store: &dyn Store,
+    store: &dyn PersonMemoryStore,
     talk: &Room,
     taken_back: &TakenBack,
 ) -> PortResult<Vec<String>> {
@@ -155,7 +154,10 @@ async fn names_and_personas(
     Ok(texts)
 }
 
-async fn options_of(store: &dyn Store, talk: ConversationId) -> PortResult<TalkOptions> {
+async fn options_of(
+    store: &dyn PersonMemoryStore,
+    talk: ConversationId,
+) -> PortResult<TalkOptions> {
     if let Some(chat) = store.session(talk).await? {
         return Ok(chat.options);
     }

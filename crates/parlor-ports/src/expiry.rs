@@ -2,7 +2,7 @@
 
 use crate::PortResult;
 use crate::archive::{HistoryFilter, HistoryKind};
-use crate::store::Store;
+use crate::store::ExpiryStore;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::retention::{Retention, RetentionScope};
 use std::fmt;
@@ -35,7 +35,7 @@ pub struct ExpiryCounts {
 impl ExpiryCounts {
     /// What `retention` would delete at the time `at`.
     pub async fn preview(
-        store: &dyn Store,
+        store: &dyn ExpiryStore,
         scope: &RetentionScope,
         retention: Retention,
         at: DateTime<Utc>,
@@ -85,7 +85,7 @@ impl fmt::Display for ExpiryCounts {
 
 /// True if the store has nothing that any retention could delete from this scope.
 pub async fn is_empty(
-    store: &dyn Store,
+    store: &dyn ExpiryStore,
     scope: &RetentionScope,
     now: DateTime<Utc>,
 ) -> PortResult<bool> {
@@ -93,7 +93,7 @@ pub async fn is_empty(
 }
 
 async fn count(
-    store: &dyn Store,
+    store: &dyn ExpiryStore,
     scope: &RetentionScope,
     before: DateTime<Utc>,
     limit: u32,

@@ -10,6 +10,12 @@
 //! [`PersonExportStore`] the remaining data for a person's export. A store implements them all; [`Store`] combines
 //! them.
 
+mod views;
+
+pub use self::views::{
+    BotDirectoryStore, CompanionWorkStore, ExpiryStore, LineLogStore, PersonMemoryStore, PlotStore,
+    TalkRecords, TalkStore, WorldFileStore,
+};
 pub use crate::bus::StoreIdentity;
 pub use crate::scene::{SceneRecord, SceneRequest};
 
@@ -349,7 +355,7 @@ pub trait StoreAdmin: Send + Sync {
     async fn close(&self);
 }
 
-/// A store: all of the above.
+/// A whole store, for whoever assembles services. A service itself names only the trait or the view that it uses.
 pub trait Store:
     StepStore
     + OutboxStore
@@ -396,5 +402,10 @@ pub trait Store:
     + RoomStore
     + Witnesses
     + WorldRecords
+    + TalkStore
+    + WorldFileStore
+    + CompanionWorkStore
+    + BotDirectoryStore
+    + LineLogStore
 {
 }

@@ -5,7 +5,7 @@ use parlor_model::{Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::facts::{FACTS_FRESH_FOR, FactChange};
 use parlor_ports::playthroughs::WorldPlayer;
-use parlor_ports::store::Store;
+use parlor_ports::store::PlotStore;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Instant;
@@ -30,7 +30,7 @@ struct FactsCopy {
 impl PostedFacts {
     /// Returns the posted facts of a world. Concurrent callers share one read from the store. While the store is
     /// unavailable, the previous copy is returned.
-    pub async fn of(&self, world: &World, store: &dyn Store) -> Arc<FactBook> {
+    pub async fn of(&self, world: &World, store: &dyn PlotStore) -> Arc<FactBook> {
         let wanted_at = Instant::now();
         let copy = self.0.lock().entry(world.name.clone()).or_default().clone();
         let mut copy = copy.lock().await;
@@ -54,7 +54,7 @@ impl PostedFacts {
     }
 
     /// False if no game has added anything to a playthrough of this world. Answers there need not look for one.
-    pub async fn has_playthroughs(&self, world: &Slug, store: &dyn Store) -> PortResult<bool> {
+    pub async fn has_playthroughs(&self, world: &Slug, store: &dyn PlotStore) -> PortResult<bool> {
         let wanted_at = Instant::now();
         let copy = self.0.lock().entry(world.clone()).or_default().clone();
         let mut copy = copy.lock().await;
@@ -74,7 +74,7 @@ impl PostedFacts {
         &self,
         world: &Slug,
         person: Option<Uuid>,
-        store: &dyn Store,
+        store: &dyn PlotStore,
     ) -> PortResult<Playthrough> {
         // A script's answer under load doesn't know whose chat it is in.
         let Some(owner) = person.filter(|person| !person.is_nil()) else {

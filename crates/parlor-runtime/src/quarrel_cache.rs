@@ -12,7 +12,7 @@ use parlor_engine::quarrels::{QuarrelBook, QuarrelLine, SceneQuarrels};
 use parlor_model::quarrel::Quarrel;
 use parlor_model::{Character, Clock, ConversationId, Message, MessageId, Slug, World};
 use parlor_ports::PortResult;
-use parlor_ports::store::Store;
+use parlor_ports::store::ConversationStore;
 use std::sync::Arc;
 
 /// How many of a world's latest lines are searched for quarrels after a start.
@@ -52,7 +52,7 @@ impl QuarrelCache {
     /// The quarrels of a world as they were at the time `at`, read from its latest lines.
     pub async fn in_the_past(
         rules: Grudges,
-        store: &dyn Store,
+        store: &dyn ConversationStore,
         world: &Slug,
         at: DateTime<Utc>,
     ) -> PortResult<Self> {
@@ -66,7 +66,7 @@ impl QuarrelCache {
     /// Reads the lines that are new in the store, unless that was done since `needed_from` or the budget is spent.
     pub async fn catch_up(
         &self,
-        store: &dyn Store,
+        store: &dyn ConversationStore,
         clock: &dyn Clock,
         world: &Slug,
         needed_from: DateTime<Utc>,
@@ -151,7 +151,7 @@ fn is_remembered(world: &World, insult: &Message) -> bool {
 /// Reads a world's lines, newest first, until a page contains the line `known`. The rest of that page is returned too,
 /// because a line can become visible after a later one.
 async fn lines_back_to(
-    store: &dyn Store,
+    store: &dyn ConversationStore,
     world: &Slug,
     known: Option<MessageId>,
 ) -> PortResult<Vec<Message>> {

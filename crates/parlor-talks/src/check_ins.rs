@@ -18,7 +18,7 @@ use parlor_ports::memories::Acquaintance;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::ROOMS_LISTED_MAX;
 use parlor_ports::sessions::SessionFilter;
-use parlor_ports::store::Store;
+use parlor_ports::store::TalkStore;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
@@ -64,8 +64,8 @@ impl CheckInWatch {
         cancel.run_until_cancelled(polling).await;
     }
 
-    fn store(&self) -> &dyn Store {
-        &**self.chats.runner.store()
+    fn store(&self) -> &dyn TalkStore {
+        &**self.chats.talks.store()
     }
 
     async fn poll(&self, world: &World) -> PortResult<()> {
@@ -124,7 +124,7 @@ impl CheckInWatch {
 }
 
 /// The talk that the person is in, or else the one in which they talked last.
-async fn latest_talk(store: &dyn Store, of: &Acquaintance) -> PortResult<Option<SharedTalk>> {
+async fn latest_talk(store: &dyn TalkStore, of: &Acquaintance) -> PortResult<Option<SharedTalk>> {
     let filter = SessionFilter {
         owner: of.owner,
         with: Some((of.world.clone(), of.character.clone())),
@@ -171,7 +171,7 @@ impl SharedTalk {
     }
 
     /// Counts the lines that the character has said to the person since the person's latest line.
-    async fn unanswered(&self, store: &dyn Store) -> PortResult<usize> {
+    async fn unanswered(&self, store: &dyn TalkStore) -> PortResult<usize> {
         match self {
             Self::Chat(session) => {
                 let after = session.lines.saturating_sub(UNANSWERED_MAX);

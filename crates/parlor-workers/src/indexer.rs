@@ -7,7 +7,7 @@
 use parlor_model::Clock;
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
-use parlor_ports::store::Store;
+use parlor_ports::store::LineLogStore;
 use parlor_runtime::retry::Backoff;
 use parlor_telemetry::metric;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ const BUSY_PAUSE: u32 = 32;
 /// The upper limit of that pause.
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
-pub async fn run(store: Arc<dyn Store>, clock: Arc<dyn Clock>, cancel: CancellationToken) {
+pub async fn run(store: Arc<dyn LineLogStore>, clock: Arc<dyn Clock>, cancel: CancellationToken) {
     let mut backoff = Backoff::new(uuid::Uuid::nil());
     let mut latest = Cursor::START;
     loop {
@@ -49,7 +49,7 @@ pub async fn run(store: Arc<dyn Store>, clock: Arc<dyn Clock>, cancel: Cancellat
 
 /// Indexes a batch and reports the remaining lag. Returns the number of messages indexed and the latest change,
 /// which shows whether others are committing.
-async fn index_batch(store: &dyn Store, clock: &dyn Clock) -> PortResult<(u32, Cursor)> {
+async fn index_batch(store: &dyn LineLogStore, clock: &dyn Clock) -> PortResult<(u32, Cursor)> {
     let indexed = store.index_words(BATCH_MAX).await?;
     metrics::counter!(metric::WORDS_INDEXED).increment(u64::from(indexed));
     let since = store.unindexed_since().await?;

@@ -9,8 +9,8 @@ use parlor_import::catalogue::{
 };
 use parlor_model::card::{Card, Picture};
 use parlor_model::{Character, Clock, Slug, SystemClock, World};
+use parlor_ports::catalogue::Catalogue;
 use parlor_ports::catalogue::{CatalogueListing, Requester};
-use parlor_ports::store::Store;
 use parlor_runtime::ids::random_id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -43,7 +43,7 @@ pub struct PackedCharacters {
 /// Adds a world's catalogue to its bundle. People's own characters are only added `with_peoples`.
 pub async fn add_catalogue(
     bundle: &mut WorldBundle,
-    store: &dyn Store,
+    store: &dyn Catalogue,
     world: &World,
     with_peoples: bool,
 ) -> anyhow::Result<PackedCharacters> {
@@ -112,7 +112,7 @@ pub fn cards_of(bundle: &WorldBundle) -> anyhow::Result<Vec<(Slug, Card)>> {
 
 /// Whether the catalogue already has a byte-identical copy of this character.
 async fn is_in_catalogue(
-    store: &dyn Store,
+    store: &dyn Catalogue,
     world: &World,
     existing: &[CatalogueListing],
     slug: &Slug,
@@ -139,7 +139,7 @@ pub struct UnpackedCharacter {
 
 /// Imports a bundle's characters into a world's catalogue, preferring their original slugs. Stops if the store fails.
 pub async fn import_catalogue(
-    store: &dyn Store,
+    store: &dyn Catalogue,
     world: &World,
     cards: Vec<(Slug, Card)>,
     replace: bool,

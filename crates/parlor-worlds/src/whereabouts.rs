@@ -5,7 +5,7 @@ use super::own::{OWN_WORLDS_DIR, OwnWorlds};
 use super::{bundled_names, located, read_text};
 use parlor_model::Slug;
 use parlor_ports::PortResult;
-use parlor_ports::store::Store;
+use parlor_ports::store::WorldFileStore;
 use parlor_ports::world_records::WorldOutline;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -65,7 +65,7 @@ pub struct MissingWorld {
 
 impl MissingWorld {
     /// Leaves out the worlds that the operator has removed on the page.
-    pub async fn all(store: &dyn Store, data_dir: &Path) -> PortResult<Vec<Self>> {
+    pub async fn all(store: &dyn WorldFileStore, data_dir: &Path) -> PortResult<Vec<Self>> {
         let stakes = store.world_stakes().await?;
         let outlines = store.world_outlines().await?;
         let mut names: BTreeSet<_> = stakes.keys().cloned().collect();

@@ -3,7 +3,7 @@
 //! token is checked (at most twice a second), and while anybody is connected.
 
 use parking_lot::Mutex;
-use parlor_ports::store::Store;
+use parlor_ports::accounts::AccountStore;
 use parlor_ports::{PortError, PortResult};
 use std::collections::HashMap;
 use std::sync::{Arc, Weak};
@@ -25,7 +25,7 @@ const REMEMBERED_MIN: usize = 1_000;
 
 /// The sign-ins that have ended.
 pub(crate) struct EndedSignIns {
-    store: Arc<dyn Store>,
+    store: Arc<dyn AccountStore>,
     known: Mutex<SignInSet>,
     /// Held while the list is being read, so that other callers wait for that read.
     reading: tokio::sync::Mutex<()>,
@@ -73,7 +73,7 @@ impl SignInSet {
 }
 
 impl EndedSignIns {
-    pub(crate) fn new(store: Arc<dyn Store>) -> Self {
+    pub(crate) fn new(store: Arc<dyn AccountStore>) -> Self {
         Self {
             store,
             known: Mutex::default(),

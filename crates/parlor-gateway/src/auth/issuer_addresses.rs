@@ -4,8 +4,8 @@
 
 use parking_lot::Mutex;
 use parlor_ports::PortResult;
+use parlor_ports::issuers::IssuerStore;
 use parlor_ports::issuers::KnownIssuer;
-use parlor_ports::store::Store;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -17,7 +17,7 @@ const CACHED_FOR: Duration = Duration::from_secs(1);
 pub(super) struct KnownIssuers(Mutex<Option<(Instant, Arc<[KnownIssuer]>)>>);
 
 impl KnownIssuers {
-    async fn all(&self, store: &dyn Store) -> PortResult<Arc<[KnownIssuer]>> {
+    async fn all(&self, store: &dyn IssuerStore) -> PortResult<Arc<[KnownIssuer]>> {
         if let Some((read_at, known)) = &*self.0.lock()
             && read_at.elapsed() < CACHED_FOR
         {
@@ -29,7 +29,7 @@ impl KnownIssuers {
     }
 
     /// Records that somebody has signed in through this address.
-    pub(super) async fn add(&self, store: &dyn Store, url: &str) -> PortResult<()> {
+    pub(super) async fn add(&self, store: &dyn IssuerStore, url: &str) -> PortResult<()> {
         if self.all(store).await?.iter().all(|known| known.url != url) {
             store.add_issuer(url).await?;
             *self.0.lock() = None;
@@ -38,7 +38,11 @@ impl KnownIssuers {
     }
 
     /// The earlier addresses whose accounts the tokens of `url` give access to.
-    pub(super) async fn linked_to(&self, store: &dyn Store, url: &str) -> PortResult<Vec<String>> {
+    pub(super) async fn linked_to(
+        &self,
+        store: &dyn IssuerStore,
+        url: &str,
+    ) -> PortResult<Vec<String>> {
         let known = self.all(store).await?;
         let linked = known
             .iter()

@@ -6,8 +6,8 @@ use super::throttle::network;
 use parking_lot::Mutex;
 use parlor_model::account::Username;
 use parlor_ports::PortResult;
+use parlor_ports::accounts::AccountStore;
 use parlor_ports::accounts::KeyDigest;
-use parlor_ports::store::Store;
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -32,7 +32,7 @@ impl KnownNetworks {
     /// True if the person with this username has signed in from this address's network.
     pub(super) async fn has(
         &self,
-        store: &dyn Store,
+        store: &dyn AccountStore,
         username: &Username,
         address: IpAddr,
     ) -> PortResult<bool> {

@@ -12,6 +12,7 @@ use futures::future::join_all;
 use parking_lot::Mutex;
 use parlor_model::{Clock, http};
 use parlor_ports::PortResult;
+use parlor_ports::webhooks::Webhooks;
 use parlor_ports::webhooks::{Webhook, WebhookDelivery, WebhookKind};
 use parlor_talks::Talks;
 use reqwest::{StatusCode, header};
@@ -89,6 +90,7 @@ pub fn is_url(text: &str) -> bool {
 
 /// Sends the deliveries that are due, for all webhooks in the store, including those added later.
 pub struct WebhookSender {
+    pub store: Arc<dyn Webhooks>,
     pub talks: Talks,
     pub clock: Arc<dyn Clock>,
 }
@@ -98,10 +100,7 @@ impl WebhookSender {
     pub async fn run(self, cancel: CancellationToken) {
         let this = Arc::new(self);
         let mut serving = HashMap::new();
-        while let Some(listed) = cancel
-            .run_until_cancelled(this.talks.store.webhooks())
-            .await
-        {
+        while let Some(listed) = cancel.run_until_cancelled(this.store.webhooks()).await {
             // A store outage is already logged elsewhere.
             if let Ok(webhooks) = listed {
                 serving.retain(|id, _| webhooks.iter().any(|webhook| webhook.id == *id));
@@ -153,7 +152,6 @@ impl WebhookSender {
         }
 
         let mut taken = self
-            .talks
             .store
             .take_deliveries(endpoint.webhook.id, now, now + CLAIMED_FOR, BATCH_MAX)
             .await?;
@@ -168,7 +166,7 @@ impl WebhookSender {
             .map(|deliveries| self.send_in_order(endpoint, deliveries));
         let ends = join_all(sending).await.concat();
         if !ends.is_empty() {
-            self.talks.store.settle_deliveries(&ends).await?;
+            self.store.settle_deliveries(&ends).await?;
         }
         Ok(taken.len())
     }
@@ -206,7 +204,6 @@ impl WebhookSender {
     /// Returns false if the store could not count the event, which then gets another try.
     async fn give_up(&self, webhook: &Webhook, delivery: &WebhookDelivery) -> bool {
         let given_up = self
-            .talks
             .store
             .give_up_delivery(delivery.number, self.clock.now());
         if given_up.await.is_err() {
@@ -272,7 +269,7 @@ impl WebhookSender {
             let id = endpoint.webhook.id;
             endpoint.keep_quiet_until(now + CLAIMED_FOR);
             tracing::error!(webhook = %id, "a webhook answers 410 Gone, and is removed: `parlor webhook add` makes a new one");
-            self.talks.store.remove_webhook(id).await?;
+            self.store.remove_webhook(id).await?;
         }
         Ok(())
     }

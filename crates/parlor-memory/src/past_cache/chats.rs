@@ -5,7 +5,7 @@ use parlor_model::ConversationId;
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange, TalkTablesKind};
-use parlor_ports::store::Store;
+use parlor_ports::store::PersonMemoryStore;
 use std::collections::HashSet;
 
 /// How many of the latest chats are checked for changes before all chats are listed.
@@ -16,7 +16,7 @@ impl KnownLines {
     /// store's totals.
     pub(super) async fn refresh_chats(
         &mut self,
-        store: &dyn Store,
+        store: &dyn PersonMemoryStore,
         of: &Acquaintance,
         current: Option<ConversationId>,
     ) -> PortResult<()> {

@@ -7,7 +7,7 @@ use parlor_model::crisis::CrisisHelp;
 use parlor_model::past_talks::{Embedding, LineIndex};
 use parlor_model::room::{Room, RoomLine};
 use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange, TalkTablesKind};
-use parlor_ports::store::Store;
+use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
 use parlor_telemetry::metric;
 use std::collections::{HashMap, HashSet};
@@ -77,7 +77,7 @@ impl KnownLines {
     /// left unchanged.
     pub(super) async fn apply(
         &mut self,
-        store: &dyn Store,
+        store: &dyn PersonMemoryStore,
         kind: TalkTablesKind,
         updates: Vec<TalkUpdateNeeded>,
     ) -> PortResult<()> {
@@ -123,7 +123,7 @@ impl KnownLines {
     /// Loads missing embeddings from the store. Returns the latest ranges of lines for which the store has none either.
     pub(super) async fn read_embeddings(
         &mut self,
-        store: &dyn Store,
+        store: &dyn PersonMemoryStore,
         model: &str,
         dimensions: usize,
     ) -> PortResult<Vec<LineRange>> {

@@ -20,7 +20,7 @@ use parlor_model::crisis::CrisisHelp;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::past_lines::TalkTablesKind;
-use parlor_ports::store::Store;
+use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -83,7 +83,7 @@ impl PastCache {
     /// Returns the index of a person's chats with a character. `current` is a chat that has probably changed.
     pub(crate) async fn chats(
         &self,
-        store: &Arc<dyn Store>,
+        store: &Arc<dyn PersonMemoryStore>,
         phrases: &Arc<CrisisHelp>,
         of: &Acquaintance,
         current: Option<ConversationId>,
@@ -104,7 +104,7 @@ impl PastCache {
     /// Returns the index of a room, at this revision or a later one.
     pub async fn room(
         &self,
-        store: &Arc<dyn Store>,
+        store: &Arc<dyn PersonMemoryStore>,
         phrases: &Arc<CrisisHelp>,
         id: ConversationId,
         revision: u32,
@@ -126,7 +126,7 @@ impl PastCache {
     /// Loads the embeddings that an index lacks, and queues the lines for which the store has none either.
     pub(crate) async fn add_embeddings(
         &self,
-        store: &Arc<dyn Store>,
+        store: &Arc<dyn PersonMemoryStore>,
         world: &Slug,
         source: &PastSource,
         model: &str,

@@ -5,7 +5,7 @@ use parlor_model::ConversationId;
 use parlor_model::room::RoomLine;
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineRange, TalkTablesKind};
-use parlor_ports::store::Store;
+use parlor_ports::store::PersonMemoryStore;
 use parlor_telemetry::metric;
 
 /// How many of the latest lines an index is built from, and how many bytes of them.
@@ -15,7 +15,7 @@ const PAGE_LINES: u32 = 1_000;
 
 /// Reads the latest lines of `ranges`, which must list the latest talk first. Returns the oldest line first.
 pub(super) async fn latest_lines(
-    store: &dyn Store,
+    store: &dyn PersonMemoryStore,
     kind: TalkTablesKind,
     ranges: &[LineRange],
 ) -> PortResult<Vec<(ConversationId, RoomLine)>> {

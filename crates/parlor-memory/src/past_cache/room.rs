@@ -5,7 +5,7 @@ use parlor_model::ConversationId;
 use parlor_model::room::{Room, RoomMember};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineRange, TalkTablesKind};
-use parlor_ports::store::Store;
+use parlor_ports::store::PersonMemoryStore;
 use std::sync::Arc;
 
 impl KnownLines {
@@ -17,7 +17,7 @@ impl KnownLines {
 
     pub(super) async fn refresh_room(
         &mut self,
-        store: &dyn Store,
+        store: &dyn PersonMemoryStore,
         id: ConversationId,
     ) -> PortResult<()> {
         let Some(room) = store.room(id).await? else {

@@ -5,7 +5,6 @@ use parlor_gateway::webhooks::WebhookSender;
 use parlor_model::World;
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{Chat, Courier};
-use parlor_ports::talk::port::TalkPort;
 use parlor_runtime::ids::random_id;
 use parlor_talks::Talks;
 use parlor_talks::chat::{
@@ -122,6 +121,7 @@ impl Server {
     pub(crate) fn start_webhooks(&self) {
         let talks = Talks::of_process(self.parts.talks.clone());
         let sender = WebhookSender {
+            store: self.parts.store.clone(),
             talks,
             clock: self.parts.clock.clone(),
         };

@@ -6,7 +6,6 @@ use super::parts::ChatParts;
 use super::route::TurnRoute;
 use super::writer::{cache_lines, push_to_holders};
 use futures::FutureExt;
-use parlor_model::LineMarks;
 use parlor_model::{AnswerTask, ConversationId, EventBody, LineEdit, Slug, SpeakerRole};
 use parlor_ports::bus::{Bus, Delivery, Subscription, Verdict};
 use parlor_ports::sessions::{AppendResult, NewLine};
@@ -133,7 +132,7 @@ impl DispatcherRole {
             _ => LineEdit::Add(new.text.clone()),
         };
 
-        let store = self.parts.runner.store();
+        let store = self.parts.talks.store();
         let before = store.session_line(new.session, new.id).await?;
         if let Some(before) = before.filter(|line| task.rewrites() == Some(line.changes.revision))
             && let Some(mut line) = before.edited(&edit)

@@ -4,13 +4,11 @@ mod commands;
 mod destination;
 mod port;
 
-use self::destination::ChatDestination;
 use super::events::AnswerRequest;
 use super::limits::ChatOptions;
 use super::parts::ChatParts;
 use super::source::FoundChat;
 use super::writer::{MessageWriter, WriterHandle};
-use crate::talk::accept::{OfferedLine, accept_line};
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, SLOW_AFTER};
 use crate::talk::quota::LineQuota;
@@ -18,20 +16,16 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::nameless::NAMELESS;
-use parlor_model::room::{Room, RoomLine, TalkSetup};
-use parlor_model::transcript::ChatTranscript;
+use parlor_model::room::{Room, TalkSetup};
 use parlor_model::{
     Character, ConversationId, ConversationStatus, MessageId, Session, SessionLine, Slug,
     SpeakerRole, World,
 };
 use parlor_ports::PortResult;
 use parlor_ports::chat::{
-    Chat, ImportCost, JoinRequest, JoinResult, SessionChoice, SessionNotice, SessionPush,
+    Chat, JoinRequest, JoinResult, SessionChoice, SessionNotice, SessionPush,
 };
-use parlor_ports::sessions::NewLine;
-use parlor_ports::store::Store;
-use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
-use parlor_ports::talk::connection::TalkSlot;
+use parlor_ports::store::TalkStore;
 use parlor_ports::talk::error::TalkError;
 use parlor_ports::talk::visitor::Visitor;
 use parlor_runtime::lease::{HeldLease, LeaseRenewal, LeaseTerm};
@@ -99,8 +93,8 @@ impl ChatService {
         }
     }
 
-    fn store(&self) -> &Arc<dyn Store> {
-        self.parts.runner.store()
+    fn store(&self) -> &Arc<dyn TalkStore> {
+        self.parts.talks.store()
     }
 
     /// The time at which a lease that begins now ends.

@@ -149,7 +149,7 @@ async fn write(
 /// Appends lines, retrying for a while if the store does not answer. A line that a retry finds already stored was
 /// added by the unanswered call, so nobody has been notified of it and it counts as new.
 async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<AppendResult>> {
-    let store = parts.runner.store();
+    let store = parts.talks.store();
     let began = Instant::now();
     let mut error = match store.append_lines(lines.clone()).await {
         Ok(appended) => return Ok(appended),

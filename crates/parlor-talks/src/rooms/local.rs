@@ -9,7 +9,7 @@ use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::store::Store;
+use parlor_ports::room_store::RoomStore;
 use parlor_ports::talk::connection::TalkUpdate;
 use parlor_ports::talk::error::TalkError;
 use parlor_ports::worlds::Worlds;
@@ -24,7 +24,7 @@ pub(super) struct LocalRoom {
     pub(super) id: ConversationId,
     /// This process.
     host: Uuid,
-    store: Arc<dyn Store>,
+    store: Arc<dyn RoomStore>,
     worlds: Worlds,
     /// `None` once it is gone.
     room: watch::Sender<Option<Arc<Room>>>,

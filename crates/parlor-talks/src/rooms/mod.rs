@@ -37,7 +37,7 @@ use parking_lot::Mutex;
 use parlor_engine::rooms::{RoomRules, SeatRefusal};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::cache::Cache;
-use parlor_ports::store::Store;
+use parlor_ports::store::TalkStore;
 use parlor_ports::talk::error::TalkError;
 use parlor_runtime::WorldRuntime;
 use parlor_runtime::lease::{HeldLease, LeaseTerm};
@@ -108,7 +108,7 @@ impl RoomService {
 }
 
 impl RoomHost {
-    fn store(&self) -> &Arc<dyn Store> {
+    fn store(&self) -> &Arc<dyn TalkStore> {
         self.parts.store()
     }
 

@@ -70,7 +70,7 @@ impl RoomHost {
             .parts
             .memory
             .past
-            .room(self.store(), phrases, room.id, room.revision)
+            .room(self.parts.memory.store(), phrases, room.id, room.revision)
             .await?;
 
         let index = source.snapshot().await.index;

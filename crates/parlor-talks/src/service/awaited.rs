@@ -5,7 +5,7 @@ use parlor_model::room::{NamedRoomLine, Room, RoomLine};
 use parlor_model::{AnswerState, ConversationId, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::store::Store;
+use parlor_ports::store::TalkRecords;
 use parlor_ports::talk::connection::{TalkSlot, TalkUpdate};
 use std::time::Duration;
 
@@ -73,7 +73,7 @@ impl AwaitedAnswer {
     }
 
     pub(crate) async fn in_chat(
-        store: &dyn Store,
+        store: &dyn TalkRecords,
         talk: &Room,
         asked: AskedLine,
     ) -> PortResult<Self> {
@@ -97,7 +97,7 @@ impl AwaitedAnswer {
     }
 
     pub(crate) async fn in_room(
-        store: &dyn Store,
+        store: &dyn TalkRecords,
         slot: TalkSlot,
         talk: &Room,
         asked: AskedLine,
@@ -108,7 +108,7 @@ impl AwaitedAnswer {
         Ok(awaited)
     }
 
-    pub(crate) async fn observe(&mut self, update: &TalkUpdate, store: &dyn Store) {
+    pub(crate) async fn observe(&mut self, update: &TalkUpdate, store: &dyn TalkRecords) {
         match update {
             _ if self.is_over => {}
             TalkUpdate::Lines(lines) => {
@@ -141,7 +141,7 @@ impl AwaitedAnswer {
     }
 
     /// True if a chat's answer was dropped only because a line has changed. It is then written again.
-    async fn begins_again(&self, store: &dyn Store) -> PortResult<bool> {
+    async fn begins_again(&self, store: &dyn TalkRecords) -> PortResult<bool> {
         let AnswerSign::NextLine { chat, .. } = self.sign else {
             return Ok(false);
         };
@@ -155,7 +155,7 @@ impl AwaitedAnswer {
     }
 
     /// Finds out what no update tells. While the store is away, the answer stays pending.
-    pub(crate) async fn look(&mut self, store: &dyn Store) {
+    pub(crate) async fn look(&mut self, store: &dyn TalkRecords) {
         if !self.is_over
             && let Err(error) = self.follow_turns(store).await
         {
@@ -164,7 +164,7 @@ impl AwaitedAnswer {
     }
 
     /// Reads which of a room's lines follow from the line, and whether any more will.
-    async fn follow_turns(&mut self, store: &dyn Store) -> PortResult<()> {
+    async fn follow_turns(&mut self, store: &dyn TalkRecords) -> PortResult<()> {
         let AnswerSign::Turns { slot, expected } = &mut self.sign else {
             return Ok(());
         };

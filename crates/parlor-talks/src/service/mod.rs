@@ -41,10 +41,9 @@ pub use transcripts::{ImportSummaries, ImportedTalk};
 use crate::error;
 use crate::rooms::RoomService;
 use crate::talk::parts::TalkParts;
-use parlor_memory::MemoryParts;
 use parlor_model::{AccountId, World};
 use parlor_ports::chat::Chat;
-use parlor_ports::store::Store;
+use parlor_ports::store::TalkStore;
 use parlor_ports::talk::error::{TalkError, TalkResult};
 use parlor_ports::talk::port::TalkPort;
 use parlor_ports::talk::visitor::Visitor;
@@ -56,7 +55,7 @@ use uuid::Uuid;
 /// Cheap to clone.
 #[derive(Clone)]
 pub struct Talks {
-    pub store: Arc<dyn Store>,
+    pub store: Arc<dyn TalkStore>,
     pub worlds: Worlds,
     /// Every process has them, so that whichever deletes something also withholds the answers that drew on it.
     parts: Arc<TalkParts>,
@@ -71,7 +70,7 @@ pub struct Talks {
 impl Talks {
     /// A service that reads talks and deletes people's data, but takes no lines.
     pub fn new(
-        store: Arc<dyn Store>,
+        store: Arc<dyn TalkStore>,
         worlds: Worlds,
         parts: Arc<TalkParts>,
         ids: Arc<dyn Fn() -> Uuid + Send + Sync>,

@@ -6,14 +6,14 @@ use parlor_model::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine};
 use parlor_model::{AccountId, ConversationId, Session, World};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::store::Store;
+use parlor_ports::store::TalkStore;
 use std::collections::{HashMap, HashSet};
 
 const READ_AT_ONCE: u32 = 500;
 
 /// A search in people's talks.
 pub struct TalkTracer<'a> {
-    pub store: &'a dyn Store,
+    pub store: &'a dyn TalkStore,
     /// Supplies the names of the characters of chats.
     pub world: Option<&'a World>,
     /// How many of a room's latest lines are searched.

@@ -5,7 +5,7 @@ use parking_lot::Mutex;
 use parlor_model::ConversationId;
 use parlor_ports::PortResult;
 use parlor_ports::care::CareContext;
-use parlor_ports::store::Store;
+use parlor_ports::care::CareStore;
 use std::collections::VecDeque;
 use tokio::sync::{Semaphore, oneshot};
 use uuid::Uuid;
@@ -37,7 +37,7 @@ impl CareReader {
     /// Returns the context from a query that began after this call. Whoever gets a permit reads for all who wait.
     pub(crate) async fn read(
         &self,
-        store: &dyn Store,
+        store: &dyn CareStore,
         account: Uuid,
         talk: ConversationId,
     ) -> PortResult<CareContext> {
@@ -65,7 +65,7 @@ impl CareReader {
     }
 
     /// Answers the oldest requests. Returns false if none is waiting.
-    async fn read_batch(&self, store: &dyn Store) -> bool {
+    async fn read_batch(&self, store: &dyn CareStore) -> bool {
         let (asked, replies): (Vec<_>, Vec<_>) = {
             let mut waiting = self.waiting.lock();
             let count = waiting.len().min(BATCH_MAX);

@@ -3,7 +3,7 @@
 use crate::talk::care_reader::CareReader;
 use parlor_memory::MemoryParts;
 use parlor_model::{Clock, Slug};
-use parlor_ports::store::Store;
+use parlor_ports::store::TalkStore;
 use parlor_ports::worlds::Worlds;
 use parlor_runtime::{ProcessRuntime, WorldRuntime};
 use std::sync::Arc;
@@ -11,6 +11,7 @@ use std::sync::Arc;
 /// What is needed to accept and answer a line. A process has one of these.
 pub struct TalkParts {
     pub(crate) process: Arc<ProcessRuntime>,
+    store: Arc<dyn TalkStore>,
     pub memory: Arc<MemoryParts>,
     pub(crate) care: CareReader,
 }
@@ -18,14 +19,15 @@ pub struct TalkParts {
 impl TalkParts {
     pub fn new(process: Arc<ProcessRuntime>) -> Arc<Self> {
         Arc::new(Self {
+            store: process.store().clone(),
             memory: Arc::new(MemoryParts::new(process.clone())),
             care: CareReader::default(),
             process,
         })
     }
 
-    pub(crate) fn store(&self) -> &Arc<dyn Store> {
-        self.process.store()
+    pub(crate) fn store(&self) -> &Arc<dyn TalkStore> {
+        &self.store
     }
 
     pub(crate) fn clock(&self) -> &Arc<dyn Clock> {

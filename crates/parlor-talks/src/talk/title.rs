@@ -4,11 +4,11 @@ use parlor_model::session::title_of;
 use parlor_model::{Session, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::PIECE_LINES;
-use parlor_ports::store::Store;
+use parlor_ports::sessions::Sessions;
 
 /// True if the title is the beginning of a line, and the first such line comes after the order `after`.
 pub(crate) async fn is_titled_by_a_line(
-    store: &dyn Store,
+    store: &dyn Sessions,
     chat: &Session,
     after: u32,
 ) -> PortResult<bool> {

@@ -10,7 +10,7 @@ use parlor_model::{Conversation, ConversationKind, ConversationStatus, Slug, Wor
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
 use parlor_ports::directory::BOTS_AT_ONCE_MAX;
-use parlor_ports::store::Store;
+use parlor_ports::store::BotDirectoryStore;
 use parlor_runtime::lease::LeaseTerm;
 use parlor_telemetry::metric;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -153,8 +153,8 @@ impl DirectoryRole {
             return Ok(());
         };
         let store = self.runner.store();
-        let ended = clean_up_after(&world, bots, store, &self.bus, now).await?;
-        let inboxes = orphaned_inboxes(&world, bots, ended, store, now).await?;
+        let ended = clean_up_after(&world, bots, &**store, &self.bus, now).await?;
+        let inboxes = orphaned_inboxes(&world, bots, ended, &**store, now).await?;
         if !inboxes.is_empty() {
             self.bus.remove(&world.name, &inboxes).await?;
         }
@@ -192,7 +192,11 @@ impl DirectoryRole {
 }
 
 /// Removes from `bots` the names that are in the world's directory, whether or not their lease has expired.
-async fn retain_unlisted(bots: &mut Vec<Slug>, world: &Slug, store: &dyn Store) -> PortResult<()> {
+async fn retain_unlisted(
+    bots: &mut Vec<Slug>,
+    world: &Slug,
+    store: &dyn BotDirectoryStore,
+) -> PortResult<()> {
     let mut after = None;
     loop {
         let page = store.bots(
@@ -217,14 +221,14 @@ async fn orphaned_inboxes(
     world: &World,
     bots: &[Slug],
     mut ended: Vec<Conversation>,
-    store: &Arc<dyn Store>,
+    store: &dyn BotDirectoryStore,
     now: DateTime<Utc>,
 ) -> PortResult<Vec<String>> {
     if world.routing.inbox != InboxKind::Conversation {
         return Ok(Vec::new());
     }
 
-    let mut pages = ConversationPages::new(&**store, world, ConversationStatus::Closed);
+    let mut pages = ConversationPages::new(store, world, ConversationStatus::Closed);
     while let Some(page) = pages.next().await? {
         let age = page.last().map(|last| now - last.created_at);
         ended.extend(page);
@@ -248,7 +252,7 @@ async fn orphaned_inboxes(
 pub(crate) async fn clean_up_after(
     world: &World,
     bots: &[Slug],
-    store: &Arc<dyn Store>,
+    store: &dyn BotDirectoryStore,
     bus: &Arc<dyn Bus>,
     now: DateTime<Utc>,
 ) -> PortResult<Vec<Conversation>> {
@@ -263,12 +267,12 @@ pub(crate) async fn clean_up_after(
 async fn close_conversations(
     world: &World,
     bots: &[Slug],
-    store: &Arc<dyn Store>,
+    store: &dyn BotDirectoryStore,
     now: DateTime<Utc>,
 ) -> PortResult<Vec<Conversation>> {
     let mut ended = Vec::new();
     let names: HashSet<&str> = bots.iter().map(Slug::as_str).collect();
-    let mut pages = ConversationPages::new(&**store, world, ConversationStatus::Active);
+    let mut pages = ConversationPages::new(store, world, ConversationStatus::Active);
     while let Some(page) = pages.next().await? {
         // Feeds stay open: a bot that returns under the same name continues its feed.
         let is_no_feed = |one: &Conversation| one.kind != ConversationKind::Feed;

@@ -203,7 +203,7 @@ impl BotsRole {
         let host = self.options.host;
         let now = self.runner.clock().now();
         self.runner.local_cast.remove(&name, &self.leaving);
-        directory::clean_up_after(&world, &self.leaving, &store, &self.bus, now).await?;
+        directory::clean_up_after(&world, &self.leaving, &*store, &self.bus, now).await?;
         store.remove_bots(&name, host, &self.leaving).await?;
 
         for inbox in world.inboxes_of_bots(&self.leaving) {

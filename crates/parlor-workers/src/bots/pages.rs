@@ -3,21 +3,25 @@
 use parlor_model::{Conversation, ConversationStatus, World};
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
-use parlor_ports::store::{ConversationFilter, Store};
+use parlor_ports::store::{ConversationFilter, ConversationStore};
 
 /// Maximum number of conversations read or closed at a time.
 pub(super) const CONVERSATIONS_AT_ONCE: u32 = 200;
 
 /// A world's conversations with one status, newest first.
 pub(super) struct ConversationPages<'a> {
-    store: &'a dyn Store,
+    store: &'a dyn ConversationStore,
     filter: ConversationFilter,
     after: Option<Cursor>,
     is_at_end: bool,
 }
 
 impl<'a> ConversationPages<'a> {
-    pub(super) fn new(store: &'a dyn Store, world: &World, status: ConversationStatus) -> Self {
+    pub(super) fn new(
+        store: &'a dyn ConversationStore,
+        world: &World,
+        status: ConversationStatus,
+    ) -> Self {
         let filter = ConversationFilter {
             world: Some(world.name.clone()),
             status: Some(status),

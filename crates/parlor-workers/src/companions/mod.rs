@@ -26,7 +26,7 @@ use parlor_ports::companions::{
 };
 use parlor_ports::decision::DecisionModel;
 use parlor_ports::dialect::Phrasing;
-use parlor_ports::store::Store;
+use parlor_ports::store::CompanionWorkStore;
 use parlor_runtime::lease::LeaseTerm;
 use std::collections::{BTreeMap, HashSet};
 use std::num::NonZeroU32;
@@ -152,7 +152,7 @@ impl Producer {
     /// companions talk at once instead of in that run, so that the person gets no extra conversation that day.
     async fn had_first_conversation(
         &self,
-        store: &dyn Store,
+        store: &dyn CompanionWorkStore,
         run: &GenerationRun,
     ) -> PortResult<HashSet<AccountId>> {
         let scheduled = self.world.schedule.as_ref().zip(run.due_at);

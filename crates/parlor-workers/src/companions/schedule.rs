@@ -11,7 +11,7 @@ use parlor_model::world::Schedule;
 use parlor_model::{Clock, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{GenerationRun, NewCompanionRun};
-use parlor_ports::store::Store;
+use parlor_ports::store::CompanionWorkStore;
 use parlor_runtime::lease::{LeaseTerm, StoreContact};
 use std::sync::Arc;
 use tokio::sync::mpsc;
@@ -30,7 +30,7 @@ pub struct ScheduleRole {
     pub source: Option<Arc<dyn TopicSource>>,
     pub work: GenerationOptions,
     pub producer: Arc<Producer>,
-    pub store: Arc<dyn Store>,
+    pub store: Arc<dyn CompanionWorkStore>,
     pub clock: Arc<dyn Clock>,
     pub contact: Arc<StoreContact>,
 }

@@ -5,7 +5,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::world::Topic;
 use parlor_ports::PortResult;
-use parlor_ports::store::Store;
+use parlor_ports::companions::TopicStore;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::sync::Mutex;
 
@@ -42,7 +42,7 @@ impl Producer {
     /// unchanged.
     pub async fn refresh_pool(
         &self,
-        store: &dyn Store,
+        store: &dyn TopicStore,
         source: &dyn TopicSource,
         now: DateTime<Utc>,
     ) -> PortResult<()> {
@@ -66,7 +66,7 @@ impl Producer {
     /// The topics that the pool would hold after a refresh, if one is due.
     pub async fn pool_after_refresh(
         &self,
-        store: &dyn Store,
+        store: &dyn TopicStore,
         source: Option<&dyn TopicSource>,
         now: DateTime<Utc>,
     ) -> PortResult<Vec<Topic>> {
@@ -83,7 +83,7 @@ impl Producer {
     /// Fetches the source's topics if a refresh is due.
     async fn fetch_if_due(
         &self,
-        store: &dyn Store,
+        store: &dyn TopicStore,
         source: &dyn TopicSource,
         now: DateTime<Utc>,
     ) -> PortResult<Option<Result<Vec<Topic>, String>>> {
@@ -102,7 +102,11 @@ impl Producer {
     }
 
     /// Publishes the world's own topics to the store, once, so that other tools can see them.
-    pub async fn publish_topics(&self, store: &dyn Store, now: DateTime<Utc>) -> PortResult<()> {
+    pub async fn publish_topics(
+        &self,
+        store: &dyn TopicStore,
+        now: DateTime<Utc>,
+    ) -> PortResult<()> {
         if !self.pooled.published.load(Ordering::Relaxed) {
             let world = self.world();
             store
@@ -115,7 +119,11 @@ impl Producer {
 
     /// The pool's topics for a run at `at`. They are cached for six hours, unless any process refreshes the pool in
     /// the meantime.
-    pub async fn pooled(&self, store: &dyn Store, at: DateTime<Utc>) -> PortResult<Vec<Topic>> {
+    pub async fn pooled(
+        &self,
+        store: &dyn TopicStore,
+        at: DateTime<Utc>,
+    ) -> PortResult<Vec<Topic>> {
         let world = &self.world().name;
         let refreshed_at = store.pool_state(world).await?.refreshed_at;
         let mut cached = self.pooled.read.lock().await;

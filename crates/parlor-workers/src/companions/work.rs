@@ -9,7 +9,7 @@ use parlor_model::{AccountId, Clock, Slug};
 use parlor_ports::companions::{
     BatchResult, BulkOutcome, ClaimedBatch, GenerationRun, RunStatus, RunTotals,
 };
-use parlor_ports::store::Store;
+use parlor_ports::store::CompanionWorkStore;
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::lease::StoreContact;
 use parlor_telemetry::metric;
@@ -40,7 +40,7 @@ pub(super) fn register_counters(world: &Slug) {
 /// Fails if the store is unavailable for longer than the options' `patience`, or rejects a request.
 pub async fn work(
     producer: &Arc<Producer>,
-    store: &Arc<dyn Store>,
+    store: &Arc<dyn CompanionWorkStore>,
     clock: &Arc<dyn Clock>,
     run: &GenerationRun,
     options: GenerationOptions,
@@ -78,7 +78,7 @@ pub async fn work(
 /// What the workers of one process share.
 struct RunWork {
     producer: Arc<Producer>,
-    store: Arc<dyn Store>,
+    store: Arc<dyn CompanionWorkStore>,
     clock: Arc<dyn Clock>,
     agenda: Arc<Agenda>,
     had_first_conversation: Arc<HashSet<AccountId>>,

@@ -6,7 +6,7 @@ use parlor_model::{ConversationId, Slug};
 use parlor_os::private;
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
-use parlor_ports::store::{Change, Happening, Store};
+use parlor_ports::store::{Change, Happening, LineLogStore};
 use std::collections::HashSet;
 use std::fs::{File, OpenOptions};
 use std::io::{BufReader, Seek, SeekFrom, Write};
@@ -79,7 +79,7 @@ impl Recorder {
 
     /// Whether this store continues the run in the file. A different store does not, nor does one that has since
     /// been deleted or restored: the file's last change never happened there, so nothing would follow it.
-    pub async fn goes_on_in(&self, store: &dyn Store) -> PortResult<bool> {
+    pub async fn goes_on_in(&self, store: &dyn LineLogStore) -> PortResult<bool> {
         let (Some(last), Some(end)) = (self.last, &self.end) else {
             return Ok(true);
         };
@@ -129,7 +129,7 @@ impl Recorder {
     /// Follows the log of changes until cancelled, then reads it to the end.
     pub async fn run(
         mut self,
-        store: Arc<dyn Store>,
+        store: Arc<dyn LineLogStore>,
         world: Slug,
         mut from: Cursor,
         cancel: CancellationToken,

@@ -7,7 +7,7 @@ use parlor_model::retention::{
 };
 use parlor_ports::PortResult;
 use parlor_ports::expiry::ExpiryCounts;
-use parlor_ports::store::Store;
+use parlor_ports::store::ExpiryStore;
 
 /// A reason why deletion waits.
 pub struct RetentionWait {
@@ -19,7 +19,7 @@ pub struct RetentionWait {
 
 /// What is kept of people's talks and of the worlds that `is_shown` accepts, and how to change that.
 pub async fn describe_in_force(
-    store: &dyn Store,
+    store: &dyn ExpiryStore,
     state: &RetentionState,
     is_shown: impl Fn(&Slug) -> bool,
 ) -> PortResult<String> {
@@ -57,7 +57,7 @@ pub async fn describe_in_force(
 
 /// Describes all the reasons why deletion waits.
 pub async fn describe_waits(
-    store: &dyn Store,
+    store: &dyn ExpiryStore,
     state: &RetentionState,
     now: DateTime<Utc>,
 ) -> PortResult<Vec<RetentionWait>> {
@@ -71,7 +71,7 @@ pub async fn describe_waits(
 
 /// Describes a shorter retention that is announced, with what it will delete.
 pub(super) async fn describe_notice(
-    store: &dyn Store,
+    store: &dyn ExpiryStore,
     scope: &RetentionScope,
     notice: RetentionNotice,
     now: DateTime<Utc>,
@@ -103,7 +103,7 @@ pub(super) async fn describe_notice(
 
 /// Describes the jump of the clock that holds up deletion, if there is one, with what will be deleted after the wait.
 pub(super) async fn describe_jump(
-    store: &dyn Store,
+    store: &dyn ExpiryStore,
     state: &RetentionState,
 ) -> PortResult<Option<RetentionWait>> {
     let Some(clock) = state.clock_in_doubt() else {

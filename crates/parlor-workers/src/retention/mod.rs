@@ -16,7 +16,7 @@ use parlor_model::retention::{Retention, RetentionScope, RetentionState};
 use parlor_model::{Clock, World};
 use parlor_ports::PortResult;
 use parlor_ports::archive::HistoryChange;
-use parlor_ports::store::Store;
+use parlor_ports::store::ExpiryStore;
 use parlor_ports::worlds::Worlds;
 use std::sync::Arc;
 use std::time::Duration;
@@ -32,7 +32,7 @@ const TALKS_EVERY: TimeDelta = TimeDelta::hours(1);
 const RECLAIM_EVERY: TimeDelta = TimeDelta::days(1);
 
 pub struct RetentionRole {
-    store: Arc<dyn Store>,
+    store: Arc<dyn ExpiryStore>,
     clock: Arc<dyn Clock>,
     policy: RetentionPolicy,
     /// The state of the previous round, whose changes have been logged.
@@ -43,7 +43,11 @@ pub struct RetentionRole {
 }
 
 impl RetentionRole {
-    pub fn new(store: Arc<dyn Store>, clock: Arc<dyn Clock>, policy: RetentionPolicy) -> Self {
+    pub fn new(
+        store: Arc<dyn ExpiryStore>,
+        clock: Arc<dyn Clock>,
+        policy: RetentionPolicy,
+    ) -> Self {
         Self {
             store,
             clock,

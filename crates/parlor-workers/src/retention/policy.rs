@@ -5,7 +5,7 @@ use parlor_model::retention::{
     Retention, RetentionRequest, RetentionScope, RetentionSetting, RetentionState,
 };
 use parlor_model::{Slug, World};
-use parlor_ports::store::Store;
+use parlor_ports::store::ExpiryStore;
 use parlor_ports::{PortError, PortResult, expiry};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -29,7 +29,7 @@ impl RetentionPolicy {
     /// from the stored one.
     pub async fn record(
         &self,
-        store: &dyn Store,
+        store: &dyn ExpiryStore,
         worlds: &[Arc<World>],
         now: DateTime<Utc>,
     ) -> PortResult<RetentionState> {
@@ -40,7 +40,7 @@ impl RetentionPolicy {
     /// is done only at a start, or two servers with different worlds and settings would keep undoing each other's.
     pub async fn record_start(
         &self,
-        store: &dyn Store,
+        store: &dyn ExpiryStore,
         worlds: &[Arc<World>],
         now: DateTime<Utc>,
     ) -> PortResult<RetentionState> {
@@ -49,7 +49,7 @@ impl RetentionPolicy {
 
     async fn update(
         &self,
-        store: &dyn Store,
+        store: &dyn ExpiryStore,
         worlds: &[Arc<World>],
         now: DateTime<Utc>,
         for_other_worlds: Option<RetentionSetting>,

@@ -10,7 +10,7 @@ use parlor_model::retention::{Retention, RetentionScope};
 use parlor_ports::PortResult;
 use parlor_ports::archive::{HistoryFilter, HistoryKind};
 use parlor_ports::expiry::{CHATS, ExpiryCounts, NOTEBOOK_ENTRIES, ROOMS, noun_for};
-use parlor_ports::store::Store;
+use parlor_ports::store::ExpiryStore;
 use parlor_telemetry::metric;
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
@@ -25,7 +25,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(1);
 const LOG_EVERY: Duration = Duration::from_secs(5);
 
 pub(super) struct RetentionSweep<'a> {
-    store: &'a dyn Store,
+    store: &'a dyn ExpiryStore,
     scope: RetentionScope,
     retention: Retention,
     before: DateTime<Utc>,
@@ -37,7 +37,7 @@ pub(super) struct RetentionSweep<'a> {
 impl<'a> RetentionSweep<'a> {
     /// `None` if this retention keeps everything.
     pub(super) fn new(
-        store: &'a dyn Store,
+        store: &'a dyn ExpiryStore,
         scope: RetentionScope,
         retention: Retention,
         now: DateTime<Utc>,

@@ -13,7 +13,7 @@ use parlor_model::{FactId, World};
 use parlor_ports::PortResult;
 use parlor_ports::archive::{HistoryFilter, HistoryKind};
 use parlor_ports::expiry::ExpiryCounts;
-use parlor_ports::store::Store;
+use parlor_ports::store::WorldFileStore;
 use parlor_ports::world_editor::{ConsequenceChoice, EditConsequence};
 use parlor_ports::world_records::{OutlinedFact, WorldOutline};
 use parlor_runtime::ids::random_id;
@@ -52,7 +52,7 @@ enum FactFate<'a> {
 impl ComparedVersions<'_> {
     pub async fn consequences(
         &self,
-        store: &dyn Store,
+        store: &dyn WorldFileStore,
         now: DateTime<Utc>,
     ) -> PortResult<Vec<EditConsequence>> {
         let mut found = Vec::from_iter(self.of_talks(store).await?);
@@ -63,7 +63,7 @@ impl ComparedVersions<'_> {
     }
 
     /// Says how many talks can't go on, if the new version lets nobody talk with its characters.
-    async fn of_talks(&self, store: &dyn Store) -> PortResult<Option<EditConsequence>> {
+    async fn of_talks(&self, store: &dyn WorldFileStore) -> PortResult<Option<EditConsequence>> {
         if has_talks(self.world) || !self.is_reported(!self.before.has_talks) {
             return Ok(None);
         }
@@ -81,7 +81,7 @@ impl ComparedVersions<'_> {
         !has_left || self.scope == ComparisonScope::WholePast
     }
 
-    async fn of_facts(&self, store: &dyn Store) -> PortResult<Vec<EditConsequence>> {
+    async fn of_facts(&self, store: &dyn WorldFileStore) -> PortResult<Vec<EditConsequence>> {
         let facts = self.world.plot.facts.all().zip(&self.identities.facts);
         let mut facts: HashMap<FactId, _> = facts
             .enumerate()
@@ -194,7 +194,7 @@ impl ComparedVersions<'_> {
     /// Says how much history a shorter retention deletes, unless a setting overrides the file.
     async fn of_retention(
         &self,
-        store: &dyn Store,
+        store: &dyn WorldFileStore,
         now: DateTime<Utc>,
     ) -> PortResult<Option<EditConsequence>> {
         let retention = self.world.retention;
@@ -230,7 +230,7 @@ impl ComparedVersions<'_> {
 
     async fn oldest_history(
         &self,
-        store: &dyn Store,
+        store: &dyn WorldFileStore,
         before: DateTime<Utc>,
     ) -> PortResult<Option<DateTime<Utc>>> {
         let mut times = Vec::new();

@@ -18,7 +18,7 @@ use parlor_model::plot::{Fact, FactSecrecy};
 use parlor_model::text::grouped;
 use parlor_model::{Character, Origin, Slug, World};
 use parlor_ports::PortResult;
-use parlor_ports::store::{ConversationFilter, Store};
+use parlor_ports::store::{ConversationFilter, WorldFileStore};
 use parlor_ports::world_records::{OutlinedCharacter, OutlinedFact, WorldOutline, WorldStakes};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -90,7 +90,7 @@ pub fn outline_of(world: &World, earlier: &WorldOutline, now: DateTime<Utc>) -> 
 /// Stands in for the outline of a world that no server has recorded: the file as it is, and as former characters those whom
 /// only talks name.
 pub async fn outline_from_talks(
-    store: &dyn Store,
+    store: &dyn WorldFileStore,
     world: &World,
     now: DateTime<Utc>,
 ) -> PortResult<WorldOutline> {
@@ -176,7 +176,7 @@ pub struct WorldPast {
 }
 
 impl WorldPast {
-    pub async fn of(store: &dyn Store, world: &Slug) -> PortResult<Self> {
+    pub async fn of(store: &dyn WorldFileStore, world: &Slug) -> PortResult<Self> {
         let stakes = store.world_stakes().await?.remove(world);
         Ok(Self {
             stakes: stakes.unwrap_or_default(),
@@ -216,7 +216,7 @@ impl std::fmt::Display for WorldPast {
     }
 }
 
-pub async fn has_conversations(store: &dyn Store, world: &Slug) -> PortResult<bool> {
+pub async fn has_conversations(store: &dyn WorldFileStore, world: &Slug) -> PortResult<bool> {
     let filter = ConversationFilter {
         world: Some(world.clone()),
         ..ConversationFilter::default()
@@ -231,7 +231,7 @@ pub async fn has_conversations(store: &dyn Store, world: &Slug) -> PortResult<bo
 /// Says why a world can't run with this store, if its uid shows that it would get another world's data or be parted from
 /// its own. `stored` is the outline under its name. A file without a uid always runs.
 pub async fn mistaken_identity(
-    store: &dyn Store,
+    store: &dyn WorldFileStore,
     world: &World,
     stored: Option<&WorldOutline>,
 ) -> PortResult<Option<String>> {
@@ -267,7 +267,7 @@ pub async fn mistaken_identity(
 /// Says why a world can't run, if a new secret would be in the notebooks of those who know an earlier fact with the same
 /// `id`. A uid in its `text` is the operator's word that it is the same fact.
 pub async fn revealed_secret(
-    store: &dyn Store,
+    store: &dyn WorldFileStore,
     world: &World,
     text: &str,
     before: &WorldOutline,

@@ -12,6 +12,7 @@ use parlor_model::world::DialectKind;
 use parlor_model::{AccountId, Clock, Companion, SystemClock, World};
 use parlor_ports::companions::{GenerationRun, NewCompanionRun, RunStatus, RunTotals};
 use parlor_ports::presence::RoleStatus;
+use parlor_ports::store::CompanionWorkStore;
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
 use parlor_server::process::models::{self, ModelUse};
@@ -203,7 +204,8 @@ async fn generate(
     };
     let options = GenerationOptions { workers, ..options };
     let (sender, receiver) = mpsc::channel(64);
-    let work = work(producer, store, clock, &run, options, sender);
+    let work_store: Arc<dyn CompanionWorkStore> = store.clone();
+    let work = work(producer, &work_store, clock, &run, options, sender);
     let (done, ()) = tokio::join!(work, show_progress(&run, receiver, !args.json));
     Ok(done?)
 }

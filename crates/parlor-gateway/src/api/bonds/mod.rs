@@ -17,7 +17,7 @@ use chrono::{DateTime, NaiveDate, NaiveTime, Utc};
 use parlor_engine::bond_graph::{BondEdge, BondFigures, BondGraph, BondPeriod};
 use parlor_model::{Name, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::store::Store;
+use parlor_ports::store::ConversationStore;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -157,7 +157,11 @@ impl From<BondEdge> for BondEdgeShape {
 
 impl WorldBonds {
     /// Builds the graph from a world's lines.
-    pub async fn read(store: &dyn Store, world: &Slug, request: BondsRequest) -> PortResult<Self> {
+    pub async fn read(
+        store: &dyn ConversationStore,
+        world: &Slug,
+        request: BondsRequest,
+    ) -> PortResult<Self> {
         let mut graph = BondGraph::default();
         let mut after = None;
         let mut read = 0;

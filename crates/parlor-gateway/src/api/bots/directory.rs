@@ -12,7 +12,7 @@ use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_model::{Slug, World};
 use parlor_ports::directory::BotRecord;
-use parlor_ports::store::Store;
+use parlor_ports::store::BotDirectoryStore;
 use serde::Deserialize;
 use std::sync::Arc;
 use utoipa::IntoParams;
@@ -89,7 +89,7 @@ pub(crate) async fn directory(
 /// Up to `limit` bots after `after` whose names begin with `prefix`. The directory is sorted by name, so the matches
 /// are contiguous.
 async fn with_prefix(
-    store: &dyn Store,
+    store: &dyn BotDirectoryStore,
     world: &Slug,
     expired_before: DateTime<Utc>,
     prefix: &str,

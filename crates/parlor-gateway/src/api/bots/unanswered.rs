@@ -3,7 +3,7 @@
 
 use parlor_model::{ConversationId, Envelope, EventBody};
 use parlor_ports::bus::Delivery;
-use parlor_ports::store::Store;
+use parlor_ports::store::ConversationStore;
 use std::collections::VecDeque;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -40,7 +40,7 @@ impl BotTurn {
     }
 
     /// True if the line has been answered or its conversation has ended; false if the store is unavailable.
-    pub(super) async fn is_over(&self, store: &dyn Store) -> bool {
+    pub(super) async fn is_over(&self, store: &dyn ConversationStore) -> bool {
         let Ok(found) = store.conversation(self.conversation).await else {
             return false;
         };
@@ -90,7 +90,7 @@ impl UnansweredLines {
     }
 
     /// Releases lines that were answered another way (over HTTP), no longer need an answer, or are too old.
-    pub(super) async fn sweep(&mut self, store: &dyn Store) -> Vec<Delivery> {
+    pub(super) async fn sweep(&mut self, store: &dyn ConversationStore) -> Vec<Delivery> {
         let mut over = Vec::new();
         for held in std::mem::take(&mut self.0) {
             if held.since.elapsed() > HOLD_TIME_MAX || held.turn.is_over(store).await {

@@ -7,7 +7,7 @@ use parlor_model::plot::{Fact, LinePlot};
 use parlor_model::room::NARRATOR;
 use parlor_model::{ConversationId, FactId, MessageId, World};
 use parlor_ports::PortResult;
-use parlor_ports::store::Store;
+use parlor_ports::facts::FactStore;
 use std::collections::HashSet;
 use uuid::Uuid;
 
@@ -24,7 +24,7 @@ pub(super) struct TracedFacts<'a> {
 
 impl<'a> TracedFacts<'a> {
     pub(super) async fn find(
-        store: &dyn Store,
+        store: &dyn FactStore,
         world: &'a World,
         has_words: impl Fn(&str) -> bool,
         with_secrets: bool,

@@ -7,7 +7,7 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
-use parlor_ports::store::Store;
+use parlor_ports::store::StoreAdmin;
 use prometheus_client::registry::Registry;
 use serde::Serialize;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ const PING_MAX: Duration = Duration::from_secs(2);
 #[derive(Clone)]
 pub(crate) struct Vitals {
     pub(crate) role: String,
-    pub(crate) store: Arc<dyn Store>,
+    pub(crate) store: Arc<dyn StoreAdmin>,
     pub(crate) bus: Arc<dyn Bus>,
     pub(crate) metrics: Arc<Registry>,
 }

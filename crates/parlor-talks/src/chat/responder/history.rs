@@ -147,7 +147,7 @@ impl SessionReader<'_> {
             return Ok(Some(SessionHistory::new(span, lines, answer)));
         }
 
-        let store = self.parts.runner.store();
+        let store = self.parts.talks.store();
         if store.session_line(session, answer).await?.is_some() {
             return Ok(None);
         }
@@ -169,7 +169,7 @@ impl SessionReader<'_> {
     async fn current(&self) -> HistoryResult {
         let parts = self.parts;
         let id = self.said.session_id;
-        let store = parts.runner.store();
+        let store = parts.talks.store();
         let (Some(session), Some(state)) =
             (store.session(id).await?, store.session_state(id).await?)
         else {
@@ -195,7 +195,7 @@ impl SessionReader<'_> {
 
     /// The history for regenerating or continuing one of the character's lines.
     async fn for_rewrite(&self, state: SessionState, revision: u32) -> HistoryResult {
-        let store = self.parts.runner.store();
+        let store = self.parts.talks.store();
         let said = self.said;
         let line = store.session_line(said.session_id, said.message_id).await?;
         let Some(line) = line.filter(|line| line.changes.revision == revision) else {
@@ -257,7 +257,7 @@ impl SessionReader<'_> {
 
     /// Reads from the store in chunks, newest first, and stops once it has enough bytes.
     async fn read_stored(&self, span: HistorySpan) -> PortResult<Vec<SessionLine>> {
-        let store = self.parts.runner.store();
+        let store = self.parts.talks.store();
         let session = self.said.session_id;
         let mut lines = Vec::new();
         let mut bytes = 0;

@@ -4,7 +4,6 @@ use super::answer::Responder;
 use crate::chat::room_turns::{SILENCE_MAX, address_of};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parking_lot::Mutex;
-use parlor_model::LineMarks;
 use parlor_model::room::{Room, RoomTurn};
 use parlor_model::{AnswerState, AnswerTask, SessionEvent};
 use parlor_ports::talk::turn::{TurnEnd, TurnNews};
@@ -76,7 +75,7 @@ impl Responder {
 
     async fn find_turn(&self, asked: &SessionEvent) -> Option<(Room, RoomTurn)> {
         let runner = &self.parts.runner;
-        let store = self.parts.runner.store();
+        let store = self.parts.talks.store();
         let room = runner.retry_forever("room", || store.room(asked.session_id));
         let room = room.await?;
         let mut turns = room.state.turns.iter();

@@ -4,7 +4,7 @@
 
 use parking_lot::Mutex;
 use parlor_model::{ConversationId, MessageId};
-use parlor_ports::store::Store;
+use parlor_ports::sessions::Sessions;
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 use tokio::time::{sleep, timeout};
@@ -26,7 +26,7 @@ impl AnswersUnderWay {
         answers.insert(session, (answer, Instant::now()));
     }
 
-    pub(super) async fn until_stored(&self, store: &dyn Store, session: ConversationId) {
+    pub(super) async fn until_stored(&self, store: &dyn Sessions, session: ConversationId) {
         let Some((answer, since)) = self.0.lock().remove(&session) else {
             return;
         };

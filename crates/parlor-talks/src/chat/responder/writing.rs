@@ -120,7 +120,7 @@ impl AnswerStreamer<'_> {
 
     /// Checks whether the answer has been interrupted. While the store is unavailable, the answer continues.
     async fn interruption(&self) -> Option<Interruption> {
-        let store = self.parts.runner.store();
+        let store = self.parts.talks.store();
         let session = self.said.session_id;
         let Some(state) = store.session_state(session).await.ok()? else {
             // The session is gone. If the chat has become a room, the room gives the answer.

@@ -11,7 +11,7 @@ use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomCommit;
 use parlor_ports::session_edits::LineReplacement;
 use parlor_ports::sessions::SessionFilter;
-use parlor_ports::store::Store;
+use parlor_ports::store::TalkRecords;
 
 /// How many of a person's chats are read at a time.
 const CHATS_PER_PAGE: u32 = 200;
@@ -19,7 +19,7 @@ const CHATS_PER_PAGE: u32 = 200;
 /// Applies to those copies an edit that is about to be made to `line`. Returns false if a
 /// concurrent change was committed first.
 pub(super) async fn take_back(
-    store: &dyn Store,
+    store: &dyn TalkRecords,
     talk: &Room,
     line: &RoomLine,
     edit: &LineEdit,
@@ -34,7 +34,7 @@ pub(super) async fn take_back(
 }
 
 async fn in_rooms(
-    store: &dyn Store,
+    store: &dyn TalkRecords,
     chat: &Room,
     line: &RoomLine,
     edit: &LineEdit,
@@ -57,7 +57,7 @@ async fn in_rooms(
 }
 
 async fn in_chats(
-    store: &dyn Store,
+    store: &dyn TalkRecords,
     room: &Room,
     line: &RoomLine,
     edit: &LineEdit,
@@ -85,7 +85,7 @@ async fn in_chats(
 }
 
 /// Returns the owner's chats with the character that this room had when it was a chat.
-async fn chats_beside(store: &dyn Store, room: &Room) -> PortResult<Vec<Session>> {
+async fn chats_beside(store: &dyn TalkRecords, room: &Room) -> PortResult<Vec<Session>> {
     let character = room.member(CHARACTER_SEAT);
     let character = character.and_then(|member| member.character.as_ref());
     let filter = SessionFilter {

@@ -7,11 +7,10 @@ pub(super) use self::prompt::filter_of;
 
 use super::answer::Answerer;
 use crate::talk::parts::TalkParts;
-use parlor_model::LineMarks;
 use parlor_model::room::{Room, RoomTurn};
 use parlor_ports::PortResult;
 use parlor_ports::completion::CompletionError;
-use parlor_ports::store::Store;
+use parlor_ports::store::TalkStore;
 use parlor_ports::talk::turn::{TurnEnd, TurnNews, TurnWords};
 use std::sync::Arc;
 use std::time::Duration;
@@ -80,7 +79,7 @@ impl TurnWriter<'_> {
         }))
     }
 
-    fn store(&self) -> &Arc<dyn Store> {
+    fn store(&self) -> &Arc<dyn TalkStore> {
         self.parts.store()
     }
 }

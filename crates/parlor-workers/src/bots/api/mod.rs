@@ -300,7 +300,7 @@ impl BotService {
         let names = [bot.name.clone()];
         let store = self.runner.store();
         let now = self.runner.clock().now();
-        directory::clean_up_after(&world, &names, store, &self.bus, now).await?;
+        directory::clean_up_after(&world, &names, &**store, &self.bus, now).await?;
         store.remove_bots(&world.name, bot.host, &names).await?;
         Ok(BotReply::Left)
     }

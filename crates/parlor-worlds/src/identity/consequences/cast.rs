@@ -7,7 +7,7 @@ use crate::identity::{counted, file_cast, has_conversations};
 use crate::references::numbered_slug;
 use parlor_model::{Character, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::store::Store;
+use parlor_ports::store::WorldFileStore;
 use parlor_ports::world_editor::{ConsequenceChoice, EditConsequence};
 use parlor_ports::world_records::{CharacterStakes, OutlinedCharacter};
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -21,7 +21,10 @@ struct ComparedMember<'a> {
 }
 
 impl ComparedVersions<'_> {
-    pub(super) async fn of_cast(&self, store: &dyn Store) -> PortResult<Vec<EditConsequence>> {
+    pub(super) async fn of_cast(
+        &self,
+        store: &dyn WorldFileStore,
+    ) -> PortResult<Vec<EditConsequence>> {
         let name = &self.world.name;
         let slugs: HashSet<_> = self.identities.cast.iter().collect();
         let current = self.before.cast.iter().filter(|old| !old.has_left);
@@ -94,7 +97,7 @@ impl ComparedVersions<'_> {
     /// Names the characters of the catalogue that get a number, because one of these `members` now has their name.
     async fn of_namesakes(
         &self,
-        store: &dyn Store,
+        store: &dyn WorldFileStore,
         members: &[ComparedMember<'_>],
     ) -> PortResult<Vec<EditConsequence>> {
         let names: HashSet<_> = members
