@@ -33,7 +33,7 @@ else
 CLIPPY := clippy --workspace --all-targets -- -D warnings
 endif
 
-.PHONY: fuzz help up web needs needs-nextest package build check test test-long test-unit test-web test-deploy test-containers test-bus \
+.PHONY: fuzz help up web openapi needs needs-nextest package build check test test-long test-unit test-web test-deploy test-containers test-bus \
 	test-stores lint lint-scripts lint-dependencies lint-generated fmt doc manual bench clean-services
 
 help: ## List these targets
@@ -53,6 +53,10 @@ web: ## Build the web page again after a change in web/, to be committed with it
 	@if node -e 'const [a, b] = process.versions.node.split("."); process.exit(+a > 20 || (+a === 20 && +b >= 19) ? 0 : 1)' 2>/dev/null; \
 		then $(MAKE) --no-print-directory $(WEB_PACKAGES) && cd web && npm run build; \
 		else echo "web: Node.js 20.19 or newer is missing: the page stays as it lies in web/dist" >&2; fi
+
+openapi: $(WEB_PACKAGES) ## Write the OpenAPI document and the page's types again after a change to the API
+	PARLOR_WRITE_OPENAPI=1 $(CARGO) test --workspace --lib --quiet the_generated_openapi_document
+	cd web && npm run --silent api:generate
 
 $(WEB_PACKAGES): web/package-lock.json web/.npmrc
 	cd web && npm ci

@@ -1,26 +1,14 @@
-// Writes src/lib/api/schema.d.ts from the OpenAPI document that the gateway's tests hold, or checks
+// Writes src/lib/api/schema.d.ts from the OpenAPI document that the gateway serves, or checks
 // that it is what that document gives: `node scripts/api.mjs write|check`.
 import { readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import openapi, { astToString } from 'openapi-typescript';
 
-const snapshot = fileURLToPath(
-  new URL('../../crates/parlor-gateway/tests/it/snapshots/it__document__openapi.snap', import.meta.url),
-);
+const source = fileURLToPath(new URL('../../crates/parlor-gateway/openapi.json', import.meta.url));
 const target = fileURLToPath(new URL('../src/lib/api/schema.d.ts', import.meta.url));
 
-/** The snapshot is a header between two lines of hyphens, then the document. */
-async function document() {
-  const text = await readFile(snapshot, 'utf8');
-  const end = text.indexOf('\n---\n');
-  if (!text.startsWith('---\n') || end < 0) {
-    throw new Error(`${snapshot} is not a snapshot with a head: has its form changed?`);
-  }
-  return JSON.parse(text.slice(end + '\n---\n'.length));
-}
-
 const head = '// Made by `npm run api:generate` from the OpenAPI document. Do not edit.\n\n';
-const wanted = head + astToString(await openapi(await document()));
+const wanted = head + astToString(await openapi(JSON.parse(await readFile(source, 'utf8'))));
 
 switch (process.argv[2]) {
   case 'write':

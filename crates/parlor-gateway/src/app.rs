@@ -8,13 +8,13 @@ use crate::api::operations::health::Vitals;
 use crate::api::{rooms, routes, v1};
 use crate::auth::{AuthService, forget_silent_guests, last_use, no_guests};
 use crate::docs;
+use crate::document::document;
 use crate::limits::RequestLimits;
 use crate::middleware::cors::Origins;
 use crate::middleware::deadline::deadline;
 use crate::middleware::drain_body::drain_body;
 use crate::middleware::guard::{HostGuard, guard};
 use crate::middleware::observe::{measure, panicked};
-use crate::openapi;
 use crate::options::{AuthMode, GatewayOptions};
 use crate::quota;
 use crate::state::AppState;
@@ -30,7 +30,6 @@ use std::collections::HashSet;
 use std::sync::{Arc, LazyLock};
 use tower::{ServiceExt, service_fn};
 use tower_http::catch_panic::CatchPanicLayer;
-use utoipa::openapi::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
 
 /// The HTTP side of a server.
@@ -216,25 +215,10 @@ pub(crate) fn chat_router(routes: OpenApiRouter<ChatEndpoint>, chat: ChatEndpoin
         .merge(endpoint::router(chat))
 }
 
-/// The OpenAPI document of a gateway that shows these worlds.
-pub fn document(worlds: &[Arc<World>]) -> OpenApi {
-    let mut document = routes::gateway().into_openapi();
-    document.merge(routes::model_trials().into_openapi());
-    document.merge(routes::world_editor().into_openapi());
-    document.merge(routes::chat_characters().into_openapi());
-    document.merge(routes::chat_talk().into_openapi());
-    document.merge(routes::auth().into_openapi());
-    document.merge(routes::auth_guests().into_openapi());
-    document.merge(routes::vitals().into_openapi());
-    let aliases = worlds.iter().flat_map(|w| &w.trigger.aliases);
-    openapi::complete(&mut document, aliases.collect());
-    document
-}
-
 /// A warning for each of a world's aliases that lies among the server's own routes, which take precedence.
 pub fn alias_warnings(world: &World) -> impl Iterator<Item = String> {
     static PATHS: LazyLock<Vec<String>> =
-        LazyLock::new(|| document(&[]).paths.paths.into_keys().collect());
+        LazyLock::new(|| routes::described().paths.paths.into_keys().collect());
 
     let taken = world.trigger.aliases.iter().filter(|alias| {
         alias.starts_with(v1::PATH_PREFIX) || alias.starts_with("/me/") || PATHS.contains(alias)

@@ -7,10 +7,10 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::{MethodRouter, get};
 use bytes::Bytes;
+use serde_json::Value;
 use std::collections::HashMap;
 use std::io::{Cursor, Read};
 use std::sync::{Arc, LazyLock};
-use utoipa::openapi::OpenApi;
 use utoipa_swagger_ui_vendored::SWAGGER_UI_VENDORED;
 use zip::ZipArchive;
 use zip::result::ZipResult;
@@ -39,7 +39,7 @@ static FILES: LazyLock<HashMap<String, Bytes>> =
     LazyLock::new(|| unpack().expect("the archive is part of the program, and a test opens it"));
 
 /// `prefix` is the prefix of this server's names on the bus.
-pub(crate) fn router(document: impl FnOnce() -> OpenApi + Send + 'static, prefix: &str) -> Router {
+pub(crate) fn router(document: impl FnOnce() -> Value + Send + 'static, prefix: &str) -> Router {
     let document = move || {
         let text = serde_json::to_vec_pretty(&document());
         Bytes::from(text.expect("a document has only string keys"))
@@ -56,7 +56,7 @@ pub(crate) fn router(document: impl FnOnce() -> OpenApi + Send + 'static, prefix
         )
 }
 
-/// The document is made when it is first asked for: that takes as long as a third of a server's start.
+/// The document is made when it is first asked for, so that it doesn't delay the server's start.
 fn json(make: impl FnOnce() -> Bytes + Send + 'static) -> MethodRouter {
     let document = Arc::new(LazyLock::new(make));
     get(move || async move {

@@ -7,6 +7,7 @@ mod mystery;
 mod own_life;
 
 use self::own_life::OwnLifeState;
+use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::Rooms;
 use parlor_model as model;
@@ -17,7 +18,6 @@ use parlor_ports::page::Page;
 use parlor_ports::stored_enum::StoredEnum;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// One page of a list.

@@ -9,15 +9,24 @@
 //! and sends the same bytes to every reader.
 //!
 //! # Adding a route
-//! 1. Add a handler with `#[utoipa::path]` to the `api` module for its subject. A new JSON type goes beside it,
+//! 1. Add a handler with `#[operation]` to the `api` module for its subject. A new JSON type goes beside it,
 //!    or in [`json`] if several features share it.
-//! 2. Add one line to the table in `api::routes`.
+//! 2. Add one line to the table in `api::routes`, and run `make openapi`.
 //! 3. Ask `access` who may see and do what, and add a rule to `tests/blackbox/access/rules.rs`.
 //! 4. Add a test. The walk over all documented operations finds the route automatically and checks its
 //!    responses against the schemas.
 //!
 //! Invariants: a caller's mistake is always a [`Problem`] with a stable code, never a 500; a request never waits for
 //! a port without a deadline; nothing here knows about adapters.
+
+#![cfg_attr(
+    not(test),
+    expect(
+        dead_code,
+        unused_imports,
+        reason = "only unit tests use what describes the API, and their build reports what is really unused"
+    )
+)]
 
 mod access;
 mod access_log;
@@ -26,7 +35,9 @@ mod app;
 pub mod auth;
 mod bodies;
 mod delivery;
+mod described;
 mod docs;
+mod document;
 mod extract;
 mod ids;
 mod inboxes;
@@ -54,10 +65,11 @@ mod ws;
 pub use api::bonds::{BondsEvery, BondsRequest, WorldBonds};
 pub use api::chat::endpoint::ChatEndpoint;
 pub use api::knows::{Knowledge, KnowledgeRequest, WitnessedLineShape};
-pub use app::{Gateway, alias_warnings, characters_router, document};
+pub use app::{Gateway, alias_warnings, characters_router};
 pub use auth::{Admin, Auth, AuthService, Person};
 pub use axum::Router;
 pub use delivery::{GrpcCourier, serve_deliveries};
+pub use document::document;
 pub use ids::Ids;
 pub use limits::{ChatLimits, RequestLimits};
 pub use listener::{RoleListener, RoleTrigger, role_router};

@@ -7,7 +7,6 @@ use crate::json;
 use crate::problem::{PROBLEM_JSON, Problem};
 use axum::http::Method;
 use axum::routing::MethodRouter;
-use std::collections::BTreeSet;
 use utoipa::OpenApi as _;
 use utoipa::openapi::path::{HttpMethod, Operation, OperationBuilder, PathItem};
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, HttpAuthScheme, HttpBuilder, SecurityScheme};
@@ -18,6 +17,7 @@ use utoipa::openapi::{
 use utoipa_axum::router::UtoipaMethodRouter;
 
 /// The title, the tags, and schemas that no operation refers to.
+#[cfg(test)]
 #[derive(utoipa::OpenApi)]
 #[openapi(
     info(
@@ -53,6 +53,7 @@ use utoipa_axum::router::UtoipaMethodRouter;
 struct BaseDocument;
 
 /// The document before the routes are added.
+#[cfg(test)]
 pub(crate) fn frame() -> OpenApi {
     let mut document = BaseDocument::openapi();
     document.info.license = None;
@@ -92,21 +93,16 @@ pub(crate) fn served_by<S>(
     (schemas, paths, handler)
 }
 
-/// Adds the worlds' aliases, and adds the errors common to all requests to every operation.
-pub(crate) fn complete(document: &mut OpenApi, aliases: BTreeSet<&String>) {
-    let paths = &mut document.paths.paths;
-    for alias in aliases {
-        if paths.contains_key(alias) {
-            tracing::warn!(
-                alias,
-                "this alias is unreachable, because one of the server's routes has the same path"
-            );
-        } else {
-            let item = PathItem::new(HttpMethod::Get, trigger(alias));
-            paths.insert(alias.clone(), item);
-        }
-    }
-    for (path, item) in paths.iter_mut() {
+/// The description of a world's alias.
+pub(crate) fn alias_item(alias: &str) -> PathItem {
+    let mut operation = trigger(alias);
+    complete_operation(&mut operation, &Method::GET, alias);
+    PathItem::new(HttpMethod::Get, operation)
+}
+
+/// Adds the errors common to all requests to every operation.
+pub(crate) fn complete(document: &mut OpenApi) {
+    for (path, item) in &mut document.paths.paths {
         let operations = [
             (Method::GET, &mut item.get),
             (Method::POST, &mut item.post),
@@ -115,17 +111,8 @@ pub(crate) fn complete(document: &mut OpenApi, aliases: BTreeSet<&String>) {
             (Method::DELETE, &mut item.delete),
         ];
         for (method, operation) in operations {
-            let Some(operation) = operation else {
-                continue;
-            };
-            errors::add_shared(operation, &method, path);
-            add_problem_bodies(operation);
-            describe_responses(operation);
-            add_common(operation);
-            // An empty body reads as `{}` everywhere.
-            if let Some(RefOr::T(body)) = &mut operation.request_body {
-                body.required = Some(Required::False);
-                body.content.iter_mut().for_each(mark_file);
+            if let Some(operation) = operation {
+                complete_operation(operation, &method, path);
             }
         }
     }
@@ -134,6 +121,18 @@ pub(crate) fn complete(document: &mut OpenApi, aliases: BTreeSet<&String>) {
         .iter_mut()
         .flat_map(|components| components.schemas.values_mut());
     schemas.for_each(drop_defaults);
+}
+
+fn complete_operation(operation: &mut Operation, method: &Method, path: &str) {
+    errors::add_shared(operation, method, path);
+    add_problem_bodies(operation);
+    describe_responses(operation);
+    add_common(operation);
+    // An empty body reads as `{}` everywhere.
+    if let Some(RefOr::T(body)) = &mut operation.request_body {
+        body.required = Some(Required::False);
+        body.content.iter_mut().for_each(mark_file);
+    }
 }
 
 /// OpenAPI requires a description for every response.

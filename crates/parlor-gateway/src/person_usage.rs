@@ -1,5 +1,6 @@
 //! Language model usage per person: the API's response, and what `parlor usage --people` prints.
 
+use crate::described::ToSchema;
 use crate::usage::money;
 use chrono::NaiveDate;
 use parlor_model::AccountId;
@@ -9,7 +10,6 @@ use parlor_ports::store::Store;
 use serde::Serialize;
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// The usage of the last days, and what one person may spend in a day.

@@ -2,6 +2,7 @@
 //!
 //! 400 means that a request is malformed (it can't be parsed), 422 that it is well formed but can't be carried out.
 
+use crate::described::ToSchema;
 use axum::Json;
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
@@ -12,8 +13,8 @@ use parlor_ports::playthroughs::PlaythroughRefusal;
 use parlor_ports::talk::error::TalkError;
 use serde::Serialize;
 use serde_json::{Map, Value};
+use utoipa::PartialSchema;
 use utoipa::openapi::{RefOr, Schema};
-use utoipa::{PartialSchema, ToSchema};
 
 /// Media type of a problem.
 pub const PROBLEM_JSON: &str = "application/problem+json";
@@ -58,12 +59,14 @@ struct Details {
     facts: Map<String, Value>,
 }
 
+#[cfg(test)]
 impl PartialSchema for Problem {
     fn schema() -> RefOr<Schema> {
         Details::schema()
     }
 }
 
+#[cfg(test)]
 impl ToSchema for Problem {}
 
 impl Problem {

@@ -1,5 +1,6 @@
 //! What is said of things that have left the store.
 
+use crate::described::ToSchema;
 use crate::problem::Problem;
 use axum::http::StatusCode;
 use parlor_model::{ConversationId, Slug};
@@ -7,7 +8,6 @@ use parlor_ports::PortResult;
 use parlor_ports::archive::{HistoryKind, Month};
 use parlor_ports::retention::RetentionStore;
 use serde::Serialize;
-use utoipa::ToSchema;
 
 /// How much of a world's month is no longer in the store.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]

@@ -1,5 +1,6 @@
 //! Language model usage and remaining budgets, for display: the API's response, and what `parlor usage` prints.
 
+use crate::described::ToSchema;
 use chrono::{DateTime, NaiveDate, NaiveTime, TimeDelta, Utc};
 use parlor_model::Slug;
 use parlor_ports::PortResult;
@@ -8,7 +9,6 @@ use parlor_ports::usage::{
 };
 use serde::Serialize;
 use std::collections::BTreeMap;
-use utoipa::ToSchema;
 
 /// The usage of the last days, and today's budgets.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]

@@ -1,6 +1,6 @@
-//! The attribute that lets a type hand a whole port to another.
+//! Macros that let a type hand a whole port to another, and that keep the API's description out of the program's build.
 
-use proc_macro::TokenStream;
+use proc_macro::{Delimiter, Group, TokenStream, TokenTree};
 use quote::quote;
 use syn::{FnArg, ItemTrait, TraitItem, parse_macro_input};
 
@@ -48,4 +48,40 @@ pub fn delegable(_: TokenStream, item: TokenStream) -> TokenStream {
         }
     }
     .into()
+}
+
+/// Declares a route, with the arguments of `utoipa::path`. They must begin with the method and `path = ".."`.
+///
+/// Only unit tests get the rest, because only they derive the OpenAPI document.
+#[proc_macro_attribute]
+pub fn operation(arguments: TokenStream, handler: TokenStream) -> TokenStream {
+    /// The method, a comma, `path`, an equals sign and the text.
+    const ROUTE_TOKENS: usize = 5;
+
+    let route = arguments.clone().into_iter().take(ROUTE_TOKENS).collect();
+    let mut output = conditional_attribute(quote!(test, utoipa::path).into(), arguments);
+    output.extend(conditional_attribute(
+        quote!(not(test), utoipa::path).into(),
+        route,
+    ));
+    output.extend(handler);
+    output
+}
+
+/// Builds `#[cfg_attr(HEAD(ARGUMENTS))]`.
+fn conditional_attribute(head: TokenStream, arguments: TokenStream) -> TokenStream {
+    let call = with_group(head, Delimiter::Parenthesis, arguments);
+    let condition = with_group(quote!(cfg_attr).into(), Delimiter::Parenthesis, call);
+    with_group(quote!(#).into(), Delimiter::Bracket, condition)
+}
+
+fn with_group(mut head: TokenStream, delimiter: Delimiter, inside: TokenStream) -> TokenStream {
+    head.extend([TokenTree::Group(Group::new(delimiter, inside))]);
+    head
+}
+
+/// Accepts the attributes of utoipa's derives, and derives nothing.
+#[proc_macro_derive(Undescribed, attributes(schema, param, into_params, serde))]
+pub fn undescribed(_: TokenStream) -> TokenStream {
+    TokenStream::new()
 }

@@ -1,5 +1,6 @@
 //! The worlds that come with Parlor or were made on the page, which an operator opens and closes while the server runs.
 
+use crate::described::ToSchema;
 use crate::extract::Path;
 use crate::json::{List, Stage, TalkKind};
 use crate::openapi::errors::OperatorErrors;
@@ -9,10 +10,10 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
+use parlor_macros::operation;
 use parlor_ports::bundled_worlds::{BundledState, BundledWorldError, BundledWorlds, OpenableWorld};
 use serde::Serialize;
 use std::sync::Arc;
-use utoipa::ToSchema;
 
 /// A world that comes with Parlor, or was made on the page.
 #[derive(Debug, Serialize, ToSchema)]
@@ -43,7 +44,7 @@ pub(crate) struct BundledWorld {
 /// The worlds that come with Parlor
 ///
 /// The worlds that were made on the page follow them. For operators. Empty where the worlds can't change: where roles run apart, and in a recorded run.
-#[utoipa::path(get, path = "/api/bundled-worlds", tag = "worlds",
+#[operation(get, path = "/api/bundled-worlds", tag = "worlds",
     responses((status = 200, body = List<BundledWorld>, description = "All of them."), OperatorErrors))]
 pub(crate) async fn bundled_worlds(
     _: Operator,
@@ -75,7 +76,7 @@ pub(crate) async fn bundled_worlds(
 /// Open a world that comes with Parlor, or was made on the page
 ///
 /// It runs from now on, also after a restart with the same worlds named. For operators.
-#[utoipa::path(put, path = "/api/bundled-worlds/{world}", tag = "worlds",
+#[operation(put, path = "/api/bundled-worlds/{world}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "hogwarts")),
     responses(
         (status = 204, description = "It is open."),
@@ -95,7 +96,7 @@ pub(crate) async fn open_world(
 /// Close a world that was opened
 ///
 /// Nothing is deleted: when it is opened again, it goes on from where it was. For operators.
-#[utoipa::path(delete, path = "/api/bundled-worlds/{world}", tag = "worlds",
+#[operation(delete, path = "/api/bundled-worlds/{world}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "hogwarts")),
     responses(
         (status = 204, description = "It is closed."),

@@ -1,6 +1,7 @@
 //! Adding character cards to a running world, removing them, and serving pictures.
 
 use crate::access::Viewer;
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::{Path, Query};
 use crate::middleware::etag;
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
@@ -14,13 +15,13 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use parlor_import::card::read_uploaded_card;
 use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
+use parlor_macros::operation;
 use parlor_model::card::{Card, Media};
 use parlor_model::session::character_id;
 use parlor_model::world::Objection;
 use parlor_model::{Character, Origin, Slug, World};
 use parlor_ports::catalogue::{CatalogueListing, Requester};
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
 /// The content security policy for pictures: they can only be displayed.
@@ -60,7 +61,7 @@ pub(crate) struct Imported {
 /// The body is a character card as it is: JSON of version 1, 2 or 3, a PNG picture that carries one, or a CHARX
 /// archive, 32 MiB at most. The character joins the cast of all servers on the store within a second or two. An
 /// existing character is only replaced with `replace=true`.
-#[utoipa::path(post, path = "/api/characters/import", tag = "worlds",
+#[operation(post, path = "/api/characters/import", tag = "worlds",
     params(ImportQuery),
     request_body(content = Vec<u8>, content_type = "application/octet-stream",
         description = "The card; its content type is ignored."),
@@ -160,7 +161,7 @@ fn refused(error: CardImportError) -> Problem {
 /// Removes a character from the world's catalogue, and so from the cast, and closes their conversations. Characters of
 /// the world's file can't be removed. Only an administrator may remove a character that a user made, and the server
 /// logs whose it was.
-#[utoipa::path(delete, path = "/api/worlds/{world}/characters/{slug}", tag = "worlds",
+#[operation(delete, path = "/api/worlds/{world}/characters/{slug}", tag = "worlds",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         ("slug" = String, Path, description = "Slug of the character.", example = "marla-quince"),
@@ -246,7 +247,7 @@ fn require_changeable_cast(app: &AppState) -> Result<(), Problem> {
 }
 
 /// Picture of a character
-#[utoipa::path(get, path = "/api/worlds/{world}/characters/{slug}/picture", tag = "worlds",
+#[operation(get, path = "/api/worlds/{world}/characters/{slug}/picture", tag = "worlds",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         ("slug" = String, Path, description = "Slug of the character.", example = "marla-quince"),

@@ -1,6 +1,7 @@
 //! One character: who they are, their mood, their bonds, and what they witnessed.
 
 use crate::access::Viewer;
+use crate::described::ToSchema;
 use crate::extract::Path;
 use crate::json::{Character, List, Message};
 use crate::openapi::errors::WorldErrors;
@@ -10,10 +11,10 @@ use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_engine::mood;
+use parlor_macros::operation;
 use parlor_model::{self as model, Name};
 use serde::Serialize;
 use std::collections::BTreeSet;
-use utoipa::ToSchema;
 
 /// How many lines mood and bonds are computed from.
 const WITNESSED_MAX: u32 = 200;
@@ -55,7 +56,7 @@ pub(crate) struct Bond {
 /// Mood and bonds follow what was said to the character, and by it, in the latest 200 lines that it said, heard or
 /// overheard (of the latest 2,000 of the world): insults hurt, kindness warms, an apology repairs. Half of a mood is
 /// left after ten minutes, half of a bond after 14 days.
-#[utoipa::path(get, path = "/api/worlds/{world}/characters/{slug}", tag = "worlds",
+#[operation(get, path = "/api/worlds/{world}/characters/{slug}", tag = "worlds",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         ("slug" = String, Path, description = "Slug of the character.", example = "ross"),
@@ -107,7 +108,7 @@ pub(crate) struct CharacterMood {
 ///
 /// Covers the characters in the world's latest 200 lines. Each mood is computed from what was said to them and by them
 /// in those lines.
-#[utoipa::path(get, path = "/api/worlds/{world}/moods", tag = "worlds",
+#[operation(get, path = "/api/worlds/{world}/moods", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses((status = 200, body = List<CharacterMood>), WorldErrors))]
 pub(crate) async fn character_moods(

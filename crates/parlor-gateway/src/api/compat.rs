@@ -3,6 +3,7 @@
 
 use crate::access::Viewer;
 use crate::api::travel::json::RunBegun;
+use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::ids::Ids;
 use crate::json::{Started, SyncLine};
@@ -14,12 +15,12 @@ use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use parlor_macros::operation;
 use parlor_model::World;
 use parlor_ports::director::{Director, StartRequest};
 use serde::Deserialize;
 use std::collections::HashMap;
 use std::sync::Arc;
-use utoipa::IntoParams;
 
 /// The number of lines that `/api/sync` returns.
 const SYNC_LINES: u32 = 20;
@@ -34,7 +35,7 @@ pub(crate) struct SyncQuery {
 /// The last 20 messages
 ///
 /// Newest first, as one flat list.
-#[utoipa::path(get, path = "/api/sync", tag = "messages",
+#[operation(get, path = "/api/sync", tag = "messages",
     params(SyncQuery),
     responses((status = 200, body = Vec<SyncLine>, description = "At most 20."), WorldErrors))]
 pub(crate) async fn sync(

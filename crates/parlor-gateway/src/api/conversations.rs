@@ -1,6 +1,7 @@
 //! Conversations: start, read, close.
 
 use crate::access::Viewer;
+use crate::described::ToSchema;
 use crate::extract::{Id, JsonBody, Path};
 use crate::json::{Conversation, Started};
 use crate::limits::RequestLimits;
@@ -11,12 +12,12 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use parlor_macros::operation;
 use parlor_model::hex::hex;
 use parlor_model::{self as model, ConversationId, Slug, World};
 use parlor_ports::director::StartRequest;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// The header that makes a start idempotent.
@@ -44,7 +45,7 @@ pub(crate) struct StartConversation {
 /// Answers as soon as the start is on disk; the characters talk on their own. With an
 /// `Idempotency-Key` the same request gives the same answer and starts nothing new, for a day at
 /// least, also after a restart of the server. An empty body is `{}`.
-#[utoipa::path(post, path = "/api/worlds/{world}/conversations", tag = "conversations",
+#[operation(post, path = "/api/worlds/{world}/conversations", tag = "conversations",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         ("Idempotency-Key" = Option<String>, Header,
@@ -232,7 +233,7 @@ fn digest(body: &impl Serialize) -> String {
 }
 
 /// A conversation
-#[utoipa::path(get, path = "/api/conversations/{id}", tag = "conversations",
+#[operation(get, path = "/api/conversations/{id}", tag = "conversations",
     params(("id" = Uuid, Path, description = "Id of the conversation.")),
     responses(
         (status = 200, body = Conversation),
@@ -251,7 +252,7 @@ pub(crate) async fn conversation(
 /// Close a conversation
 ///
 /// A line that is on its way is delivered; nothing more is said. Closing a closed one changes nothing. For operators.
-#[utoipa::path(post, path = "/api/conversations/{id}/close", tag = "conversations",
+#[operation(post, path = "/api/conversations/{id}/close", tag = "conversations",
     params(("id" = Uuid, Path, description = "Id of the conversation.")),
     responses(
         (status = 200, body = Conversation),

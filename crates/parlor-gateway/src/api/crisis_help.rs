@@ -1,16 +1,17 @@
 //! Tells anybody who asks where to get help, whatever they have said.
 
 use crate::auth::Person;
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::{Path, Query};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, header};
+use parlor_macros::operation;
 use parlor_model::shown_help::ShownHelp;
 use parlor_model::{ConversationId, CrisisHelp, Danger};
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -35,7 +36,7 @@ pub(crate) struct CrisisHelpShape {
 ///
 /// Offer this in every talk, since no check notices every danger. The language is that of `language`, else that of
 /// `talk`, else the first known one of the `Accept-Language` header, else English.
-#[utoipa::path(get, path = "/api/worlds/{world}/help", tag = "worlds",
+#[operation(get, path = "/api/worlds/{world}/help", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends"), CrisisHelpQuery),
     responses(
         (status = 200, body = CrisisHelpShape, description = "The help."),

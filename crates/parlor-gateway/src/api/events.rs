@@ -3,6 +3,7 @@
 use super::cursor;
 use crate::access::Viewer;
 use crate::auth::SignInWatch;
+use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::live::EventFilter;
 use crate::openapi::errors::WorldErrors;
@@ -14,10 +15,10 @@ use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use futures::StreamExt;
 use futures::future::OptionFuture;
+use parlor_macros::operation;
 use parlor_model::ConversationId;
 use serde::Deserialize;
 use std::convert::Infallible;
-use utoipa::IntoParams;
 use uuid::Uuid;
 
 /// Sent by a browser when it reconnects.
@@ -57,7 +58,7 @@ pub(crate) struct EventsQuery {
 ///
 /// Without `Last-Event-ID` and `after` it begins now. Comments keep the connection alive. Ids grow
 /// along the stream. For somebody who is signed in it ends when they are signed out, or their token expires.
-#[utoipa::path(get, path = "/api/events", tag = "events",
+#[operation(get, path = "/api/events", tag = "events",
     params(
         EventsQuery,
         ("Last-Event-ID" = Option<String>, Header, description = "Resume after this event."),

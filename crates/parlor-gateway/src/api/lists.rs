@@ -2,6 +2,7 @@
 
 use super::{cursor, invalid_query, limit};
 use crate::access::Viewer;
+use crate::described::IntoParams;
 use crate::extract::{Path, Query};
 use crate::json::{Conversation, ConversationKind, ConversationStatus, List};
 use crate::openapi::errors::WorldErrors;
@@ -9,10 +10,10 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_model::{self as model, ConversationId, Slug};
 use parlor_ports::store::ConversationFilter;
 use serde::Deserialize;
-use utoipa::IntoParams;
 use uuid::Uuid;
 
 /// The maximum length of a participant's name, in bytes.
@@ -63,7 +64,7 @@ pub(crate) struct AllConversationsQuery {
 /// Conversations of all worlds
 ///
 /// Of those that the caller may enter; newest first.
-#[utoipa::path(get, path = "/api/conversations", tag = "conversations",
+#[operation(get, path = "/api/conversations", tag = "conversations",
     params(AllConversationsQuery),
     responses((status = 200, body = List<Conversation>, description = "One page of the list."), WorldErrors))]
 pub(crate) async fn all_conversations(
@@ -136,7 +137,7 @@ fn display_name(
 /// Conversations of a world
 ///
 /// Newest first.
-#[utoipa::path(get, path = "/api/worlds/{world}/conversations", tag = "conversations",
+#[operation(get, path = "/api/worlds/{world}/conversations", tag = "conversations",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         ConversationQuery,

@@ -2,12 +2,14 @@
 //! replay.
 
 use crate::access::Viewer;
+use crate::described::ToSchema;
 use crate::extract::Path;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use chrono::TimeDelta;
+use parlor_macros::operation;
 use parlor_model::world::WhenWatched;
 use parlor_model::{Conversation, ConversationId, ConversationKind, ConversationStatus, World};
 use parlor_ports::director::{DirectorError, StartRequest};
@@ -15,7 +17,6 @@ use parlor_ports::model_connector::OwnLifeMode;
 use parlor_ports::store::ConversationFilter;
 use serde::Serialize;
 use std::time::Duration;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// How many of the latest conversations are considered.
@@ -43,7 +44,7 @@ pub(crate) struct Sight {
 /// One conversation begins, however many people look. No language model is asked for it, unless the world's
 /// own life is switched on or its `when_watched` is `model`.
 /// If characters travel and nobody has set out yet, a run begins instead.
-#[utoipa::path(post, path = "/api/worlds/{world}/look", tag = "worlds",
+#[operation(post, path = "/api/worlds/{world}/look", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses(
         (status = 200, body = Sight, description = "The outcome."),

@@ -2,6 +2,7 @@
 
 use super::{cursor, limit};
 use crate::access::Viewer;
+use crate::described::IntoParams;
 use crate::extract::{Id, Path, Query};
 use crate::json::{List, Message};
 use crate::openapi::errors::{IdErrors, WorldErrors};
@@ -9,11 +10,11 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_model::{self as model, ConversationId, MessageId};
 use parlor_ports::archive::Month;
 use parlor_ports::store::MessageCursor;
 use serde::Deserialize;
-use utoipa::IntoParams;
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -29,7 +30,7 @@ pub(crate) struct WorldMessagesQuery {
 /// Messages of a world
 ///
 /// Newest first, of all its conversations.
-#[utoipa::path(get, path = "/api/worlds/{world}/messages", tag = "messages",
+#[operation(get, path = "/api/worlds/{world}/messages", tag = "messages",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         WorldMessagesQuery,
@@ -65,7 +66,7 @@ pub(crate) struct ConversationMessagesQuery {
 /// Messages of a conversation
 ///
 /// In the order in which they were said, asides among them.
-#[utoipa::path(get, path = "/api/conversations/{id}/messages", tag = "messages",
+#[operation(get, path = "/api/conversations/{id}/messages", tag = "messages",
     params(
         ("id" = Uuid, Path, description = "Id of the conversation."),
         ConversationMessagesQuery,

@@ -1,6 +1,7 @@
 //! The data for a character's page, for every kind of character. None of it comes from people's own talks.
 
 use crate::access::Viewer;
+use crate::described::ToSchema;
 use crate::extract::Path;
 use crate::json::Character;
 use crate::problem::{Problem, unknown_character};
@@ -9,11 +10,11 @@ use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_engine::mood;
+use parlor_macros::operation;
 use parlor_model::{self as model, Message, MessageKind, Move, NameAndSlug, World};
 use parlor_ports::page::Cursor;
 use parlor_ports::travel::RunFilter;
 use serde::Serialize;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// How many of the latest lines and moves a profile is built from.
@@ -95,7 +96,7 @@ struct BestLine {
 ///
 /// Open to everybody, for every character that they can see in the cast. Mood, likes, places and lines come from what
 /// was said recently where the caller may listen; never from chats, rooms or somebody's companions.
-#[utoipa::path(get, path = "/api/worlds/{world}/characters/{slug}/profile", tag = "worlds",
+#[operation(get, path = "/api/worlds/{world}/characters/{slug}/profile", tag = "worlds",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         ("slug" = String, Path, description = "Slug, id or name of the character.", example = "ross"),

@@ -1,6 +1,7 @@
 //! Who is cross with whom, and why.
 
 use crate::access::Viewer;
+use crate::described::ToSchema;
 use crate::extract::Path;
 use crate::json::{List, Message};
 use crate::openapi::errors::WorldErrors;
@@ -8,10 +9,10 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_model::{self as model, quarrel::Quarrel};
 use serde::Serialize;
 use std::sync::Arc;
-use utoipa::ToSchema;
 
 /// How many quarrels are listed.
 const QUARRELS_LISTED_MAX: usize = 24;
@@ -35,7 +36,7 @@ pub(crate) struct QuarrelShape {
 ///
 /// The latest quarrel of each pair of characters, at most 24. Those that last come first, and then the most recent. The
 /// list is empty in a world without `[mechanics.grudges]`.
-#[utoipa::path(get, path = "/api/worlds/{world}/quarrels", tag = "worlds",
+#[operation(get, path = "/api/worlds/{world}/quarrels", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses((status = 200, body = List<QuarrelShape>), WorldErrors))]
 pub(crate) async fn world_quarrels(

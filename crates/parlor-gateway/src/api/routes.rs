@@ -27,15 +27,16 @@ use super::{
 };
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
-use crate::openapi::{self, also_at, served_by};
+use crate::openapi::{also_at, served_by};
 use crate::state::AppState;
 use axum::routing::{delete, get, patch, post};
+use utoipa::openapi::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 /// The routes that only a gateway serves.
 pub(crate) fn gateway() -> OpenApiRouter<AppState> {
-    OpenApiRouter::with_openapi(openapi::frame())
+    OpenApiRouter::new()
         // Worlds and their characters
         .routes(routes!(worlds::worlds))
         .routes(routes!(worlds::world, worlds::change))
@@ -321,6 +322,19 @@ pub(crate) fn vitals() -> OpenApiRouter<Vitals> {
         .routes(routes!(health::health))
         .routes(routes!(health::ready))
         .routes(routes!(health::metrics))
+}
+
+/// The routes of all tables. Outside unit tests, they have only their methods and paths.
+pub(crate) fn described() -> OpenApi {
+    let mut document = gateway().into_openapi();
+    document.merge(model_trials().into_openapi());
+    document.merge(world_editor().into_openapi());
+    document.merge(chat_characters().into_openapi());
+    document.merge(chat_talk().into_openapi());
+    document.merge(auth().into_openapi());
+    document.merge(auth_guests().into_openapi());
+    document.merge(vitals().into_openapi());
+    document
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 use super::{cursor, invalid_query, limit};
 use crate::access::Viewer;
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::Query;
 use crate::json::{Conversation, List, Message, same_variants};
 use crate::openapi::errors::WorldErrors;
@@ -9,10 +10,10 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_model::{self as model, words};
 use parlor_ports::recall::{self, SearchRequest};
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
 /// Maximum length of a query, in bytes.
 const QUERY_BYTES_MAX: usize = 500;
@@ -91,7 +92,7 @@ pub(crate) struct Mark {
 /// By whole words. A line can be found about a second after it was said, later under heavy load. A page may hold fewer
 /// lines than `limit`, or none, and still have a `nextCursor`: a search for words that are in very many lines looks at
 /// a bounded number of them at a time.
-#[utoipa::path(get, path = "/api/search", tag = "messages",
+#[operation(get, path = "/api/search", tag = "messages",
     params(SearchQuery),
     responses((status = 200, body = List<Hit>, description = "One page of results."), WorldErrors))]
 pub(crate) async fn search(

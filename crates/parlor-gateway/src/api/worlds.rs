@@ -1,6 +1,7 @@
 //! Worlds and their cast.
 
 use crate::access::Viewer;
+use crate::described::ToSchema;
 use crate::extract::{JsonBody, Path};
 use crate::json::{Character, List, World};
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
@@ -8,17 +9,17 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_model as model;
 use parlor_model::world::Pace;
 use serde::Deserialize;
 use std::time::Duration;
-use utoipa::ToSchema;
 
 /// The longest pace that can be set while a world runs.
 const PACE_MAX: Duration = Duration::from_secs(60);
 
 /// The worlds of this server
-#[utoipa::path(get, path = "/api/worlds", tag = "worlds",
+#[operation(get, path = "/api/worlds", tag = "worlds",
     responses((status = 200, body = List<World>, description = "All of them.")))]
 pub(crate) async fn worlds(
     viewer: Viewer,
@@ -33,7 +34,7 @@ pub(crate) async fn worlds(
 }
 
 /// A world
-#[utoipa::path(get, path = "/api/worlds/{world}", tag = "worlds",
+#[operation(get, path = "/api/worlds/{world}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses(
         (status = 200, body = World),
@@ -69,7 +70,7 @@ impl WorldChange {
 /// Set the pace of a world, pause or resume it
 ///
 /// The pace applies to all later lines, in all processes, also after a restart. For operators.
-#[utoipa::path(patch, path = "/api/worlds/{world}", tag = "worlds",
+#[operation(patch, path = "/api/worlds/{world}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     request_body = WorldChange,
     responses(
@@ -109,7 +110,7 @@ fn pace(text: &str) -> Result<Pace, Problem> {
 }
 
 /// The cast of a world
-#[utoipa::path(get, path = "/api/worlds/{world}/characters", tag = "worlds",
+#[operation(get, path = "/api/worlds/{world}/characters", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses(
         (status = 200, body = List<Character>, description = "The characters that the caller may see, in the order of the world file."),
@@ -132,7 +133,7 @@ pub(crate) async fn characters(
 ///
 /// Nothing is said until it is resumed; what is on its way waits. Pausing a paused world changes nothing. For
 /// operators.
-#[utoipa::path(post, path = "/api/worlds/{world}/pause", tag = "worlds",
+#[operation(post, path = "/api/worlds/{world}/pause", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses((status = 200, body = World), WorldErrors, OperatorErrors))]
 pub(crate) async fn pause(
@@ -146,7 +147,7 @@ pub(crate) async fn pause(
 /// Resume a world
 ///
 /// Resuming a world that is not paused changes nothing. For operators.
-#[utoipa::path(post, path = "/api/worlds/{world}/resume", tag = "worlds",
+#[operation(post, path = "/api/worlds/{world}/resume", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses((status = 200, body = World), WorldErrors, OperatorErrors))]
 pub(crate) async fn resume(

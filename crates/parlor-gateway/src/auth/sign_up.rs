@@ -1,12 +1,12 @@
 //! Who may make an account for themselves.
 
 use super::Auth;
+use crate::described::ToSchema;
 use crate::problem::Problem;
 use parlor_model::account::Account;
 use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::invitations;
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// Who may sign up.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]

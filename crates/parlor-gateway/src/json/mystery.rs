@@ -1,8 +1,8 @@
 //! What everybody may know of a world's mystery.
 
+use crate::described::ToSchema;
 use parlor_model::World;
 use serde::Serialize;
-use utoipa::ToSchema;
 
 /// A case to solve; see `/me/cases/{world}`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]

@@ -1,11 +1,11 @@
 //! A world's own life, as the API shows it.
 
+use crate::described::ToSchema;
 use parlor_model::World;
 use parlor_model::world::{DialectKind, WhenWatched};
 use parlor_ports::model_connector::{OwnLife, OwnLifeMode};
 use parlor_ports::presence::RoleReport;
 use serde::Serialize;
-use utoipa::ToSchema;
 
 /// What characters say and do among themselves, and what that takes with a model.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]

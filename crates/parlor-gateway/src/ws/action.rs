@@ -1,9 +1,9 @@
 //! An action as JSON: in a frame, a line or a webhook's event.
 
+use crate::described::ToSchema;
 use parlor_model::plot::{LinePlot, TakenAction};
 use serde::Serialize;
 use serde_json::Value;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// Something that a character does. Parlor carries out nothing.

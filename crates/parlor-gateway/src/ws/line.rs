@@ -4,6 +4,7 @@
 //! a field that is added there appears everywhere. It is a macro, and not a flattened struct, so that each shape stays a
 //! plain object in the OpenAPI document.
 
+use crate::described::ToSchema;
 use crate::ws::action::ActionShape;
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::room::{NamedRoomLine, Room, RoomLine, SeatNumber};
@@ -12,7 +13,6 @@ use parlor_model::withheld::WithheldReason;
 use parlor_model::{ConversationId, Name, SpeakerRole};
 use parlor_ports::worlds::Worlds;
 use serde::Serialize;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// Declares a struct with the shared fields and these further ones, and a constructor `new(line, further values..)`.

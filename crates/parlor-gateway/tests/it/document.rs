@@ -214,14 +214,6 @@ fn check(document: &Value, operation: &Operation, answer: &Answer) {
 }
 
 #[tokio::test]
-async fn the_openapi_document_matches_its_snapshot() {
-    let (_, app) = app();
-    let mut document = document(&app).await;
-    document["info"]["version"] = json!("[version]");
-    insta::assert_json_snapshot!("openapi", document);
-}
-
-#[tokio::test]
 async fn every_route_of_the_api_is_documented() {
     let (_, app) = app();
     let operations = operations(&document(&app).await);

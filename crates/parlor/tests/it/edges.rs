@@ -27,7 +27,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ("talks", "engine ports telemetry runtime memory workers"),
     (
         "gateway",
-        "engine ports telemetry import talks memory runtime",
+        "engine ports telemetry import talks runtime macros",
     ),
     ("llm", "ports telemetry"),
     ("runtime", "engine ports telemetry"),

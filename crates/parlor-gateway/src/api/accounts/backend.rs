@@ -4,15 +4,16 @@ use super::json::Account;
 use super::no_store;
 use crate::api::trimmed;
 use crate::auth::{ACCESS_LIFE, AuthService, FormOrJson, bearer, invalid_key};
+use crate::described::ToSchema;
 use crate::openapi::errors::FormErrors;
 use crate::problem::Problem;
 use axum::Json;
 use axum::extract::{FromRequestParts, State};
 use axum::http::request::Parts;
 use axum::response::Response;
+use parlor_macros::operation;
 use parlor_model::account::{NAME_RULE, is_person_name};
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 const REMEDY: &str = "'parlor key create --people' makes one";
 
@@ -67,7 +68,7 @@ struct UserTokens {
 ///
 /// Needs a key from `parlor key create --people`. Creates the account if it doesn't exist, even if signing up is
 /// closed.
-#[utoipa::path(post, path = "/api/tokens", tag = "people", security(("bearer" = [])), request_body(content = BackendUser),
+#[operation(post, path = "/api/tokens", tag = "people", security(("bearer" = [])), request_body(content = BackendUser),
     responses(
         (status = 200, body = UserTokens, description = "They are signed in."),
         (status = 401, description = "`invalid_api_key`"),

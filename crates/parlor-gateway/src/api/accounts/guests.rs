@@ -7,13 +7,14 @@ use crate::problem::Problem;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::Response;
+use parlor_macros::operation;
 
 /// Sign in as a guest
 ///
 /// Sets a cookie as `POST /session` does. A guest may say ten lines in worlds that have `guests`, or any number if they
 /// came from the server's own machine. Signing up or in with the cookie keeps their talks. A caller who is already
 /// signed in stays signed in as before.
-#[utoipa::path(post, path = "/guests", tag = "people",
+#[operation(post, path = "/guests", tag = "people",
     responses(
         (status = 200, body = SignedIn, description = "They are signed in."),
         (status = 403, description = "`no_guests`"),

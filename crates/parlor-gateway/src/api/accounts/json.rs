@@ -1,5 +1,6 @@
 //! JSON types for accounts.
 
+use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
 use parlor_model::account;
 use parlor_ports::PortResult;
@@ -7,7 +8,6 @@ use parlor_ports::accounts::{self, GrantKind, Payment};
 use parlor_ports::guests::GUEST_LINES_MAX;
 use parlor_ports::store::Store;
 use serde::Serialize;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// An account.

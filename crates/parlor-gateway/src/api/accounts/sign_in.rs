@@ -7,6 +7,7 @@ use crate::auth::{
     GrantToken, Person, PresentedCredential, SignUp, SignUpRequest, TokenPair, invalid_token,
     key_set,
 };
+use crate::described::ToSchema;
 use crate::extract::header_text;
 use crate::middleware::request_span::scheme;
 use crate::openapi::errors::FormErrors;
@@ -17,10 +18,10 @@ use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use chrono::{DateTime, Utc};
+use parlor_macros::operation;
 use parlor_ports::accounts::GrantKind;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// A request for a new account.
@@ -43,7 +44,7 @@ pub(crate) struct Register {
 ///
 /// With the cookie of a guest, that guest becomes the account: their talks and the cookie stay. After many sign-ups
 /// from one address, further ones have to wait (`retry-after`).
-#[utoipa::path(post, path = "/register", tag = "people",
+#[operation(post, path = "/register", tag = "people",
     request_body(content = Register),
     responses(
         (status = 201, body = Account, description = "They have an account now."),
@@ -128,7 +129,7 @@ pub(crate) struct Tokens {
 ///
 /// A wrong password and an unknown username get the same answer, and take the same time. After too many failures the
 /// caller has to wait (`retry-after`).
-#[utoipa::path(post, path = "/login", tag = "people",
+#[operation(post, path = "/login", tag = "people",
     request_body(content((Login = "application/x-www-form-urlencoded"), (Login = "application/json"))),
     responses(
         (status = 200, body = Tokens, description = "They are signed in."),
@@ -201,7 +202,7 @@ pub(crate) struct Valid {
 }
 
 /// Validate an access token
-#[utoipa::path(post, path = "/validate", tag = "people",
+#[operation(post, path = "/validate", tag = "people",
     request_body(content = Validate, description = "May be empty."),
     responses(
         (status = 200, body = Valid, description = "It is valid."),
@@ -239,7 +240,7 @@ pub(crate) struct Refresh {
 /// Renew the tokens
 ///
 /// A refresh token can be used once. A second use means that it was stolen, so the sign-in ends for both holders.
-#[utoipa::path(post, path = "/refresh", tag = "people",
+#[operation(post, path = "/refresh", tag = "people",
     request_body(content = Refresh),
     responses(
         (status = 200, body = Tokens, description = "The new tokens."),
@@ -257,7 +258,7 @@ pub(crate) async fn refresh(
 ///
 /// Ends the sign-in of the refresh token, of the access token in `Authorization`, or of the cookie, with every token
 /// and connection that comes from it. It is not an error if the sign-in has already ended.
-#[utoipa::path(post, path = "/logout", tag = "people",
+#[operation(post, path = "/logout", tag = "people",
     request_body(content = Refresh, description = "May be empty."),
     responses(
         (status = 204, description = "They are signed out."),
@@ -312,7 +313,7 @@ pub(crate) struct SignedIn {
 /// Sign in on the page
 ///
 /// Sets a cookie that no script can read (`HttpOnly`, `SameSite=Strict`). A guest's talks come along.
-#[utoipa::path(post, path = "/session", tag = "people",
+#[operation(post, path = "/session", tag = "people",
     request_body(content = PageSignIn),
     responses(
         (status = 200, body = SignedIn, description = "They are signed in."),
@@ -366,7 +367,7 @@ pub(super) async fn signed_in_now(
 }
 
 /// Who is signed in on this page
-#[utoipa::path(get, path = "/session", tag = "people",
+#[operation(get, path = "/session", tag = "people",
     responses((status = 200, body = SignedIn, description = "Somebody, or nobody.")))]
 pub(crate) async fn session(
     State(service): State<AuthService>,
@@ -397,7 +398,7 @@ pub(crate) struct OwnPassword {
 ///
 /// Lets a program confirm who is using it before it does something irreversible. After too many wrong guesses the
 /// caller has to wait, as with `POST /login`.
-#[utoipa::path(post, path = "/me/password/check", tag = "people", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/password/check", tag = "people", security(("bearer" = []), ("cookie" = [])),
     request_body(content = OwnPassword),
     responses(
         (status = 204, description = "The password is correct."),
@@ -429,7 +430,7 @@ pub(crate) struct NewPassword {
 /// Change your password
 ///
 /// Signs you out everywhere else, with every token and connection.
-#[utoipa::path(put, path = "/me/password", tag = "people", security(("bearer" = []), ("cookie" = [])),
+#[operation(put, path = "/me/password", tag = "people", security(("bearer" = []), ("cookie" = [])),
     request_body(content = NewPassword),
     responses(
         (status = 204, description = "The password was changed."),
@@ -464,7 +465,7 @@ fn set_cookie(response: &mut Response, value: &str, seconds: i64, headers: &Head
 /// Keys that access tokens are checked with
 ///
 /// A JSON Web Key Set (RFC 7517) with the public keys.
-#[utoipa::path(get, path = "/.well-known/jwks.json", tag = "people",
+#[operation(get, path = "/.well-known/jwks.json", tag = "people",
     responses((status = 200, body = serde_json::Value, description = "All keys in use.")))]
 pub(crate) async fn keys(State(service): State<AuthService>) -> Result<Response, Problem> {
     service.publish().await?;

@@ -4,6 +4,7 @@ mod graphml;
 
 use super::invalid_query;
 use crate::access::Viewer;
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::{Path, Query};
 use crate::json::same_variants;
 use crate::openapi::errors::WorldErrors;
@@ -15,11 +16,11 @@ use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use chrono::{DateTime, NaiveDate, NaiveTime, Utc};
 use parlor_engine::bond_graph::{BondEdge, BondFigures, BondGraph, BondPeriod};
+use parlor_macros::operation;
 use parlor_model::{Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::ConversationStore;
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
 /// Maximum number of lines that the route reads, newest first.
 const LINES_MAX: usize = 200_000;
@@ -220,7 +221,7 @@ pub(crate) struct BondsQuery {
 }
 
 /// Who speaks to whom, how often and how warmly
-#[utoipa::path(get, path = "/api/worlds/{world}/bonds", tag = "worlds",
+#[operation(get, path = "/api/worlds/{world}/bonds", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world."), BondsQuery),
     responses(
         (status = 200, description = "From the latest 200,000 lines.",

@@ -3,6 +3,7 @@
 use crate::access::Viewer;
 use crate::api::bots::json::{Bot, BotList};
 use crate::api::limit;
+use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
@@ -10,12 +11,12 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
+use parlor_macros::operation;
 use parlor_model::{Slug, World};
 use parlor_ports::directory::BotRecord;
 use parlor_ports::store::BotDirectoryStore;
 use serde::Deserialize;
 use std::sync::Arc;
-use utoipa::IntoParams;
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -36,7 +37,7 @@ pub(crate) struct DirectoryQuery {
 ///
 /// Sorted by name. A bot stays in the directory as long as its holder renews its lease; one that vanishes without
 /// leaving is removed when the lease expires, a few seconds later.
-#[utoipa::path(get, path = "/api/directory", tag = "bots",
+#[operation(get, path = "/api/directory", tag = "bots",
     params(DirectoryQuery),
     responses(
         (status = 200, body = BotList, description = "One page of the directory."),

@@ -1,10 +1,10 @@
 //! Bots, as the directory shows them.
 
+use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
 use parlor_model::World;
 use parlor_ports::directory::BotRecord;
 use serde::Serialize;
-use utoipa::ToSchema;
 
 /// A bot.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]

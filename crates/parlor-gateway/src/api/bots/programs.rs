@@ -8,6 +8,7 @@ use super::directory::bot_world;
 use super::unanswered::{PREFETCH, UnansweredLines};
 use crate::access::Viewer;
 use crate::auth::bearer;
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::{JsonBody, Query};
 use crate::openapi::errors::{FeedErrors, WorldErrors};
 use crate::problem::Problem;
@@ -19,11 +20,11 @@ use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use futures::StreamExt;
+use parlor_macros::operation;
 use parlor_ports::bots::{BotError, BotRequest};
 use parlor_ports::bus::SubscribeOptions;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
 /// The maximum size of a frame, in bytes.
@@ -89,7 +90,7 @@ impl BotAsk {
 /// The same requests as on the bus and over `/api/bots/connect` (see `/asyncapi.json`), one at a time. The
 /// reply has a `type` of its own: `registered`, `bots`, `inboxes`, `renewed`, `left`, `opened`, `said`, `posted`,
 /// `liked`, `follows`, `posts`, `profile`, `trends`.
-#[utoipa::path(post, path = "/api/bots", tag = "bots",
+#[operation(post, path = "/api/bots", tag = "bots",
     request_body = BotAsk,
     responses(
         (status = 200, body = Value, description = "The reply."),
@@ -126,7 +127,7 @@ pub(crate) struct ConnectQuery {
 ///
 /// What is said to the bot comes as frames (`opening`, `heard`); requests of `POST /api/bots` go the other way, without
 /// their key, and are replied to in order. The bot is present as long as the connection is open.
-#[utoipa::path(get, path = "/api/bots/connect", tag = "bots",
+#[operation(get, path = "/api/bots/connect", tag = "bots",
     params(ConnectQuery),
     responses(
         (status = 101, description = "Switched to the WebSocket protocol."),

@@ -8,6 +8,7 @@ use self::draft::{CharacterDraft, check_fit, check_memory, nameless, read};
 use crate::access::Viewer;
 use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::{JsonBody, Path, Query};
 use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
@@ -17,6 +18,7 @@ use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
 use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
+use parlor_macros::operation;
 use parlor_model::card::{Card, Picture, Visibility};
 use parlor_model::likeness::NameLook;
 use parlor_model::nameless::NAMELESS;
@@ -28,7 +30,6 @@ use parlor_talks::CastView;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::sync::Arc;
-use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
 /// Maximum size of a picture uploaded for one's own character, in bytes.
@@ -170,7 +171,7 @@ pub(crate) struct GalleryQuery {
 }
 
 /// Characters to talk with
-#[utoipa::path(get, path = "/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(GalleryQuery),
+#[operation(get, path = "/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(GalleryQuery),
     responses((status = 200, body = GalleryList)))]
 pub(crate) async fn gallery(
     NamedPerson(person): NamedPerson,
@@ -213,7 +214,7 @@ pub(crate) async fn gallery(
 }
 
 /// One character
-#[utoipa::path(get, path = "/characters/id/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/characters/id/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
         (status = 200, body = GalleryCharacter),
@@ -232,7 +233,7 @@ pub(crate) async fn gallery_character(
 /// One character
 ///
 /// The same as `GET /characters/id/{id}`; in a world that has guests, it also works without signing in.
-#[utoipa::path(get, path = "/api/characters/id/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/api/characters/id/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
         (status = 200, body = GalleryCharacter),
@@ -283,7 +284,7 @@ fn unknown(id: &str) -> Problem {
 /// Make a character
 ///
 /// The character joins the cast of all servers on the store within a second or two.
-#[utoipa::path(post, path = "/api/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])), request_body(content = CharacterDraft),
+#[operation(post, path = "/api/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])), request_body(content = CharacterDraft),
     responses(
         (status = 201, body = GalleryCharacter),
         (status = 403, description = "`account_required`"),
@@ -485,7 +486,7 @@ fn owned(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Pr
 }
 
 /// Change a character of yours
-#[utoipa::path(patch, path = "/api/characters/id/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(patch, path = "/api/characters/id/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     request_body(content = CharacterDraft),
     responses(
@@ -509,7 +510,7 @@ pub(crate) async fn change_character(
 }
 
 /// Picture of a character
-#[utoipa::path(get, path = "/api/characters/id/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/api/characters/id/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
         (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
@@ -531,7 +532,7 @@ pub(crate) async fn gallery_picture(
 ///
 /// The body is a PNG, JPEG or WebP file of 4 MiB at most, whatever its content type says. A PNG is stripped of
 /// everything but the image.
-#[utoipa::path(put, path = "/api/characters/id/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(put, path = "/api/characters/id/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     request_body(content = Vec<u8>, content_type = "application/octet-stream",
         description = "The picture's file."),
@@ -559,7 +560,7 @@ pub(crate) async fn change_picture(
 /// Delete a character of yours
 ///
 /// People keep their talks with the character.
-#[utoipa::path(delete, path = "/api/characters/id/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/api/characters/id/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
         (status = 204, description = "They are gone."),

@@ -2,6 +2,7 @@
 
 use super::acquaintance::{known, present};
 use crate::auth::{Person, signed_out};
+use crate::described::ToSchema;
 use crate::extract::{JsonBody, Path};
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -9,11 +10,11 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use chrono::{DateTime, NaiveTime, Utc};
+use parlor_macros::operation;
 use parlor_model::check_in::{CheckIn, PER_WEEK_MAX, REASON_CHARS_MAX, is_zone};
 use parlor_model::session::character_id;
 use parlor_ports::check_ins::KeptCheckIn;
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// When a character may write first.
@@ -57,7 +58,7 @@ pub(crate) struct CheckInList {
 }
 
 /// Who may write to you first
-#[utoipa::path(get, path = "/me/check-ins", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/check-ins", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = CheckInList, description = "All of them.")))]
 pub(crate) async fn my_check_ins(
     person: Person,
@@ -119,7 +120,7 @@ impl CheckInSettings {
 /// Let a character write to you first
 ///
 /// The line arrives in your latest talk with them.
-#[utoipa::path(put, path = "/me/check-ins/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(put, path = "/me/check-ins/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     request_body(content = CheckInSettings),
     responses(
@@ -155,7 +156,7 @@ pub(crate) async fn allow_check_ins(
 }
 
 /// Stop a character from writing first
-#[utoipa::path(delete, path = "/me/check-ins/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/check-ins/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
         (status = 204, description = "The character no longer writes first."),

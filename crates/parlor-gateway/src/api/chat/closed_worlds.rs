@@ -1,11 +1,13 @@
 //! What a person has in worlds that don't run now, so that it doesn't look deleted.
 
 use crate::auth::Person;
+use crate::described::ToSchema;
 use crate::json::List;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_model::card::Visibility;
 use parlor_model::session::character_id;
 use parlor_model::{Slug, World};
@@ -13,7 +15,6 @@ use parlor_ports::rooms::ROOMS_LISTED_MAX;
 use parlor_ports::sessions::SessionFilter;
 use serde::Serialize;
 use std::collections::BTreeMap;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// The number of chats that are read at a time.
@@ -51,7 +52,7 @@ enum ClosedTie {
 ///
 /// A world is closed if the operator closed it, or started the server without it. Nothing in it is deleted, but nobody
 /// can talk there until it runs again.
-#[utoipa::path(get, path = "/me/closed-worlds", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/closed-worlds", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = List<ClosedWorld>, description = "All of them, by slug.")))]
 pub(crate) async fn closed_worlds(
     person: Person,

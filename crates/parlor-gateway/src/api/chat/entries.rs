@@ -4,6 +4,7 @@ use super::acquaintance::remembering;
 use super::memories::MemoryQuery;
 use super::notebook::{EntryList, EntryShape, NotebookChange, entries, unknown_entry};
 use crate::auth::Person;
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::{JsonBody, Path, Query, parse_id};
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
@@ -11,11 +12,11 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
+use parlor_macros::operation;
 use parlor_model::LineKey;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
 use serde::Deserialize;
-use utoipa::{IntoParams, ToSchema};
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -27,7 +28,7 @@ pub(crate) struct EntrySearch {
 }
 
 /// Search what a character remembers of you
-#[utoipa::path(get, path = "/me/memories/{id}/entries", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/memories/{id}/entries", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), EntrySearch),
     responses(
         (status = 200, body = EntryList, description = "Best first."),
@@ -61,7 +62,7 @@ pub(crate) struct NewEntry {
 /// Add to what a character remembers of you
 ///
 /// The same words make one entry.
-#[utoipa::path(post, path = "/me/memories/{id}/entries", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/memories/{id}/entries", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), MemoryQuery),
     request_body(content = NewEntry),
     responses(
@@ -100,7 +101,7 @@ pub(crate) struct EntryChange {
 /// Correct or pin one thing that is remembered
 ///
 /// A correction takes the place of the line and of the answers to it. The talk itself stays as it is.
-#[utoipa::path(patch, path = "/me/memories/{id}/entries/{entry}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(patch, path = "/me/memories/{id}/entries/{entry}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), ("entry" = Uuid, Path, description = "Id of the entry."), MemoryQuery),
     request_body(content = EntryChange),
     responses(
@@ -132,7 +133,7 @@ pub(crate) async fn change_entry(
 /// Have a character forget one thing
 ///
 /// It forgets the line and the answers to it. The talk itself stays as it is.
-#[utoipa::path(delete, path = "/me/memories/{id}/entries/{entry}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/memories/{id}/entries/{entry}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), ("entry" = Uuid, Path, description = "Id of the entry."), MemoryQuery),
     responses(
         (status = 204, description = "It is forgotten."),

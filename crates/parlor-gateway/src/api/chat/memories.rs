@@ -3,6 +3,7 @@
 use super::acquaintance::remembering;
 use super::notebook::{EntryShape, NotebookChange, checked_text, entries, unknown_entry};
 use crate::auth::Person;
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::{JsonBody, Path, Query};
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -10,6 +11,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use chrono::{DateTime, Utc};
+use parlor_macros::operation;
 use parlor_model::LineKey;
 use parlor_model::prompt::MemorySource;
 use parlor_model::recallable::is_recallable;
@@ -19,7 +21,6 @@ use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::notebook::NotebookQuery;
 use parlor_ports::worlds::Worlds;
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
 /// Maximum number of lines in `told`.
@@ -77,7 +78,7 @@ impl MemoryShape {
 }
 
 /// What a character remembers of you
-#[utoipa::path(get, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), MemoryQuery),
     responses(
         (status = 200, body = MemoryShape),
@@ -167,7 +168,7 @@ pub(crate) struct WantedEntry {
 ///
 /// Without `entries`, the text replaces the whole memory: the character no longer recalls anything that was said
 /// before. A talk that you continue still has its own lines.
-#[utoipa::path(put, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(put, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), MemoryQuery),
     request_body(content = MemoryChange),
     responses(
@@ -255,7 +256,7 @@ async fn entry_changes(
 /// Have a character forget you
 ///
 /// Your talks stay, for you to read; the character recalls nothing of them in other talks.
-#[utoipa::path(delete, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character, or id of a companion."), MemoryQuery),
     responses(
         (status = 204, description = "It is forgotten."),

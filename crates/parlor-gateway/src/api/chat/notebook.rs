@@ -1,5 +1,6 @@
 //! A person's notebook with one character: its entries as JSON, and how a change to one is stored.
 
+use crate::described::ToSchema;
 use crate::problem::Problem;
 use crate::state::AppState;
 use chrono::{DateTime, Utc};
@@ -9,7 +10,6 @@ use parlor_model::{ConversationId, LineKey};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
 use serde::Serialize;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// Maximum length of a text that a person writes into the notebook.

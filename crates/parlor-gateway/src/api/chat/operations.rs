@@ -7,9 +7,10 @@ use crate::api::talk::options::TalkWish;
 use crate::api::talk::prompt::PromptShape;
 use crate::api::talk::requests::{AfterLine, AnswerOptions, LineChange, RoomNewcomer};
 use crate::api::talk::shapes::{RoomShape, SessionShape};
+use crate::described::{IntoParams, ToSchema};
 use crate::openapi::errors::{IdErrors, SessionErrors};
 use crate::ws::line::{LineList, LineShape};
-use utoipa::{IntoParams, ToSchema};
+use parlor_macros::operation;
 use uuid::Uuid;
 
 /// What somebody says.
@@ -45,7 +46,7 @@ pub(crate) struct LinesQuery {
 }
 
 /// What was said in a talk of yours
-#[utoipa::path(get, path = "/me/sessions/{id}/messages", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/sessions/{id}/messages", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), LinesQuery),
     responses(
         (status = 200, body = LineList),
@@ -55,7 +56,7 @@ pub(crate) struct LinesQuery {
 pub(crate) async fn session_messages() {}
 
 /// Rename a talk of yours, or change its greeting, its note or your persona
-#[utoipa::path(patch, path = "/me/sessions/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(patch, path = "/me/sessions/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
     request_body(content = TalkWish),
     responses(
@@ -67,7 +68,7 @@ pub(crate) async fn session_messages() {}
 pub(crate) async fn rename_session() {}
 
 /// Delete a talk of yours, with everything said in it
-#[utoipa::path(delete, path = "/me/sessions/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/sessions/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
     responses(
         (status = 204, description = "It is deleted, and its connections are closed."),
@@ -80,7 +81,7 @@ pub(crate) async fn delete_session() {}
 ///
 /// Waits 25 seconds for the answer; after a 202 send the line again with its `id` to keep waiting. With server-sent
 /// events, each event's data is a frame of the WebSocket, and the stream ends with the answer.
-#[utoipa::path(post, path = "/me/sessions/{id}/messages", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/sessions/{id}/messages", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
     request_body(content = SaidLine),
     responses(
@@ -98,7 +99,7 @@ pub(crate) async fn say() {}
 /// Stop the answer that is being written
 ///
 /// What was shown of it stays as the character's line.
-#[utoipa::path(post, path = "/me/sessions/{id}/stop", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/sessions/{id}/stop", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
     responses((status = 204, description = "It is being stopped, if there is one."), IdErrors, SessionErrors))]
 pub(crate) async fn stop_answer() {}
@@ -107,7 +108,7 @@ pub(crate) async fn stop_answer() {}
 ///
 /// The help under your latest alarming lines is withdrawn, and the characters answer as usual again, here and in your
 /// other talks. The lines come again as `changed`. A later line can raise a new alarm.
-#[utoipa::path(post, path = "/me/sessions/{id}/false-alarm", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/sessions/{id}/false-alarm", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
     responses(
         (status = 204, description = "The alarm is dismissed, if there was one."),
@@ -119,7 +120,7 @@ pub(crate) async fn dismiss_session_alarm() {}
 /// What happens in a talk of yours, live
 ///
 /// Server-sent events; the data of each is a frame of the WebSocket.
-#[utoipa::path(get, path = "/me/sessions/{id}/events", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/sessions/{id}/events", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), AfterLine),
     responses(
         (status = 200, body = String, content_type = "text/event-stream", description = "The stream."),
@@ -130,7 +131,7 @@ pub(crate) async fn dismiss_session_alarm() {}
 pub(crate) async fn session_events() {}
 
 /// Edit a line, or choose one of its versions
-#[utoipa::path(patch, path = "/me/sessions/{id}/messages/{line}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(patch, path = "/me/sessions/{id}/messages/{line}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
     request_body(content = LineChange),
     responses(
@@ -145,7 +146,7 @@ pub(crate) async fn change_line() {}
 /// Delete a line
 ///
 /// Its text is deleted permanently, also from branches and the character's memory. Its position remains, so `order` has no gaps.
-#[utoipa::path(delete, path = "/me/sessions/{id}/messages/{line}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/sessions/{id}/messages/{line}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
         (status = 204, description = "It is gone."),
@@ -159,7 +160,7 @@ pub(crate) async fn delete_line() {}
 ///
 /// The character's line gets another version, and the earlier ones are kept. If you name a line of your own, its answer
 /// is regenerated, or written if it has none.
-#[utoipa::path(post, path = "/me/sessions/{id}/messages/{line}/regenerate", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/sessions/{id}/messages/{line}/regenerate", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
     request_body(content = AnswerOptions, description = "May be empty."),
     responses(
@@ -175,7 +176,7 @@ pub(crate) async fn delete_line() {}
 pub(crate) async fn regenerate_line() {}
 
 /// Have the character continue a line
-#[utoipa::path(post, path = "/me/sessions/{id}/messages/{line}/continue", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/sessions/{id}/messages/{line}/continue", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
     request_body(content = AnswerOptions, description = "May be empty."),
     responses(
@@ -193,7 +194,7 @@ pub(crate) async fn continue_line() {}
 /// Begin another talk from this line
 ///
 /// It has the lines up to this one, which is answered there if it is yours. This talk stays as it is.
-#[utoipa::path(post, path = "/me/sessions/{id}/messages/{line}/branch", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/sessions/{id}/messages/{line}/branch", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
         (status = 201, body = SessionShape, description = "The new talk."),
@@ -209,7 +210,7 @@ pub(crate) async fn branch_session() {}
 ///
 /// The lines that fitted what you had said, best first: at most 24, and none that is forgotten by now. It is kept for a
 /// talk's latest 100 answers. The list is empty for any other line, and for an answer to somebody else.
-#[utoipa::path(get, path = "/me/sessions/{id}/messages/{line}/recalled", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/sessions/{id}/messages/{line}/recalled", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the answer.")),
     responses((status = 200, body = EntryList), (status = 404, description = "`unknown_session`"), IdErrors))]
 pub(crate) async fn recalled_in_session() {}
@@ -217,7 +218,7 @@ pub(crate) async fn recalled_in_session() {}
 /// The prompt behind an answer in a chat
 ///
 /// It is built anew, for an answer to you. A part's text is included only if you may read all of it.
-#[utoipa::path(get, path = "/me/sessions/{id}/messages/{line}/prompt", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/sessions/{id}/messages/{line}/prompt", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the answer.")),
     responses(
         (status = 200, body = PromptShape),
@@ -231,7 +232,7 @@ pub(crate) async fn prompt_in_session() {}
 ///
 /// From now on the talk is the room with the same id, and the chat's connections are closed. Whoever takes the
 /// invitation knows nothing of what was said before.
-#[utoipa::path(post, path = "/me/sessions/{id}/invite", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/sessions/{id}/invite", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
     responses(
         (status = 200, body = RoomShape, description = "The room, with `invite` and `link`."),
@@ -247,7 +248,7 @@ pub(crate) async fn invite_to_session() {}
 ///
 /// From now on the talk is the room with the same id, and the chat's connections are closed. The newcomer knows nothing
 /// of what was said before.
-#[utoipa::path(post, path = "/me/sessions/{id}/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/sessions/{id}/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")), request_body(content = RoomNewcomer),
     responses(
         (status = 200, body = RoomShape),

@@ -1,6 +1,7 @@
 //! A person's personas: who they are in their talks.
 
 use crate::auth::Person;
+use crate::described::ToSchema;
 use crate::extract::{JsonBody, Path, parse_id};
 use crate::middleware::etag;
 use crate::openapi::errors::IdErrors;
@@ -11,12 +12,12 @@ use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
+use parlor_macros::operation;
 use parlor_model::card::{Media, Picture};
 use parlor_model::persona::Persona;
 use parlor_ports::talk::error::TalkError;
 use parlor_talks::PersonaWords;
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 const PICTURE_BYTES_MAX: usize = 2 << 20;
@@ -75,7 +76,7 @@ impl From<PersonaDraft> for PersonaWords {
 }
 
 /// Your personas
-#[utoipa::path(get, path = "/me/personas", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/personas", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = PersonaList)))]
 pub(crate) async fn my_personas(
     person: Person,
@@ -87,7 +88,7 @@ pub(crate) async fn my_personas(
 }
 
 /// Make a persona
-#[utoipa::path(post, path = "/me/personas", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/personas", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     request_body(content = PersonaDraft),
     responses(
         (status = 201, body = PersonaShape),
@@ -108,7 +109,7 @@ pub(crate) async fn add_persona(
 /// Change a persona of yours
 ///
 /// The change applies to every talk that has it.
-#[utoipa::path(patch, path = "/me/personas/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(patch, path = "/me/personas/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the persona.")),
     request_body(content = PersonaDraft),
     responses(
@@ -132,7 +133,7 @@ pub(crate) async fn change_persona(
 /// Delete a persona of yours
 ///
 /// In the talks that had it, you are yourself again.
-#[utoipa::path(delete, path = "/me/personas/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/personas/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the persona.")),
     responses((status = 204, description = "It is gone."), (status = 404, description = "`unknown_persona`"), IdErrors))]
 pub(crate) async fn delete_persona(
@@ -147,7 +148,7 @@ pub(crate) async fn delete_persona(
 }
 
 /// Picture of a persona of yours
-#[utoipa::path(get, path = "/me/personas/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/personas/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the persona.")),
     responses(
         (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp")),
@@ -173,7 +174,7 @@ pub(crate) async fn persona_picture(
 /// Give a persona of yours a picture
 ///
 /// The body is a PNG, JPEG or WebP file of 2 MiB at most, whatever its content type says.
-#[utoipa::path(put, path = "/me/personas/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(put, path = "/me/personas/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the persona.")),
     request_body(content = Vec<u8>, content_type = "application/octet-stream", description = "The picture's file."),
     responses(
@@ -202,7 +203,7 @@ pub(crate) async fn change_persona_picture(
 }
 
 /// Remove the picture of a persona of yours
-#[utoipa::path(delete, path = "/me/personas/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/personas/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the persona.")),
     responses((status = 204, description = "It has none now."), (status = 404, description = "`unknown_persona`"), IdErrors))]
 pub(crate) async fn delete_persona_picture(

@@ -4,6 +4,7 @@
 use crate::api::talk::shapes::SessionShape;
 use crate::api::{invalid_query, limit};
 use crate::auth::Person;
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::Query;
 use crate::json::TalkKind;
 use crate::problem::Problem;
@@ -11,12 +12,12 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
+use parlor_macros::operation;
 use parlor_model::SpeakerRole;
 use parlor_model::room::RoomLine;
 use parlor_model::text::searchable;
 use parlor_talks::StoredTalk;
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
 const QUERY_CHARS_MAX: usize = 200;
@@ -74,7 +75,7 @@ struct FoundTalkLine {
 /// Search your talks
 ///
 /// In your chats, and in what you heard in rooms in which you have a seat.
-#[utoipa::path(get, path = "/me/search", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(TalkSearchQuery),
+#[operation(get, path = "/me/search", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(TalkSearchQuery),
     responses((status = 200, body = TalkSearchResult)))]
 pub(crate) async fn search_own_talks(
     person: Person,

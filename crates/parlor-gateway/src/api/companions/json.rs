@@ -1,5 +1,6 @@
 //! Companions, and what they say among themselves, as the API shows them.
 
+use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::friendship::Friendship;
@@ -10,7 +11,6 @@ use parlor_ports::companions::{
     RecoveryRecord, RunawayRecord,
 };
 use serde::Serialize;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// How a companion feels.

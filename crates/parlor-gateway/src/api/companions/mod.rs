@@ -11,6 +11,7 @@ use crate::api::companions::json::{
 };
 use crate::api::conversations::idempotency_key;
 use crate::auth::{Admin, Person};
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::{JsonBody, Path, Query};
 use crate::json::List;
 use crate::middleware::etag;
@@ -23,13 +24,13 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::companions::CompanionRules;
+use parlor_macros::operation;
 use parlor_model::{AccountId, ConversationId, Dice, Household, Slug, World};
 use parlor_ports::companions::{
     Attempt, AttemptOutcome, NewCompanionRun, RunawayRecord, UNREAD_MAX,
 };
 use serde::Deserialize;
 use std::sync::Arc;
-use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
 /// How many days a mood trend covers.
@@ -113,7 +114,7 @@ fn note_visit(app: &AppState, world: &Slug, owner: AccountId) {
 /// Conversations of your companions
 ///
 /// With all their lines, newest first.
-#[utoipa::path(get, path = "/api/chatroom/conversations", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/api/chatroom/conversations", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(PageQuery),
     responses((status = 200, body = List<Talk>, description = "One page of the list."), CompanionErrors))]
 pub(crate) async fn chatroom_conversations(
@@ -136,7 +137,7 @@ pub(crate) async fn chatroom_conversations(
 }
 
 /// One conversation of your companions
-#[utoipa::path(get, path = "/api/chatroom/conversation/{id}", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/api/chatroom/conversation/{id}", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "The conversation's id.",
         example = "f0a1b2c3-0000-4000-8000-000000000009")),
     responses(
@@ -166,7 +167,7 @@ pub(crate) async fn chatroom_conversation(
 }
 
 /// Mark a conversation as read
-#[utoipa::path(post, path = "/api/chatroom/mark-read/{id}", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/api/chatroom/mark-read/{id}", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(
         ("id" = Uuid, Path, description = "The conversation's id.",
         example = "f0a1b2c3-0000-4000-8000-000000000009"),
@@ -198,7 +199,7 @@ pub(crate) async fn mark_read(
 /// Mark all conversations as read
 ///
 /// The latest hundred, which are those that count as unread.
-#[utoipa::path(post, path = "/api/chatroom/mark-read", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/api/chatroom/mark-read", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
     responses(
         (status = 200, body = Unread, description = "The number that arrived meanwhile."),
@@ -231,7 +232,7 @@ pub(crate) async fn mark_all_read(
 /// How many conversations you have not read
 ///
 /// Counted up to a hundred.
-#[utoipa::path(get, path = "/api/chatroom/unread", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/api/chatroom/unread", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
     responses((status = 200, body = Unread, description = "The number of unread conversations."), CompanionErrors))]
 pub(crate) async fn unread(
@@ -248,7 +249,7 @@ pub(crate) async fn unread(
 /// Companions that ran away
 ///
 /// With the odds and the price of winning each of them back.
-#[utoipa::path(get, path = "/api/chatroom/runaways", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/api/chatroom/runaways", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
     responses(
         (status = 200, body = List<Runaway>, description = "All of them, the latest first."),
@@ -273,7 +274,7 @@ pub(crate) async fn runaways(
 ///
 /// Costs coins whether it succeeds or not; a failure makes it harder. With an `Idempotency-Key` a
 /// repeated request makes no second attempt and gets the same answer.
-#[utoipa::path(post, path = "/api/chatroom/recover/{creatureId}", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/api/chatroom/recover/{creatureId}", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(
         ("creatureId" = Uuid, Path, description = "The companion's id.",
         example = "f0a1b2c3-0000-4000-8000-000000000009"),
@@ -361,7 +362,7 @@ fn attempt(
 /// How your companions feel
 ///
 /// Now, and after each conversation of the last seven days; and which of them are friends.
-#[utoipa::path(get, path = "/api/chatroom/moods", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/api/chatroom/moods", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
     responses((status = 200, body = Moods, description = "All of them."), CompanionErrors))]
 pub(crate) async fn moods(
@@ -399,7 +400,7 @@ pub(super) async fn moods_of(
 ///
 /// It takes no part in conversations for some hours, and its mood recovers. One that is still meditating stays as it
 /// is.
-#[utoipa::path(post, path = "/api/chatroom/meditate/{creatureId}", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/api/chatroom/meditate/{creatureId}", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(
         ("creatureId" = Uuid, Path, description = "The companion's id.",
         example = "f0a1b2c3-0000-4000-8000-000000000009"),
@@ -436,7 +437,7 @@ pub(crate) async fn meditate(
 /// Your notifications
 ///
 /// Runaways, who is back, and what was found; newest first. They are of all worlds, whichever is named.
-#[utoipa::path(get, path = "/api/notifications", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/api/notifications", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(PageQuery),
     responses((status = 200, body = List<Notification>, description = "One page of the list.")))]
 pub(crate) async fn notifications(
@@ -470,7 +471,7 @@ pub(crate) struct Generate {
 ///
 /// Begins a run, which the jobs role carries out. If a run for as many people is still in progress, no new one begins,
 /// and that one is returned. For administrators.
-#[utoipa::path(post, path = "/api/chatroom/generate", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/api/chatroom/generate", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     request_body(content = Generate, description = "May be empty."),
     responses(
         (status = 202, body = Generated, description = "The run."),

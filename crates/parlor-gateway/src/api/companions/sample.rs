@@ -2,14 +2,15 @@
 
 use crate::api::companions::CompanionWorld;
 use crate::api::companions::json::Talk;
+use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::openapi::errors::CompanionErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use serde::Deserialize;
-use utoipa::IntoParams;
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -23,7 +24,7 @@ pub(crate) struct SampleQuery {
 /// A made-up conversation
 ///
 /// It follows the world's rules and templates, but belongs to nobody and is not stored.
-#[utoipa::path(get, path = "/api/chatroom/sample", tag = "chatroom",
+#[operation(get, path = "/api/chatroom/sample", tag = "chatroom",
     params(SampleQuery),
     responses(
         (status = 200, body = Talk),

@@ -4,6 +4,7 @@ use crate::api::companions::json::Moods;
 use crate::api::companions::{CompanionWorld, WorldQuery, moods_of};
 use crate::api::trimmed;
 use crate::auth::Person;
+use crate::described::ToSchema;
 use crate::extract::{JsonBody, Query};
 use crate::json::List;
 use crate::openapi::errors::CompanionErrors;
@@ -13,6 +14,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_engine::companions::newcomers;
+use parlor_macros::operation;
 use parlor_model::account::is_person_name;
 use parlor_model::companion::TALKERS_MIN;
 use parlor_model::name::NAME_CHARS_MAX;
@@ -20,7 +22,6 @@ use parlor_model::{AccountId, Character, Dice};
 use parlor_ports::companions::NewCompanionRun;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// A character who could become a companion.
@@ -51,7 +52,7 @@ impl Candidate {
 }
 
 /// Who could be your first companion
-#[utoipa::path(get, path = "/api/chatroom/companions", tag = "chatroom",
+#[operation(get, path = "/api/chatroom/companions", tag = "chatroom",
     params(WorldQuery),
     responses((status = 200, body = List<Candidate>, description = "The cast of the world's file."), CompanionErrors))]
 pub(crate) async fn candidates(
@@ -78,7 +79,7 @@ pub(crate) struct FirstCompanion {
 ///
 /// It comes with some coins and other companions, some of whom have lived through a lot. Only for people with fewer
 /// than two companions at home.
-#[utoipa::path(post, path = "/api/chatroom/companions", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/api/chatroom/companions", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
     request_body(content = FirstCompanion),
     responses(
@@ -179,7 +180,7 @@ pub(crate) struct Team {
 /// Choose your team
 ///
 /// Its members get on better with each other.
-#[utoipa::path(put, path = "/api/chatroom/team", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
+#[operation(put, path = "/api/chatroom/team", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
     request_body(content = Team),
     responses(

@@ -1,10 +1,10 @@
 //! Posted facts as JSON.
 
 use crate::access::Viewer;
+use crate::described::ToSchema;
 use parlor_model::World;
 use parlor_model::plot::{CastCircle, CircleMember, PlaythroughFact, PostedFact};
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// Something that happens.

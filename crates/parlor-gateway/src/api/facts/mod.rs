@@ -7,6 +7,7 @@ pub(crate) mod players;
 use self::json::{FactList, FactShape, NewFact};
 use super::conversations::{derived_key, idempotency_key};
 use crate::access::Viewer;
+use crate::described::IntoParams;
 use crate::extract::{JsonBody, Path, Query};
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
@@ -14,13 +15,13 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
+use parlor_macros::operation;
 use parlor_model::plot::{FactPoster, PlaythroughChange, PlaythroughFact, PostedFact};
 use parlor_model::room::RoomLine;
 use parlor_model::{ConversationId, FactId, MessageId, World};
 use parlor_talks::{StoredTalk, Talks};
 use serde::Deserialize;
 use std::sync::Arc;
-use utoipa::IntoParams;
 use uuid::Uuid;
 
 const FACTS_PER_PAGE: u32 = 200;
@@ -30,7 +31,7 @@ const FACTS_PER_PAGE: u32 = 200;
 /// Its witnesses know it as soon as this has answered. With `talk` it happens in that chat or room alone, where it
 /// shows as narration. With `player` it happens in that playthrough alone. With an `Idempotency-Key` it happens once,
 /// however often it is sent. A game's backend sends the key from `parlor key create --people`.
-#[utoipa::path(post, path = "/api/worlds/{world}/facts", tag = "worlds",
+#[operation(post, path = "/api/worlds/{world}/facts", tag = "worlds",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         ("Idempotency-Key" = Option<String>, Header, pattern = "^[!-~]{1,200}$",
@@ -127,7 +128,7 @@ pub(crate) struct FactsQuery {
 /// The facts that were posted
 ///
 /// Secrets are listed only for a backend or an administrator.
-#[utoipa::path(get, path = "/api/worlds/{world}/facts", tag = "worlds",
+#[operation(get, path = "/api/worlds/{world}/facts", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends"), FactsQuery),
     responses((status = 200, body = FactList, description = "One page."), WorldErrors))]
 pub(crate) async fn posted_facts(
@@ -164,7 +165,7 @@ pub(crate) struct WithdrawalQuery {
 ///
 /// Nobody knows it any more. Lines in which it was told stay as they are. A fact that a backend or an
 /// administrator has posted can be withdrawn only by one of these, and an operator's not by a visitor.
-#[utoipa::path(delete, path = "/api/worlds/{world}/facts/{id}", tag = "worlds",
+#[operation(delete, path = "/api/worlds/{world}/facts/{id}", tag = "worlds",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         ("id" = Uuid, Path, description = "Id of the fact."),

@@ -9,6 +9,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
+use parlor_macros::operation;
 use parlor_model::plot::PlaythroughChange;
 use parlor_model::story_date::{DateChange, StoryDate};
 use parlor_model::{AccountId, World};
@@ -53,7 +54,7 @@ async fn player_in_path(
 ///
 /// They know it from now on, as if a character had told them, so it can meet a `tell_if`. Giving it again changes
 /// nothing. Needs a backend's key or an administrator.
-#[utoipa::path(post, path = "/api/worlds/{world}/players/{player}/facts", tag = "worlds", security(("bearer" = [])),
+#[operation(post, path = "/api/worlds/{world}/players/{player}/facts", tag = "worlds", security(("bearer" = [])),
     params(
         ("world" = String, Path, description = "Slug of the world."),
         ("player" = String, Path, description = "Your backend's id of the player, or the id of their account."),
@@ -86,7 +87,7 @@ pub(crate) async fn give_fact(
 /// The events and given facts of a playthrough
 ///
 /// Needs a backend's key or an administrator.
-#[utoipa::path(get, path = "/api/worlds/{world}/players/{player}/facts", tag = "worlds", security(("bearer" = [])),
+#[operation(get, path = "/api/worlds/{world}/players/{player}/facts", tag = "worlds", security(("bearer" = [])),
     params(
         ("world" = String, Path, description = "Slug of the world."),
         ("player" = String, Path, description = "Your backend's id of the player, or the id of their account."),
@@ -112,7 +113,7 @@ pub(crate) async fn player_facts(
 /// Withdraw an event or a given fact from a playthrough
 ///
 /// The player still knows it if a character has told them too. Needs a backend's key or an administrator.
-#[utoipa::path(delete, path = "/api/worlds/{world}/players/{player}/facts/{id}", tag = "worlds", security(("bearer" = [])),
+#[operation(delete, path = "/api/worlds/{world}/players/{player}/facts/{id}", tag = "worlds", security(("bearer" = [])),
     params(
         ("world" = String, Path, description = "Slug of the world."),
         ("player" = String, Path, description = "Your backend's id of the player, or the id of their account."),
@@ -140,7 +141,7 @@ pub(crate) async fn withdraw_player_fact(
 ///
 /// Characters are told this date, and what happens from now on is remembered under it. Needs a backend's key or an
 /// administrator.
-#[utoipa::path(put, path = "/api/worlds/{world}/players/{player}/date", tag = "worlds", security(("bearer" = [])),
+#[operation(put, path = "/api/worlds/{world}/players/{player}/date", tag = "worlds", security(("bearer" = [])),
     params(
         ("world" = String, Path, description = "Slug of the world."),
         ("player" = String, Path, description = "Your backend's id of the player, or the id of their account."),

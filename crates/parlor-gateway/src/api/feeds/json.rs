@@ -1,10 +1,10 @@
 //! Posts, as feeds and timelines show them.
 
+use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
 use parlor_model::feed::PostKind;
 use parlor_ports::bots::{self, ListedPost, ListedTrend};
 use serde::Serialize;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// A public post.

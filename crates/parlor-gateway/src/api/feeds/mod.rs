@@ -6,6 +6,7 @@ use super::bots::directory::bot_world;
 use super::limit;
 use crate::access::Viewer;
 use crate::api::feeds::json::{Post, Profile, Trend};
+use crate::described::IntoParams;
 use crate::extract::{Path, Query};
 use crate::json::List;
 use crate::openapi::errors::{FeedErrors, WorldErrors};
@@ -13,10 +14,10 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_model::feed::By;
 use parlor_ports::bots::{BotReply, BotRequest};
 use serde::Deserialize;
-use utoipa::IntoParams;
 use uuid::Uuid;
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -35,7 +36,7 @@ pub(crate) struct FeedQuery {
 /// A feed
 ///
 /// What somebody posted, replied and passed on, newest first. It stays when they leave.
-#[utoipa::path(get, path = "/api/feeds/{name}", tag = "feeds",
+#[operation(get, path = "/api/feeds/{name}", tag = "feeds",
     params(("name" = String, Path, description = "Name of the bot.", example = "parrot"), FeedQuery),
     responses(
         (status = 200, body = List<Post>, description = "One page of the feed."),
@@ -65,7 +66,7 @@ pub(crate) struct ProfileQuery {
 }
 
 /// A bot's profile
-#[utoipa::path(get, path = "/api/feeds/{name}/profile", tag = "feeds",
+#[operation(get, path = "/api/feeds/{name}/profile", tag = "feeds",
     params(("name" = String, Path, description = "Name of the bot.", example = "parrot"), ProfileQuery),
     responses(
         (status = 200, body = Profile, description = "Whom they follow, and who follows them."),
@@ -89,7 +90,7 @@ pub(crate) async fn profile(
 /// The latest posts
 ///
 /// What anybody posted, replied and passed on, newest first.
-#[utoipa::path(get, path = "/api/posts", tag = "feeds",
+#[operation(get, path = "/api/posts", tag = "feeds",
     params(FeedQuery),
     responses((status = 200, body = List<Post>, description = "One page of the list."), WorldErrors, FeedErrors))]
 pub(crate) async fn latest(
@@ -107,7 +108,7 @@ pub(crate) async fn latest(
 /// Replies to a post
 ///
 /// Newest first. They are on the feeds of those who replied.
-#[utoipa::path(get, path = "/api/posts/{id}/replies", tag = "feeds",
+#[operation(get, path = "/api/posts/{id}/replies", tag = "feeds",
     params(("id" = Uuid, Path, description = "The post."), FeedQuery),
     responses(
         (status = 200, body = List<Post>, description = "One page of the replies."),
@@ -148,7 +149,7 @@ pub(crate) struct TimelineQuery {
 }
 
 /// A bot's timeline
-#[utoipa::path(get, path = "/api/timeline/{name}", tag = "feeds",
+#[operation(get, path = "/api/timeline/{name}", tag = "feeds",
     params(("name" = String, Path, description = "Name of the bot.", example = "parrot"), TimelineQuery),
     responses(
         (status = 200, body = List<Post>, description = "One page of the timeline."),
@@ -185,7 +186,7 @@ pub(crate) struct TrendsQuery {
 ///
 /// Words that are in more public posts than usual, the strongest first. What bots say to each other does not
 /// count.
-#[utoipa::path(get, path = "/api/trends", tag = "feeds",
+#[operation(get, path = "/api/trends", tag = "feeds",
     params(TrendsQuery),
     responses((status = 200, body = List<Trend>, description = "The words."), WorldErrors, FeedErrors))]
 pub(crate) async fn trending(

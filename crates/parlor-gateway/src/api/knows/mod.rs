@@ -5,6 +5,7 @@ mod search;
 
 use super::search::words_of;
 use crate::access::Viewer;
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::{Path, Query};
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
@@ -14,12 +15,12 @@ use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::knowledge::{TalkKind, WitnessedLine, witnesses};
+use parlor_macros::operation;
 use parlor_model::{Name, Slug, World};
 use parlor_ports::store::Store;
 use parlor_ports::witnesses::PrivateSearch;
 use search::LineSearch;
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
 /// Who knows something.
@@ -181,7 +182,7 @@ pub(crate) struct KnowsQuery {
 ///
 /// Gossip is followed by its cause, in whatever words it was told. What people said in sessions and rooms is only
 /// searched for a signed-in administrator, and that is logged. Only an administrator finds secrets.
-#[utoipa::path(get, path = "/api/worlds/{world}/knows", tag = "messages",
+#[operation(get, path = "/api/worlds/{world}/knows", tag = "messages",
     params(("world" = String, Path, description = "Slug of the world."), KnowsQuery),
     responses((status = 200, body = Knowledge), WorldErrors))]
 pub(crate) async fn who_knows(

@@ -3,6 +3,7 @@
 use crate::access::Viewer;
 use crate::api::limit;
 use crate::api::operations::json::{DeadLetter, DeadLettersTaken};
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::{JsonBody, Query};
 use crate::json::List;
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
@@ -10,9 +11,9 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_model::Slug;
 use serde::Deserialize;
-use utoipa::{IntoParams, ToSchema};
 
 /// Maximum number of dead letter ids in one request.
 const IDS_MAX: usize = 1_000;
@@ -31,7 +32,7 @@ pub(crate) struct DeadLettersQuery {
 ///
 /// Messages that could not be handled, of the worlds that the caller may enter; the oldest of each
 /// world first. They stay where they are.
-#[utoipa::path(get, path = "/api/dead-letters", tag = "operation",
+#[operation(get, path = "/api/dead-letters", tag = "operation",
     params(DeadLettersQuery),
     responses((status = 200, body = List<DeadLetter>, description = "The first of them."), WorldErrors))]
 pub(crate) async fn dead_letters(
@@ -90,7 +91,7 @@ impl DeadLetterChoice {
 ///
 /// Sends them to the inboxes that they came from and takes them out, at least once. Foreign ones that
 /// can't be sent again stay.
-#[utoipa::path(post, path = "/api/dead-letters/replay", tag = "operation",
+#[operation(post, path = "/api/dead-letters/replay", tag = "operation",
     request_body = DeadLetterChoice,
     responses(
         (status = 200, body = DeadLettersTaken, description = "How many were sent again."),
@@ -110,7 +111,7 @@ pub(crate) async fn replay(
 /// Drop dead letters
 ///
 /// Deletes them permanently.
-#[utoipa::path(post, path = "/api/dead-letters/drop", tag = "operation",
+#[operation(post, path = "/api/dead-letters/drop", tag = "operation",
     request_body = DeadLetterChoice,
     responses(
         (status = 200, body = DeadLettersTaken, description = "How many were thrown away."),

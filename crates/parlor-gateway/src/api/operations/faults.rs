@@ -1,5 +1,6 @@
 //! Fault injection, on a server that was started with faults enabled.
 
+use crate::described::ToSchema;
 use crate::extract::{JsonBody, Path};
 use crate::openapi::errors::OperatorErrors;
 use crate::operator::Operator;
@@ -8,11 +9,11 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
+use parlor_macros::operation;
 use parlor_model::injected_fault::{FaultKind, FaultTable};
 use parlor_model::world::Pace;
 use parlor_ports::faults::{FaultPeriod, FaultSwitches};
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// The faults of a server.
 #[derive(Debug, Serialize, ToSchema)]
@@ -60,7 +61,7 @@ pub(crate) struct FaultRequest {
 /// Faults
 ///
 /// The faults that can be switched on, and those that are on.
-#[utoipa::path(get, path = "/api/faults", tag = "operation",
+#[operation(get, path = "/api/faults", tag = "operation",
     responses((status = 200, body = Faults, description = "As it is now.")))]
 pub(crate) async fn list_faults(State(app): State<AppState>) -> Json<Faults> {
     faults(&app)
@@ -69,7 +70,7 @@ pub(crate) async fn list_faults(State(app): State<AppState>) -> Json<Faults> {
 /// Switch a fault on
 ///
 /// Replaces any fault of the same kind. It hits all worlds of this server, and ends by itself.
-#[utoipa::path(put, path = "/api/faults/{kind}", tag = "operation",
+#[operation(put, path = "/api/faults/{kind}", tag = "operation",
     params(("kind" = String, Path, description = "The kind, as in `GET /api/faults`.", example = "delay")),
     request_body = FaultRequest,
     responses(
@@ -111,7 +112,7 @@ pub(crate) async fn begin_fault(
 /// End a fault
 ///
 /// Also cancels it if it is scheduled.
-#[utoipa::path(delete, path = "/api/faults/{kind}", tag = "operation",
+#[operation(delete, path = "/api/faults/{kind}", tag = "operation",
     params(("kind" = String, Path, description = "The kind, as in `GET /api/faults`.", example = "delay")),
     responses(
         (status = 200, body = Faults, description = "It is off."),
@@ -132,7 +133,7 @@ pub(crate) async fn end_fault(
 /// End all faults
 ///
 /// Also cancels those that are scheduled.
-#[utoipa::path(delete, path = "/api/faults", tag = "operation",
+#[operation(delete, path = "/api/faults", tag = "operation",
     responses(
         (status = 200, body = Faults, description = "All are off."),
         (status = 409, description = "`faults_off`"),

@@ -1,10 +1,12 @@
 //! Health, readiness and metrics, shared by the gateway and each role's listener.
 
 use crate::api::operations::metrics::answer;
+use crate::described::ToSchema;
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
+use parlor_macros::operation;
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
 use parlor_ports::store::StoreAdmin;
@@ -12,7 +14,6 @@ use prometheus_client::registry::Registry;
 use serde::Serialize;
 use std::sync::Arc;
 use std::time::Duration;
-use utoipa::ToSchema;
 
 /// The timeout for pinging a dependency.
 const PING_MAX: Duration = Duration::from_secs(2);
@@ -27,7 +28,7 @@ pub(crate) struct Vitals {
 }
 
 /// Is the process alive?
-#[utoipa::path(get, path = "/health", tag = "operation",
+#[operation(get, path = "/health", tag = "operation",
     responses((status = 200, body = Health, description = "It is.")))]
 pub(crate) async fn health(State(vitals): State<Vitals>) -> Json<Health> {
     Json(Health {
@@ -40,7 +41,7 @@ pub(crate) async fn health(State(vitals): State<Vitals>) -> Json<Health> {
 /// Are its dependencies available?
 ///
 /// Pings the bus and the store, and gives the reason for each that does not answer.
-#[utoipa::path(get, path = "/ready", tag = "operation", responses(
+#[operation(get, path = "/ready", tag = "operation", responses(
     (status = 200, body = Readiness, description = "Everything answers."),
     (status = 503, body = Readiness, description = "Something does not answer; `why` says what."),
 ))]
@@ -82,7 +83,7 @@ async fn dependency(
 }
 
 /// Figures for Prometheus.
-#[utoipa::path(get, path = "/metrics", tag = "operation",
+#[operation(get, path = "/metrics", tag = "operation",
     responses((status = 200, body = String, content_type = "text/plain",
         description = "Prometheus text format; OpenMetrics, with exemplars, where `Accept` asks for it.")))]
 pub(crate) async fn metrics(State(vitals): State<Vitals>, headers: HeaderMap) -> Response {

@@ -4,6 +4,7 @@
 use crate::access::Viewer;
 use crate::api::operations::json::Inbox;
 use crate::api::{cursor, limit};
+use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::inboxes::InboxAddress;
 use crate::json::List;
@@ -12,6 +13,7 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_model::world::InboxKind;
 use parlor_model::{ConversationKind, ConversationStatus, Slug};
 use parlor_ports::page::{Cursor, Page};
@@ -19,7 +21,6 @@ use parlor_ports::presence::InboxTraffic;
 use parlor_ports::store::ConversationFilter;
 use serde::Deserialize;
 use std::collections::{BTreeSet, HashMap};
-use utoipa::IntoParams;
 
 /// Maximum number of conversations whose inboxes are listed, newest first.
 const CONVERSATIONS_MAX: u32 = 1_000;
@@ -73,7 +74,7 @@ pub(crate) struct InboxesQuery {
 /// Inboxes of the bus
 ///
 /// Those of the worlds that the caller may enter, in the order of the world files.
-#[utoipa::path(get, path = "/api/bus/inboxes", tag = "operation",
+#[operation(get, path = "/api/bus/inboxes", tag = "operation",
     params(InboxesQuery),
     responses((status = 200, body = List<Inbox>, description = "One page of the list."), WorldErrors))]
 pub(crate) async fn inboxes(

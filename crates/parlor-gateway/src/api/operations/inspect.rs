@@ -2,19 +2,20 @@
 
 use crate::access::Viewer;
 use crate::api::operations::json::{BusDelivery, BusEnvelope, Hop, InspectedMessage};
+use crate::described::IntoParams;
 use crate::extract::{Id, Query};
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_model::{
     Character, Conversation, ConversationId, Envelope, Message, MessageId, MessageKind, World,
 };
 use parlor_ports::inspect::{InspectionResult, NEWEST_SEARCHED};
 use serde::Deserialize;
 use std::sync::Arc;
-use utoipa::IntoParams;
 use uuid::Uuid;
 
 /// Maximum number of parents followed to reach the root conversation.
@@ -30,7 +31,7 @@ pub(crate) struct InspectQuery {
 /// Inspect a message
 ///
 /// With the envelopes that were sent, exactly as on the bus, and how long each stage took.
-#[utoipa::path(get, path = "/api/messages/{id}", tag = "messages",
+#[operation(get, path = "/api/messages/{id}", tag = "messages",
     params(("id" = Uuid, Path, description = "Id of the message."), InspectQuery),
     responses(
         (status = 200, body = InspectedMessage, description = "All that is known."),

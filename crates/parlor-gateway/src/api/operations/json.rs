@@ -1,5 +1,6 @@
 //! JSON types for operators: roles, inboxes, dead letters, statistics, and inspected messages.
 
+use crate::described::ToSchema;
 use crate::json::{Message, same_variants};
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::envelope::{TYPE_ARRIVAL, TYPE_OPENING, TYPE_OVERHEARD, TYPE_SAID};
@@ -9,7 +10,6 @@ use parlor_ports::bus;
 use parlor_ports::inspect::InspectionResult;
 use parlor_ports::presence::{self, DesiredState, RoleRecord};
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// The state of a role: it reported a moment ago (`up`), is silent (`late`), has been silent for long (`gone`), or was

@@ -1,5 +1,6 @@
 //! The server's language model, which the operator may change while it runs. No response contains a key.
 
+use crate::described::ToSchema;
 use crate::extract::JsonBody;
 use crate::openapi::errors::{ConnectErrors, OperatorErrors};
 use crate::operator::Operator;
@@ -7,10 +8,10 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_ports::model_connector::{ConnectError, ConnectObstacle, ProviderAccess};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use utoipa::ToSchema;
 
 /// Which language model speaks, and whether another can be connected.
 #[derive(Debug, Serialize, ToSchema)]
@@ -130,7 +131,7 @@ pub(crate) struct TestResult {
 /// The language model
 ///
 /// Asks no provider.
-#[utoipa::path(get, path = "/api/model", tag = "operation",
+#[operation(get, path = "/api/model", tag = "operation",
     responses((status = 200, body = ModelState, description = "As it is now."), OperatorErrors))]
 pub(crate) async fn model_state(_: Operator, State(app): State<AppState>) -> Json<ModelState> {
     state(&app)
@@ -140,7 +141,7 @@ pub(crate) async fn model_state(_: Operator, State(app): State<AppState>) -> Jso
 ///
 /// Tests it first. If it answers, characters answer people with it from their next line on, and after a restart. The
 /// worlds' own life is scripted until it is switched on.
-#[utoipa::path(put, path = "/api/model", tag = "operation",
+#[operation(put, path = "/api/model", tag = "operation",
     request_body = ConnectRequest,
     responses(
         (status = 200, body = ModelState, description = "It is connected."),
@@ -161,7 +162,7 @@ pub(crate) async fn connect_model(
 /// Disconnect the model
 ///
 /// Forgets the model that was connected, and its key.
-#[utoipa::path(delete, path = "/api/model", tag = "operation",
+#[operation(delete, path = "/api/model", tag = "operation",
     responses(
         (status = 200, body = ModelState, description = "None is connected."),
         (status = 409, description = "`not_saved`"),
@@ -178,7 +179,7 @@ pub(crate) async fn disconnect_model(
 /// Find local models
 ///
 /// Looks for Ollama, LM Studio and llama.cpp at the addresses in the setting `llm_local`.
-#[utoipa::path(post, path = "/api/model/discover", tag = "operation",
+#[operation(post, path = "/api/model/discover", tag = "operation",
     responses(
         (status = 200, body = FoundProviders, description = "Those that answered."),
         ConnectErrors, OperatorErrors,
@@ -201,7 +202,7 @@ pub(crate) async fn discover_models(
 /// List a provider's models
 ///
 /// Leaves out those that can't chat, and those that the provider withdraws within 30 days.
-#[utoipa::path(post, path = "/api/model/list", tag = "operation",
+#[operation(post, path = "/api/model/list", tag = "operation",
     request_body = ProviderRequest,
     responses(
         (status = 200, body = ProviderModels, description = "The provider's own list."),
@@ -226,7 +227,7 @@ pub(crate) async fn list_provider_models(
 /// Test a model
 ///
 /// Asks it for one word, which costs a few tokens. Changes nothing.
-#[utoipa::path(post, path = "/api/model/test", tag = "operation",
+#[operation(post, path = "/api/model/test", tag = "operation",
     request_body = ConnectRequest,
     responses(
         (status = 200, body = TestResult, description = "It answered."),

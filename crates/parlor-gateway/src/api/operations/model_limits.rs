@@ -1,6 +1,7 @@
 //! The size and cost of the language model's answers, which the operator may limit while the server runs.
 
 use super::model::ConnectRequest;
+use crate::described::ToSchema;
 use crate::extract::JsonBody;
 use crate::openapi::errors::{ConnectErrors, OperatorErrors};
 use crate::operator::Operator;
@@ -8,10 +9,10 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_ports::model_connector::ModelLimits;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use utoipa::ToSchema;
 
 /// The server's limits for language models. Null, or leaving one out, selects its default. A world's own context size,
 /// reply length and temperature take precedence.
@@ -80,7 +81,7 @@ pub(crate) struct AnswerEstimate {
 }
 
 /// The model's limits
-#[utoipa::path(get, path = "/api/model/limits", tag = "operation",
+#[operation(get, path = "/api/model/limits", tag = "operation",
     responses((status = 200, body = LimitState, description = "As they are now."), OperatorErrors))]
 pub(crate) async fn model_limits(_: Operator, State(app): State<AppState>) -> Json<LimitState> {
     state(&app)
@@ -89,7 +90,7 @@ pub(crate) async fn model_limits(_: Operator, State(app): State<AppState>) -> Js
 /// Change the model's limits
 ///
 /// Replaces all that the settings don't fix. They apply from the next call on, after a restart, and to any other model.
-#[utoipa::path(put, path = "/api/model/limits", tag = "operation",
+#[operation(put, path = "/api/model/limits", tag = "operation",
     request_body = LimitValues,
     responses(
         (status = 200, body = LimitState, description = "They are in force."),
@@ -116,7 +117,7 @@ pub(crate) async fn change_model_limits(
 /// Estimate an answer
 ///
 /// Asks the provider for the model's context size, price and parameters, which costs nothing.
-#[utoipa::path(post, path = "/api/model/estimate", tag = "operation",
+#[operation(post, path = "/api/model/estimate", tag = "operation",
     request_body = EstimateRequest,
     responses(
         (status = 200, body = AnswerEstimate, description = "Under the limits in force."),

@@ -1,5 +1,6 @@
 //! Whether characters use the language model among themselves.
 
+use crate::described::ToSchema;
 use crate::extract::{JsonBody, Path};
 use crate::openapi::errors::{ConnectErrors, OperatorErrors};
 use crate::operator::Operator;
@@ -7,8 +8,8 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::extract::State;
 use axum::http::StatusCode;
+use parlor_macros::operation;
 use serde::Deserialize;
-use utoipa::ToSchema;
 
 /// The position of the switch.
 #[derive(Deserialize, ToSchema)]
@@ -23,7 +24,7 @@ pub(crate) struct OwnLifeRequest {
 ///
 /// Lets characters use the model among themselves, or keeps that scripted. It holds until the model is changed or the
 /// world is closed.
-#[utoipa::path(put, path = "/api/worlds/{world}/own-life", tag = "operation",
+#[operation(put, path = "/api/worlds/{world}/own-life", tag = "operation",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     request_body = OwnLifeRequest,
     responses(

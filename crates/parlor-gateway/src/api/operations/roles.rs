@@ -3,6 +3,7 @@
 use crate::access::Viewer;
 use crate::api::limit;
 use crate::api::operations::json::Role;
+use crate::described::IntoParams;
 use crate::extract::{Id, Query};
 use crate::json::List;
 use crate::limits::ROLES_MAX;
@@ -13,9 +14,9 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
+use parlor_macros::operation;
 use parlor_ports::presence::{DesiredState, RoleRecord};
 use serde::Deserialize;
-use utoipa::IntoParams;
 use uuid::Uuid;
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -30,7 +31,7 @@ pub(crate) struct RolesQuery {
 ///
 /// Each reports every second. One that is silent for 4 s is `late`, for 12 s `gone`, and forgotten after five minutes.
 /// Those that began first come first. Only operators see their hosts and process ids.
-#[utoipa::path(get, path = "/api/roles", tag = "operation",
+#[operation(get, path = "/api/roles", tag = "operation",
     params(RolesQuery),
     responses((status = 200, body = List<Role>)))]
 pub(crate) async fn roles(
@@ -54,7 +55,7 @@ pub(crate) async fn roles(
 ///
 /// Its supervisor (`parlor up --split`) ends the process within a few seconds, once it has finished its current work;
 /// messages to it wait in its inbox. Stopping a stopped one changes nothing.
-#[utoipa::path(post, path = "/api/roles/{id}/stop", tag = "operation",
+#[operation(post, path = "/api/roles/{id}/stop", tag = "operation",
     operation_id = "stop_role",
     params(("id" = Uuid, Path, description = "Id of the role.")),
     responses(
@@ -81,7 +82,7 @@ pub(crate) async fn stop(
 /// Start a role
 ///
 /// Starts one that was stopped. Starting a running one changes nothing.
-#[utoipa::path(post, path = "/api/roles/{id}/start", tag = "operation",
+#[operation(post, path = "/api/roles/{id}/start", tag = "operation",
     operation_id = "start_role",
     params(("id" = Uuid, Path, description = "Id of the role.")),
     responses(

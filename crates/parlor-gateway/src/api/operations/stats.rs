@@ -1,6 +1,7 @@
 //! Server load statistics, computed from cheap queries at most once a second.
 
 use crate::access::Viewer;
+use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::json::Stats;
 use crate::openapi::errors::WorldErrors;
@@ -8,11 +9,11 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_model::Slug;
 use parlor_ports::archive::HistoryKind;
 use parlor_ports::inspect::COUNTED_MAX;
 use serde::Deserialize;
-use utoipa::IntoParams;
 
 /// Cache keys for all open worlds and for all worlds. No world can have these names.
 const OPEN: &str = "";
@@ -28,7 +29,7 @@ pub(crate) struct StatsQuery {
 /// How busy the server is
 ///
 /// Of the worlds that the caller may enter. At most a second old.
-#[utoipa::path(get, path = "/api/stats", tag = "operation",
+#[operation(get, path = "/api/stats", tag = "operation",
     params(StatsQuery),
     responses((status = 200, body = Stats), WorldErrors))]
 pub(crate) async fn stats(

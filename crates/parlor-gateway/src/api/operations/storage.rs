@@ -1,14 +1,15 @@
 //! The store's size and growth.
 
+use crate::described::ToSchema;
 use crate::openapi::errors::OperatorErrors;
 use crate::operator::Operator;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_ports::store_size::StoreGrowth;
 use serde::Serialize;
-use utoipa::ToSchema;
 
 /// How much room the store takes and has.
 #[derive(Serialize, ToSchema)]
@@ -30,7 +31,7 @@ pub(crate) struct StorageReport {
 /// How large the store is
 ///
 /// With its growth, and how long its room will last.
-#[utoipa::path(get, path = "/api/storage", tag = "operation",
+#[operation(get, path = "/api/storage", tag = "operation",
     responses((status = 200, body = StorageReport, description = "As it is now."), OperatorErrors))]
 pub(crate) async fn storage(
     _: Operator,

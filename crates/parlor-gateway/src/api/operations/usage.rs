@@ -3,6 +3,7 @@
 use crate::access::Viewer;
 use crate::api::one_to;
 use crate::auth::{Admin, Person};
+use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::openapi::errors::{AdminErrors, WorldErrors};
 use crate::person_usage::{self, PersonUsageReport};
@@ -11,9 +12,9 @@ use crate::state::AppState;
 use crate::usage::{self, UsageFilter, UsageReport};
 use axum::Json;
 use axum::extract::State;
+use parlor_macros::operation;
 use parlor_ports::usage::{DAYS_MAX, DailyLimits};
 use serde::Deserialize;
-use utoipa::IntoParams;
 use uuid::Uuid;
 
 const DAYS_DEFAULT: u32 = 7;
@@ -32,7 +33,7 @@ pub(crate) struct UsageQuery {
 ///
 /// Calls, tokens, latency, failures and fallbacks by day, world and model, and what is left of the worlds' budgets
 /// today. Days are in UTC. Operators and administrators see every world, others those that they may enter.
-#[utoipa::path(get, path = "/api/usage", tag = "operation",
+#[operation(get, path = "/api/usage", tag = "operation",
     params(UsageQuery),
     responses((status = 200, body = UsageReport, description = "The last days, newest first."), WorldErrors))]
 pub(crate) async fn model_usage(
@@ -99,7 +100,7 @@ pub(crate) struct DaysQuery {
 }
 
 /// Your language model usage
-#[utoipa::path(get, path = "/me/usage", tag = "people", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/usage", tag = "people", security(("bearer" = []), ("cookie" = [])),
     params(DaysQuery),
     responses((status = 200, body = PersonUsageReport, description = "The last days, newest first.")))]
 pub(crate) async fn my_usage(
@@ -113,7 +114,7 @@ pub(crate) async fn my_usage(
 /// Language model usage by person
 ///
 /// For administrators.
-#[utoipa::path(get, path = "/api/usage/people", tag = "operation", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/api/usage/people", tag = "operation", security(("bearer" = []), ("cookie" = [])),
     params(DaysQuery),
     responses((status = 200, body = PersonUsageReport, description = "The last days, newest first."), AdminErrors))]
 pub(crate) async fn usage_of_people(

@@ -1,5 +1,6 @@
 //! Playthroughs and saves as JSON.
 
+use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
 use parlor_model::plot::Playthrough;
 use parlor_model::{Slug, World};
@@ -7,7 +8,6 @@ use parlor_ports::playthroughs::{ListedSave, LoadedSave};
 use parlor_talks::{StoredTalk, TalkForm};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// One player's state in one world.

@@ -10,6 +10,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
+use parlor_macros::operation;
 use parlor_model::World;
 use parlor_ports::playthroughs::{NewSave, WorldPlayer};
 use parlor_ports::retention::UsedThing;
@@ -35,7 +36,7 @@ fn player_in(
 /// Your playthrough of a world
 ///
 /// Its date, its talks and its saves. `/me/cases/{world}` has what you have found out.
-#[utoipa::path(get, path = "/me/playthroughs/{world}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/playthroughs/{world}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("world" = String, Path, description = "Slug of the world.")),
     responses(
         (status = 200, body = PlaythroughShape, description = "Your playthrough."),
@@ -63,7 +64,7 @@ pub(crate) async fn read_playthrough(
 /// Start over
 ///
 /// Deletes your talks in this world, what its characters remember of you, and what the game has added. Your saves stay.
-#[utoipa::path(delete, path = "/me/playthroughs/{world}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/playthroughs/{world}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("world" = String, Path, description = "Slug of the world.")),
     responses(
         (status = 204, description = "You are new to the world."),
@@ -83,7 +84,7 @@ pub(crate) async fn start_over(
 /// Save your playthrough
 ///
 /// A save with the same name is replaced.
-#[utoipa::path(put, path = "/me/playthroughs/{world}/saves/{name}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(put, path = "/me/playthroughs/{world}/saves/{name}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(
         ("world" = String, Path, description = "Slug of the world."),
         ("name" = String, Path, description = "A name of your choice, of up to 80 characters.", example = "before-the-gate"),
@@ -113,7 +114,7 @@ pub(crate) async fn save_playthrough(
 /// Load a save
 ///
 /// Your playthrough is replaced by the save, which stays as it is. The talks get new ids.
-#[utoipa::path(post, path = "/me/playthroughs/{world}/saves/{name}/load", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/playthroughs/{world}/saves/{name}/load", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(
         ("world" = String, Path, description = "Slug of the world."),
         ("name" = String, Path, description = "Name of the save.", example = "before-the-gate"),
@@ -134,7 +135,7 @@ pub(crate) async fn load_save(
 }
 
 /// Delete a save
-#[utoipa::path(delete, path = "/me/playthroughs/{world}/saves/{name}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/playthroughs/{world}/saves/{name}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(
         ("world" = String, Path, description = "Slug of the world."),
         ("name" = String, Path, description = "Name of the save.", example = "before-the-gate"),

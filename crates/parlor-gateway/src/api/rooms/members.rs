@@ -2,6 +2,7 @@
 
 use crate::api::talk::shapes::RoomShape;
 use crate::auth::Person;
+use crate::described::ToSchema;
 use crate::extract::{Id, JsonBody, Path, parse_id};
 use crate::openapi::errors::{IdErrors, RoomErrors};
 use crate::problem::{Problem, excerpt};
@@ -9,11 +10,11 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
+use parlor_macros::operation;
 use parlor_model::ConversationId;
 use parlor_ports::rooms::RoomCommand;
 use parlor_ports::talk::error::TalkError;
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// An invitation to a room.
 #[derive(Debug, Deserialize, ToSchema)]
@@ -36,7 +37,7 @@ pub(crate) struct InvitationPreview {
 /// See who an invitation is from
 ///
 /// It needs no sign-in, and takes no seat. Other people in the room are not named.
-#[utoipa::path(post, path = "/api/invitations/preview", tag = "rooms",
+#[operation(post, path = "/api/invitations/preview", tag = "rooms",
     request_body(content = RoomInvitation),
     responses(
         (status = 200, body = InvitationPreview),
@@ -60,7 +61,7 @@ pub(crate) async fn preview_room_invitation(
 /// Take the seat that an invitation gives
 ///
 /// You know nothing of what was said before. Asking again changes nothing.
-#[utoipa::path(post, path = "/me/rooms/join", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/rooms/join", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     request_body(content = RoomInvitation),
     responses(
         (status = 200, body = RoomShape),
@@ -82,7 +83,7 @@ pub(crate) async fn accept_room_invitation(
 /// Revoke the invitation
 ///
 /// Whoever has a seat keeps it.
-#[utoipa::path(delete, path = "/me/rooms/{id}/invite", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/rooms/{id}/invite", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses(
         (status = 204, description = "It no longer gives a seat."),
@@ -109,7 +110,7 @@ pub(crate) struct RoomPresence {
 }
 
 /// Send a character away or call them back; leave the table or return
-#[utoipa::path(patch, path = "/me/rooms/{id}/members/{seat}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(patch, path = "/me/rooms/{id}/members/{seat}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("seat" = u32, Path, description = "Seat of the member.")), request_body(content = RoomPresence),
     responses(
         (status = 200, body = RoomShape),
@@ -132,7 +133,7 @@ pub(crate) async fn set_member_present(
 /// Remove a member, or give up your seat
 ///
 /// A person who is removed is disconnected at once, and the invitation ends for everybody.
-#[utoipa::path(delete, path = "/me/rooms/{id}/members/{seat}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/rooms/{id}/members/{seat}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("seat" = u32, Path, description = "Seat of the member.")),
     responses(
         (status = 204, description = "They have no seat any more."),

@@ -19,6 +19,7 @@ use crate::ws::line::{RoomLineList, RoomLineShape, with_help};
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
+use parlor_macros::operation;
 use parlor_model::ConversationId;
 use parlor_ports::talk::error::TalkError;
 use parlor_talks::RoomCast;
@@ -27,7 +28,7 @@ use parlor_talks::RoomCast;
 ///
 /// You talk in it with `POST /me/rooms/{id}/messages`, or over the WebSocket `/ws/rooms/{id}`, which `/asyncapi.json`
 /// describes.
-#[utoipa::path(post, path = "/me/rooms", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/rooms", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     request_body(content = RoomRequest),
     responses(
         (status = 201, body = RoomShape, description = "The room, with `invite` and `link`."),
@@ -63,7 +64,7 @@ pub(crate) async fn make_room(
 }
 
 /// Your rooms
-#[utoipa::path(get, path = "/me/rooms", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/rooms", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = RoomList, description = "All in which you have a seat.")))]
 pub(crate) async fn list_rooms(
     person: Person,
@@ -82,7 +83,7 @@ pub(crate) async fn list_rooms(
 }
 
 /// A room of yours
-#[utoipa::path(get, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses(
         (status = 200, body = RoomShape),
@@ -99,7 +100,7 @@ pub(crate) async fn read_room(
 }
 
 /// What became of your lines where you joined in
-#[utoipa::path(get, path = "/me/rooms/{id}/gossip", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/rooms/{id}/gossip", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), RoomLinesQuery),
     responses(
         (status = 200, body = RoomLineList, description = "What characters told others of your lines."),

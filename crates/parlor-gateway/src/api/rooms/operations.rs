@@ -11,11 +11,12 @@ use crate::api::talk::requests::{
 use crate::api::talk::shapes::RoomShape;
 use crate::openapi::errors::{IdErrors, RoomErrors};
 use crate::ws::line::{RoomLineList, RoomLineShape};
+use parlor_macros::operation;
 
 /// Rename a room that you made, or change its greeting or its note
 ///
 /// Every person in a room may also choose their own `persona` here.
-#[utoipa::path(patch, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(patch, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     request_body(content = TalkWish),
     responses(
@@ -31,7 +32,7 @@ pub(crate) async fn change_room() {}
 /// Delete a room that you made
 ///
 /// Permanently deletes it, with everything that anybody said in it.
-#[utoipa::path(delete, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses(
         (status = 204, description = "It is gone."),
@@ -42,7 +43,7 @@ pub(crate) async fn change_room() {}
 pub(crate) async fn delete_room() {}
 
 /// What you said and heard in a room
-#[utoipa::path(get, path = "/me/rooms/{id}/messages", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/rooms/{id}/messages", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), RoomLinesQuery),
     responses(
         (status = 200, body = RoomLineList, description = "Nothing that was said while you were away, or whispered to others."),
@@ -56,7 +57,7 @@ pub(crate) async fn room_lines() {}
 /// Waits 25 seconds until the characters have said all that follows from it; after a 202 send the line again with its
 /// `id` to keep waiting. With server-sent events, each event's data is a frame of the WebSocket, and the stream ends
 /// with the last answer.
-#[utoipa::path(post, path = "/me/rooms/{id}/messages", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/rooms/{id}/messages", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     request_body(content = SaidRoomLine),
     responses(
@@ -74,7 +75,7 @@ pub(crate) async fn say_in_room() {}
 /// What happens in a room of yours, live
 ///
 /// Server-sent events; the data of each is a frame of the WebSocket. You are at the table while you read them.
-#[utoipa::path(get, path = "/me/rooms/{id}/events", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/rooms/{id}/events", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), AfterRoomLine),
     responses(
         (status = 200, body = String, content_type = "text/event-stream", description = "The stream."),
@@ -88,7 +89,7 @@ pub(crate) async fn room_events() {}
 ///
 /// Your own, or a character's that was said because of you or in a room that you made. Everybody who heard it is
 /// notified.
-#[utoipa::path(patch, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(patch, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     request_body(content = LineChange),
     responses(
@@ -104,7 +105,7 @@ pub(crate) async fn change_room_line() {}
 ///
 /// Its text is deleted permanently, with its copies in branches and the gossip that passed it on. Its position remains.
 /// You can delete your own lines even after you have lost your seat.
-#[utoipa::path(delete, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
         (status = 204, description = "It is gone."),
@@ -117,7 +118,7 @@ pub(crate) async fn delete_room_line() {}
 /// Regenerate an answer in a room
 ///
 /// As in a chat. It comes as `changed` to those who heard it.
-#[utoipa::path(post, path = "/me/rooms/{id}/messages/{line}/regenerate", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/rooms/{id}/messages/{line}/regenerate", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     request_body(content = Option<AnswerOptions>, description = "May be empty. `stream` has no effect.",
         example = json!({"instruction": "Shorter."})),
@@ -133,7 +134,7 @@ pub(crate) async fn regenerate_room_line() {}
 /// Have a character continue a line in a room
 ///
 /// As in a chat. It is written while somebody who heard it is connected, and comes to them as `changed`.
-#[utoipa::path(post, path = "/me/rooms/{id}/messages/{line}/continue", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/rooms/{id}/messages/{line}/continue", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
         (status = 202, description = "The character is asked."),
@@ -148,7 +149,7 @@ pub(crate) async fn continue_room_line() {}
 ///
 /// With the same characters and what you heard up to the line, which is answered there if it is yours. Nobody else
 /// has a seat in it.
-#[utoipa::path(post, path = "/me/rooms/{id}/messages/{line}/branch", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/rooms/{id}/messages/{line}/branch", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
         (status = 201, body = RoomShape, description = "The new room."),
@@ -163,7 +164,7 @@ pub(crate) async fn branch_room() {}
 /// Stop the characters of a room
 ///
 /// They say no more until somebody speaks.
-#[utoipa::path(post, path = "/me/rooms/{id}/stop", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/rooms/{id}/stop", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses((status = 204, description = "They have stopped."), IdErrors, RoomErrors))]
 pub(crate) async fn stop_room() {}
@@ -172,7 +173,7 @@ pub(crate) async fn stop_room() {}
 ///
 /// The help under your latest alarming lines is withdrawn, and the characters answer as usual again, here and in your
 /// other talks. The lines come again as `changed`. A later line can raise a new alarm.
-#[utoipa::path(post, path = "/me/rooms/{id}/false-alarm", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/rooms/{id}/false-alarm", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses((status = 204, description = "The alarm is dismissed, if there was one."), IdErrors, RoomErrors))]
 pub(crate) async fn dismiss_room_alarm() {}
@@ -181,7 +182,7 @@ pub(crate) async fn dismiss_room_alarm() {}
 ///
 /// The lines that fitted what you had said, best first: at most 24, and none that is forgotten by now. It is kept for a
 /// talk's latest 100 answers. The list is empty for any other line, and for an answer to somebody else.
-#[utoipa::path(get, path = "/me/rooms/{id}/messages/{line}/recalled", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/rooms/{id}/messages/{line}/recalled", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the answer.")),
     responses((status = 200, body = EntryList), (status = 404, description = "`unknown_room`"), IdErrors))]
 pub(crate) async fn recalled_in_room() {}
@@ -189,7 +190,7 @@ pub(crate) async fn recalled_in_room() {}
 /// The prompt behind an answer in a room
 ///
 /// It is built anew, for an answer to you. A part's text is included only if you may read all of it.
-#[utoipa::path(get, path = "/me/rooms/{id}/messages/{line}/prompt", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/rooms/{id}/messages/{line}/prompt", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the answer.")),
     responses(
         (status = 200, body = PromptShape),
@@ -202,7 +203,7 @@ pub(crate) async fn prompt_in_room() {}
 /// Make a new invitation
 ///
 /// The previous one stops working. Those who were removed may take the new one.
-#[utoipa::path(post, path = "/me/rooms/{id}/invite", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/rooms/{id}/invite", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses(
         (status = 200, body = RoomShape, description = "The room, with `invite` and `link`."),
@@ -215,7 +216,7 @@ pub(crate) async fn renew_room_invitation() {}
 /// Bring a character
 ///
 /// They know nothing of what was said without them.
-#[utoipa::path(post, path = "/me/rooms/{id}/characters", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/rooms/{id}/characters", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")), request_body(content = RoomNewcomer),
     responses(
         (status = 200, body = RoomShape),

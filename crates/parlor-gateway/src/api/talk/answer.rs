@@ -2,6 +2,7 @@
 
 use super::request::{RequestConnection, RequestEvent};
 use super::stream;
+use crate::described::ToSchema;
 use crate::problem::Problem;
 use crate::ws::frame::state_in_words;
 use crate::ws::line::{LineShape, RoomLineShape, ShownLine};
@@ -13,7 +14,6 @@ use parlor_model::shown_help::ShownHelp;
 use parlor_talks::{AwaitedAnswer, SeatRequest, TalkForm};
 use serde::Serialize;
 use std::time::Duration;
-use utoipa::ToSchema;
 
 /// Shorter than the request deadline and than proxies' idle timeouts.
 const WAIT_MAX: Duration = Duration::from_secs(25);

@@ -1,5 +1,6 @@
 //! The title and the options of a talk as JSON: what its owner may choose, and what its members see of that.
 
+use crate::described::ToSchema;
 use crate::extract::parse_id;
 use crate::problem::Problem;
 use crate::ws::line::ExportedLine;
@@ -11,7 +12,6 @@ use parlor_model::{Session, World};
 use parlor_ports::talk::error::TalkResult;
 use parlor_talks::Talks;
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// Takes the choices out of a request with which `$owner` begins a talk.

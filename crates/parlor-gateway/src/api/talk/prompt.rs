@@ -3,13 +3,13 @@
 use super::door::LinePath;
 use crate::access::Viewer;
 use crate::auth::Person;
+use crate::described::ToSchema;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_ports::talk::prompt_view::{PromptView, ViewedPart};
 use serde::Serialize;
-use utoipa::ToSchema;
 
 /// The prompt behind an answer. It is built anew, because prompts are not stored.
 #[derive(Debug, Serialize, ToSchema)]

@@ -1,6 +1,7 @@
 //! The bodies and queries of the shared handlers.
 
 use crate::api::limit;
+use crate::described::{IntoParams, ToSchema};
 use crate::problem::Problem;
 use crate::ws::client_frame::checked;
 use parlor_model::LineEdit;
@@ -8,7 +9,6 @@ use parlor_ports::rooms::LastLine;
 use parlor_talks::LinePage;
 use serde::Deserialize;
 use serde_json::Value;
-use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
 /// What somebody says in a room.

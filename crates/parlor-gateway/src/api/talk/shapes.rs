@@ -1,6 +1,7 @@
 //! Chats and rooms as JSON, as their members see them.
 
 use super::options::TalkOptionsShape;
+use crate::described::ToSchema;
 use crate::ws::line::RoomLineShape;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{Room, RoomMember};
@@ -9,7 +10,6 @@ use parlor_model::text::without_invisible;
 use parlor_model::{ConversationStatus, Session, SpeakerRole};
 use parlor_ports::worlds::Worlds;
 use serde::Serialize;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// A talk with a character.

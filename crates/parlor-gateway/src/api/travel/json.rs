@@ -1,9 +1,9 @@
 //! JSON types for travel.
 
+use crate::described::ToSchema;
 use crate::json::Move;
 use parlor_model as model;
 use serde::Serialize;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// The journey of a character, or a part of it.

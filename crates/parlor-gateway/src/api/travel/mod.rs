@@ -5,6 +5,7 @@ pub(crate) mod json;
 use super::{cursor, invalid_query, limit};
 use crate::access::Viewer;
 use crate::api::travel::json::{Journey, PlaceState, RunBegun, States};
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::{JsonBody, Path, Query};
 use crate::json::{List, Move};
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
@@ -13,6 +14,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
+use parlor_macros::operation;
 use parlor_model::{Character, MoveState, Slug, World};
 use parlor_ports::archive::HistoryKind;
 use parlor_ports::director::MoveWish;
@@ -21,7 +23,6 @@ use parlor_ports::travel::{PastRequest, RunFilter, Whereabouts};
 use serde::Deserialize;
 use std::collections::HashMap;
 use std::sync::Arc;
-use utoipa::{IntoParams, ToSchema};
 
 /// Maximum number of characters named per place in a response.
 const NAMED_MAX: u32 = 1_000;
@@ -39,7 +40,7 @@ pub(crate) struct TravelWorldQuery {
 ///
 /// Every character of the cast is in exactly one place. A character who is on the way counts as being at the
 /// destination, and is also named in `travelling`. At most 1,000 are named per place; `count` includes all.
-#[utoipa::path(get, path = "/states", tag = "journeys",
+#[operation(get, path = "/states", tag = "journeys",
     params(TravelWorldQuery),
     responses((status = 200, body = States), WorldErrors))]
 pub(crate) async fn states(
@@ -54,7 +55,7 @@ pub(crate) async fn states(
 /// The places of a world
 ///
 /// In the order of the world file, with who is there.
-#[utoipa::path(get, path = "/api/worlds/{world}/places", tag = "journeys",
+#[operation(get, path = "/api/worlds/{world}/places", tag = "journeys",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses((status = 200, body = List<PlaceState>, description = "All of them."), WorldErrors))]
 pub(crate) async fn places(
@@ -94,7 +95,7 @@ fn runs(text: Option<&str>) -> Result<RunFilter, Problem> {
 ///
 /// Every move in this run, oldest first, without gap: each begins where the one before ended. The scene
 /// is what happened where they set out. `runs=all` gives earlier runs, too; each begins at home.
-#[utoipa::path(get, path = "/api/characters/{character}/journey", tag = "journeys",
+#[operation(get, path = "/api/characters/{character}/journey", tag = "journeys",
     params(
         ("character" = String, Path, description = "Slug or name of the character.", example = "ross"),
         JourneyQuery,
@@ -158,7 +159,7 @@ pub(crate) struct MovesQuery {
 /// Recent moves
 ///
 /// Moves of this run that have a scene, newest first, drawn from the latest few of each of the first 200 characters.
-#[utoipa::path(get, path = "/api/worlds/{world}/moves", tag = "journeys",
+#[operation(get, path = "/api/worlds/{world}/moves", tag = "journeys",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends"), MovesQuery),
     responses((status = 200, body = List<Move>, description = "There is no next page."), WorldErrors))]
 pub(crate) async fn latest_moves(
@@ -188,7 +189,7 @@ pub(crate) async fn latest_moves(
 ///
 /// They arrive, and stay: no group goes on with them. Such moves are counted apart (`parlor_moves_total{by="hand"}`),
 /// so that the share of automatic moves can be measured.
-#[utoipa::path(post, path = "/api/worlds/{world}/moves", tag = "journeys",
+#[operation(post, path = "/api/worlds/{world}/moves", tag = "journeys",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     request_body = MoveRequest,
     responses(
@@ -225,7 +226,7 @@ pub(crate) async fn send(
 ///
 /// Everybody is at home again, and groups set out. Calling it again starts over: moves of the previous run that are
 /// still in transit never arrive. The aliases of the world's `[trigger]` do the same with `GET`.
-#[utoipa::path(post, path = "/api/worlds/{world}/runs", tag = "journeys",
+#[operation(post, path = "/api/worlds/{world}/runs", tag = "journeys",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses(
         (status = 202, body = RunBegun, description = "It has begun."),
@@ -246,7 +247,7 @@ pub(crate) async fn begin(
 /// Send everybody home
 ///
 /// A new run in which nobody sets out. What was on its way no longer arrives. For operators.
-#[utoipa::path(delete, path = "/reset", tag = "journeys",
+#[operation(delete, path = "/reset", tag = "journeys",
     params(TravelWorldQuery),
     responses(
         (status = 200, body = States, description = "Everybody is at home."),

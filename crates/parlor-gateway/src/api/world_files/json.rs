@@ -1,5 +1,6 @@
 //! The JSON of the editor for worlds.
 
+use crate::described::ToSchema;
 use crate::extract::parse_object;
 use crate::problem::{Problem, excerpt};
 use base64::Engine;
@@ -12,7 +13,6 @@ use parlor_ports::world_editor::{
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use utoipa::ToSchema;
 
 /// The worlds whose files can be edited.
 #[derive(Debug, Default, Serialize, ToSchema)]

@@ -5,6 +5,7 @@ pub(crate) mod drafting;
 mod json;
 
 use crate::bodies::BodyLimit;
+use crate::described::IntoParams;
 use crate::extract::{Path, Query, is_json, json_of_body, media_type, read_json};
 use crate::json::List;
 use crate::openapi::errors::OperatorErrors;
@@ -21,6 +22,7 @@ use json::{
     WorldDraftProblem, WorldDraftRequest, WorldFileList, WorldFileText, WorldFileUpdate,
     WorldTrialLine, WorldTrialRequest, unusable,
 };
+use parlor_macros::operation;
 use parlor_model::Slug;
 use parlor_model::text::shorten;
 use parlor_ports::world_editor::{
@@ -30,7 +32,6 @@ use parlor_ports::world_editor::{
 use serde::Deserialize;
 use serde_json::Value;
 use std::sync::Arc;
-use utoipa::IntoParams;
 
 /// The largest body with a world file's text. Escaping makes a text longer, and changes come with it.
 const DRAFT_BYTES_MAX: usize = 2 * WORLD_TEXT_BYTES_MAX;
@@ -52,7 +53,7 @@ const TRIAL_LINES_MAX: usize = 40;
 /// The worlds whose files can be edited
 ///
 /// For operators. Bundled worlds have no file: make a copy of one instead.
-#[utoipa::path(get, path = "/api/world-files", tag = "worlds",
+#[operation(get, path = "/api/world-files", tag = "worlds",
     responses((status = 200, body = WorldFileList, description = "All of them."), OperatorErrors))]
 pub(crate) async fn list_world_files(
     _: Operator,
@@ -71,7 +72,7 @@ pub(crate) async fn list_world_files(
 /// Make a world
 ///
 /// It is written to the data directory and opened. The body may have 64 MiB. For operators.
-#[utoipa::path(post, path = "/api/world-files", tag = "worlds",
+#[operation(post, path = "/api/world-files", tag = "worlds",
     request_body = NewWorldRequest,
     responses(
         (status = 201, body = SavedWorldFile, description = "It was made."),
@@ -115,7 +116,7 @@ pub(crate) struct WorldUploadQuery {
 /// The body is a packed world or a world file, of at most 1 GiB. It is refused if it names an address, or a file that it
 /// doesn't bring. The answer `name_taken` has `name`, `present`, `same`, `waiting`, `consequences` and, if that world can't
 /// be replaced, `obstacle`. For operators.
-#[utoipa::path(post, path = "/api/world-uploads", tag = "worlds",
+#[operation(post, path = "/api/world-uploads", tag = "worlds",
     params(WorldUploadQuery),
     request_body(content = Vec<u8>, content_type = "application/octet-stream", description = "The file; its content type is ignored."),
     responses(
@@ -153,7 +154,7 @@ pub(crate) async fn upload_world(
 /// The JSON Schema of a world file
 ///
 /// It is what `parlor schema world` prints. For operators.
-#[utoipa::path(get, path = "/api/world-schema", tag = "worlds",
+#[operation(get, path = "/api/world-schema", tag = "worlds",
     responses(
         (status = 200, body = std::collections::HashMap<String, Value>, description = "The schema."),
         (status = 409, description = "`no_editor`"),
@@ -169,7 +170,7 @@ pub(crate) async fn world_schema(
 /// A world's file
 ///
 /// For operators.
-#[utoipa::path(get, path = "/api/world-files/{world}", tag = "worlds",
+#[operation(get, path = "/api/world-files/{world}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
     responses(
         (status = 200, body = SavedWorldFile),
@@ -190,7 +191,7 @@ pub(crate) async fn read_world_file(
 ///
 /// A running world has the new text when this returns, and the old text is kept. The text may have 2 MiB. New and changed
 /// characters and facts get a `slug` or `uid` in the saved text. Check it first to learn who would lose what. For operators.
-#[utoipa::path(put, path = "/api/world-files/{world}", tag = "worlds",
+#[operation(put, path = "/api/world-files/{world}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
     request_body = WorldFileUpdate,
     responses(
@@ -219,7 +220,7 @@ pub(crate) async fn save_world_file(
 ///
 /// It is closed, and its files are moved aside in the data directory. What was said in it stays in the store. For
 /// operators.
-#[utoipa::path(delete, path = "/api/world-files/{world}", tag = "worlds",
+#[operation(delete, path = "/api/world-files/{world}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
     responses(
         (status = 204, description = "It is removed."),
@@ -239,7 +240,7 @@ pub(crate) async fn remove_world(
 /// An earlier version of a world's file
 ///
 /// To bring it back, save its text. For operators.
-#[utoipa::path(get, path = "/api/world-files/{world}/versions/{number}", tag = "worlds",
+#[operation(get, path = "/api/world-files/{world}/versions/{number}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "teahouse"),
         ("number" = u32, Path, description = "The version's number.", example = "1")),
     responses(
@@ -260,7 +261,7 @@ pub(crate) async fn earlier_world_file(
 /// Change and check a draft of a world's file
 ///
 /// Nothing is stored. The draft may name the world's own files, and whatever an earlier version named. For operators.
-#[utoipa::path(post, path = "/api/world-files/{world}/check", tag = "worlds",
+#[operation(post, path = "/api/world-files/{world}/check", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
     request_body = WorldDraftRequest,
     responses(
@@ -290,7 +291,7 @@ pub(crate) async fn check_world_draft(
 ///
 /// Plays a conversation of at most 12 lines, or one answer to a person. Nothing is stored, and the running world is not
 /// touched. For operators.
-#[utoipa::path(post, path = "/api/world-files/{world}/try", tag = "worlds",
+#[operation(post, path = "/api/world-files/{world}/try", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
     request_body = WorldTrialRequest,
     responses(
@@ -341,7 +342,7 @@ pub(crate) struct WorldAttachmentQuery {
 ///
 /// A card or a lorebook (32 MiB at most) is used once the world file names it. A picture (1 MiB) replaces the character's
 /// at once. A world's added files may take 64 MiB together. For operators.
-#[utoipa::path(post, path = "/api/world-files/{world}/files", tag = "worlds",
+#[operation(post, path = "/api/world-files/{world}/files", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "teahouse"), WorldAttachmentQuery),
     request_body(content = Vec<u8>, content_type = "application/octet-stream", description = "The file; its content type is ignored."),
     responses(
@@ -384,7 +385,7 @@ pub(crate) async fn attach_to_world(
 /// It is what `parlor world export` writes: the saved file with its dialects, cards and pictures, and the catalogue
 /// without people's own characters. Bundled worlds can be downloaded too. If an upload would refuse the file, the header
 /// `Parlor-Upload-Obstacle` says why. For operators.
-#[utoipa::path(get, path = "/api/world-files/{world}/archive", tag = "worlds",
+#[operation(get, path = "/api/world-files/{world}/archive", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
     responses(
         (status = 200, body = Vec<u8>, content_type = "application/zip", description = "The packed world."),

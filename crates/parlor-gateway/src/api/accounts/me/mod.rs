@@ -6,6 +6,7 @@ pub(crate) mod sign_ins;
 use crate::api::accounts::json::Account;
 use crate::api::chat::characters;
 use crate::auth::{Person, signed_out};
+use crate::described::ToSchema;
 use crate::extract::JsonBody;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -14,13 +15,13 @@ use axum::extract::State;
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use export::PersonExport;
+use parlor_macros::operation;
 use parlor_model::account::{self, NAME_RULE, is_person_name};
 use parlor_model::check_in::is_zone;
 use serde::Deserialize;
-use utoipa::ToSchema;
 
 /// Your account
-#[utoipa::path(get, path = "/me", tag = "people",
+#[operation(get, path = "/me", tag = "people",
     security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = Account)))]
 pub(crate) async fn me(
@@ -50,7 +51,7 @@ pub(crate) struct AccountChange {
 /// Change what you are called or your time zone, or refuse gossip
 ///
 /// Characters use the new name from your next connection on. `gossip` holds at once, also in rooms that are open.
-#[utoipa::path(patch, path = "/me", tag = "people", operation_id = "change_account",
+#[operation(patch, path = "/me", tag = "people", operation_id = "change_account",
     security(("bearer" = []), ("cookie" = [])), request_body(content = AccountChange),
     responses(
         (status = 200, body = Account),
@@ -90,7 +91,7 @@ pub(crate) async fn change(
 }
 
 /// Export everything that is stored about you
-#[utoipa::path(get, path = "/me/export", tag = "people", operation_id = "export",
+#[operation(get, path = "/me/export", tag = "people", operation_id = "export",
     security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = PersonExport, description = "It holds no secrets: no password, no token.")))]
 pub(crate) async fn export_account(
@@ -112,7 +113,7 @@ pub(crate) async fn export_account(
 /// Delete your account
 ///
 /// Permanently deletes it with all its data, and ends all your tokens and connections.
-#[utoipa::path(delete, path = "/me", tag = "people",
+#[operation(delete, path = "/me", tag = "people",
     security(("bearer" = []), ("cookie" = [])),
     responses((status = 204, description = "It is gone.")))]
 pub(crate) async fn delete(

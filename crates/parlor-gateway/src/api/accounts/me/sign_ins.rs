@@ -2,6 +2,7 @@
 
 use crate::api::accounts::json::{Grant, SignIn};
 use crate::auth::{Person, SignInWatch};
+use crate::described::ToSchema;
 use crate::extract::Id;
 use crate::limits::ChatLimits;
 use crate::openapi::errors::IdErrors;
@@ -15,6 +16,7 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use axum::routing::get;
 use axum::{Json, Router};
+use parlor_macros::operation;
 use parlor_ports::accounts::GrantFilter;
 use serde::Serialize;
 use std::sync::Arc;
@@ -22,7 +24,6 @@ use std::time::Instant;
 use tokio::sync::Semaphore;
 use tokio::time::{MissedTickBehavior, interval, timeout};
 use tokio_util::sync::CancellationToken;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// Maximum number of pages that are notified of a sign-out. Any others have to poll.
@@ -47,7 +48,7 @@ pub(crate) struct SignInList {
 }
 
 /// Where you are signed in
-#[utoipa::path(get, path = "/me/sign-ins", tag = "people", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/sign-ins", tag = "people", security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = SignInList)))]
 pub(crate) async fn sign_ins(
     person: Person,
@@ -66,7 +67,7 @@ pub(crate) async fn sign_ins(
 }
 
 /// Sign out everywhere else
-#[utoipa::path(delete, path = "/me/sign-ins", tag = "people", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/sign-ins", tag = "people", security(("bearer" = []), ("cookie" = [])),
     responses((status = 204, description = "Only the sign-in of this request is left.")))]
 pub(crate) async fn end_others(
     person: Person,
@@ -77,7 +78,7 @@ pub(crate) async fn end_others(
 }
 
 /// End one sign-in
-#[utoipa::path(delete, path = "/me/sign-ins/{id}", tag = "people", security(("bearer" = []), ("cookie" = [])),
+#[operation(delete, path = "/me/sign-ins/{id}", tag = "people", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the sign-in.")),
     responses(
         (status = 204, description = "It has ended, with every token and connection that came from it."),

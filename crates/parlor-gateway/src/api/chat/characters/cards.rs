@@ -5,6 +5,7 @@ use super::{owned, unknown, world_of};
 use crate::api::catalogue::parse_card;
 use crate::auth::Person;
 use crate::bodies::BodyLimit;
+use crate::described::ToSchema;
 use crate::extract::Path;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -16,12 +17,12 @@ use axum::response::{IntoResponse, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use parlor_import::card::{self, CardFile};
+use parlor_macros::operation;
 use parlor_model::card::{Card, CardError, Members, Picture};
 use parlor_model::world::Llm;
 use parlor_model::{Slug, World};
 use serde::Serialize;
 use std::sync::Arc;
-use utoipa::ToSchema;
 
 /// An archive may be larger than other cards, because most of it is not unpacked.
 const UPLOAD_LIMIT: BodyLimit = BodyLimit {
@@ -57,7 +58,7 @@ pub(crate) struct CardContents {
 /// Read a character card
 ///
 /// The body is a PNG, JSON, CHARX or YAML file of 64 MiB at most. Nothing is stored.
-#[utoipa::path(post, path = "/api/characters/read-card", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/api/characters/read-card", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     request_body(content = Vec<u8>, content_type = "application/octet-stream",
         description = "The card; its content type is ignored."),
     responses(
@@ -145,7 +146,7 @@ pub(crate) struct LorebookContents {
 /// Read a lorebook
 ///
 /// The body is a lorebook of SillyTavern, Chub, Risu, Agnai or NovelAI, or a card that has one. Nothing is stored.
-#[utoipa::path(post, path = "/api/characters/read-lorebook", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/api/characters/read-lorebook", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     request_body(content = Vec<u8>, content_type = "application/octet-stream",
         description = "The lorebook; its content type is ignored."),
     responses(
@@ -177,7 +178,7 @@ pub(crate) async fn read_lorebook(person: Person, request: Request) -> Result<Re
 /// The texts of a character of yours
 ///
 /// To edit them, send them back as the `text` of `PATCH /api/characters/id/{id}`.
-#[utoipa::path(get, path = "/api/characters/id/{id}/text", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/api/characters/id/{id}/text", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
         (status = 200, body = CardTextShape),
@@ -205,7 +206,7 @@ async fn stored_card(app: &AppState, world: &World, slug: &Slug) -> Result<(Card
 /// Download a character of yours as a card
 ///
 /// A PNG if their picture is one, a CHARX if they have another picture, and otherwise JSON.
-#[utoipa::path(get, path = "/api/characters/id/{id}/card", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/api/characters/id/{id}/card", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
         (status = 200, content((Vec<u8> = "application/octet-stream")), description = "The card's file."),

@@ -1,6 +1,7 @@
 //! Validates a person's draft of their own character and turns it into a card.
 
 use super::text::CardTextShape;
+use crate::described::ToSchema;
 use crate::problem::Problem;
 use crate::state::AppState;
 use parlor_model::World;
@@ -10,7 +11,6 @@ use parlor_ports::dialect::PersonaOverflow;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::sync::Arc;
-use utoipa::ToSchema;
 
 const NAME_CHARS_MAX: usize = 60;
 const PROMPT_CHARS_MAX: usize = 20_000;

@@ -1,8 +1,8 @@
 //! A card's own text as JSON, for editors.
 
+use crate::described::ToSchema;
 use parlor_model::card::{CardText, LoreEntryText};
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// The texts of a card as its author wrote them, with macros such as `{{user}}`.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]

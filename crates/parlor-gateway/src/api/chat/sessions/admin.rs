@@ -16,6 +16,7 @@ use crate::ws::line::LineList;
 use axum::Json;
 use axum::extract::State;
 use axum::response::Response;
+use parlor_macros::operation;
 use parlor_model::ConversationId;
 use parlor_model::account::Username;
 use parlor_talks::{TalkForm, TalkRef};
@@ -23,7 +24,7 @@ use parlor_talks::{TalkForm, TalkRef};
 /// Somebody's talks with characters
 ///
 /// For administrators. The server's log says who looked.
-#[utoipa::path(get, path = "/api/accounts/{username}/sessions", tag = "operation",
+#[operation(get, path = "/api/accounts/{username}/sessions", tag = "operation",
     security(("bearer" = []), ("cookie" = [])),
     params(("username" = String, Path, description = "The name that they sign in with.", example = "marla"), ListQuery),
     responses(
@@ -54,7 +55,7 @@ pub(crate) async fn sessions_of(
 /// The lines of somebody's talk
 ///
 /// For administrators. The server's log says who looked.
-#[utoipa::path(get, path = "/api/sessions/{id}/messages", tag = "operation",
+#[operation(get, path = "/api/sessions/{id}/messages", tag = "operation",
     security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), LinesQuery),
     responses(

@@ -5,6 +5,7 @@ use crate::api::talk::door::{TalkDoor, TalkPath};
 use crate::api::talk::shapes::{RoomShape, SessionShape};
 use crate::auth::Person;
 use crate::bodies::BodyLimit;
+use crate::described::{IntoParams, ToSchema};
 use crate::extract::Query;
 use crate::openapi::errors::IdErrors;
 use crate::problem::{Problem, excerpt};
@@ -15,6 +16,7 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use chrono::{DateTime, Utc};
 use parlor_import::transcript::{FILE_BYTES_MAX, ReadTranscript, TranscriptFile, read_transcript};
+use parlor_macros::operation;
 use parlor_model::Slug;
 use parlor_model::likeness::look_alike;
 use parlor_model::nameless::NAMELESS;
@@ -23,7 +25,6 @@ use parlor_ports::chat::ImportCost;
 use parlor_ports::talk::visitor::Visitor;
 use parlor_talks::{ChatPartner, ImportSummaries, ImportedTalk};
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
 const CHAT_LIMIT: BodyLimit = BodyLimit {
     what: "the chat",
@@ -50,7 +51,7 @@ pub(crate) struct ChatExportQuery {
 /// Download a chat of yours
 ///
 /// The file has the greeting, the lines with their versions and times, and the author's note.
-#[utoipa::path(get, path = "/me/sessions/{id}/export", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/sessions/{id}/export", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ChatExportQuery),
     responses(
         (status = 200, content((Vec<u8> = "application/octet-stream")), description = "The chat's file."),
@@ -161,7 +162,7 @@ pub(crate) struct ImportedSession {
 /// Estimate an import
 ///
 /// The body is a chat's file, as for an import. Nothing is stored, and no model is called.
-#[utoipa::path(post, path = "/me/sessions/import/estimate", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/sessions/import/estimate", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(ImportEstimateQuery),
     request_body(content = Vec<u8>, content_type = "application/octet-stream",
         description = "The chat's file; its content type is ignored."),
@@ -197,7 +198,7 @@ pub(crate) async fn estimate_import(
 ///
 /// The body is a chat's file from Parlor or SillyTavern, of 32 MiB at most. It becomes a new chat, whole or not at all,
 /// and the character remembers its lines. They are not answered, and no webhook gets them. A group chat becomes a room.
-#[utoipa::path(post, path = "/me/sessions/import", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/sessions/import", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(ChatImportQuery),
     request_body(content = Vec<u8>, content_type = "application/octet-stream",
         description = "The chat's file; its content type is ignored."),

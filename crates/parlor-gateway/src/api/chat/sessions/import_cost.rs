@@ -1,9 +1,9 @@
 //! What the summaries of an imported chat will take, as JSON.
 
+use crate::described::ToSchema;
 use parlor_ports::chat::ImportCost;
 use parlor_ports::dialect::SummaryCost;
 use serde::Serialize;
-use utoipa::ToSchema;
 
 /// An estimate of the model calls that summarize an imported chat. They are made a few at a time, as the person goes on
 /// talking. The model's reasoning and embeddings are not included.

@@ -9,21 +9,22 @@ use crate::api::talk::options::NewSession;
 use crate::api::talk::shapes::{LastWords, SessionList, SessionShape};
 use crate::api::{cursor, limit};
 use crate::auth::{NamedPerson, Person};
+use crate::described::IntoParams;
 use crate::extract::{JsonBody, Query};
 use crate::json::List;
 use crate::problem::Problem;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
+use parlor_macros::operation;
 use parlor_model::Session;
 use parlor_ports::page::Page;
 use parlor_talks::{ListedTalk, Talks};
 use serde::Deserialize;
-use utoipa::IntoParams;
 use uuid::Uuid;
 
 /// Begin a talk
-#[utoipa::path(post, path = "/me/sessions", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/sessions", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     request_body(content = NewSession),
     responses(
         (status = 201, body = SessionShape, description = "The talk, with the character's greeting."),
@@ -60,7 +61,7 @@ pub(crate) struct ListQuery {
 }
 
 /// Your talks with characters
-#[utoipa::path(get, path = "/me/sessions", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(ListQuery),
+#[operation(get, path = "/me/sessions", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(ListQuery),
     responses((status = 200, body = SessionList)))]
 pub(crate) async fn my_sessions(
     NamedPerson(person): NamedPerson,

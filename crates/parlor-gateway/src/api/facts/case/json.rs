@@ -1,5 +1,6 @@
 //! A person's case as JSON. Until they have accused somebody, it holds only what they were told.
 
+use crate::described::{IntoParams, ToSchema};
 use chrono::{DateTime, Utc};
 use parlor_engine::plot::{FactHearing, PlayerCase};
 use parlor_model::plot::{Fact, Mystery};
@@ -7,7 +8,6 @@ use parlor_model::{FactId, Slug, World};
 use parlor_talks::CaseLeads;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
-use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
 #[derive(Debug, Deserialize, IntoParams)]

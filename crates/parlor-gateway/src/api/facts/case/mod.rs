@@ -11,6 +11,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_engine::plot::PlayerCase;
+use parlor_macros::operation;
 use parlor_model::plot::{CastCircle, Fact, PlotMark};
 use parlor_model::room::{MemberStanding, RoomLine};
 use parlor_model::{Character, ConversationId, MessageId, World};
@@ -22,7 +23,7 @@ use std::collections::HashMap;
 ///
 /// The facts that you were told in your chats and rooms in this world, and those that its game has given you. In a
 /// mystery, it also has the topics that are open, and the suspect whom your latest line accuses.
-#[utoipa::path(get, path = "/me/cases/{world}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(get, path = "/me/cases/{world}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("world" = String, Path, description = "Slug of the world."), CaseQuery),
     responses(
         (status = 200, body = CaseShape, description = "Your case."),
@@ -41,7 +42,7 @@ pub(crate) async fn read_case(
 /// Accuse somebody
 ///
 /// It closes your case, right or wrong, and shows the truth. A second accusation changes nothing.
-#[utoipa::path(post, path = "/me/cases/{world}/accusation", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+#[operation(post, path = "/me/cases/{world}/accusation", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("world" = String, Path, description = "Slug of the world.")),
     request_body(content = Accusation),
     responses(

@@ -1,13 +1,13 @@
 //! The JSON of drafting a world.
 
 use crate::api::world_files::json::unusable;
+use crate::described::ToSchema;
 use crate::problem::Problem;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use parlor_model::encoding;
 use parlor_ports::world_drafter::{DraftCost, DraftPartStatus, DraftState, DraftStatus, DraftWish};
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// What to draft.
 #[derive(Debug, Deserialize, ToSchema)]

@@ -13,6 +13,7 @@ use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
 use json::{Drafting, DraftingRequest, DraftingRunRequest};
+use parlor_macros::operation;
 use parlor_ports::world_editor::WorldDrafter;
 
 /// The largest body. The limit of a story is lower, and has a better message.
@@ -21,7 +22,7 @@ const BODY_BYTES_MAX: usize = 2 << 20;
 /// What a draft would cost
 ///
 /// Nothing is stored, and no model is called. For operators.
-#[utoipa::path(post, path = "/api/draft-estimates", tag = "worlds",
+#[operation(post, path = "/api/draft-estimates", tag = "worlds",
     request_body = DraftingRequest,
     responses(
         (status = 200, body = Drafting, description = "The draft as it would begin."),
@@ -43,7 +44,7 @@ pub(crate) async fn estimate_draft(
 /// Draft a world from a sentence or a story
 ///
 /// The draft runs in the background. When it is done, its world is made and opened. For operators.
-#[utoipa::path(post, path = "/api/drafts", tag = "worlds",
+#[operation(post, path = "/api/drafts", tag = "worlds",
     request_body = DraftingRequest,
     responses(
         (status = 201, body = Drafting, description = "It has begun."),
@@ -64,7 +65,7 @@ pub(crate) async fn begin_draft(
 /// The drafts of worlds
 ///
 /// For operators.
-#[utoipa::path(get, path = "/api/drafts", tag = "worlds",
+#[operation(get, path = "/api/drafts", tag = "worlds",
     responses(
         (status = 200, body = List<Drafting>, description = "All of them."),
         (status = 409, description = "`no_editor`"),
@@ -81,7 +82,7 @@ pub(crate) async fn list_drafts(
 /// A draft and its parts
 ///
 /// For operators.
-#[utoipa::path(get, path = "/api/drafts/{world}", tag = "worlds",
+#[operation(get, path = "/api/drafts/{world}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world that the draft becomes.", example = "three-lighthouse-keepers")),
     responses(
         (status = 200, body = Drafting),
@@ -100,7 +101,7 @@ pub(crate) async fn read_draft(
 /// Discard a draft
 ///
 /// It is stopped first. Its world stays, if it has been made. For operators.
-#[utoipa::path(delete, path = "/api/drafts/{world}", tag = "worlds",
+#[operation(delete, path = "/api/drafts/{world}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world that the draft becomes.", example = "three-lighthouse-keepers")),
     responses(
         (status = 204, description = "It is gone."),
@@ -120,7 +121,7 @@ pub(crate) async fn discard_draft(
 /// Continue a draft, or redo parts of it
 ///
 /// The parts that build on a redone one are redone too. For operators.
-#[utoipa::path(post, path = "/api/drafts/{world}/run", tag = "worlds",
+#[operation(post, path = "/api/drafts/{world}/run", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world that the draft becomes.", example = "three-lighthouse-keepers")),
     request_body = DraftingRunRequest,
     responses(
@@ -146,7 +147,7 @@ pub(crate) async fn run_draft(
 /// Stop a draft
 ///
 /// The parts that are done stay saved. For operators.
-#[utoipa::path(post, path = "/api/drafts/{world}/stop", tag = "worlds",
+#[operation(post, path = "/api/drafts/{world}/stop", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world that the draft becomes.", example = "three-lighthouse-keepers")),
     responses(
         (status = 200, body = Drafting),
@@ -165,7 +166,7 @@ pub(crate) async fn stop_draft(
 /// Lock a part of a draft
 ///
 /// Neither it nor the parts that it builds on can then be redone. For operators.
-#[utoipa::path(put, path = "/api/drafts/{world}/locks/{part}", tag = "worlds",
+#[operation(put, path = "/api/drafts/{world}/locks/{part}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world that the draft becomes.", example = "three-lighthouse-keepers"),
         ("part" = String, Path, description = "The part's name.", example = "person-2")),
     responses(
@@ -188,7 +189,7 @@ pub(crate) async fn lock_part(
 /// Unlock a part of a draft
 ///
 /// For operators.
-#[utoipa::path(delete, path = "/api/drafts/{world}/locks/{part}", tag = "worlds",
+#[operation(delete, path = "/api/drafts/{world}/locks/{part}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world that the draft becomes.", example = "three-lighthouse-keepers"),
         ("part" = String, Path, description = "The part's name.", example = "person-2")),
     responses(

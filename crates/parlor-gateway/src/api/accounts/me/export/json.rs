@@ -8,6 +8,7 @@ use crate::api::chat::memories::MemoryShape;
 use crate::api::companions::json::{Mood, Notification, Talk};
 use crate::api::talk::options::ExportedSession;
 use crate::api::talk::shapes::ExportedRoom;
+use crate::described::ToSchema;
 use crate::person_usage::PersonDayUsage;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -22,7 +23,6 @@ use parlor_ports::catalogue::OwnedCharacter;
 use parlor_ports::companions::{RunawayRecord, companion_id};
 use serde::Serialize;
 use serde_json::Value;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// Everything that is stored about a person.

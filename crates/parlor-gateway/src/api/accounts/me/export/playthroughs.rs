@@ -1,12 +1,12 @@
 //! A person's playthroughs and saves in their export. Like their talks, these show only what the person has heard.
 
+use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
 use parlor_model::plot::Playthrough;
 use parlor_model::{Slug, SpeakerRole};
 use parlor_ports::playthroughs::{ListedSave, SaveContent, SavedChat, SavedRoom};
 use serde::Serialize;
 use serde_json::Value;
-use utoipa::ToSchema;
 
 /// What a game has added to somebody's playthrough.
 #[derive(Debug, Serialize, ToSchema)]
