@@ -14,6 +14,7 @@ use parlor_model::Clock;
 use parlor_ports::PortResult;
 use parlor_ports::presence::{BEAT_EVERY, LATE_AFTER};
 use std::collections::VecDeque;
+use std::num::NonZeroU32;
 use std::time::Duration;
 use tokio::time::{Instant, sleep_until};
 
@@ -37,8 +38,9 @@ pub struct LeaseTerm {
 }
 
 impl LeaseTerm {
-    /// Held by a process for all its connections to rooms.
-    pub const ROOM_HOST: Self = Self::of_seconds(25).renewed_every(Duration::from_secs(5));
+    /// The usual lease for rooms.
+    pub const ROOM_HOST: Self = Self::of_room_host(Self::ROOM_HOST_SECONDS);
+    pub const ROOM_HOST_SECONDS: NonZeroU32 = NonZeroU32::new(25).expect("it is not zero");
     /// Held for a chat session while somebody is connected to it.
     pub const SESSION: Self = Self::of_seconds(45)
         .renewed_every(Duration::from_secs(15))
@@ -52,6 +54,12 @@ impl LeaseTerm {
     pub const EMBEDDING: Self = Self::of_seconds(15);
     /// Held by a worker for a part of a run that language models write.
     pub const RUN_PART_WITH_MODELS: Self = Self::of_seconds(1_800);
+
+    /// Held by a process for all its connections to rooms.
+    pub const fn of_room_host(seconds: NonZeroU32) -> Self {
+        let seconds = seconds.get() as u64;
+        Self::of_seconds(seconds).renewed_every(Duration::from_millis(seconds * 200))
+    }
 
     /// Held by a worker for the part of a run that it has claimed.
     pub const fn of_run_part(seconds: u32) -> Self {

@@ -167,7 +167,8 @@ impl Scene<'_> {
 #[tokio::test]
 #[ignore = "needs servers: make test"]
 async fn people_on_a_frozen_gateway_get_what_they_would_have_heard_and_nothing_else() {
-    let chat = ModelChat::start(Setting::Shared, TALKATIVE, with_one_answer).await;
+    let settings = format!("{TALKATIVE}[tuning]\nroom_lease_seconds = 18\n");
+    let chat = ModelChat::start(Setting::Shared, &settings, with_one_answer).await;
     let api = &chat.api;
     let cache = chat.scratch.shared_cache();
     let frozen = chat.scratch.role("gateway", &[&cache]).await;

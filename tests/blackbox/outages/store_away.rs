@@ -13,9 +13,11 @@ use sqlx::{Connection, PgConnection};
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
+/// It equals the time that a process gets to reconnect, so a shorter lease would not shorten the aftermath.
+const SHORT_LEASE: &str = "[tuning]\nroom_lease_seconds = 15\n";
 const OUTAGE: Duration = Duration::from_secs(40);
 /// After this time, everybody has renewed their lease, and rooms, bots and places check for expiry again.
-const AFTERMATH: Duration = Duration::from_secs(32);
+const AFTERMATH: Duration = Duration::from_secs(22);
 const ROOMS: usize = 10;
 const CHATS: usize = 6;
 const PEOPLE_IN_RUN: i64 = 1_500;
@@ -45,7 +47,11 @@ impl Rooms {
         let scratch = Scratch::for_people_on(amqp_url(), database).await;
         let world = std::fs::read_to_string(&scratch.world.source).unwrap();
         std::fs::write(&scratch.world.source, with_one_answer(world)).unwrap();
-        std::fs::write(scratch.dir().join("parlor.toml"), TALKATIVE).unwrap();
+        std::fs::write(
+            scratch.dir().join("parlor.toml"),
+            [TALKATIVE, SHORT_LEASE].concat(),
+        )
+        .unwrap();
         let cache = scratch.shared_cache();
         let gateways = [
             scratch.role("gateway", &[&cache]).await,

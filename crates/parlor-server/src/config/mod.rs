@@ -34,6 +34,7 @@ use parlor_model::TokenPrice;
 use parlor_model::retention::{Retention, RetentionSetting};
 use parlor_model::world::{Pace, WhenWatched};
 use parlor_ports::model_connector::ModelLimits;
+use parlor_runtime::lease::LeaseTerm;
 use parlor_workers::companions::GenerationOptions;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -282,6 +283,9 @@ pub struct Tuning {
     /// After a worker dies, the number of seconds until others take over its part of a run of
     /// companions.
     pub run_lease_seconds: NonZeroU32,
+    /// After a gateway dies, the number of seconds until its people count as away from their rooms, and others take over its
+    /// answers. Give all gateways the same value.
+    pub room_lease_seconds: NonZeroU32,
 }
 
 /// Variables by name, each with its value and where it was set.
@@ -633,6 +637,7 @@ impl Settings {
                 chain: None,
                 store_connections: 8,
                 run_lease_seconds: GenerationOptions::LEASE_SECONDS,
+                room_lease_seconds: LeaseTerm::ROOM_HOST_SECONDS,
             },
         }
     }
@@ -714,6 +719,7 @@ impl Layer {
             | "tuning.chain"
             | "tuning.store_connections"
             | "tuning.run_lease_seconds"
+            | "tuning.room_lease_seconds"
             | "llm_attempts_max"
             | "llm_reply_tokens_max"
             | "llm_context_tokens_max"

@@ -6,6 +6,7 @@ use parlor_model::World;
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{Chat, Courier};
 use parlor_runtime::ids::random_id;
+use parlor_runtime::lease::LeaseTerm;
 use parlor_talks::Talks;
 use parlor_talks::chat::{
     AwaitedTurns, ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole,
@@ -91,6 +92,7 @@ impl Server {
         ChatOptions {
             lines_per_minute_max: self.parts.settings.limits.lines_per_minute,
             connections_per_account_max: self.parts.settings.limits.connections_per_person,
+            room_lease: LeaseTerm::of_room_host(self.parts.settings.tuning.room_lease_seconds),
             ..ChatOptions::default()
         }
     }

@@ -1,6 +1,7 @@
 //! Limits on what people can do in chats and rooms.
 
 use crate::talk::hub::ConnectionLimits;
+use parlor_runtime::lease::LeaseTerm;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChatOptions {
@@ -10,6 +11,8 @@ pub struct ChatOptions {
     pub connections_per_account_max: usize,
     /// Maximum number of lines per account per minute, across all processes.
     pub lines_per_minute_max: u64,
+    /// The lease that covers this process's connections to rooms.
+    pub room_lease: LeaseTerm,
 }
 
 impl Default for ChatOptions {
@@ -18,6 +21,7 @@ impl Default for ChatOptions {
             connections_max: 50_000,
             connections_per_account_max: 50,
             lines_per_minute_max: 120,
+            room_lease: LeaseTerm::ROOM_HOST,
         }
     }
 }

@@ -40,7 +40,7 @@ use parlor_ports::cache::Cache;
 use parlor_ports::store::TalkStore;
 use parlor_ports::talk::error::TalkError;
 use parlor_runtime::WorldRuntime;
-use parlor_runtime::lease::{HeldLease, LeaseTerm};
+use parlor_runtime::lease::HeldLease;
 use source::RoomHub;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -94,7 +94,7 @@ impl RoomService {
             shutdown,
             local_rooms: Mutex::default(),
             hub: Arc::new(RoomHub::new(connections)),
-            lease: HeldLease::new(LeaseTerm::ROOM_HOST),
+            lease: HeldLease::new(options.room_lease),
             paused: Mutex::default(),
         }))
     }

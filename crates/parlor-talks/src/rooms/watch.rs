@@ -9,7 +9,7 @@ use parlor_model::room::{Room, RoomMember};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::talk::error::TalkError;
-use parlor_runtime::lease::{LeaseRenewal, LeaseTerm};
+use parlor_runtime::lease::LeaseRenewal;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -66,7 +66,7 @@ impl RoomHost {
             .parts
             .process
             .contact
-            .expired_before(LeaseTerm::ROOM_HOST, now);
+            .expired_before(self.options.room_lease, now);
         self.store()
             .renew_room_host(self.id, expired_before, until)
             .await
@@ -188,7 +188,7 @@ impl RoomHost {
             return Ok(Vec::new());
         }
 
-        let living = self.renew(LeaseTerm::ROOM_HOST.until(now)).await?;
+        let living = self.renew(self.options.room_lease.until(now)).await?;
         self.lease.note_renewal(now, true);
         let dead = others.into_iter().filter(|host| !living.contains(host));
         Ok(dead.copied().collect())
