@@ -12,7 +12,7 @@
 //! 1. Add a handler with `#[operation]` to the `api` module for its subject. A new JSON type goes beside it,
 //!    or in [`json`] if several features share it.
 //! 2. Add one line to the table in `api::routes`, and run `make openapi`.
-//! 3. Ask `access` who may see and do what, and add a rule to `tests/blackbox/access/rules.rs`.
+//! 3. Ask `access` who may see and do what, and add a rule to `tests/blackbox/accounts/access/rules.rs`.
 //! 4. Add a test. The walk over all documented operations finds the route automatically and checks its
 //!    responses against the schemas.
 //!

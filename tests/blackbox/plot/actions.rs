@@ -1,7 +1,7 @@
 //! What characters do, and how a game learns of it.
 
 use super::{Detective, INES, TONY, id_in, start};
-use crate::visitors::bundled;
+use crate::accounts::guests::bundled;
 use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Api, Receiver, Setting, Socket, ended, until};
 use parlor_llm::testkit::{Fault, RecordedRequest};

@@ -1,7 +1,7 @@
 //! Who has a fact in their prompt.
 
 use super::{Detective, INES, TONY, id_in, start};
-use crate::visitors::bundled;
+use crate::accounts::guests::bundled;
 use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Api, Setting};
 use reqwest::Method;

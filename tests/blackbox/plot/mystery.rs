@@ -1,7 +1,7 @@
 //! Mysteries, most of all the bundled one without a model.
 
 use super::{Detective, INES, TONY, id_in, start_with};
-use crate::visitors::bundled;
+use crate::accounts::guests::bundled;
 use crate::with_model::text;
 use parlor_blackbox::{Setting, Socket, command, ended};
 use serde_json::{Value, json};

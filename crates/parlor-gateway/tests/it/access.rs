@@ -1,5 +1,5 @@
 //! The tests that walk over all routes know every path. Who may call which route is tested from outside
-//! (`tests/blackbox/access.rs`).
+//! (`tests/blackbox/accounts/access.rs`).
 
 use crate::document::{document, operations, undocumented};
 use crate::house::house;

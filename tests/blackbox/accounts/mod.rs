@@ -1,0 +1,10 @@
+//! Accounts, guests, and who may see and do what.
+
+mod access;
+mod deletion;
+pub(crate) mod guests;
+mod impostors;
+mod limits;
+mod own_users;
+mod signing_in;
+mod signing_out;

@@ -1,0 +1,8 @@
+//! The HTTP API as a whole.
+
+mod bad_input;
+mod clients;
+mod events;
+mod routes;
+mod uploads;
+mod webhooks;

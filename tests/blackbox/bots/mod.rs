@@ -1,0 +1,6 @@
+//! Bots and their feeds.
+
+pub(crate) mod directory;
+mod feeds;
+mod routing;
+mod sockets;

@@ -1,0 +1,6 @@
+//! How a person in pain is answered and helped.
+
+pub(crate) mod alarms;
+mod fiction;
+pub(crate) mod gentle_answers;
+mod stretches;

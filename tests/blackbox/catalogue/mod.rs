@@ -1,0 +1,5 @@
+//! Characters that people add to a running world, and their cards.
+
+mod card_play;
+mod newcomers;
+mod own_cards;

@@ -1,0 +1,135 @@
+//! The Friends' quarrels outlast their conversation, their topic and a restart, until the two make up.
+
+use crate::talks::options::OwnTalk;
+use crate::talks::rooms::Guest;
+use parlor_blackbox::{Api, SOON, Scratch, Server, Setting, command, ended, within};
+use parlor_llm::Provider;
+use parlor_llm::testkit::{FAKE_KEY, FakeProvider};
+use serde_json::{Value, json};
+
+const INSULT: &str = "You ate my purple sandwich. You thief!";
+
+/// A running copy of the Friends.
+struct Couch {
+    server: Server,
+    api: Api,
+    world: String,
+}
+
+/// Copies the Friends under a name of their own. They don't gossip, so that only the test's conversations take place.
+async fn friends(setting: Setting) -> Scratch {
+    let mut scratch = Scratch::new(setting).await;
+    let name = scratch.world.name.clone();
+    let mut copy = command(&scratch.dir());
+    copy.args(["new", &name, "--copy", "friends"]);
+    ended(copy).await.well();
+
+    let file = scratch.dir().join(&name).join(format!("{name}.toml"));
+    let text = std::fs::read_to_string(&file).unwrap();
+    std::fs::write(&file, text.replace("probability = 0.10", "probability = 0")).unwrap();
+    scratch.world.source = file.display().to_string();
+    scratch.world.queue_prefix = format!("{name}.q-");
+    scratch
+}
+
+impl Couch {
+    async fn start(scratch: &Scratch) -> Self {
+        let server = scratch.up(&["--pace", "0"]).await;
+        Self {
+            api: server.api().await,
+            world: scratch.world.name.clone(),
+            server,
+        }
+    }
+
+    /// Plays a conversation to its end, and returns its lines.
+    async fn talk(&self, request: Value) -> Vec<Value> {
+        let id = self.api.start(&self.world, &request).await;
+        self.api.closed(&id).await;
+        self.api.lines(&id).await
+    }
+
+    /// The prompts for a conversation about the weather.
+    async fn prompts(&self, provider: &FakeProvider, from: &str, to: &str) -> Vec<String> {
+        let before = provider.requests().len();
+        self.talk(json!({ "from": from, "to": to, "topic": "the weather" }))
+            .await;
+        let requests = provider.requests().into_iter().skip(before);
+        let prompts = requests.map(|request| request.system);
+        prompts.filter(|text| !text.contains("overhear")).collect()
+    }
+
+    async fn quarrel(&self) -> Value {
+        let path = format!("/api/worlds/{}/quarrels", self.world);
+        self.api.get(&path).await.expect(200)["items"][0].take()
+    }
+}
+
+fn ross_says(message: &str) -> Value {
+    json!({ "from": "ross", "to": "rachel", "topic": "lunch", "message": message })
+}
+
+async fn a_grudge_lasts_until_an_apology(setting: Setting) {
+    let scratch = friends(setting).await;
+    let provider = FakeProvider::start().await;
+    provider.reply_counting("I count {} clouds.");
+    let spec = provider.spec(Provider::OpenAi, "gpt-test");
+    scratch.configure(&format!("llm = \"{spec}\"\n"));
+    let key = format!("{}={FAKE_KEY}\n", Provider::OpenAi.key_variable());
+    std::fs::write(scratch.dir().join(".env"), key).unwrap();
+
+    let mut couch = Couch::start(&scratch).await;
+    couch.talk(ross_says(INSULT)).await;
+    couch.server.terminate().await;
+
+    let couch = Couch::start(&scratch).await;
+    let quarrel = couch.quarrel().await;
+    assert_eq!(quarrel["insults"][0]["text"], INSULT);
+    assert_eq!(quarrel["topic"], "lunch");
+    assert_eq!(quarrel["apology"], Value::Null);
+
+    let prompts = couch.prompts(&provider, "rachel", "ross").await;
+    assert!(prompts[0].contains("You hold a grudge against Ross"));
+    assert!(prompts[1].contains("Rachel holds a grudge against you"));
+    assert!(prompts.iter().all(|prompt| prompt.contains(INSULT)));
+    let prompts = couch.prompts(&provider, "rachel", "joey").await;
+    assert!(prompts[0].contains("not on good terms with Ross"));
+    assert!(!prompts.concat().contains("purple"));
+
+    couch.talk(ross_says("I'm sorry, Rachel.")).await;
+    within(SOON, "the two have made up", || async {
+        (couch.quarrel().await["apology"]["from"] == "Ross").then_some(())
+    })
+    .await;
+    let prompts = couch.prompts(&provider, "rachel", "ross").await;
+    assert!(!prompts.concat().contains("grudge"));
+}
+
+#[tokio::test]
+async fn a_grudge_is_in_the_prompts_until_the_two_make_up() {
+    a_grudge_lasts_until_an_apology(Setting::Embedded).await;
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test"]
+async fn a_grudge_lasts_with_separate_roles_on_postgresql() {
+    a_grudge_lasts_until_an_apology(Setting::Split).await;
+}
+
+#[tokio::test]
+async fn a_scripted_friend_quotes_the_insult_after_a_crash_and_tells_a_person() {
+    let scratch = friends(Setting::Embedded).await;
+    let mut couch = Couch::start(&scratch).await;
+    couch.talk(ross_says(INSULT)).await;
+    couch.server.kill();
+
+    let couch = Couch::start(&scratch).await;
+    let ann = Guest::up(&couch.api, "Ann").await;
+    let chat = OwnTalk::begin(&couch.api, &ann, "session", "rachel", json!({})).await;
+    let answer = chat.say("What do you think of Ross?").await.to_string();
+    assert!(answer.contains(INSULT), "{answer}");
+
+    let lines = couch.talk(json!({ "from": "rachel", "to": "ross" })).await;
+    let first = lines[0]["text"].as_str().unwrap();
+    assert!(first.contains(INSULT), "{first}");
+}

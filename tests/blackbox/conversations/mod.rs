@@ -1,0 +1,7 @@
+//! What characters say among themselves, and what they know of it.
+
+mod friends;
+mod grudges;
+mod knows;
+mod plays;
+mod search;

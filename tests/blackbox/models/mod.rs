@@ -1,0 +1,10 @@
+//! Language models: connecting them, their prompts, failures and costs.
+
+mod accounting;
+mod budgets;
+mod caches;
+pub(crate) mod connecting;
+mod costs;
+mod failures;
+mod prompt;
+mod reasoning;

@@ -1,0 +1,3 @@
+//! Characters who move between places.
+
+pub(crate) mod journeys;

@@ -1,0 +1,7 @@
+//! Making, editing, opening and reloading worlds.
+
+mod drafting;
+mod editor;
+mod identity;
+mod opening;
+mod reloading;
