@@ -10,7 +10,12 @@ use uuid::Uuid;
 /// How many recently changed lines a room's state lists.
 const CHANGED_MAX: usize = 32;
 /// How often a scripted dialect is asked again if it repeats an earlier version of the line.
-const REPEATS_MAX: u32 = 6;
+pub const REPEATS_MAX: u32 = 6;
+
+/// True if a line has this text already, so that a scripted dialect should be asked again, in a chat or in a room.
+pub fn repeats_a_version(line: &RoomLine, text: &str) -> bool {
+    line.text == text || line.changes.versions.iter().any(|one| one == text)
+}
 
 /// Who asks for a turn, and the process that is to take it.
 #[derive(Debug, Clone, Copy)]
@@ -188,9 +193,8 @@ impl RoomRules {
     ) -> Option<RoomLine> {
         let Rewording { text, fallback, .. } = said;
         let index = room.state.turns.iter().position(|one| one.id == turn)?;
-        let is_repeat = line.text == text || line.changes.versions.iter().any(|one| one == text);
         let again = &mut room.state.turns[index];
-        if said.is_scripted && is_repeat && again.lines_left > 0 {
+        if said.is_scripted && repeats_a_version(line, text) && again.lines_left > 0 {
             again.id = MessageId::derive(turn.0, "again");
             again.lines_left -= 1;
             return None;

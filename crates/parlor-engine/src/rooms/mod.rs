@@ -18,7 +18,7 @@ mod seating;
 mod stake;
 
 pub use answers::LineAnswers;
-pub use changes::{Rewording, TurnRequest};
+pub use changes::{REPEATS_MAX, Rewording, TurnRequest, repeats_a_version};
 pub use hearing::Hearers;
 pub use interruption::{Interruption, Meanwhile};
 pub use owed::FirstLine;

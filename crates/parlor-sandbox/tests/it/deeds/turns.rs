@@ -96,3 +96,27 @@ async fn a_chat_and_a_room_of_two_seats_end_with_the_same_lines() {
         count("regenerate")
     );
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_script_seldom_regenerates_the_words_that_it_has_just_said() {
+    for is_chat in [true, false] {
+        let house = TalkHouse::open(false).await;
+        let mut repeats = 0;
+        for _ in 0..20 {
+            let mut seat = house.begin(is_chat).await;
+            let answer = seat.ask("Tell me a joke").await;
+            seat.command(TalkCommand::Regenerate(answer.id))
+                .await
+                .unwrap();
+            seat.until(|update| matches!(update, TalkUpdate::Changed(_)))
+                .await;
+            let lines = house.lines(seat.talk()).await;
+            repeats += lines
+                .iter()
+                .filter(|line| line.id == answer.id && line.text == answer.text)
+                .count();
+        }
+        // With two answers to choose from, all attempts give the same one once in 128 times.
+        assert!(repeats <= 3, "{repeats} of 20, chat: {is_chat}");
+    }
+}

@@ -8,10 +8,11 @@ use super::{ResponseOutcome, commit_step};
 use crate::chat::parts::ChatParts;
 use crate::talk::answer::Answerer;
 use crate::talk::history::HistoryReader;
-use parlor_engine::rooms::Interruption;
+use parlor_engine::rooms::{Interruption, REPEATS_MAX, repeats_a_version};
 use parlor_memory::turn::needs_memories;
 use parlor_model::LineMarks;
 use parlor_model::care::CareVerdict;
+use parlor_model::room::RoomLine;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
     AnswerState, AnswerTask, Envelope, EventBody, EventId, OutboxRow, SessionEvent, Slug, World,
@@ -26,6 +27,7 @@ use parlor_workers::step::{PreparedStep, unknown_character};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::{Mutex, Semaphore};
+use uuid::Uuid;
 
 /// How long the pause state is cached, so that the store is not asked for every line under load.
 const PAUSE_CACHED_FOR: Duration = Duration::from_millis(50);
@@ -163,8 +165,9 @@ impl Responder {
         let session = said.session_id;
         let me = world.character(&event.recipient).ok_or_else(unknown)?;
 
+        let mut repeats = 0;
         loop {
-            let turn = ChatTurn::of(event, said, history, me.clone());
+            let turn = ChatTurn::of(event, said, history, me.clone()).after_repeats(repeats);
             let context = turn.context();
             let lines = history.take_lines(turn.owner(), said.message_id);
             let lines = lines.history(&parts.talks, &runtime, &context).await?;
@@ -173,7 +176,18 @@ impl Responder {
                 .prepare(runtime.clone(), &context, lines)
                 .await?;
             if !speaker.is_slow {
-                return prepared.write_whole().await.map(Some);
+                let answer = prepared.write_whole().await?;
+                let may_ask_again = history.is_rewritten && repeats < REPEATS_MAX;
+                if !may_ask_again || !self.is_repeat(said, &answer).await {
+                    return Ok(Some(answer));
+                }
+
+                let Some(again) = SessionHistory::load(parts, world, said, speaker).await else {
+                    return Ok(None);
+                };
+                *history = again;
+                repeats += 1;
+                continue;
             }
 
             let again = match stream_answer(parts, said, event.time, history, &prepared).await {
@@ -197,6 +211,19 @@ impl Responder {
                 .notify_begun(session, said.message_id, said.task.as_ref())
                 .await;
         }
+    }
+
+    /// True if the line that is being rewritten has these words already. While the store is unavailable, they count as new.
+    async fn is_repeat(&self, said: &SessionEvent, answer: &Utterance) -> bool {
+        let stored = self
+            .parts
+            .talks
+            .store()
+            .session_line(said.session_id, said.message_id)
+            .await;
+        stored.ok().flatten().is_some_and(|line| {
+            repeats_a_version(&RoomLine::of_chat(line, Uuid::nil()), &answer.text)
+        })
     }
 
     async fn speaker_kind(&self, event: &Envelope, said: &SessionEvent) -> SpeakerKind {

@@ -59,6 +59,14 @@ impl ChatTurn {
         Self { room, turn, me }
     }
 
+    /// The same turn with other dice, after its answer has repeated a version this many times.
+    pub(super) fn after_repeats(mut self, repeats: u32) -> Self {
+        for _ in 0..repeats {
+            self.turn.id = MessageId::derive(self.turn.id.0, "again");
+        }
+        self
+    }
+
     pub(super) fn owner(&self) -> Uuid {
         self.room.owner
     }
