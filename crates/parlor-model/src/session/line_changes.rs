@@ -115,16 +115,7 @@ impl LineChanges {
     /// Unlike [`Self::is_none`], this is also false for an unchanged line that has a plot, and for a copy that came
     /// with versions.
     pub fn is_empty(&self) -> bool {
-        self.is_none()
-            && self.versions.is_empty()
-            && self.plot.is_empty()
-            && !self.false_alarm
-            && !self.noticed_danger
-            && self.in_story.is_none()
-            && self.cut_off.is_empty()
-            && self.first_said_at.is_none()
-            && self.restorations == 0
-            && !self.hidden
+        *self == Self::default()
     }
 
     /// Applies `edit` to a line's text and fallback mark, and records it. `None` if the line is deleted or has no such
