@@ -1,12 +1,12 @@
 //! Exports one chat, and imports a chat or a group chat as history.
 
 use crate::service::planner::RoomPlanner;
+use crate::talk::title::title_from_line;
 use crate::{ChatPartner, TalkForm, TalkRef, Talks};
 use chrono::{DateTime, Utc};
 use parlor_model::branch::BRANCH_BYTES_PER_LINE;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{CHARACTER_SEAT, Room, TalkChange, TalkSetup};
-use parlor_model::session::title_of;
 use parlor_model::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker, session_lines};
 use parlor_model::{ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole};
@@ -221,8 +221,8 @@ impl Talks {
 
 /// As in any chat, the title is the beginning of the person's first line that is neither painful nor hidden.
 fn title_from(lines: &[SessionLine]) -> Option<String> {
-    let is_fit = |line: &&SessionLine| {
-        line.role == SpeakerRole::User && line.care.is_none() && !line.changes.hidden
-    };
-    lines.iter().find(is_fit).map(|line| title_of(&line.text))
+    lines
+        .iter()
+        .filter(|line| line.role == SpeakerRole::User && !line.changes.hidden)
+        .find_map(|line| title_from_line(&line.text, line.care.as_ref()))
 }

@@ -1,10 +1,16 @@
 //! A chat is called after a line unless its owner has named it, and that title is as private as the line.
 
+use parlor_model::LineCare;
 use parlor_model::session::title_of;
 use parlor_model::{Session, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::PIECE_LINES;
 use parlor_ports::sessions::Sessions;
+
+/// The title that a person's line gives to a chat without one. A painful line gives none.
+pub(crate) fn title_from_line(text: &str, care: Option<&LineCare>) -> Option<String> {
+    Some(title_of(text)).filter(|title| !title.is_empty() && care.is_none())
+}
 
 /// True if the title is the beginning of a line, and the first such line comes after the order `after`.
 pub(crate) async fn is_titled_by_a_line(

@@ -4,10 +4,10 @@ use super::ChatService;
 use crate::chat::events::AnswerRequest;
 use crate::chat::writer::STORE_OUTAGE_MAX;
 use crate::talk::accept::{AcceptedLine, LineDestination, LineReceipt};
+use crate::talk::title::title_from_line;
 use crate::talk::typed;
 use async_trait::async_trait;
 use parlor_model::room::{PERSON_SEAT, RoomLine};
-use parlor_model::session::title_of;
 use parlor_model::{EventId, Session, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::sessions::{AppendResult, NewLine};
@@ -36,7 +36,7 @@ impl ChatDestination<'_> {
             session: self.session.id,
             id,
             role: SpeakerRole::User,
-            title: Some(title_of(&text)).filter(|title| !title.is_empty() && marks.care.is_none()),
+            title: title_from_line(&text, marks.care.as_ref()),
             text,
             at,
             event: Some(parts.relay.reserved(row)),
