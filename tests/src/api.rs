@@ -58,6 +58,8 @@ impl Api {
         let client = Client::builder()
             .timeout(Duration::from_secs(40))
             .no_proxy()
+// The server speaks plain HTTP, and reading the system's certificates is slow.
+.tls_certs_only([])
             .build()
             .expect("a plain client can be made");
         Self {

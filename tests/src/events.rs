@@ -36,6 +36,8 @@ impl Events {
         let _ = rustls::crypto::ring::default_provider().install_default();
         let client = reqwest::Client::builder()
             .no_proxy()
+// The server speaks plain HTTP, and reading the system's certificates is slow.
+.tls_certs_only([])
             .build()
             .expect("a client can be made");
         let mut request = client.get(format!("{base}/api/events?{query}"));
