@@ -62,6 +62,8 @@ async fn everything_moves(from: &str, to: &str) {
         .await
         .well();
     drop(server);
+    // For some seconds the backup still lists the old server's roles as running, with the paths of their files.
+    drop(old);
 
     let restored = new.parlor("restore a.backup").await;
     assert_says(
