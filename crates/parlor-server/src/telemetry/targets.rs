@@ -63,7 +63,7 @@ mod tests {
     }
 
     #[test]
-    fn a_directive_follows_a_module_into_another_crate() {
+    fn a_log_filter_still_applies_to_a_module_that_moved_to_another_crate() {
         for (filter, resolved) in [
             (
                 "parlor_dialect::llm::queue=debug",

@@ -92,13 +92,13 @@ async fn edits_say_who_loses_what_and_give_nothing_to_strangers(store: &str) {
 }
 
 #[tokio::test]
-async fn edits_say_who_loses_what_on_sqlite() {
+async fn the_editor_reports_what_people_would_lose_on_sqlite() {
     edits_say_who_loses_what_and_give_nothing_to_strangers("sqlite").await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn edits_say_who_loses_what_on_postgresql() {
+async fn the_editor_reports_what_people_would_lose_on_postgresql() {
     let database = Database::fresh().await;
     edits_say_who_loses_what_and_give_nothing_to_strangers(&database.url).await;
 }

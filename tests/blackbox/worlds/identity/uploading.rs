@@ -17,7 +17,7 @@ async fn cast(api: &Api, world: &str) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn a_removed_world_takes_its_place_again_and_a_namesake_does_not() {
+async fn a_reuploaded_world_gets_its_data_back_and_an_unrelated_namesake_does_not() {
     let machine = Machine::new("sqlite");
     let (_server, api) = machine.up("friends").await;
     upload(&api, "", INN).await.expect(201);
@@ -89,11 +89,13 @@ async fn a_large_catalogue_is_in_a_copy_and_in_a_download_that_an_upload_accepts
     )
     .await
     .expect(201);
+
     for number in 0..10 {
         let card = json!({ "name": format!("Guest {number}"), "description": "z".repeat(100) });
         let import = api.request(Method::POST, "/api/characters/import?world=inn");
         Api::send(import.body(card.to_string())).await.expect(201);
     }
+
     let store = rusqlite::Connection::open(machine.dir.path().join("data/parlor.db")).unwrap();
     let mut picture = std::fs::read(concat!(
         env!("CARGO_MANIFEST_DIR"),
@@ -123,7 +125,7 @@ async fn a_large_catalogue_is_in_a_copy_and_in_a_download_that_an_upload_accepts
 }
 
 #[tokio::test]
-async fn a_world_that_is_back_has_its_earlier_versions_and_is_missed_when_its_file_is_lost() {
+async fn uploading_a_removed_or_lost_world_restores_its_versions_and_talks() {
     let machine = Machine::new("sqlite");
     let (server, api) = machine.up("friends").await;
     upload(&api, "", INN).await.expect(201);
