@@ -660,8 +660,8 @@ impl Character {
             world.mechanics.contains_key("group") && character.origin == model::Origin::World;
         // A card's description is for the model and may give the story away; its creator's notes are for people.
         let introduction = match character.card.as_ref().filter(|_| !is_kind) {
-            Some(card) => card.fields().blurb.as_str(),
-            None => character.persona.trim(),
+            Some(card) => card.blurb(),
+            None => character.description().trim(),
         };
         let persona = (may_read || is_kind).then_some(introduction);
         let mut texts = [character.about.trim()].into_iter().chain(persona);
@@ -673,7 +673,7 @@ impl Character {
                 .then(|| model::session::character_id(&world.name, &character.slug)),
             slug: character.address().to_string(),
             name: character.name.to_string(),
-            persona: may_read.then(|| character.persona.clone()),
+            persona: may_read.then(|| character.description().to_owned()),
             traits: character.traits.clone(),
             likes: character.likes.clone(),
             catchphrases: character.catchphrases.clone(),

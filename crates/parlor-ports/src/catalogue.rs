@@ -133,8 +133,6 @@ pub struct OwnedCharacter {
     /// See [`CatalogueEntry::address`].
     pub address: Slug,
     pub name: String,
-    /// The card's JSON.
-    pub card: String,
     /// True when there is a picture.
     pub picture: bool,
 }

@@ -98,14 +98,16 @@ fn titled_in_facts(world: &World, briefing: &str, surname: &str) -> Vec<String> 
 /// What a suspect is, by their title and by the start of their description: "The cook. She hears everything."
 fn roles(me: &Character) -> Vec<String> {
     let name = plain_words(&me.name);
-    let described = [&me.about, &me.persona].into_iter().filter_map(|text| {
-        let mut role = plain_words(text.split(['.', ',', ';', ':']).next()?);
-        let end = role.iter().position(|word| ROLE_ENDS.contains(&&**word));
-        role.truncate(end.unwrap_or(role.len()));
-        let is_short = role.len() <= ROLE_WORDS_MAX;
-        let role = role.pop().filter(|_| is_short)?;
-        (!is_filler(&role) && !name.contains(&role)).then_some(role)
-    });
+    let described = [me.about.as_str(), me.description()]
+        .into_iter()
+        .filter_map(|text| {
+            let mut role = plain_words(text.split(['.', ',', ';', ':']).next()?);
+            let end = role.iter().position(|word| ROLE_ENDS.contains(&&**word));
+            role.truncate(end.unwrap_or(role.len()));
+            let is_short = role.len() <= ROLE_WORDS_MAX;
+            let role = role.pop().filter(|_| is_short)?;
+            (!is_filler(&role) && !name.contains(&role)).then_some(role)
+        });
 
     let titles = name.iter().filter(|word| is_title(word));
     let titles = titles.map(|title| title.replace("dr", "doctor"));

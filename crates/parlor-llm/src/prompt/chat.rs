@@ -133,7 +133,7 @@ impl<'a> ChatLayout<'a> {
     /// the smallest history.
     pub(crate) fn shortfall(prompt: &'a Prompt, limits: &'a PromptLimits) -> usize {
         let context = limits.context_tokens_max as usize;
-        let persona = estimate(&prompt.speaker.persona);
+        let persona = estimate(prompt.speaker.description());
         // Most characters are small, and need no layout to tell.
         if prompt.speaker.card.is_none() && prompt.client().is_none() && persona < context / 4 {
             return 0;

@@ -1,8 +1,9 @@
 //! Exports cards for other programs: JSON of versions 2 and 3.
 
+use super::ParsedParts;
 use super::lore::{forms, without_decorators};
 use super::members::Members;
-use super::{Card, CardFields, TEXTS_V1, Version};
+use super::{Card, TEXTS_V1, Version};
 use serde_json::json;
 
 /// List fields that version 2 or 3 requires.
@@ -32,7 +33,7 @@ impl Card {
             version: Version::V3,
             foreign: None,
             outer: Members::envelope("chara_card_v3", "3.0"),
-            fields: CardFields::read(&data, &mut Vec::new()),
+            parsed: ParsedParts::default(),
             data,
             picture: None,
             warnings: Vec::new(),
@@ -47,8 +48,9 @@ impl Card {
 
     /// The card as version 3 JSON without its inline picture, for callers that store the picture separately.
     pub fn into_v3_without_picture(mut self) -> Members {
+        let icon = self.fields().icon().cloned();
+        self.parsed = ParsedParts::default();
         let mut data = std::mem::take(&mut self.data);
-        let icon = std::mem::take(&mut self.fields).icon().cloned();
 
         if let Some(icon) = icon.filter(|icon| icon.uri.starts_with("data:"))
             && let Some(assets) = data.list("assets")
@@ -91,7 +93,7 @@ impl Card {
                 let content = entry.text("content");
                 entry.put("content", &without_decorators(&content));
             });
-            let notes = self.fields.creator_notes.trim();
+            let notes = self.fields().creator_notes.trim();
             let notes = [notes, NEWER].join(if notes.is_empty() { "" } else { "\n\n" });
             data.put("creator_notes", &notes);
         }
@@ -112,7 +114,7 @@ impl Card {
 
     /// True if the card has content that a version 2 reader would miss.
     fn is_more_than_v2(&self) -> bool {
-        let fields = &self.fields;
+        let fields = self.fields();
         fields.nickname.is_some()
             || !fields.group_only_greetings.is_empty()
             || self.data.has("creator_notes_multilingual")

@@ -1,6 +1,5 @@
 //! The fields of a card that Parlor uses.
 
-use super::blurb::blurb;
 use super::display_name;
 use super::limits::GREETINGS_MAX;
 use super::lore::{Book, LoreRole};
@@ -34,8 +33,6 @@ pub struct CardFields {
     pub post_history_instructions: String,
     /// Notes for the card's users; a model never sees them.
     pub creator_notes: String,
-    /// The start of those notes, as plain words.
-    pub blurb: String,
     /// Who made it; a model never sees it.
     pub creator: String,
     /// The card's own version; a model never sees it.
@@ -90,7 +87,6 @@ impl CardFields {
         let assets = data.objects("assets").take(LIST_MAX);
         let assets: Vec<Asset> = assets.map(|asset| Asset::read(&asset)).collect();
         warn_of_remote(&assets, warnings);
-        let creator_notes = data.text("creator_notes");
 
         Self {
             name: data.text("name").trim().to_owned(),
@@ -104,8 +100,7 @@ impl CardFields {
             mes_example: data.text("mes_example"),
             system_prompt: data.text("system_prompt"),
             post_history_instructions: data.text("post_history_instructions"),
-            blurb: blurb(&creator_notes, &display_name(&data.text("name"))),
-            creator_notes,
+            creator_notes: data.text("creator_notes"),
             creator: data.text("creator"),
             character_version: data.text("character_version"),
             tags: data.texts("tags", LIST_MAX),

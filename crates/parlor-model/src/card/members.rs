@@ -6,8 +6,9 @@ use super::limits::{self, TEXT_BYTES_MAX};
 use crate::json_extent::JsonExtent;
 use indexmap::IndexMap;
 use serde::Serialize;
-use serde::de::DeserializeOwned;
+use serde::de::{DeserializeOwned, Deserializer, Error, MapAccess, Visitor};
 use serde_json::value::RawValue;
+use std::fmt;
 
 /// The members of an object, in their order.
 #[derive(Debug, Clone, Default, Serialize, serde::Deserialize)]
@@ -66,6 +67,13 @@ impl Members {
         // An object with an unreadable key becomes an empty one, which every caller refuses.
         let objects = items.into_iter().filter(|raw| raw.get().starts_with('{'));
         Ok(objects.map(|raw| Self::of(raw).unwrap_or_default()))
+    }
+
+    /// A card's outer object without `data`, and the object under that key. The text is read only once.
+    pub(super) fn with_data_apart(json: &str) -> Option<(Self, Self)> {
+        serde_json::Deserializer::from_str(json)
+            .deserialize_map(EnvelopeVisitor)
+            .ok()
     }
 
     /// The members of this value, if it is an object.
@@ -227,6 +235,29 @@ impl Members {
         if !self.has(key) {
             self.put(key, value);
         }
+    }
+}
+
+struct EnvelopeVisitor;
+
+impl<'de> Visitor<'de> for EnvelopeVisitor {
+    type Value = (Members, Members);
+
+    fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("a card")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Self::Value, A::Error> {
+        let mut outer = Members::default();
+        let mut data = None;
+        while let Some(key) = map.next_key::<String>()? {
+            if key == "data" {
+                data = Some(map.next_value()?);
+            } else {
+                outer.0.insert(key, map.next_value()?);
+            }
+        }
+        Ok((outer, data.ok_or_else(|| A::Error::missing_field("data"))?))
     }
 }
 

@@ -38,7 +38,7 @@ pub(crate) use words::trimmed;
 use crate::dice::Dice;
 use crate::json_extent::JsonExtent;
 use crate::name::{NAME_CHARS_MAX, Slug};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use uuid::Uuid;
 
 /// The text fields of version 1 of the format, except the name.
@@ -70,9 +70,18 @@ pub struct Card {
     outer: Members,
     /// The fields of the character, as they were read.
     data: Members,
-    fields: CardFields,
+    parsed: ParsedParts,
     picture: Option<Arc<Picture>>,
     warnings: Vec<String>,
+}
+
+/// What is derived from a card's members, each part when it is first needed. Most cards of a large collection are only
+/// ever listed.
+#[derive(Debug, Clone, Default)]
+struct ParsedParts {
+    fields: OnceLock<CardFields>,
+    persona: OnceLock<String>,
+    blurb: OnceLock<String>,
 }
 
 /// Two cards are equal if their content is identical byte for byte and they have the same picture.
@@ -105,6 +114,30 @@ impl Card {
             1 => Self::from_trusted(objects.remove(0)),
             several => Err(CardError::Several(several)),
         }
+    }
+
+    /// Reads a card that Parlor has checked and stored, in one pass. It has no warnings, and its picture stays in the store.
+    ///
+    /// # Errors
+    /// As for [`Self::from_json`].
+    pub fn from_stored(json: &str) -> Result<Self, CardError> {
+        let Some((outer, mut data)) = Members::with_data_apart(json) else {
+            return Self::from_json(json.as_bytes());
+        };
+        complete_from_outside(&mut data, &outer);
+        if outer.text("spec") != "chara_card_v3" || display_name(&data.text("name")).is_empty() {
+            return Self::from_json(json.as_bytes());
+        }
+
+        Ok(Self {
+            version: Version::V3,
+            foreign: None,
+            outer,
+            data,
+            parsed: ParsedParts::default(),
+            picture: None,
+            warnings: Vec::new(),
+        })
     }
 
     /// The card that an object of version 1, 2 or 3 describes. It must have a name.
@@ -164,7 +197,10 @@ impl Card {
             foreign: None,
             outer,
             data,
-            fields,
+            parsed: ParsedParts {
+                fields: fields.into(),
+                ..ParsedParts::default()
+            },
             picture: None,
             warnings,
         };
@@ -181,7 +217,7 @@ impl Card {
     /// An estimate of the memory that a character with this card takes, in bytes.
     pub fn memory_bytes(&self) -> usize {
         let book = self
-            .fields
+            .fields()
             .book
             .as_ref()
             .map_or(0, |book| book.overhead_bytes());
@@ -197,7 +233,24 @@ impl Card {
     }
 
     pub fn fields(&self) -> &CardFields {
-        &self.fields
+        self.parsed
+            .fields
+            .get_or_init(|| CardFields::read(&self.data, &mut Vec::new()))
+    }
+
+    /// The start of the creator's notes, as plain words.
+    pub fn blurb(&self) -> &str {
+        self.parsed
+            .blurb
+            .get_or_init(|| blurb::blurb(&self.data.text("creator_notes"), &self.name()))
+    }
+
+    /// Replaces one of the texts that are no part of the persona, both as it is written and as it is parsed.
+    fn put_text(&mut self, key: &str, text: &str, set_field: impl FnOnce(&mut CardFields, String)) {
+        self.data.put(key, &text);
+        if let Some(fields) = self.parsed.fields.get_mut() {
+            set_field(fields, text.to_owned());
+        }
     }
 
     /// Warnings for the person importing the card, one sentence for each thing dropped or unused.
@@ -223,7 +276,7 @@ impl Card {
     /// The display name: the card's name without characters reserved for templates, truncated to the length that a
     /// world allows.
     pub fn name(&self) -> String {
-        display_name(&self.fields.name)
+        display_name(&self.data.text("name"))
     }
 
     /// The character's slug, unless it is already taken (`Zoë Quince` → `zoe-quince`).
@@ -239,28 +292,37 @@ impl Card {
         if card.name() == name {
             return card;
         }
-        if card.fields.nickname.is_none() {
-            card.data.put("nickname", &self.name());
-            card.fields.nickname = Some(self.name());
+        if self.fields().nickname.is_none() {
+            card.put_text("nickname", &self.name(), |fields, text| {
+                fields.nickname = Some(text)
+            });
         }
-        card.data.put("name", &name);
-        name.clone_into(&mut card.fields.name);
+        card.put_text("name", name, |fields, text| fields.name = text);
         card
     }
 
     #[must_use]
     pub fn with_greeting(&self, greeting: &str) -> Self {
         let mut card = self.clone();
-        card.data.put("first_mes", &greeting);
-        greeting.clone_into(&mut card.fields.first_mes);
+        card.put_text("first_mes", greeting, |fields, text| {
+            fields.first_mes = text
+        });
         card
     }
 
     /// A short description of the character, for people and for dialects that do not use cards.
-    pub fn persona(&self) -> String {
+    pub fn persona(&self) -> &str {
+        self.parsed.persona.get_or_init(|| self.expanded_persona())
+    }
+
+    fn expanded_persona(&self) -> String {
         let dice = Dice::new(0, Uuid::nil());
         let nobody_yet = MacroValues {
-            me: self.fields.nickname.clone().unwrap_or_else(|| self.name()),
+            me: self
+                .fields()
+                .nickname
+                .clone()
+                .unwrap_or_else(|| self.name()),
             other: "the other".to_owned(),
             persona: String::new(),
             group: String::new(),

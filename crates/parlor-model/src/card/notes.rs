@@ -38,7 +38,7 @@ impl Card {
             notes.push("what a model writes inside tags such as <thoughts> counts as reasoning and is not shown: to see it, ask for <details> instead".to_owned());
         }
 
-        let persona = tokens(&self.fields.description) + tokens(&self.fields.personality);
+        let persona = tokens(&self.fields().description) + tokens(&self.fields().personality);
         if persona > context_tokens_max as usize / 2 {
             notes.push(format!(
                 "the description has about {persona} tokens: its end may be cut where a prompt has \
@@ -46,7 +46,7 @@ impl Card {
                  'context_tokens_max' of [llm] limits it)"
             ));
         }
-        if let Some(book) = &self.fields.book {
+        if let Some(book) = &self.fields().book {
             let budget = LoreBudget::within(context_tokens_max as usize, persona);
             notes.extend(over_budget(book, budget));
         }
@@ -71,7 +71,7 @@ impl Card {
         {
             match name {
      "regex_scripts" => notes.push("the card's regex scripts (regex_scripts) are kept, but not run: text that they would hide or restyle stays as it is".to_owned()),
-     "world" if self.fields.book.is_some() => {}
+     "world" if self.fields().book.is_some() => {}
      "world" => notes.push(format!("the card refers to the lorebook '{}', which is not in the file: add it to the character", shown(&extensions.text(name)))),
      "talkativeness" if extensions.number(name) == Some(USUAL_TALKATIVENESS) => {}
      _ => others.push(name),
@@ -118,7 +118,7 @@ impl Card {
     }
 
     pub(super) fn warn_of_texts(&mut self) {
-        let chars = self.fields.name.chars().count();
+        let chars = self.fields().name.chars().count();
         if chars > NAME_CHARS_MAX {
             self.warnings.push(format!(
                 "the name has {chars} characters; the first {NAME_CHARS_MAX} are used: '{}'",
@@ -135,7 +135,7 @@ impl Card {
 
     /// Every text that is spoken or sent to a model.
     fn texts(&self) -> impl Iterator<Item = &str> {
-        let fields = &self.fields;
+        let fields = self.fields();
         let own = [
             &fields.description,
             &fields.personality,

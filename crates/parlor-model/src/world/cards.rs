@@ -13,7 +13,6 @@ impl Card {
     pub fn character(self: &Arc<Self>, slug: Slug) -> Character {
         let own = self.own();
         Character {
-            persona: self.persona(),
             about: own.about,
             style: self.style(),
             origin: Origin::Catalogue,
@@ -79,9 +78,17 @@ impl MacroValues {
 }
 
 impl Character {
+    /// Who they are, for a language model and for people: what the world says, or else what their card says.
+    pub fn description(&self) -> &str {
+        match &self.card {
+            Some(card) if self.persona.is_empty() => card.persona(),
+            _ => &self.persona,
+        }
+    }
+
     /// All that the character's author has written for its prompts, with the macros unexpanded.
     pub fn authored_texts(&self) -> Vec<&str> {
-        let mut texts = vec![&self.persona, &self.about, &self.wants];
+        let mut texts = vec![&self.about, &self.wants];
         texts.extend(self.likes.iter().chain(&self.catchphrases));
 
         if let Some(fields) = self.card.as_deref().map(Card::fields) {
@@ -98,9 +105,9 @@ impl Character {
                 texts.extend([&entry.name, &entry.content]);
             }
         }
-        texts
+        [self.description()]
             .into_iter()
-            .map(String::as_str)
+            .chain(texts.into_iter().map(String::as_str))
             .chain([self.name.as_str()])
             .collect()
     }

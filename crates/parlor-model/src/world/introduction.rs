@@ -75,7 +75,7 @@ impl World {
             .card
             .as_ref()
             .and_then(|card| card.description(macros));
-        public_part(of_card.as_deref().unwrap_or(&character.persona))
+        public_part(of_card.as_deref().unwrap_or(character.description()))
     }
 }
 

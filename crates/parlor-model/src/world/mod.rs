@@ -118,7 +118,7 @@ pub struct Character {
     pub address: Option<Slug>,
     /// For texts and queue names.
     pub name: Name,
-    /// Who they are, for a language model and for people.
+    /// Who they are according to the world's file; empty for a character of the catalogue. See [`Self::description`].
     pub persona: String,
     /// Who they are, for visitors; may be empty.
     #[serde(skip)]

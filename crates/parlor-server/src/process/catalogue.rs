@@ -2,9 +2,11 @@
 
 use anyhow::Context;
 use chrono::{DateTime, Utc};
+use futures::future::try_join_all;
 use parlor_model::card::Card;
 use parlor_model::{Character, ConversationStatus, Slug, World};
 use parlor_ports::PortResult;
+use parlor_ports::catalogue::{CatalogueListing, KeptCard};
 use parlor_ports::directory::BOTS_AT_ONCE_MAX;
 use parlor_ports::store::{ConversationFilter, Store};
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -12,6 +14,7 @@ use std::sync::Arc;
 
 /// How many of a departed character's conversations are closed per page.
 const CLOSED_AT_ONCE: u32 = 200;
+const CARDS_READ_AT_ONCE: usize = 8;
 
 /// What a process knows of the catalogue of one world.
 pub(super) struct CatalogueState {
@@ -115,32 +118,41 @@ impl CatalogueState {
         let listed_slugs: HashSet<_> = listed.iter().map(|listed| &listed.slug).collect();
         self.cards.retain(|slug, _| listed_slugs.contains(slug));
 
-        for listed in &listed {
-            let slug = &listed.slug;
-            if self.cards.get(slug).map(|(version, _)| *version) == Some(listed.version) {
-                continue;
+        let changed: Vec<_> = listed
+            .iter()
+            .filter(|listed| {
+                self.cards.get(&listed.slug).map(|(version, _)| *version) != Some(listed.version)
+            })
+            .collect();
+        for batch in changed.chunks(CARDS_READ_AT_ONCE) {
+            let readings = batch
+                .iter()
+                .map(|listed| store.kept_card(&self.world.name, &listed.slug));
+            for (listed, kept) in batch.iter().zip(try_join_all(readings).await?) {
+                // A card may have been removed in the meantime; the next check will see that.
+                if let Some(kept) = kept {
+                    self.cards.insert(
+                        listed.slug.clone(),
+                        (kept.version, self.character_of(listed, kept)),
+                    );
+                }
             }
-            // A card may have been removed in the meantime; the next check will see that.
-            let Some(kept) = store.kept_card(&self.world.name, slug).await? else {
-                continue;
-            };
-
-            let card = Card::from_json(kept.card.as_bytes()).inspect_err(|error| {
-                tracing::warn!(world.name = %self.world.name, character.slug = %slug, %error,
-                    "a card of the catalogue can't be read");
-            });
-            let character = card.ok().map(|card| {
-                let card = Arc::new(card);
-                Arc::new(Character {
-                    picture: kept.picture,
-                    since: Some(listed.added_at),
-                    ..self.world.newcomer(slug.clone(), kept.address, &card)
-                })
-            });
-
-            self.cards.insert(slug.clone(), (kept.version, character));
         }
         Ok(())
+    }
+
+    fn character_of(&self, listed: &CatalogueListing, kept: KeptCard) -> Option<Arc<Character>> {
+        let card = Card::from_stored(&kept.card).inspect_err(|error| {
+            tracing::warn!(world.name = %self.world.name, character.slug = %listed.slug, %error,
+                "a card of the catalogue can't be read");
+        });
+        Some(Arc::new(Character {
+            picture: kept.picture,
+            since: Some(listed.added_at),
+            ..self
+                .world
+                .newcomer(listed.slug.clone(), kept.address, &Arc::new(card.ok()?))
+        }))
     }
 
     /// Whether the number of known bots equals the number whose lease lasts until `at`.

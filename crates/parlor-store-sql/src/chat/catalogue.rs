@@ -23,7 +23,7 @@ const IN_WORLD: &str = "world = {$1|(SELECT id FROM worlds WHERE name = $1)}";
 decode_fields! {
     CatalogueSize: characters, card_bytes, picture_bytes;
     SlugHolder: amount, version, owner, name, address, is_apart;
-    OwnedCharacter: world, slug, name, card, picture, address;
+    OwnedCharacter: world, slug, name, picture, address;
     CatalogueListing: slug, name, version, picture, added_at, changed_at, address, owner, is_apart;
     KeptCard: version, card, picture, address;
 }
@@ -72,7 +72,7 @@ statements! {
         WHERE", IN_WORLD, "AND owner IS NULL AND instr('\n' || participants || '\n', '\n' || $2 || '\n') > 0";
 
     SLUGS_OF_OWNER = "SELECT world, slug FROM catalogue WHERE owner = $1 ORDER BY world";
-    OWNED = "SELECT world, slug, name, card, picture_bytes IS NOT NULL, coalesce(address, slug) AS found_by
+    OWNED = "SELECT world, slug, name, picture_bytes IS NOT NULL, coalesce(address, slug) AS found_by
         FROM catalogue WHERE owner = $1 ORDER BY world, found_by";
     VERSIONS = "SELECT world, version FROM catalogue_versions";
     LIST = "SELECT slug, name, version, picture_bytes IS NOT NULL, added_at, changed_at,

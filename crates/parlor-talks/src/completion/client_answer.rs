@@ -96,12 +96,12 @@ fn greeting(prompt: &Prompt) -> Option<String> {
 fn prompt_tokens(prompt: &Prompt) -> usize {
     let persona = match &prompt.speaker.card {
         Some(card) => card.persona(),
-        None => prompt.speaker.persona.clone(),
+        None => &prompt.speaker.persona,
     };
     let lines = prompt.memory.iter().map(|line| line.text.as_str());
     let recalled = prompt.recalled.iter().map(|r| r.line.text.as_str());
     let lore = prompt.lore.iter().map(|lore| lore.text.as_str());
     let note = prompt.note.as_deref();
     let texts = lines.chain(recalled).chain(lore).chain(note);
-    tokens(&persona) + texts.map(tokens).sum::<usize>()
+    tokens(persona) + texts.map(tokens).sum::<usize>()
 }

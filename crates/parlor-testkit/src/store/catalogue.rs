@@ -310,7 +310,6 @@ pub async fn characters_go_with_the_account(store: Arc<dyn Store>) {
         slug: entry.slug.clone(),
         address: entry.address.clone(),
         name: entry.name.clone(),
-        card: entry.card.clone(),
         picture: true,
     };
     assert_eq!(store.characters_of(ann).await, Ok(vec![owned(&marla)]));

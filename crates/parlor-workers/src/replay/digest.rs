@@ -24,7 +24,7 @@ fn canonical(prompt: &Prompt) -> Value {
     json!({
         "world": [prompt.setting.world, prompt.setting.title, prompt.setting.about],
         "speaker": {
-            "slug": speaker.slug, "name": speaker.name, "persona": speaker.persona,
+            "slug": speaker.slug, "name": speaker.name, "persona": speaker.description(),
             "traits": speaker.traits, "likes": speaker.likes,
             "catchphrases": speaker.catchphrases,
         },

@@ -282,7 +282,7 @@ pub(crate) struct ExportedCharacter {
 }
 
 impl ExportedCharacter {
-    pub(super) fn of(owned: OwnedCharacter, picture: Option<&[u8]>) -> Self {
+    pub(super) fn of(owned: OwnedCharacter, card: String, picture: Option<&[u8]>) -> Self {
         let id = character_id(&owned.world, &owned.slug);
         Self {
             id,
@@ -291,7 +291,7 @@ impl ExportedCharacter {
             name: owned.name,
             picture: owned.picture.then(|| characters::picture_of(id)),
             picture_data: picture.map(data_url),
-            card: serde_json::from_str(&owned.card).unwrap_or(Value::String(owned.card)),
+            card: serde_json::from_str(&card).unwrap_or(Value::String(card)),
         }
     }
 }

@@ -212,12 +212,15 @@ impl ExportWriter {
     async fn characters(&mut self, account: Uuid) -> Result<(), ExportError> {
         let store = self.store.clone();
         for owned in store.characters_of(account).await? {
+            let Some(kept) = store.kept_card(&owned.world, &owned.slug).await? else {
+                continue;
+            };
             let picture = if owned.picture {
                 store.kept_picture(&owned.world, &owned.slug).await?
             } else {
                 None
             };
-            self.item(&ExportedCharacter::of(owned, picture.as_deref()));
+            self.item(&ExportedCharacter::of(owned, kept.card, picture.as_deref()));
             self.flush_if_full().await?;
         }
         Ok(())
