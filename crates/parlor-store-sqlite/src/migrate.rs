@@ -56,6 +56,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0054_personas"),
     migration!("0055_stories"),
     migration!("0056_outlines"),
+    migration!("0057_collections"),
 ];
 
 /// In a new database nobody has deleted anything yet.

@@ -151,7 +151,7 @@ async fn goes_on_to_its_end(api: &Api, id: &str) {
     );
 }
 
-/// Fills the tables of memory, playthroughs and personas, which the stored example is too old to have.
+/// Fills the tables of memory, playthroughs, personas and cards, which the stored example is too old to have.
 fn add_memories(file: &Path) {
     let database = rusqlite::Connection::open(file).unwrap();
     for rows in [
@@ -159,7 +159,9 @@ fn add_memories(file: &Path) {
         "answer_recalls SELECT id, id, owner, world, character, 1234567, id FROM sessions",
         "playthroughs SELECT DISTINCT owner, world, 1234567, '{\"facts\":[]}' FROM sessions",
         "saves SELECT DISTINCT owner, world, 'o''save', 1234567, 0, 2, '{}' FROM sessions",
-        "personas SELECT id, id, 'Vex', 'A smuggler.', x'ffd8ff00' FROM accounts",
+        "personas SELECT id, id, 'Vex', 'A smuggler.', x'ffd8ff00', 1 FROM accounts",
+        "earlier_cards SELECT world, slug, 0, 1234567, card, x'ffd8ff01' FROM catalogue",
+        "thumbnails SELECT world, slug, version, x'ffd8ff02' FROM catalogue",
         "story_summaries SELECT id, id, 2, 'The lamp was lit.' FROM sessions",
         "person_zones SELECT id, 'Europe/Lisbon' FROM accounts",
         "line_embeddings SELECT id, 1, 'ollama:all-minilm', x'02007f81' FROM sessions",
