@@ -190,6 +190,11 @@ impl Viewer {
         self.operates.clone()
     }
 
+    /// True if the quota for their own characters, and for requests about those, doesn't apply to them.
+    pub(crate) fn has_no_quota(&self) -> bool {
+        self.is_admin() || self.operates.is_ok()
+    }
+
     /// The casts as they see them.
     pub(crate) fn cast_view(&self) -> CastView {
         self.person().map(Person::cast_view).unwrap_or_default()

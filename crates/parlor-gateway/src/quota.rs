@@ -34,6 +34,9 @@ const COUNTED: &[(Method, &str)] = &[
     (Method::POST, "/api/chatroom/companions"),
 ];
 
+/// Operators may call these as often as they like, because a collection has thousands of cards.
+const CARD_ROUTES: &str = "/api/characters";
+
 pub(crate) fn is_counted(method: &Method, route: &str) -> bool {
     let mut counted = COUNTED.iter();
     counted.any(|(its_method, its_route)| its_method == method && *its_route == route)
@@ -46,7 +49,7 @@ pub(crate) async fn count(
     request: Request,
     next: Next,
 ) -> Response {
-    let (parts, body) = request.into_parts();
+    let (mut parts, body) = request.into_parts();
     // The handler of GET answers HEAD too, at the same cost.
     let method = match parts.method {
         Method::HEAD => Method::GET,
@@ -54,6 +57,7 @@ pub(crate) async fn count(
     };
     if is_counted(&method, route.as_str())
         && let Ok(Some(person)) = app.auth.person_of(&method, &parts.headers).await
+        && !(route.as_str().starts_with(CARD_ROUTES) && app.viewer(&mut parts).await.has_no_quota())
     {
         let kind = format!("{method} {}", route.as_str());
         if let Err(error) = app.quota.count_request(person.account.0, &kind).await {

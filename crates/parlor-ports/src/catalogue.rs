@@ -16,19 +16,21 @@ use uuid::Uuid;
 
 /// Maximum number of characters in a world's catalogue.
 pub const CATALOGUE_MAX: u64 = 10_000;
-/// The limits of a world's catalogue. Every process that acts in the world holds the cards, both raw and parsed,
-/// which takes about three times their size.
+/// The limits of a world's catalogue. Every process that acts in the world holds the cards' text, and about three times as
+/// much for each card that is in use.
 const WORLD_MAX: CatalogueSize = CatalogueSize {
     characters: CATALOGUE_MAX,
-    card_bytes: 64 << 20,
-    picture_bytes: 4 << 30,
+    card_bytes: 1 << 30,
+    picture_bytes: 64 << 30,
 };
-/// The limits for one account, since anybody can create an account.
-const ACCOUNT_MAX: CatalogueSize = CatalogueSize {
+/// The default limits for one account, since anybody can create an account.
+pub const DEFAULT_ACCOUNT_QUOTA: CatalogueSize = CatalogueSize {
     characters: 100,
-    card_bytes: 256 << 10,
-    picture_bytes: 32 << 20,
+    card_bytes: 4 << 20,
+    picture_bytes: 128 << 20,
 };
+/// The cards and pictures of all accounts together may take this many times the quota of one, or of the default.
+const QUOTAS_PER_WORLD: u64 = 32;
 
 /// The most that a card can grow when its visibility changes.
 const HIDING_BYTES: u64 = 2;
@@ -102,6 +104,8 @@ pub struct CatalogueListing {
     pub picture: bool,
     pub added_at: DateTime<Utc>,
     pub changed_at: DateTime<Utc>,
+    /// True if it counts against no quota.
+    pub is_exempt: bool,
 }
 
 impl CatalogueListing {
@@ -149,8 +153,10 @@ pub enum ReplacePolicy {
 /// Who is asking to store a character.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Requester {
-    /// Its owner, who must have an account with enough quota.
-    Owner,
+    /// Its owner, who has this quota. Only the cards that were last stored in this way count against it.
+    Owner(CatalogueSize),
+    /// Its owner, who also operates the server and has no quota.
+    OperatingOwner,
     /// An operator, who is limited only by the world's quota, not the owner's.
     Operator,
 }
@@ -245,7 +251,9 @@ pub struct PutContext {
     pub neighbour: Option<Slug>,
     /// The total size of all other characters.
     pub others: CatalogueSize,
-    /// The total size of the owner's other characters; zero if there is no owner.
+    /// The total size of those among them that count against a quota.
+    pub counted: CatalogueSize,
+    /// The owner's part of that.
     pub theirs: CatalogueSize,
 }
 
@@ -296,10 +304,17 @@ impl PutContext {
 
         let mut full =
             WORLD_MAX.limit_exceeded("a world's catalogue", self.others, old_size, new_size);
-        if requester == Requester::Owner {
-            full = full.or_else(|| {
-                ACCOUNT_MAX.limit_exceeded("an account", self.theirs, old_size, new_size)
-            });
+        if let Requester::Owner(quota) = requester {
+            full = full
+                .or_else(|| quota.limit_exceeded("an account", self.theirs, old_size, new_size))
+                .or_else(|| {
+                    quota.for_all_accounts().limit_exceeded(
+                        "the part of this server that all accounts share",
+                        self.counted,
+                        old_size,
+                        new_size,
+                    )
+                });
         }
 
         match (full, before) {
@@ -311,6 +326,15 @@ impl PutContext {
 }
 
 impl CatalogueSize {
+    fn for_all_accounts(self) -> Self {
+        Self {
+            characters: CATALOGUE_MAX,
+            card_bytes: self.card_bytes.max(DEFAULT_ACCOUNT_QUOTA.card_bytes) * QUOTAS_PER_WORLD,
+            picture_bytes: self.picture_bytes.max(DEFAULT_ACCOUNT_QUOTA.picture_bytes)
+                * QUOTAS_PER_WORLD,
+        }
+    }
+
     /// If growing from `old_size` to `new_size` would exceed these limits alongside `others`, says why.
     fn limit_exceeded(
         self,
@@ -325,7 +349,7 @@ impl CatalogueSize {
         let most = if is_over(|amount| amount.characters) {
             format!("{} characters", self.characters)
         } else if is_over(|amount| amount.card_bytes) {
-            format!("{} KiB of cards", self.card_bytes >> 10)
+            format!("{} MiB of cards", self.card_bytes >> 20)
         } else if is_over(|amount| amount.picture_bytes) {
             format!("{} MiB of pictures", self.picture_bytes >> 20)
         } else {

@@ -236,19 +236,19 @@ pub(crate) fn chat_characters() -> OpenApiRouter<AppState> {
             routes!(characters::gallery),
         ))
         .routes(routes!(characters::gallery_character))
-        .routes(routes!(characters::create_character))
+        .routes(routes!(characters::editing::create_character))
         .routes(routes!(characters::cards::read_card))
         .routes(routes!(characters::cards::read_lorebook))
         .routes(routes!(characters::cards::card_text))
         .routes(routes!(characters::cards::download_card))
         .routes(routes!(
             characters::gallery_details,
-            characters::change_character,
-            characters::delete_character
+            characters::editing::change_character,
+            characters::editing::delete_character
         ))
         .routes(routes!(
             characters::gallery_picture,
-            characters::change_picture
+            characters::editing::change_picture
         ))
 }
 

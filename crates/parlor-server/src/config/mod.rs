@@ -33,6 +33,7 @@ use parlor_gateway::auth::SignUp;
 use parlor_model::TokenPrice;
 use parlor_model::retention::{Retention, RetentionSetting};
 use parlor_model::world::{Pace, WhenWatched};
+use parlor_ports::catalogue::DEFAULT_ACCOUNT_QUOTA;
 use parlor_ports::model_connector::ModelLimits;
 use parlor_runtime::lease::LeaseTerm;
 use parlor_workers::companions::GenerationOptions;
@@ -264,6 +265,12 @@ pub struct Limits {
     pub tokens_per_person_day: Option<u64>,
     /// The maximum cost of one person's tokens per day, according to `prices`.
     pub cost_per_person_day: Option<f64>,
+    /// The maximum number of characters that one account has in a world. Operators have no quota.
+    pub characters_per_person: u32,
+    /// The maximum size of those characters' cards, without pictures, in MiB.
+    pub card_mib_per_person: u32,
+    /// The maximum size of their pictures, in MiB.
+    pub picture_mib_per_person: u32,
 }
 
 /// Tuning parameters of the adapters.
@@ -629,6 +636,9 @@ impl Settings {
                 connections_per_person: 50,
                 tokens_per_person_day: None,
                 cost_per_person_day: None,
+                characters_per_person: DEFAULT_ACCOUNT_QUOTA.characters as u32,
+                card_mib_per_person: (DEFAULT_ACCOUNT_QUOTA.card_bytes >> 20) as u32,
+                picture_mib_per_person: (DEFAULT_ACCOUNT_QUOTA.picture_bytes >> 20) as u32,
             },
             tuning: Tuning {
                 prefetch: load.prefetch,
@@ -713,6 +723,9 @@ impl Layer {
             | "limits.lines_per_minute"
             | "limits.connections_per_person"
             | "limits.tokens_per_person_day"
+            | "limits.characters_per_person"
+            | "limits.card_mib_per_person"
+            | "limits.picture_mib_per_person"
             | "tuning.prefetch"
             | "tuning.batch"
             | "tuning.lanes"

@@ -8,6 +8,7 @@ use crate::process::sampler::TemplateSampler;
 use crate::process::server::Server;
 use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
 use parlor_ports::bundled_worlds::BundledWorlds;
+use parlor_ports::catalogue::CatalogueSize;
 use parlor_ports::world_editor::WorldEditor;
 use parlor_runtime::ids::random_id;
 use parlor_talks::chat::ChatParts;
@@ -132,6 +133,11 @@ impl Server {
                 body_bytes_max: settings.limits.body_bytes,
                 text_bytes_max: settings.limits.message_bytes,
                 person: settings.spending_rules()?.limits,
+                characters: CatalogueSize {
+                    characters: settings.limits.characters_per_person.into(),
+                    card_bytes: u64::from(settings.limits.card_mib_per_person) << 20,
+                    picture_bytes: u64::from(settings.limits.picture_mib_per_person) << 20,
+                },
                 ..RequestLimits::default()
             },
             web: settings.web,

@@ -20,11 +20,15 @@ use uuid::Uuid;
 /// Rows of the world $1, in a table in which SQLite has the world's number. Unlike `WorldKey`, it gives no world one.
 const IN_WORLD: &str = "world = {$1|(SELECT id FROM worlds WHERE name = $1)}";
 
+const TOTALS_OF_OTHERS: &str =
+    "SELECT count(*), coalesce(sum(card_bytes), 0)::bigint, coalesce(sum(picture_bytes), 0)::bigint
+    FROM catalogue WHERE world = $1 AND slug <> $2";
+
 decode_fields! {
     CatalogueSize: characters, card_bytes, picture_bytes;
     SlugHolder: amount, version, owner, name, address, is_apart;
     OwnedCharacter: world, slug, name, picture, address;
-    CatalogueListing: slug, name, version, picture, added_at, changed_at, address, owner, is_apart;
+    CatalogueListing: slug, name, version, picture, added_at, changed_at, address, owner, is_apart, is_exempt;
     KeptCard: version, card, picture, address;
 }
 
@@ -40,14 +44,14 @@ statements! {
             AND (folded = $5 OR coalesce(address, slug) = $6)";
     HOLDER = "SELECT 1, card_bytes, coalesce(picture_bytes, 0), version, owner, name, coalesce(address, slug), apart
         FROM catalogue WHERE world = $1 AND slug = $2";
-    /// Totals for all other characters, or for those of one owner.
-    OTHERS = "SELECT count(*), coalesce(sum(card_bytes), 0)::bigint, coalesce(sum(picture_bytes), 0)::bigint
-        FROM catalogue WHERE world = $1 AND slug <> $2 AND ($3 IS NULL OR owner = $3)";
+    OTHERS = TOTALS_OF_OTHERS;
+    /// Those that count against the quota of the owner $3, or against anybody's.
+    COUNTED = TOTALS_OF_OTHERS, "AND NOT exempt AND coalesce($3, owner) = owner";
     PUT = "INSERT INTO catalogue
-            (world, slug, name, version, added_at, changed_at, card_bytes, picture_bytes, card, folded, owner, address, apart)
-        VALUES ($1, $2, $3, $4, $5, $5, $6, $7, $8, $9, $10, $11, $12)
+            (world, slug, name, version, added_at, changed_at, card_bytes, picture_bytes, card, folded, owner, address, apart, exempt)
+        VALUES ($1, $2, $3, $4, $5, $5, $6, $7, $8, $9, $10, $11, $12, $13)
         ON CONFLICT (world, slug) DO UPDATE SET name = $3, version = $4, changed_at = $5,
-            card_bytes = $6, picture_bytes = $7, card = $8, folded = $9, owner = $10, address = $11, apart = $12";
+            card_bytes = $6, picture_bytes = $7, card = $8, folded = $9, owner = $10, address = $11, apart = $12, exempt = $13";
     PUT_PICTURE = "UPDATE catalogue SET picture = $3 WHERE world = $1 AND slug = $2"
         => sqlite: "INSERT INTO catalogue_pictures (world, slug, picture) SELECT $1, $2, $3 WHERE $3 IS NOT NULL";
 
@@ -76,7 +80,7 @@ statements! {
         FROM catalogue WHERE owner = $1 ORDER BY world, found_by";
     VERSIONS = "SELECT world, version FROM catalogue_versions";
     LIST = "SELECT slug, name, version, picture_bytes IS NOT NULL, added_at, changed_at,
-            coalesce(address, slug) AS found_by, owner, apart
+            coalesce(address, slug) AS found_by, owner, apart, exempt
         FROM catalogue WHERE world = $1 ORDER BY found_by, slug";
     CARD = "SELECT version, card, picture_bytes IS NOT NULL, coalesce(address, slug)
         FROM catalogue WHERE world = $1 AND slug = $2";
@@ -105,7 +109,9 @@ impl Catalogue for dyn Database {
                 .await?
                 .decide(&entry, over, requester);
             match result {
-                PutResult::Added | PutResult::Replaced => put(&tx, &entry, version, now).await,
+                PutResult::Added | PutResult::Replaced => {
+                    put(&tx, &entry, requester, version, now).await
+                }
                 _ => tx.roll_back_to_savepoint().await,
             }
             Ok(result)
@@ -170,20 +176,32 @@ async fn put_context(tx: &SqlTransaction, entry: &CatalogueEntry) -> SqlResult<P
         entry.address
     );
     let (namesake, neighbour) = tx.one_row(clashes).await?;
-    let others = |owner: Option<Uuid>| query!(OTHERS, entry.world, entry.slug, owner);
     Ok(PutContext {
         before: tx.row(query!(HOLDER, entry.world, entry.slug)).await?,
         namesake,
         neighbour,
-        others: tx.one_row(others(None)).await?,
-        theirs: match entry.owner {
-            Some(_) => tx.one_row(others(entry.owner)).await?,
-            None => CatalogueSize::default(),
-        },
+        others: tx.one_row(query!(OTHERS, entry.world, entry.slug)).await?,
+        counted: tx
+            .one_row(query!(COUNTED, entry.world, entry.slug, None::<Uuid>))
+            .await?,
+        theirs: tx
+            .one_row(query!(
+                COUNTED,
+                entry.world,
+                entry.slug,
+                entry.owner.unwrap_or_default()
+            ))
+            .await?,
     })
 }
 
-async fn put(tx: &SqlTransaction, entry: &CatalogueEntry, version: u64, now: DateTime<Utc>) {
+async fn put(
+    tx: &SqlTransaction,
+    entry: &CatalogueEntry,
+    requester: Requester,
+    version: u64,
+    now: DateTime<Utc>,
+) {
     let CatalogueEntry { world, slug, .. } = entry;
     let put = query!(
         PUT,
@@ -198,7 +216,8 @@ async fn put(tx: &SqlTransaction, entry: &CatalogueEntry, version: u64, now: Dat
         entry.name.to_lowercase(),
         entry.owner,
         entry.address,
-        entry.is_apart
+        entry.is_apart,
+        !matches!(requester, Requester::Owner(_))
     );
     tx.run(put).await;
     tx.run(query!(REMOVE_PICTURE, world, slug)).await;

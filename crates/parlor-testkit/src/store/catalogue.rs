@@ -5,11 +5,17 @@ use super::fixture::slug;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::{AccountId, Slug};
 use parlor_ports::catalogue::{
-    CatalogueEntry, KeptCard, OwnedCharacter, PutResult, ReplacePolicy, Requester,
+    CatalogueEntry, CatalogueSize, DEFAULT_ACCOUNT_QUOTA, KeptCard, OwnedCharacter, PutResult,
+    ReplacePolicy, Requester,
 };
 use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
+
+const QUOTA: CatalogueSize = CatalogueSize {
+    card_bytes: 1 << 20,
+    ..DEFAULT_ACCOUNT_QUOTA
+};
 
 fn at(minutes: i64) -> DateTime<Utc> {
     DateTime::UNIX_EPOCH + TimeDelta::days(20_000) + TimeDelta::minutes(minutes)
@@ -51,7 +57,7 @@ async fn put_over(
     over: ReplacePolicy,
     minute: i64,
 ) -> PutResult {
-    let done = store.put_character(entry, over, Requester::Owner, at(minute));
+    let done = store.put_character(entry, over, Requester::Owner(QUOTA), at(minute));
     done.await.expect("a character can be kept")
 }
 
@@ -331,7 +337,7 @@ pub async fn characters_go_with_the_account(store: Arc<dyn Store>) {
     assert_eq!(picture, Ok(None));
 }
 
-/// An account has a storage quota. Shrinking or hiding a character always fits, and so do an operator's imports.
+/// An account has a storage quota. Hiding a character always fits, and what an operator stores doesn't count.
 pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
     let ann = Uuid::from_u128(1);
     made(&store, 1, "ann").await;
@@ -339,23 +345,34 @@ pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
         card: format!("\"{}\"", "x".repeat(kib << 10)),
         ..own(ann, name)
     };
-    let large = sized("Marla", 200);
-    let more = sized("Bo", 100);
+    let large = sized("Marla", 800);
+    let more = sized("Bo", 400);
     assert_eq!(
         put_over(&store, &large, ReplacePolicy::Nobody, 1).await,
         PutResult::Added
     );
     let full = put_over(&store, &more, ReplacePolicy::Nobody, 2).await;
-    assert!(
-        matches!(&full, PutResult::Full(why) if why.contains("256 KiB of cards")),
-        "{full:?}"
+    assert_eq!(
+        full,
+        PutResult::Full("an account has room for 1 MiB of cards".to_owned())
     );
-    assert_eq!(put(&store, &more, 3).await, PutResult::Added);
-    let mut hidden = large.clone();
-    let larger = sized("Marla", 201);
+
+    let exempt = store.put_character(
+        &more,
+        ReplacePolicy::Nobody,
+        Requester::OperatingOwner,
+        at(3),
+    );
+    assert_eq!(exempt.await, Ok(PutResult::Added));
+    let mut hidden = more.clone();
     hidden.card.push_str("  ");
-    for (changed, fits) in [(hidden, true), (larger, false), (sized("Marla", 190), true)] {
-        let seen = card(&store, &large).await.expect("it is there").version;
+    for (changed, fits) in [
+        (sized("Marla", 1_000), true),
+        (sized("Bo", 401), false),
+        (hidden, true),
+        (sized("Marla", 990), true),
+    ] {
+        let seen = card(&store, &changed).await.expect("it is there").version;
         let done = put_over(&store, &changed, ReplacePolicy::Version(seen), 4).await;
         assert_eq!(done == PutResult::Replaced, fits, "{done:?}");
     }

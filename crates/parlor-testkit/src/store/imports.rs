@@ -210,7 +210,7 @@ pub async fn a_character_without_an_owner_is_everybodys(store: Arc<dyn Store>) {
         (Visibility::Public, vec!["tea".to_owned()])
     );
     let options = ImportOptions {
-        requester: Requester::Owner,
+        requester: Requester::OperatingOwner,
         ..options
     };
     let refused = importer.import(&card_of("Bo", &own), &options, NOW).await;

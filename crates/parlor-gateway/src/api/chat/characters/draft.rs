@@ -17,7 +17,6 @@ const PROMPT_CHARS_MAX: usize = 20_000;
 const GREETING_CHARS_MAX: usize = 20_000;
 const LIKES_MAX: usize = 20;
 const LIKE_CHARS_MAX: usize = 80;
-const OWNER_MEMORY_BYTES_MAX: usize = 32 << 20;
 
 /// The fields copied from an uploaded card. None of them can set the character's owner or its model.
 const CARD_FIELDS: [&str; 7] = [
@@ -207,37 +206,6 @@ pub(super) fn read(json: &str) -> Result<Arc<Card>, Problem> {
 #[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
 fn invalid(error: CardError) -> Problem {
     Problem::refused("invalid_character", error.to_string())
-}
-
-/// Refuses a card with which its owner's characters would take too much memory. Every process keeps them, and a short
-/// pattern in a lorebook can take thousands of times its length once it is compiled.
-pub(super) fn check_memory(
-    world: &World,
-    card: &Card,
-    replaced: Option<&Card>,
-) -> Result<(), Problem> {
-    let growth = card
-        .memory_bytes()
-        .saturating_sub(replaced.map_or(0, Card::memory_bytes));
-    let owner = card.own().owner;
-    let theirs = world
-        .cast
-        .iter()
-        .filter(|character| character.owner == owner);
-    let held: usize = theirs
-        .filter_map(|character| character.card.as_deref())
-        .map(Card::memory_bytes)
-        .sum();
-    if growth == 0 || held + growth <= OWNER_MEMORY_BYTES_MAX {
-        return Ok(());
-    }
-
-    let detail = format!(
-        "your characters would take more than {} MiB of the server's memory: use fewer regular expressions and entries \
-         in their lorebooks, or delete a character",
-        OWNER_MEMORY_BYTES_MAX >> 20
-    );
-    Err(Problem::conflict("catalogue_full", detail))
 }
 
 /// Refuses a persona that would leave no room for a talk in the context of the world's model.

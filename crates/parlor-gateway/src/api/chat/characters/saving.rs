@@ -1,0 +1,281 @@
+//! Checks a person's own character against names and quotas, and stores it.
+
+use super::draft::{CharacterDraft, check_fit, nameless, read};
+use super::{FoundCharacter, GalleryCharacter, unknown};
+use crate::access::Viewer;
+use crate::api::{catalogue, limit};
+use crate::auth::{NamedPerson, Person, invalid_token};
+use crate::described::{IntoParams, ToSchema};
+use crate::extract::{JsonBody, Path, Query};
+use crate::problem::{Problem, excerpt};
+use crate::state::AppState;
+use crate::uploads::{picture_limit, receive_upload};
+use axum::Json;
+use axum::extract::FromRequestParts;
+use axum::extract::{Request, State};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::{IntoResponse, Response};
+use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
+use parlor_macros::operation;
+use parlor_model::card::{Card, Picture, Visibility};
+use parlor_model::likeness::NameLook;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::session::character_id;
+use parlor_model::world::Style;
+use parlor_model::{Character, Slug, World};
+use parlor_ports::catalogue::{
+    CatalogueEntry, DEFAULT_ACCOUNT_QUOTA, PutResult, ReplacePolicy, Requester,
+};
+use parlor_talks::CastView;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// Maximum attempts at an edit that keeps losing to concurrent edits.
+const CHANGE_TRIES_MAX: usize = 10;
+/// How much memory an account's parsed cards may take for each byte of its quota.
+const MEMORY_PER_CARD_BYTE: u64 = 8;
+/// More than a change of visibility can add, which must always be possible.
+const HIDING_MEMORY_BYTES: u64 = 16;
+
+/// A signed-in person who stores a character of their own.
+pub(crate) struct CardAuthor {
+    pub(super) person: Person,
+    pub(super) app: AppState,
+    requester: Requester,
+}
+
+impl FromRequestParts<AppState> for CardAuthor {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, app: &AppState) -> Result<Self, Problem> {
+        let NamedPerson(person) = NamedPerson::from_request_parts(parts, app).await?;
+        let requester = if app.viewer(parts).await.has_no_quota() {
+            Requester::OperatingOwner
+        } else {
+            Requester::Owner(app.limits.characters)
+        };
+        Ok(Self {
+            person,
+            app: app.clone(),
+            requester,
+        })
+    }
+}
+
+impl CardAuthor {
+    /// Stores a new character.
+    pub(super) async fn add(
+        &self,
+        world: &World,
+        card: &Arc<Card>,
+    ) -> Result<GalleryCharacter, Problem> {
+        let app = &self.app;
+        self.check_memory(world, card, None).await?;
+        check_likeness(world, card, None)?;
+
+        let options = ImportOptions {
+            slug: SlugChoice::FromName,
+            replace: false,
+            requester: self.requester,
+            id: (app.ids)(),
+        };
+        let made = CardImporter::new(&*app.store, world)
+            .import(card, &options, app.clock.now())
+            .await
+            .map_err(refused)?;
+        tracing::info!(world.name = %world.name, "somebody made a character");
+
+        self.saved(world, world.newcomer(made.slug, made.address, card))
+            .await
+    }
+
+    /// Applies the requested changes. Everything else keeps its value from the store, because another server may have just
+    /// changed it.
+    pub(super) async fn change(
+        &self,
+        (world, character): FoundCharacter,
+        draft: &CharacterDraft,
+        picture: Option<Picture>,
+    ) -> Result<GalleryCharacter, Problem> {
+        for _ in 0..CHANGE_TRIES_MAX {
+            if let Some(changed) = self
+                .try_change(&world, &character.slug, draft, picture.as_ref())
+                .await?
+            {
+                return self.saved(&world, changed).await;
+            }
+        }
+        Err(Problem::unavailable(
+            "other requests keep changing the character: try again in a moment",
+        ))
+    }
+
+    /// Returns `None` if the character has changed in the meantime.
+    async fn try_change(
+        &self,
+        world: &World,
+        who: &Slug,
+        draft: &CharacterDraft,
+        picture: Option<&Picture>,
+    ) -> Result<Option<Character>, Problem> {
+        let store = &*self.app.store;
+        let kept = store
+            .kept_card(&world.name, who)
+            .await?
+            .ok_or_else(|| unknown(who.as_str()))?;
+        let before = read(&kept.card)?;
+        if before.own().owner != Some(self.person.account.0) {
+            return Err(unknown(who.as_str()));
+        }
+
+        let card = draft.applied_to(&kept.card)?;
+        let picture = match picture {
+            Some(picture) => Some(picture.bytes().to_vec()),
+            None => store.kept_picture(&world.name, who).await?,
+        };
+        self.check_memory(world, &card, Some((who, &before)))
+            .await?;
+        if draft.changes_persona(&before) {
+            check_fit(&self.app, world, &card).await?;
+        }
+
+        let visibility = card.own().visibility;
+        let becomes_public =
+            visibility == Visibility::Public && before.own().visibility != visibility;
+        let address = if becomes_public || card.name() != before.name() {
+            check_likeness(world, &card, Some(who))?;
+            CardImporter::new(store, world)
+                .address_of(who, &kept.address, &card)
+                .await
+                .map_err(refused)?
+        } else {
+            kept.address
+        };
+
+        let changed = Character {
+            picture: picture.is_some(),
+            ..world.newcomer(who.clone(), address.clone(), &card)
+        };
+        let entry = CatalogueEntry {
+            picture,
+            ..CatalogueEntry::new(world, who.clone(), address, &card)
+                .map_err(|why| too_large(&why))?
+        };
+        let over = ReplacePolicy::Version(kept.version);
+        match store
+            .put_character(&entry, over, self.requester, self.app.clock.now())
+            .await?
+        {
+            PutResult::Added | PutResult::Replaced => Ok(Some(changed)),
+            PutResult::NameTaken(_) | PutResult::NotTheirs => Err(taken()),
+            PutResult::Full(why) => Err(full(&why)),
+            PutResult::NoAccount | PutResult::SlugTaken => Ok(None),
+        }
+    }
+
+    /// Lets a stored character join the cast, and returns it as it is there. The cast may have numbered its name.
+    async fn saved(&self, world: &World, stored: Character) -> Result<GalleryCharacter, Problem> {
+        let app = &self.app;
+        app.director.look_for_newcomers(&world.name).await;
+
+        let current = app.worlds.get(&world.name);
+        let world = current.as_deref().unwrap_or(world);
+        let character = world.character(&stored.slug).map_or(&stored, Arc::as_ref);
+        GalleryCharacter::seen_by(app, Some(&self.person), world, character).await
+    }
+
+    /// Refuses a card with which the characters under its owner's quota would take too much memory. A short pattern in a
+    /// lorebook can take thousands of times its length once it is compiled.
+    async fn check_memory(
+        &self,
+        world: &World,
+        card: &Card,
+        replaced: Option<(&Slug, &Card)>,
+    ) -> Result<(), Problem> {
+        let Requester::Owner(quota) = self.requester else {
+            return Ok(());
+        };
+        let needed = memory_without_picture(card);
+        if replaced.is_some_and(|(_, before)| {
+            needed <= memory_without_picture(before) + HIDING_MEMORY_BYTES
+        }) {
+            return Ok(());
+        }
+
+        let listed = self.app.store.catalogue(&world.name).await?;
+        let held: u64 = listed
+            .iter()
+            .filter(|other| other.owner == Some(self.person.account.0) && !other.is_exempt)
+            .filter(|other| replaced.is_none_or(|(slug, _)| *slug != other.slug))
+            .filter_map(|other| world.character(&other.slug)?.card.as_deref())
+            .map(memory_without_picture)
+            .sum();
+        let bytes_max =
+            MEMORY_PER_CARD_BYTE * quota.card_bytes.max(DEFAULT_ACCOUNT_QUOTA.card_bytes);
+        if held + needed <= bytes_max {
+            return Ok(());
+        }
+
+        let detail = format!(
+            "your characters would take more than {} MiB of the server's memory: use fewer regular expressions and \
+             entries in their lorebooks, or delete a character",
+            bytes_max >> 20
+        );
+        Err(Problem::conflict("catalogue_full", detail))
+    }
+}
+
+/// The pictures of the catalogue stay in the store.
+fn memory_without_picture(card: &Card) -> u64 {
+    (card.memory_bytes() - card.picture().map_or(0, |picture| picture.bytes().len())) as u64
+}
+
+/// Refuses a public character whose name can pass for that of another than `own`.
+fn check_likeness(world: &World, card: &Card, own: Option<&Slug>) -> Result<(), Problem> {
+    let look = NameLook::of(&card.name());
+    let mut others = world.public_cast().filter(|other| Some(&other.slug) != own);
+    let is_public = card.own().visibility == Visibility::Public;
+    if is_public && others.any(|other| look.is_like(&NameLook::of(&other.name))) {
+        return Err(taken());
+    }
+    Ok(())
+}
+
+fn taken() -> Problem {
+    let why = "somebody in this world has this name: keep the character private or unlisted, or choose another name";
+    Problem::conflict("name_taken", why)
+}
+
+fn full(why: &str) -> Problem {
+    let why = format!(
+        "{why}: delete or shorten a character, or ask whoever runs the server for more room (the settings \
+         characters_per_person, card_mib_per_person and picture_mib_per_person under [limits])"
+    );
+    Problem::conflict("catalogue_full", why)
+}
+
+fn too_large(why: &str) -> Problem {
+    Problem::conflict(
+        "catalogue_full",
+        format!("the card can't be stored, because {why}"),
+    )
+}
+
+/// Explains why a character can't be created, renamed or made public.
+fn refused(error: CardImportError) -> Problem {
+    match error {
+        CardImportError::TooLarge(why) => too_large(&why),
+        CardImportError::Full(why) => full(&why),
+        // Their token has outlived their account.
+        CardImportError::NoAccount => invalid_token(false),
+        CardImportError::Busy => Problem::unavailable(error.to_string()),
+        CardImportError::Store(error) => error.into(),
+        CardImportError::NameTaken { .. }
+        | CardImportError::SlugTaken(_)
+        | CardImportError::Objection(_)
+        | CardImportError::NotTheirs(_) => taken(),
+    }
+}
