@@ -6,8 +6,8 @@ use parlor_model::world::{NAMESAKES_MAX, Objection, TakenNames, numbered_name};
 use parlor_model::{Character, Origin, Slug, World};
 use parlor_ports::PortError;
 use parlor_ports::catalogue::{
-    Catalogue, CatalogueEntry, CatalogueListing, KeptCard, PutResult, ReplacePolicy, Requester,
-    is_apart,
+    CATALOGUE_MAX, Catalogue, CatalogueEntry, CatalogueListing, KeptCard, PutResult, ReplacePolicy,
+    Requester, is_apart,
 };
 use uuid::Uuid;
 
@@ -171,7 +171,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         };
 
         let mut policy = ReplacePolicy::Nobody;
-        let before = holder(&taken, card, &options.slug);
+        let before = self.holder(&taken, card, options);
         let mut address = None;
         if let Some(slug) = &before {
             let kept = match self.may_replace(slug, card, options).await {
@@ -239,12 +239,31 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         let is_bound =
             |listed: &CatalogueListing| !self.world.has_chat() || listed.binds(own.owner, is_apart);
         for listed in self.catalogue.catalogue(&self.world.name).await? {
-            if Some(&listed.slug) != without && is_bound(&listed) {
+            if Some(&listed.slug) == without || !is_bound(&listed) {
+                continue;
+            }
+            if self.world.has_chat() && (is_apart || listed.is_apart) {
+                taken.add_address(listed.slug, listed.address);
+            } else {
                 let character = self.called(listed.slug, listed.address, &listed.name);
                 taken.add(self.world, &character);
             }
         }
         Ok(taken)
+    }
+
+    /// The character that a card would replace: the one at the given address, or else the one with its name. A character
+    /// that is apart may have namesakes, so only its address identifies it, and its owner always adds a new one.
+    fn holder(&self, taken: &TakenNames, card: &Card, options: &ImportOptions) -> Option<Slug> {
+        let own = card.own();
+        match &options.slug {
+            SlugChoice::Given(address) => taken.addressed(address),
+            _ if !is_apart(self.world, own.owner, own.visibility) => taken.owner_of(&card.name()),
+            _ if options.requester != Requester::Operator => None,
+            SlugChoice::Preferred(address) => taken.addressed(address),
+            SlugChoice::FromName => taken.addressed(&card.slug()),
+        }
+        .cloned()
     }
 
     /// The card of the character with `slug`, if this card may replace it; `None` if it has since been removed.
@@ -332,7 +351,10 @@ fn candidates(
     before: Option<Slug>,
 ) -> Box<dyn Iterator<Item = (Slug, String)> + Send> {
     let name = name.to_owned();
-    let addresses = Slug::candidates(&name);
+    let stem = name.clone();
+    let numbered = (2..=CATALOGUE_MAX as usize)
+        .filter_map(move |number| Slug::candidates(&numbered_name(&stem, number)).next());
+    let addresses = Slug::candidates(&name).chain(numbered);
     match (choice, before) {
         (SlugChoice::Given(address), _) => {
             let address = address.clone();
@@ -348,13 +370,4 @@ fn candidates(
             Box::new(addresses.map(move |address| (address, name.clone())))
         }
     }
-}
-
-/// The character that a card would replace: the one at the given address, or else the one with its name.
-fn holder(taken: &TakenNames, card: &Card, choice: &SlugChoice) -> Option<Slug> {
-    match choice {
-        SlugChoice::Given(address) => taken.addressed(address),
-        SlugChoice::FromName | SlugChoice::Preferred(_) => taken.owner_of(&card.name()),
-    }
-    .cloned()
 }

@@ -46,8 +46,8 @@ pub struct CatalogueEntry {
     pub name: String,
     /// The account that created the character, according to the card.
     pub owner: Option<Uuid>,
-    /// True if the name and address are reserved only among the owner's characters. Otherwise they are unique in the
-    /// world's catalogue, ignoring the name's case.
+    /// True if the name is not reserved, and the address only among the owner's characters. Otherwise both are unique
+    /// in the world's catalogue, ignoring the name's case.
     pub is_apart: bool,
     /// The card, as version 3 JSON.
     pub card: String,
@@ -109,7 +109,7 @@ pub struct CatalogueListing {
 }
 
 impl CatalogueListing {
-    /// True if this entry's name and address are unavailable to a character with this `owner` and `is_apart`.
+    /// True if this entry's address is unavailable to a character with this `owner` and `is_apart`.
     pub fn binds(&self, owner: Option<Uuid>, is_apart: bool) -> bool {
         !(self.is_apart || is_apart) || (owner.is_some() && self.owner == owner)
     }

@@ -76,6 +76,29 @@ impl World {
         self.cast.get(*index)
     }
 
+    /// A character's name for `account`'s lists. If it is their own, and they can list an older character of the same name,
+    /// it gets a number, as in "Luna (2)".
+    pub fn label_of(&self, character: &Character, account: Option<Uuid>) -> String {
+        if account.is_none() || character.owner != account {
+            return character.name.to_string();
+        }
+
+        let older = self
+            .cast
+            .iter()
+            .filter(|other| {
+                other.name == character.name && (other.is_public() || other.owner == account)
+            })
+            .filter(|other| {
+                (other.owner == account, other.since, &other.slug)
+                    < (true, character.since, &character.slug)
+            });
+        match older.count() {
+            0 => character.name.to_string(),
+            count => format!("{} ({})", character.name, count + 1),
+        }
+    }
+
     /// The character with this display name.
     pub fn named(&self, name: &str) -> Option<&Arc<Character>> {
         let renamed = self.index.by_name.get(name);

@@ -51,6 +51,12 @@ impl TakenNames {
         self.addresses.get(address)
     }
 
+    /// Reserves a character's slug and address, but not its name.
+    pub fn add_address(&mut self, slug: Slug, address: Slug) {
+        self.slugs.insert(slug.clone());
+        self.addresses.insert(address, slug);
+    }
+
     /// Reserves a character's names.
     pub fn add(&mut self, world: &World, character: &Character) {
         let slug = || character.slug.clone();

@@ -38,8 +38,9 @@ statements! {
     /// Also serves as the lock for changes to a world's catalogue.
     NEXT_VERSION = "INSERT INTO catalogue_versions AS v (world, version) VALUES ($1, 1)
         ON CONFLICT (world) DO UPDATE SET version = v.version + 1 RETURNING version";
-    /// Other characters with the same name or address that are not kept apart from this owner's character.
-    CLASHES = "SELECT min(slug) FILTER (WHERE folded = $5), min(slug) FILTER (WHERE coalesce(address, slug) = $6)
+    /// The public characters whose name, and the public or own ones whose address, this character can't have.
+    CLASHES = "SELECT min(slug) FILTER (WHERE folded = $5 AND NOT (apart OR $4)),
+            min(slug) FILTER (WHERE coalesce(address, slug) = $6)
         FROM catalogue WHERE world = $1 AND slug <> $2 AND (owner = $3 OR NOT (apart OR $4))
             AND (folded = $5 OR coalesce(address, slug) = $6)";
     HOLDER = "SELECT 1, card_bytes, coalesce(picture_bytes, 0), version, owner, name, coalesce(address, slug), apart

@@ -242,7 +242,7 @@ pub async fn a_character_is_its_owners(store: Arc<dyn Store>) {
     );
 }
 
-/// Each person may have one private character with a given name and address, but not two. A public character needs
+/// Each person may have several private characters with one name, but only one at an address. A public character needs
 /// both to be unique.
 pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
     let ann = Uuid::from_u128(1);
@@ -262,10 +262,19 @@ pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
             PutResult::Added
         );
     }
-    let taken = PutResult::NameTaken(anns.slug.clone());
+    let namesake = CatalogueEntry {
+        address: slug("luna-2"),
+        ..apart(ann, 3)
+    };
     assert_eq!(
-        put_over(&store, &apart(ann, 3), ReplacePolicy::Nobody, 2).await,
-        taken
+        put_over(&store, &namesake, ReplacePolicy::Nobody, 2).await,
+        PutResult::Added
+    );
+    assert_eq!(
+        store
+            .remove_character(&namesake.world, &namesake.slug, None)
+            .await,
+        Ok(true)
     );
     let other_name = CatalogueEntry {
         name: "Lúna".to_owned(),

@@ -43,6 +43,8 @@ pub(crate) struct GalleryCharacter {
     slug: String,
     /// Display name.
     name: String,
+    /// The name for lists. It has a number if the caller has several characters of this name.
+    label: String,
     /// Slug of the world.
     world: String,
     /// What they like to talk about.
@@ -132,6 +134,7 @@ impl GalleryCharacter {
             id,
             slug: character.address().to_string(),
             name: character.name.to_string(),
+            label: world.label_of(character, person.map(|person| person.account.0)),
             world: world.name.to_string(),
             likes: character.likes.clone(),
             catchphrases: character.catchphrases.clone(),

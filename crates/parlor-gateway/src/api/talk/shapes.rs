@@ -27,6 +27,10 @@ pub(crate) struct SessionShape {
     /// closed, it is null too, and `GET /me/closed-worlds` has it.
     #[schema(required = true)]
     character: Option<String>,
+    /// That name with a number, only if the person has several characters of this name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    character_label: Option<String>,
     /// What it is about; null before anything was said.
     #[schema(required = true)]
     pub(crate) title: Option<String>,
@@ -72,6 +76,10 @@ impl SessionShape {
             world: session.world.to_string(),
             character_slug: me.map_or(&session.address, |me| me.address()).to_string(),
             character: me.map(|me| me.name.to_string()),
+            character_label: world.as_ref().zip(me).and_then(|(world, me)| {
+                Some(world.label_of(me, Some(session.owner)))
+                    .filter(|label| *label != me.name.as_str())
+            }),
             title: session.title.as_deref().map(without_invisible),
             status: session.status,
             lines: session.lines,
@@ -200,6 +208,10 @@ pub(crate) struct RoomMemberShape {
     /// Slug of the character; null for a person.
     #[schema(required = true)]
     character: Option<String>,
+    /// Id of the character; missing for a person.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    character_id: Option<Uuid>,
     /// Id of the companion, if it is its owner's own copy of the character.
     #[schema(required = true)]
     companion: Option<Uuid>,
@@ -218,6 +230,10 @@ impl RoomMemberShape {
                 SpeakerRole::Ai
             },
             character: member.character.as_ref().map(|me| me.slug.to_string()),
+            character_id: member
+                .character
+                .as_ref()
+                .map(|me| character_id(&room.world, &me.slug)),
             companion: member.character.as_ref().and_then(|me| me.companion),
             present: member.is_present(),
         };
