@@ -215,6 +215,18 @@ pub trait Catalogue: Send + Sync {
 
     /// The picture of a character, byte for byte.
     async fn kept_picture(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>>;
+
+    /// The thumbnail that was made for the character's current version.
+    async fn kept_thumbnail(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>>;
+
+    /// Stores a thumbnail, unless the character has changed since `version`.
+    async fn keep_thumbnail(
+        &self,
+        world: &Slug,
+        slug: &Slug,
+        version: u64,
+        thumbnail: Vec<u8>,
+    ) -> PortResult<()>;
 }
 
 /// The total size of a set of characters.

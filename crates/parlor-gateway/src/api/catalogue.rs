@@ -1,31 +1,27 @@
-//! Adding character cards to a running world, removing them, and serving pictures.
+//! Adding character cards to a running world, and removing them.
 
 use crate::access::Viewer;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::{Path, Query};
-use crate::middleware::etag;
-use crate::openapi::errors::{OperatorErrors, WorldErrors};
+use crate::openapi::errors::OperatorErrors;
 use crate::operator::Operator;
 use crate::problem::{Problem, unknown_character};
 use crate::state::AppState;
 use crate::uploads::{CARD_LIMIT, UploadTurn, Uploader, receive_upload};
 use axum::Json;
 use axum::extract::{Request, State};
-use axum::http::{HeaderMap, StatusCode, header};
+use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use parlor_import::card::read_uploaded_card;
 use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
 use parlor_macros::operation;
-use parlor_model::card::{Card, Media};
+use parlor_model::card::Card;
 use parlor_model::session::character_id;
 use parlor_model::world::Objection;
-use parlor_model::{Character, Origin, Slug, World};
+use parlor_model::{Origin, Slug, World};
 use parlor_ports::catalogue::{CatalogueListing, Requester};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
-
-/// The content security policy for pictures: they can only be displayed.
-const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -244,64 +240,4 @@ fn require_changeable_cast(app: &AppState) -> Result<(), Problem> {
         "cast_recorded",
         "the cast can't change while this server records a run: start it without --record",
     ))
-}
-
-/// Picture of a character
-#[operation(get, path = "/api/worlds/{world}/characters/{slug}/picture", tag = "worlds",
-    params(
-        ("world" = String, Path, description = "Slug of the world.", example = "friends"),
-        ("slug" = String, Path, description = "Slug of the character.", example = "marla-quince"),
-    ),
-    responses(
-        (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
-            description = "The picture of their card, or their face beside the world's file."),
-        (status = 304, description = "Not modified: the caller's `ETag` matches."),
-        (status = 404, description = "`unknown_character`, `no_picture`"),
-        WorldErrors,
-    ))]
-pub(crate) async fn picture(
-    viewer: Viewer,
-    State(app): State<AppState>,
-    Path((world, slug)): Path<(String, String)>,
-    headers: HeaderMap,
-) -> Result<Response, Problem> {
-    let world = app.world(&world)?;
-    let character = viewer.find(&world, &slug);
-    let has_face = character.is_some_and(|one| world.visiting.faces.contains_key(&one.slug));
-    if !has_face && !viewer.may_meet_cast(&world) {
-        return Err(viewer.kept_out(&world));
-    }
-    let character = character.ok_or_else(|| unknown_character(&world, &slug))?;
-    picture_response(&app, &world, character, &headers).await
-}
-
-/// Responds with a character's picture, or with 304 if the caller already has it.
-pub(super) async fn picture_response(
-    app: &AppState,
-    world: &World,
-    character: &Character,
-    headers: &HeaderMap,
-) -> Result<Response, Problem> {
-    let own = character.card.as_ref().and_then(|card| card.picture());
-    let bytes = match own {
-        Some(picture) => Some(picture.bytes().to_vec()),
-        None if character.origin == Origin::Catalogue => {
-            let store = &app.store;
-            store.kept_picture(&world.name, &character.slug).await?
-        }
-        None => None,
-    };
-
-    // Stored pictures were validated, but bytes that aren't a picture are still never served as one.
-    let face = world.visiting.faces.get(&character.slug);
-    let face = face.map(|face| (face.media_type, face.bytes.clone()));
-    let picture =
-        face.or_else(|| bytes.and_then(|bytes| Some((Media::of(&bytes)?.as_str(), bytes))));
-    let Some((media, bytes)) = picture else {
-        let detail = format!("there is no picture of '{}'", character.address());
-        return Err(Problem::not_found("no_picture", detail));
-    };
-
-    let policy = [(header::CONTENT_SECURITY_POLICY, POLICY)];
-    Ok((policy, etag::answer(headers, media, bytes)).into_response())
 }

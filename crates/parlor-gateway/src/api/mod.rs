@@ -19,6 +19,7 @@ pub(crate) mod lists;
 pub(crate) mod look;
 pub(crate) mod messages;
 pub(crate) mod operations;
+mod pictures;
 pub(crate) mod playthroughs;
 pub(crate) mod profile;
 pub(crate) mod quarrels;

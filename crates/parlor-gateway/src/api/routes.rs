@@ -22,8 +22,8 @@ use super::talk::prompt::prompt_behind;
 use super::world_files::drafting;
 use super::{
     bonds, bundled_worlds, catalogue, characters, compat, conversations, crisis_help, events,
-    facts, feeds, knows, lists, look, messages, playthroughs, profile, quarrels, search, travel,
-    world_files, worlds,
+    facts, feeds, knows, lists, look, messages, pictures, playthroughs, profile, quarrels, search,
+    travel, world_files, worlds,
 };
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
@@ -53,7 +53,9 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(profile::character_profile))
         .routes(routes!(catalogue::import))
         .routes(routes!(catalogue::remove))
-        .routes(routes!(catalogue::picture))
+        .routes(routes!(pictures::picture))
+        .routes(routes!(pictures::thumbnail))
+        .routes(routes!(pictures::gallery_thumbnail))
         .routes(routes!(bonds::world_bonds))
         .routes(routes!(knows::who_knows))
         // Facts
@@ -247,7 +249,7 @@ pub(crate) fn chat_characters() -> OpenApiRouter<AppState> {
             characters::editing::delete_character
         ))
         .routes(routes!(
-            characters::gallery_picture,
+            pictures::gallery_picture,
             characters::editing::change_picture
         ))
 }

@@ -1,4 +1,4 @@
-//! Pictures of characters: stored as they are, identified by their first bytes, never decoded.
+//! Pictures of characters: stored as they are, and identified by their first bytes.
 
 use super::Card;
 use super::limits::PICTURE_BYTES_MAX;

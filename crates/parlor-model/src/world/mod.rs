@@ -156,6 +156,9 @@ pub struct Character {
     /// The card that the character was made from.
     #[serde(skip)]
     pub card: Option<Arc<Card>>,
+    /// The version of its card in the catalogue; 0 for other characters.
+    #[serde(skip)]
+    pub card_version: u64,
     /// The account that created the character; `None` for the world operator's characters.
     #[serde(skip)]
     pub owner: Option<Uuid>,
@@ -198,6 +201,7 @@ impl Character {
             since: None,
             named_at: None,
             card: None,
+            card_version: 0,
             owner: None,
             visibility: Visibility::Public,
             picture: false,

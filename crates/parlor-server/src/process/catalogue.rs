@@ -148,6 +148,7 @@ impl CatalogueState {
         });
         Some(Arc::new(Character {
             picture: kept.picture,
+            card_version: kept.version,
             since: Some(listed.added_at),
             ..self
                 .world

@@ -86,6 +86,11 @@ statements! {
     CARD = "SELECT version, card, picture_bytes IS NOT NULL, coalesce(address, slug)
         FROM catalogue WHERE world = $1 AND slug = $2";
     PICTURE = "SELECT picture FROM {catalogue|catalogue_pictures} WHERE world = $1 AND slug = $2 AND picture IS NOT NULL";
+
+    THUMBNAIL = "SELECT t.picture FROM thumbnails t JOIN catalogue USING (world, slug, version) WHERE world = $1 AND slug = $2";
+    KEEP_THUMBNAIL = "INSERT INTO thumbnails (world, slug, version, picture)
+        SELECT world, slug, version, $4 FROM catalogue WHERE world = $1 AND slug = $2 AND version = $3 FOR KEY SHARE
+        ON CONFLICT (world, slug) DO UPDATE SET version = $3, picture = $4";
 }
 
 #[async_trait]
@@ -162,6 +167,22 @@ impl Catalogue for dyn Database {
     async fn kept_picture(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>> {
         let find = query!(PICTURE, world, slug);
         self.row("read a picture", find).await
+    }
+
+    async fn kept_thumbnail(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>> {
+        self.row("read a thumbnail", query!(THUMBNAIL, world, slug))
+            .await
+    }
+
+    async fn keep_thumbnail(
+        &self,
+        world: &Slug,
+        slug: &Slug,
+        version: u64,
+        thumbnail: Vec<u8>,
+    ) -> PortResult<()> {
+        let keep = query!(KEEP_THUMBNAIL, world, slug, version, thumbnail);
+        self.changed("store a thumbnail", keep).await.map(drop)
     }
 }
 

@@ -386,3 +386,32 @@ pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
         assert_eq!(done == PutResult::Replaced, fits, "{done:?}");
     }
 }
+
+/// A thumbnail belongs to one version of a card, and goes with its character.
+pub async fn a_thumbnail_is_kept_until_its_card_changes(store: Arc<dyn Store>) {
+    let marla = entry("friends", "Marla");
+    let CatalogueEntry { world, slug, .. } = &marla;
+    put(&store, &marla, 1).await;
+    let first = version(&store, "friends").await;
+    assert_eq!(
+        store.keep_thumbnail(world, slug, first, vec![1]).await,
+        Ok(())
+    );
+    assert_eq!(store.kept_thumbnail(world, slug).await, Ok(Some(vec![1])));
+
+    put_over(&store, &marla, ReplacePolicy::Version(first), 2).await;
+    assert_eq!(store.kept_thumbnail(world, slug).await, Ok(None));
+    let second = version(&store, "friends").await;
+    assert_eq!(
+        store.keep_thumbnail(world, slug, second, vec![2]).await,
+        Ok(())
+    );
+    assert_eq!(
+        store.keep_thumbnail(world, slug, first, vec![1]).await,
+        Ok(())
+    );
+    assert_eq!(store.kept_thumbnail(world, slug).await, Ok(Some(vec![2])));
+
+    assert_eq!(store.remove_character(world, slug, None).await, Ok(true));
+    assert_eq!(store.kept_thumbnail(world, slug).await, Ok(None));
+}

@@ -394,6 +394,7 @@ macro_rules! store_passing_conformance {
             a_character_is_its_owners
             characters_go_with_the_account
             an_account_has_room_for_some_characters
+            a_thumbnail_is_kept_until_its_card_changes
             a_card_replaces_nobody_unasked
             a_namesake_is_told_apart
             who_comes_where_people_talk_is_somebody_new

@@ -8,6 +8,7 @@ mod text;
 
 use self::draft::{CharacterDraft, check_fit, nameless, read};
 use crate::access::Viewer;
+use crate::api::pictures::thumbnail_url;
 use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
 use crate::described::{IntoParams, ToSchema};
@@ -69,6 +70,9 @@ pub(crate) struct GalleryCharacter {
     /// The URL of their picture; null if there is none.
     #[schema(required = true)]
     picture: Option<String>,
+    /// The URL of a small version of their picture; null if there is none.
+    #[schema(required = true)]
+    thumbnail: Option<String>,
     /// Who they are, for a language model, as the owner wrote it; only for the owner.
     #[serde(skip_serializing_if = "Option::is_none")]
     system_prompt: Option<String>,
@@ -147,6 +151,7 @@ impl GalleryCharacter {
             story: world.is_story_with(&[character], None),
             own,
             picture: character.picture.then(|| picture_of(id)),
+            thumbnail: thumbnail_url(world, character),
             system_prompt: own_card.map(|card| card.fields().description.clone()),
         }
     }
@@ -262,7 +267,7 @@ fn visible(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, 
 }
 
 /// Like [`visible`], but an anonymous caller finds what a guest would, so that a link can show where it leads.
-fn visible_to_anybody(
+pub(crate) fn visible_to_anybody(
     person: &Result<Person, Problem>,
     app: &AppState,
     id: &str,
@@ -300,25 +305,6 @@ fn owned(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Pr
     }
     let detail = "only the person who made a character may change it";
     Err(Problem::forbidden("not_yours", detail))
-}
-
-/// Picture of a character
-#[operation(get, path = "/api/characters/id/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = String, Path, description = "Id or slug of the character.")),
-    responses(
-        (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
-            description = "Their picture."),
-        (status = 304, description = "Not modified: the caller's `ETag` matches."),
-        (status = 404, description = "`unknown_character`, `no_picture`"),
-    ))]
-pub(crate) async fn gallery_picture(
-    person: Result<Person, Problem>,
-    State(app): State<AppState>,
-    Path(id): Path<String>,
-    headers: HeaderMap,
-) -> Result<Response, Problem> {
-    let (world, character) = visible_to_anybody(&person, &app, &id)?;
-    catalogue::picture_response(&app, &world, &character, &headers).await
 }
 
 /// Refreshes the casts, dropping characters that are no longer in the store.

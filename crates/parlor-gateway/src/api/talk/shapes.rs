@@ -1,6 +1,7 @@
 //! Chats and rooms as JSON, as their members see them.
 
 use super::options::TalkOptionsShape;
+use crate::api::pictures::thumbnail_url;
 use crate::described::ToSchema;
 use crate::ws::line::RoomLineShape;
 use chrono::{DateTime, Utc};
@@ -31,6 +32,10 @@ pub(crate) struct SessionShape {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     character_label: Option<String>,
+    /// The URL of the character's thumbnail, if they have a picture.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    thumbnail: Option<String>,
     /// What it is about; null before anything was said.
     #[schema(required = true)]
     pub(crate) title: Option<String>,
@@ -80,6 +85,10 @@ impl SessionShape {
                 Some(world.label_of(me, Some(session.owner)))
                     .filter(|label| *label != me.name.as_str())
             }),
+            thumbnail: world
+                .as_ref()
+                .zip(me)
+                .and_then(|(world, me)| thumbnail_url(world, me)),
             title: session.title.as_deref().map(without_invisible),
             status: session.status,
             lines: session.lines,

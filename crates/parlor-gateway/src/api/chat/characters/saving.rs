@@ -3,6 +3,7 @@
 use super::draft::{CharacterDraft, check_fit, nameless, read};
 use super::{FoundCharacter, GalleryCharacter, unknown};
 use crate::access::Viewer;
+use crate::api::pictures::thumbnail_file;
 use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
 use crate::described::{IntoParams, ToSchema};
@@ -184,6 +185,10 @@ impl CardAuthor {
         let current = app.worlds.get(&world.name);
         let world = current.as_deref().unwrap_or(world);
         let character = world.character(&stored.slug).map_or(&stored, Arc::as_ref);
+        if character.picture {
+            // The next list needs it. If this fails, that list's request makes it.
+            thumbnail_file(app, world, character).await.ok();
+        }
         GalleryCharacter::seen_by(app, Some(&self.person), world, character).await
     }
 
