@@ -42,6 +42,8 @@ pub const RECURSION_BYTES_MAX: usize = 128 << 10;
 pub const PATTERN_SCAN_BYTES_MAX: usize = 8 << 10;
 /// Maximum tokens of lore in one prompt, regardless of the card's settings.
 pub const LORE_TOKENS_MAX: usize = 4_000;
+/// Maximum number of tags that are used.
+pub const TAGS_MAX: usize = 2_000;
 /// Maximum number of greetings of each kind that are used.
 pub const GREETINGS_MAX: usize = 500;
 /// Maximum bytes of a card text that is rendered (a greeting, a description); the rest is cut off.

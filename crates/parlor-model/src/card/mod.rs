@@ -26,6 +26,7 @@ mod words;
 pub use error::CardError;
 pub use extension::{ParlorExtension, Style, TRAITS, Visibility};
 pub use fields::{Asset, CardFields, DepthPrompt};
+pub use lore::entry_options::LoreEntryOptions;
 pub use lore::entry_text::LoreEntryText;
 pub use lore::file::Lorebook;
 pub use macros::{MacroValues, SharedMacros, with_names};

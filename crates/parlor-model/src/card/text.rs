@@ -1,13 +1,13 @@
 //! A card's own text, as its author edits it. Macros are not expanded, and only what differs is written back.
 
-use super::limits::{self, GREETINGS_MAX, LORE_ENTRIES_MAX, TEXT_BYTES_MAX};
+use super::limits::{self, GREETINGS_MAX, LORE_ENTRIES_MAX, TAGS_MAX, TEXT_BYTES_MAX};
 use super::lore::entry_text::LoreEntryText;
 use super::lore::forms;
 use super::{Card, CardError};
 use serde_json::json;
 
 /// The parts of a card that an editor shows, except for the name.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct CardText {
     pub nickname: String,
     pub description: String,
@@ -20,6 +20,8 @@ pub struct CardText {
     pub greeting: String,
     pub alternate_greetings: Vec<String>,
     pub group_greetings: Vec<String>,
+    /// `None` leaves them as they are.
+    pub tags: Option<Vec<String>>,
     /// The entries that are used. Those beyond the limit stay in the card.
     pub lore: Vec<LoreEntryText>,
 }
@@ -49,6 +51,19 @@ impl CardText {
 }
 
 impl Card {
+    /// The card's tags. Some programs write several into one string, with commas.
+    pub fn tags(&self) -> Vec<String> {
+        let written = self.data.text_or_texts("tags", TAGS_MAX);
+        written
+            .iter()
+            .flat_map(|tags| tags.split(','))
+            .map(str::trim)
+            .filter(|tag| !tag.is_empty())
+            .take(TAGS_MAX)
+            .map(str::to_owned)
+            .collect()
+    }
+
     pub fn text(&self) -> CardText {
         let data = &self.data;
         let book = data.object("character_book").unwrap_or_default();
@@ -65,6 +80,7 @@ impl Card {
             greeting: data.text("first_mes"),
             alternate_greetings: data.texts("alternate_greetings", usize::MAX),
             group_greetings: data.texts("group_only_greetings", usize::MAX),
+            tags: Some(self.tags()),
             lore: entries.map(LoreEntryText::of).collect(),
         }
     }
@@ -93,7 +109,18 @@ impl Card {
             }
         }
 
-        if text.lore != before.lore {
+        if let Some(tags) = text.tags.as_ref().filter(|_| text.tags != before.tags) {
+            check_count("tags", tags.len(), TAGS_MAX)?;
+            card.data.put("tags", tags);
+        }
+
+        let keeps_lore = text.lore.len() == before.lore.len()
+            && text
+                .lore
+                .iter()
+                .zip(&before.lore)
+                .all(|(new, old)| new.leaves_unchanged(old));
+        if !keeps_lore {
             check_count("lorebook entries", text.lore.len(), LORE_ENTRIES_MAX)?;
             let entries = text.lore.iter().map(|entry| Ok(entry.written()?.to_raw()));
             let mut entries: Vec<_> = entries.collect::<Result<_, CardError>>()?;
@@ -105,6 +132,15 @@ impl Card {
             );
             book.put("entries", &entries);
             super::lore::check_keys(&book)?;
+            // An entry with SillyTavern's settings would switch recursion on for those that were there before.
+            if self
+                .fields()
+                .book
+                .as_ref()
+                .is_some_and(|old| !old.recursive && !old.entries.is_empty())
+            {
+                book.put_missing("recursive_scanning", &false);
+            }
             book.put_missing("extensions", &json!({}));
             card.data.put("character_book", &book);
         }

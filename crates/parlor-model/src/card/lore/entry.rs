@@ -8,7 +8,7 @@ use crate::card::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
 use crate::card::members::{Members, count, number, truth};
 
 /// SillyTavern's default depth for an entry that specifies none.
-const DEPTH: u32 = 4;
+pub(super) const DEPTH: u32 = 4;
 /// Default weight of an entry in its group.
 const WEIGHT: f64 = 100.0;
 const OUTLET_POSITION: &str = "7";
@@ -138,7 +138,7 @@ impl<'a> EntrySettings<'a> {
     }
 
     /// The value set under `key`, or under the name that SillyTavern's own files use for it.
-    fn text(&self, key: &str) -> String {
+    pub(super) fn text(&self, key: &str) -> String {
         let value = self.extension(key);
         if value.is_empty() {
             self.entry.text(key)
@@ -161,7 +161,7 @@ impl<'a> EntrySettings<'a> {
         }
     }
 
-    fn flag(&self, key: &str) -> Option<bool> {
+    pub(super) fn flag(&self, key: &str) -> Option<bool> {
         truth(&self.text(key))
     }
 
@@ -174,7 +174,7 @@ impl<'a> EntrySettings<'a> {
     }
 
     /// From 0 to 1. Files store it as a percentage.
-    fn probability(&self) -> f64 {
+    pub(super) fn probability(&self) -> f64 {
         let is_used = self.flag("useProbability").unwrap_or(true);
         let percent = self
             .number("probability")
@@ -184,7 +184,7 @@ impl<'a> EntrySettings<'a> {
             .map_or(1.0, |percent| (percent / 100.0).clamp(0.0, 1.0))
     }
 
-    fn logic(&self) -> Logic {
+    pub(super) fn logic(&self) -> Logic {
         match self.count("selectiveLogic") {
             Some(1) => Logic::NotAll,
             Some(2) => Logic::NotAny,
@@ -206,7 +206,7 @@ impl<'a> EntrySettings<'a> {
     }
 
     /// How the entry's keys are matched. `whole_words` is the book's default.
-    fn key_style(&self, decorators: &Decorators, whole_words: Option<bool>) -> KeyStyle {
+    pub(super) fn key_style(&self, decorators: &Decorators, whole_words: Option<bool>) -> KeyStyle {
         let is_regex = self.entry.flag("use_regex").unwrap_or(false);
         // SillyTavern sets `use_regex` on every entry, but only keys between slashes are patterns.
         let is_sillytavern = is_of_sillytavern(&self.extensions);

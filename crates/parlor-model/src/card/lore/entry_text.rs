@@ -1,13 +1,14 @@
 //! A lorebook's entry as its author edits it.
 
 use super::entry::texts;
+use super::entry_options::LoreEntryOptions;
 use crate::card::{CardError, Members};
 use serde_json::json;
 
 /// The place of a new entry in a prompt, which is also SillyTavern's default.
 const ORDER: u32 = 100;
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct LoreEntryText {
     pub name: String,
     pub keys: Vec<String>,
@@ -15,6 +16,8 @@ pub struct LoreEntryText {
     pub content: String,
     pub is_enabled: bool,
     pub is_constant: bool,
+    /// `None` leaves them as they are in `settings`.
+    pub options: Option<LoreEntryOptions>,
     /// The entry's JSON without its content, so that all that an editor doesn't show stays with the entry. Empty for a
     /// new entry.
     pub settings: String,
@@ -31,6 +34,7 @@ impl LoreEntryText {
             content,
             is_enabled: entry.flag("enabled").unwrap_or(true),
             is_constant: entry.flag("constant").unwrap_or(false),
+            options: Some(LoreEntryOptions::of(&entry)),
             settings: entry.to_json(),
         }
     }
@@ -55,7 +59,28 @@ impl LoreEntryText {
         if self.is_constant != before.is_constant {
             entry.put("constant", &self.is_constant);
         }
+        if let Some(options) = &self.options {
+            let has_new_pattern = !self.all_keys().eq(before.all_keys())
+                && self.all_keys().any(|key| key.starts_with('/'));
+            options.write(&mut entry, has_new_pattern);
+        }
         Ok(entry)
+    }
+
+    pub(in crate::card) fn leaves_unchanged(&self, old: &Self) -> bool {
+        let options = self.options.clone().or_else(|| old.options.clone());
+        *old == Self {
+            options,
+            ..self.clone()
+        }
+    }
+
+    fn all_keys(&self) -> impl Iterator<Item = &String> {
+        self.keys.iter().chain(
+            self.options
+                .iter()
+                .flat_map(|options| &options.secondary_keys),
+        )
     }
 }
 

@@ -11,6 +11,7 @@ mod budget;
 mod context;
 mod decorators;
 mod entry;
+pub(in crate::card) mod entry_options;
 pub(in crate::card) mod entry_text;
 pub(in crate::card) mod file;
 pub(in crate::card) mod forms;
