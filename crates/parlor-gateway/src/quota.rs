@@ -29,6 +29,7 @@ const COUNTED: &[(Method, &str)] = &[
     (Method::POST, "/api/characters/read-lorebook"),
     (Method::GET, "/api/characters/id/{id}/card"),
     (Method::GET, "/api/characters/id/{id}/text"),
+    (Method::GET, "/api/characters/id/{id}/editable"),
     (Method::PATCH, "/api/characters/id/{id}"),
     (Method::PUT, "/api/characters/id/{id}/picture"),
     (Method::POST, "/api/chatroom/companions"),

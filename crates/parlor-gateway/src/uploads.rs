@@ -5,6 +5,7 @@
 
 use crate::auth::Person;
 use crate::bodies::{BLOCK_BYTES, BodyLimit, BodyMemory};
+use crate::extract::{is_json, json_of_body, media_type, parse_object};
 use crate::middleware::deadline::{RequestProgress, STALL_MAX};
 use crate::problem::Problem;
 use axum::body::{Body, HttpBody};
@@ -14,6 +15,7 @@ use axum::response::{IntoResponse, Response};
 use parking_lot::Mutex;
 use parlor_model::card::limits;
 use serde::Serialize;
+use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::io::{self, Write};
@@ -44,6 +46,13 @@ pub(crate) const CARD_LIMIT: BodyLimit = BodyLimit {
     what: "the file",
     bytes_max: limits::FILE_BYTES_MAX,
     remedy: "export it as JSON, or with a smaller picture",
+};
+
+/// For the JSON with which an editor saves a card.
+pub(crate) const EDITED_CARD_LIMIT: BodyLimit = BodyLimit {
+    what: "the character",
+    bytes_max: 2 * limits::JSON_BYTES_MAX,
+    remedy: "remove some entries from the lorebook, or choose a smaller picture",
 };
 
 pub(crate) const fn picture_limit(bytes_max: usize) -> BodyLimit {
@@ -139,6 +148,19 @@ pub(crate) async fn receive_upload(
         bytes: body.bytes,
     };
     Ok((turn.resume().await, body.blocks.concat()))
+}
+
+/// Receives a JSON object that may be as large as a file.
+pub(crate) async fn receive_json<T: DeserializeOwned + Send + 'static>(
+    request: Request,
+    uploader: impl Into<Uploader>,
+    limit: BodyLimit,
+) -> Result<(UploadTurn, T), Problem> {
+    let is_json = is_json(&media_type(request.headers()));
+    let (turn, bytes) = receive_upload(request, uploader, limit).await?;
+    let json = turn.parse(move || json_of_body(&bytes, is_json)).await??;
+    let object = turn.parse(move || parse_object(json)).await??;
+    Ok((turn, object))
 }
 
 impl UploadTurn {

@@ -128,6 +128,18 @@ pub struct KeptCard {
     pub picture: bool,
 }
 
+/// How many earlier versions of a person's own character are kept.
+pub const EARLIER_CARDS_MAX: u32 = 5;
+
+/// A version of a person's own character that has been replaced.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct EarlierCard {
+    /// The card's JSON.
+    pub card: String,
+    /// The picture's file.
+    pub picture: Option<Vec<u8>>,
+}
+
 /// A character that belongs to somebody.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OwnedCharacter {
@@ -215,6 +227,20 @@ pub trait Catalogue: Send + Sync {
 
     /// The picture of a character, byte for byte.
     async fn kept_picture(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>>;
+
+    /// The numbers of a character's earlier versions, newest first, each with the time at which it was stored.
+    async fn earlier_card_versions(
+        &self,
+        world: &Slug,
+        slug: &Slug,
+    ) -> PortResult<Vec<(u64, DateTime<Utc>)>>;
+
+    async fn earlier_card(
+        &self,
+        world: &Slug,
+        slug: &Slug,
+        version: u64,
+    ) -> PortResult<Option<EarlierCard>>;
 
     /// The thumbnail that was made for the character's current version.
     async fn kept_thumbnail(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>>;

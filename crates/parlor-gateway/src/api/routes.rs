@@ -242,6 +242,7 @@ pub(crate) fn chat_characters() -> OpenApiRouter<AppState> {
         .routes(routes!(characters::cards::read_card))
         .routes(routes!(characters::cards::read_lorebook))
         .routes(routes!(characters::cards::card_text))
+        .routes(routes!(characters::versions::editable_character))
         .routes(routes!(characters::cards::download_card))
         .routes(routes!(
             characters::gallery_details,
@@ -351,6 +352,7 @@ mod tests {
             "/api/characters",
             "/api/characters/id/{id}",
             "/api/characters/id/{id}/card",
+            "/api/characters/id/{id}/editable",
             "/api/characters/id/{id}/picture",
             "/api/characters/id/{id}/text",
             "/api/characters/read-card",

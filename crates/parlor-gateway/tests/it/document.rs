@@ -261,6 +261,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/characters",
             "GET /api/characters/id/{id}",
             "GET /api/characters/id/{id}/card",
+            "GET /api/characters/id/{id}/editable",
             "GET /api/characters/id/{id}/picture",
             "GET /api/characters/id/{id}/text",
             "GET /api/characters/id/{id}/thumbnail",

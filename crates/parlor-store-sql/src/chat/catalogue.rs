@@ -11,8 +11,8 @@ use chrono::{DateTime, Utc};
 use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::catalogue::{
-    Catalogue, CatalogueEntry, CatalogueListing, CatalogueSize, KeptCard, OwnedCharacter,
-    PutContext, PutResult, ReplacePolicy, Requester, SlugHolder,
+    Catalogue, CatalogueEntry, CatalogueListing, CatalogueSize, EARLIER_CARDS_MAX, EarlierCard,
+    KeptCard, OwnedCharacter, PutContext, PutResult, ReplacePolicy, Requester, SlugHolder,
 };
 use std::sync::Arc;
 use uuid::Uuid;
@@ -29,6 +29,7 @@ decode_fields! {
     SlugHolder: amount, version, owner, name, address, is_apart;
     OwnedCharacter: world, slug, name, picture, address;
     CatalogueListing: slug, name, version, picture, added_at, changed_at, address, owner, is_apart, is_exempt;
+    EarlierCard: card, picture;
     KeptCard: version, card, picture, address;
 }
 
@@ -86,6 +87,14 @@ statements! {
     CARD = "SELECT version, card, picture_bytes IS NOT NULL, coalesce(address, slug)
         FROM catalogue WHERE world = $1 AND slug = $2";
     PICTURE = "SELECT picture FROM {catalogue|catalogue_pictures} WHERE world = $1 AND slug = $2 AND picture IS NOT NULL";
+
+    KEEP_EARLIER = "INSERT INTO earlier_cards (world, slug, version, saved_at, card, picture)
+        SELECT world, slug, version, changed_at, card, picture FROM catalogue {|LEFT JOIN catalogue_pictures USING (world, slug)}
+        WHERE world = $1 AND slug = $2 AND owner IS NOT NULL";
+    DROP_OLDEST = "DELETE FROM earlier_cards WHERE world = $1 AND slug = $2 AND version NOT IN (
+        SELECT version FROM earlier_cards WHERE world = $1 AND slug = $2 ORDER BY version DESC LIMIT $3)";
+    EARLIER_VERSIONS = "SELECT version, saved_at FROM earlier_cards WHERE world = $1 AND slug = $2 ORDER BY version DESC";
+    EARLIER_CARD = "SELECT card, picture FROM earlier_cards WHERE world = $1 AND slug = $2 AND version = $3";
 
     THUMBNAIL = "SELECT t.picture FROM thumbnails t JOIN catalogue USING (world, slug, version) WHERE world = $1 AND slug = $2";
     KEEP_THUMBNAIL = "INSERT INTO thumbnails (world, slug, version, picture)
@@ -169,6 +178,31 @@ impl Catalogue for dyn Database {
         self.row("read a picture", find).await
     }
 
+    async fn earlier_card_versions(
+        &self,
+        world: &Slug,
+        slug: &Slug,
+    ) -> PortResult<Vec<(u64, DateTime<Utc>)>> {
+        self.rows(
+            "list the earlier versions of a card",
+            query!(EARLIER_VERSIONS, world, slug),
+        )
+        .await
+    }
+
+    async fn earlier_card(
+        &self,
+        world: &Slug,
+        slug: &Slug,
+        version: u64,
+    ) -> PortResult<Option<EarlierCard>> {
+        self.row(
+            "read an earlier version of a card",
+            query!(EARLIER_CARD, world, slug, version),
+        )
+        .await
+    }
+
     async fn kept_thumbnail(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>> {
         self.row("read a thumbnail", query!(THUMBNAIL, world, slug))
             .await
@@ -225,6 +259,11 @@ async fn put(
     now: DateTime<Utc>,
 ) {
     let CatalogueEntry { world, slug, .. } = entry;
+    if tx.run(query!(KEEP_EARLIER, world, slug)).await > 0 {
+        tx.run(query!(DROP_OLDEST, world, slug, EARLIER_CARDS_MAX))
+            .await;
+    }
+
     let put = query!(
         PUT,
         world,

@@ -5,8 +5,8 @@ use super::fixture::slug;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::{AccountId, Slug};
 use parlor_ports::catalogue::{
-    CatalogueEntry, CatalogueSize, DEFAULT_ACCOUNT_QUOTA, KeptCard, OwnedCharacter, PutResult,
-    ReplacePolicy, Requester,
+    CatalogueEntry, CatalogueSize, DEFAULT_ACCOUNT_QUOTA, EarlierCard, KeptCard, OwnedCharacter,
+    PutResult, ReplacePolicy, Requester,
 };
 use parlor_ports::store::Store;
 use std::sync::Arc;
@@ -414,4 +414,48 @@ pub async fn a_thumbnail_is_kept_until_its_card_changes(store: Arc<dyn Store>) {
 
     assert_eq!(store.remove_character(world, slug, None).await, Ok(true));
     assert_eq!(store.kept_thumbnail(world, slug).await, Ok(None));
+}
+
+/// The latest earlier versions of a person's character are kept with their pictures, until the account is deleted.
+pub async fn the_latest_earlier_versions_of_a_card_are_kept(store: Arc<dyn Store>) {
+    let ann = Uuid::from_u128(1);
+    made(&store, 1, "ann").await;
+    let marla = own(ann, "Marla");
+    let CatalogueEntry { world, slug, .. } = &marla;
+    put(&store, &marla, 0).await;
+    for number in 1..=7 {
+        let next = CatalogueEntry {
+            card: number.to_string(),
+            picture: Some(vec![number]),
+            ..marla.clone()
+        };
+        let over = ReplacePolicy::Version(version(&store, "friends").await);
+        assert_eq!(
+            put_over(&store, &next, over, number.into()).await,
+            PutResult::Replaced
+        );
+    }
+
+    let versions = store
+        .earlier_card_versions(world, slug)
+        .await
+        .expect("they are listed");
+    assert_eq!(
+        Vec::from_iter(versions.iter().map(|(_, saved_at)| *saved_at)),
+        [6, 5, 4, 3, 2].map(at)
+    );
+    let previous = EarlierCard {
+        card: "6".to_owned(),
+        picture: Some(vec![6]),
+    };
+    assert_eq!(
+        store.earlier_card(world, slug, versions[0].0).await,
+        Ok(Some(previous))
+    );
+
+    assert_eq!(store.delete_account(AccountId(ann)).await, Ok(true));
+    assert_eq!(
+        store.earlier_card_versions(world, slug).await,
+        Ok(Vec::new())
+    );
 }

@@ -395,6 +395,7 @@ macro_rules! store_passing_conformance {
             characters_go_with_the_account
             an_account_has_room_for_some_characters
             a_thumbnail_is_kept_until_its_card_changes
+            the_latest_earlier_versions_of_a_card_are_kept
             a_card_replaces_nobody_unasked
             a_namesake_is_told_apart
             who_comes_where_people_talk_is_somebody_new

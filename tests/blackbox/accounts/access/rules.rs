@@ -76,6 +76,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /api/characters", SignedIn),
     ("GET /api/characters/id/{id}", Owner),
     ("GET /api/characters/id/{id}/card", Owner),
+    ("GET /api/characters/id/{id}/editable", Owner),
     ("GET /api/characters/id/{id}/picture", Owner),
     ("GET /api/characters/id/{id}/text", Owner),
     ("GET /api/characters/id/{id}/thumbnail", Owner),

@@ -5,6 +5,7 @@ mod draft;
 pub(crate) mod editing;
 mod saving;
 mod text;
+pub(crate) mod versions;
 
 use self::draft::{CharacterDraft, check_fit, nameless, read};
 use crate::access::Viewer;

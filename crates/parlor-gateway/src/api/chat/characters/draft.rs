@@ -1,11 +1,15 @@
 //! Validates a person's draft of their own character and turns it into a card.
 
 use super::text::CardTextShape;
+use crate::auth::Person;
 use crate::described::ToSchema;
 use crate::problem::Problem;
 use crate::state::AppState;
+use crate::uploads::{EDITED_CARD_LIMIT, UploadTurn, receive_json};
+use axum::extract::Request;
+use base64::Engine as _;
 use parlor_model::World;
-use parlor_model::card::{Card, CardError, Visibility};
+use parlor_model::card::{BASE64, Card, CardError, Picture, Visibility};
 use parlor_model::world::Style;
 use parlor_ports::dialect::PersonaOverflow;
 use serde::Deserialize;
@@ -65,18 +69,56 @@ pub(crate) struct CharacterDraft {
     /// The card's texts, as `GET /api/characters/id/{id}/text` gives them. They are applied last, and only those that
     /// differ are written.
     text: Option<CardTextShape>,
+    /// A PNG, JPEG or WebP file in base64. An empty string removes the picture.
+    picture: Option<String>,
+    /// In a change: the `version` that was edited. If the character has been saved since, nothing is changed.
+    pub(super) version: Option<u64>,
+    /// In a change: an earlier version whose card and picture come back, before the other fields are applied. The
+    /// visibility stays as it is.
+    pub(super) restore: Option<u64>,
     /// Slug of the world. Defaults to the first world with chats.
     pub(super) world: Option<String>,
 }
 
+pub(super) enum PictureChange {
+    Keep,
+    Remove,
+    Replace(Picture),
+}
+
+impl PictureChange {
+    pub(super) fn to(file: &[u8]) -> Result<Self, Problem> {
+        Picture::new(file)
+            .map(Self::Replace)
+            .map_err(|why| invalid_picture(&why))
+    }
+}
+
+fn invalid_picture(why: &str) -> Problem {
+    Problem::refused("invalid_picture", format!("the picture {why}"))
+}
+
 impl CharacterDraft {
-    /// True if this changes the persona that a model reads before every talk.
-    pub(super) fn changes_persona(&self, before: &Card) -> bool {
-        let differs = |text: &CardTextShape| before.text() != text.clone().into();
-        self.system_prompt.is_some()
-            || self.card.is_some()
-            || self.whole_card.is_some()
-            || self.text.as_ref().is_some_and(differs)
+    /// Receives a draft as an upload, because it may hold a whole lorebook and a picture.
+    pub(super) async fn receive(
+        request: Request,
+        person: &Person,
+    ) -> Result<(UploadTurn, Self), Problem> {
+        let (turn, draft): (_, Self) = receive_json(request, person, EDITED_CARD_LIMIT).await?;
+        draft.check()?;
+        Ok((turn, draft))
+    }
+
+    pub(super) fn take_picture(&mut self) -> Result<PictureChange, Problem> {
+        match self.picture.take().as_deref() {
+            None => Ok(PictureChange::Keep),
+            Some("") => Ok(PictureChange::Remove),
+            Some(encoded) => PictureChange::to(
+                &BASE64
+                    .decode(encoded)
+                    .map_err(|_| invalid_picture("is not in base64"))?,
+            ),
+        }
     }
 
     /// True if it has all that a new character needs.
@@ -103,7 +145,7 @@ impl CharacterDraft {
         card.with_text(&text.into()).map(Arc::new).map_err(invalid)
     }
 
-    pub(super) fn check(&self) -> Result<(), Problem> {
+    fn check(&self) -> Result<(), Problem> {
         let fits = |text: &Option<String>, max: usize| {
             text.as_ref().is_none_or(|text| text.chars().count() <= max)
         };
@@ -208,21 +250,39 @@ fn invalid(error: CardError) -> Problem {
     Problem::refused("invalid_character", error.to_string())
 }
 
-/// Refuses a persona that would leave no room for a talk in the context of the world's model.
+/// Says by how much a card would leave no room for a talk in the context of the world's model.
+pub(super) async fn overflow_of(
+    app: &AppState,
+    world: &World,
+    card: &Arc<Card>,
+) -> Option<PersonaOverflow> {
+    let character = Arc::new(world.newcomer(card.slug(), card.slug(), card));
+    app.completion
+        .persona_overflow(&world.name, character)
+        .await
+}
+
+/// Refuses a card that has such an overflow, unless it is no longer than the one that it replaces.
 pub(super) async fn check_fit(
     app: &AppState,
     world: &World,
     card: &Arc<Card>,
+    replaced: Option<&Arc<Card>>,
 ) -> Result<(), Problem> {
-    let character = Arc::new(world.newcomer(card.slug(), card.slug(), card));
-    let completion = &app.completion;
-    let overflow = completion.persona_overflow(&world.name, character).await;
-    let Some(PersonaOverflow { tokens, tokens_max }) = overflow else {
+    let Some(PersonaOverflow { tokens, tokens_max }) = overflow_of(app, world, card).await else {
         return Ok(());
     };
+    if let Some(replaced) = replaced
+        && overflow_of(app, world, replaced)
+            .await
+            .is_some_and(|before| before.tokens >= tokens)
+    {
+        return Ok(());
+    }
+
     let detail = format!(
-        "the persona has about {tokens} tokens, and the model here has room for {tokens_max} beside a talk: \
-         shorten 'system_prompt', or ask whoever runs this server for a larger context size (llm_context_tokens_max)"
+        "the character has about {tokens} tokens, and the model here has room for {tokens_max} beside a talk: \
+         shorten their description, or ask whoever runs this server for a larger context size (llm_context_tokens_max)"
     );
     let problem = Problem::refused("too_long", detail).with("field", "system_prompt");
     Err(problem.with("limit", tokens_max))

@@ -1,34 +1,21 @@
 //! The routes that make, change and delete a person's own characters.
 
-use super::draft::{CharacterDraft, check_fit, nameless, read};
+use super::draft::{CharacterDraft, PictureChange, check_fit, nameless};
 use super::saving::CardAuthor;
 use super::{GalleryCharacter, owned, world_of};
-use crate::access::Viewer;
-use crate::api::{catalogue, limit};
-use crate::auth::{NamedPerson, Person, invalid_token};
-use crate::described::{IntoParams, ToSchema};
-use crate::extract::{JsonBody, Path, Query};
-use crate::problem::{Problem, excerpt};
+use crate::auth::Person;
+use crate::extract::Path;
+use crate::problem::Problem;
 use crate::state::AppState;
 use crate::uploads::{picture_limit, receive_upload};
 use axum::Json;
 use axum::extract::{Request, State};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
 use parlor_macros::operation;
-use parlor_model::card::{Card, Picture, Visibility};
-use parlor_model::likeness::NameLook;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::session::character_id;
-use parlor_model::world::Style;
-use parlor_model::{Character, Slug, World};
-use parlor_ports::catalogue::{CatalogueEntry, PutResult, ReplacePolicy, Requester};
-use parlor_talks::CastView;
-use serde::{Deserialize, Serialize};
+use parlor_model::card::Visibility;
 use serde_json::json;
 use std::sync::Arc;
-use uuid::Uuid;
 
 /// Maximum size of a picture uploaded for one's own character, in bytes.
 const PICTURE_BYTES_MAX: usize = 4 << 20;
@@ -42,24 +29,28 @@ const PICTURE_BYTES_MAX: usize = 4 << 20;
         (status = 403, description = "`account_required`"),
         (status = 404, description = "`unknown_world`"),
         (status = 409, description = "`name_taken`, `catalogue_full`"),
-        (status = 422, description = "`too_long`, `invalid_character`"),
+        (status = 422, description = "`too_long`, `invalid_character`, `invalid_picture`"),
     ))]
 pub(crate) async fn create_character(
     author: CardAuthor,
-    JsonBody(draft): JsonBody<CharacterDraft>,
+    request: Request,
 ) -> Result<Response, Problem> {
     let CardAuthor { person, app, .. } = &author;
     person.require_account()?;
-    draft.check()?;
+    let (_turn, mut draft) = CharacterDraft::receive(request, person).await?;
     if !draft.is_complete() {
         return Err(nameless());
     }
+
     let world = world_of(app, draft.world.as_deref())?;
     let own = json!({ "likes": [], "owner": person.account.0, "visibility": Visibility::Private });
     let data = json!({ "first_mes": "", "extensions": { "parlor": own } });
     let card = json!({ "spec": "chara_card_v3", "spec_version": "3.0", "data": data });
-    let card = draft.applied_to(&card.to_string())?;
-    check_fit(app, &world, &card).await?;
+    let mut card = draft.applied_to(&card.to_string())?;
+    if let PictureChange::Replace(picture) = draft.take_picture()? {
+        card = Arc::new(Arc::unwrap_or_clone(card).with_picture(Some(Arc::new(picture))));
+    }
+    check_fit(app, &world, &card, None).await?;
 
     let shape = author.add(&world, &card).await?;
     Ok((StatusCode::CREATED, Json(shape)).into_response())
@@ -72,21 +63,25 @@ pub(crate) async fn create_character(
     responses(
         (status = 200, body = GalleryCharacter),
         (status = 403, description = "`not_yours`"),
-        (status = 404, description = "`unknown_character`"),
-        (status = 409, description = "`name_taken`, `catalogue_full`"),
-        (status = 422, description = "`too_long`, `invalid_character`"),
+        (status = 404, description = "`unknown_character`, `unknown_version`"),
+        (status = 409, description = "`changed_meanwhile`, `name_taken`, `catalogue_full`"),
+        (status = 422, description = "`too_long`, `invalid_character`, `invalid_picture`"),
     ))]
 pub(crate) async fn change_character(
     author: CardAuthor,
     Path(id): Path<String>,
-    JsonBody(mut draft): JsonBody<CharacterDraft>,
+    request: Request,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    draft.check()?;
+    let (_turn, mut draft) = CharacterDraft::receive(request, &author.person).await?;
+    let picture = draft.take_picture()?;
+
     let (world, character) = owned(&author.person, &author.app, &id)?;
     // The card may spell the same name differently, and that is not a change.
-    draft.name.take_if(|name| name.trim() == character.name);
+    draft
+        .name
+        .take_if(|name| name.trim() == character.name && draft.restore.is_none());
     author
-        .change((world, character), &draft, None)
+        .change((world, character), &draft, &picture)
         .await
         .map(Json)
 }
@@ -114,13 +109,9 @@ pub(crate) async fn change_picture(
     let found = owned(&author.person, &author.app, &id)?;
     let (_turn, bytes) =
         receive_upload(request, &author.person, picture_limit(PICTURE_BYTES_MAX)).await?;
-    let picture = Picture::new(&bytes)
-        .map_err(|why| Problem::refused("invalid_picture", format!("the picture {why}")))?;
+    let picture = PictureChange::to(&bytes)?;
     let unchanged = CharacterDraft::default();
-    author
-        .change(found, &unchanged, Some(picture))
-        .await
-        .map(Json)
+    author.change(found, &unchanged, &picture).await.map(Json)
 }
 
 /// Delete a character of yours

@@ -1,38 +1,22 @@
 //! Checks a person's own character against names and quotas, and stores it.
 
-use super::draft::{CharacterDraft, check_fit, nameless, read};
+use super::draft::{CharacterDraft, PictureChange, check_fit, read};
+use super::versions::earlier_card;
 use super::{FoundCharacter, GalleryCharacter, unknown};
-use crate::access::Viewer;
 use crate::api::pictures::thumbnail_file;
-use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
-use crate::described::{IntoParams, ToSchema};
-use crate::extract::{JsonBody, Path, Query};
-use crate::problem::{Problem, excerpt};
+use crate::problem::Problem;
 use crate::state::AppState;
-use crate::uploads::{picture_limit, receive_upload};
-use axum::Json;
 use axum::extract::FromRequestParts;
-use axum::extract::{Request, State};
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, StatusCode};
-use axum::response::{IntoResponse, Response};
 use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
-use parlor_macros::operation;
-use parlor_model::card::{Card, Picture, Visibility};
+use parlor_model::card::{Card, Visibility};
 use parlor_model::likeness::NameLook;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::session::character_id;
-use parlor_model::world::Style;
 use parlor_model::{Character, Slug, World};
 use parlor_ports::catalogue::{
-    CatalogueEntry, DEFAULT_ACCOUNT_QUOTA, PutResult, ReplacePolicy, Requester,
+    CatalogueEntry, DEFAULT_ACCOUNT_QUOTA, EarlierCard, PutResult, ReplacePolicy, Requester,
 };
-use parlor_talks::CastView;
-use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::sync::Arc;
-use uuid::Uuid;
 
 /// Maximum attempts at an edit that keeps losing to concurrent edits.
 const CHANGE_TRIES_MAX: usize = 10;
@@ -99,11 +83,11 @@ impl CardAuthor {
         &self,
         (world, character): FoundCharacter,
         draft: &CharacterDraft,
-        picture: Option<Picture>,
+        picture: &PictureChange,
     ) -> Result<GalleryCharacter, Problem> {
         for _ in 0..CHANGE_TRIES_MAX {
             if let Some(changed) = self
-                .try_change(&world, &character.slug, draft, picture.as_ref())
+                .try_change(&world, &character.slug, draft, picture)
                 .await?
             {
                 return self.saved(&world, changed).await;
@@ -120,7 +104,7 @@ impl CardAuthor {
         world: &World,
         who: &Slug,
         draft: &CharacterDraft,
-        picture: Option<&Picture>,
+        picture: &PictureChange,
     ) -> Result<Option<Character>, Problem> {
         let store = &*self.app.store;
         let kept = store
@@ -131,17 +115,30 @@ impl CardAuthor {
         if before.own().owner != Some(self.person.account.0) {
             return Err(unknown(who.as_str()));
         }
+        if draft.version.is_some_and(|version| version != kept.version) {
+            let detail = "the character has been saved elsewhere since you opened it: read it again, and repeat your changes";
+            return Err(Problem::conflict("changed_meanwhile", detail));
+        }
 
-        let card = draft.applied_to(&kept.card)?;
+        let base = match draft.restore {
+            Some(version) => {
+                self.restored(world, who, version, before.own().visibility)
+                    .await?
+            }
+            None => EarlierCard {
+                card: kept.card,
+                picture: store.kept_picture(&world.name, who).await?,
+            },
+        };
+        let card = draft.applied_to(&base.card)?;
         let picture = match picture {
-            Some(picture) => Some(picture.bytes().to_vec()),
-            None => store.kept_picture(&world.name, who).await?,
+            PictureChange::Keep => base.picture,
+            PictureChange::Remove => None,
+            PictureChange::Replace(picture) => Some(picture.bytes().to_vec()),
         };
         self.check_memory(world, &card, Some((who, &before)))
             .await?;
-        if draft.changes_persona(&before) {
-            check_fit(&self.app, world, &card).await?;
-        }
+        check_fit(&self.app, world, &card, Some(&read(&base.card)?)).await?;
 
         let visibility = card.own().visibility;
         let becomes_public =
@@ -158,6 +155,8 @@ impl CardAuthor {
 
         let changed = Character {
             picture: picture.is_some(),
+            // Its new version is at least this.
+            card_version: kept.version + 1,
             ..world.newcomer(who.clone(), address.clone(), &card)
         };
         let entry = CatalogueEntry {
@@ -177,14 +176,35 @@ impl CardAuthor {
         }
     }
 
-    /// Lets a stored character join the cast, and returns it as it is there. The cast may have numbered its name.
+    /// An earlier version with the present visibility, so that bringing it back never publishes a character.
+    async fn restored(
+        &self,
+        world: &World,
+        who: &Slug,
+        version: u64,
+        visibility: Visibility,
+    ) -> Result<EarlierCard, Problem> {
+        let earlier = earlier_card(&self.app, world, who, version).await?;
+        let card =
+            Arc::unwrap_or_clone(read(&earlier.card)?).owned_by(self.person.account.0, visibility);
+        Ok(EarlierCard {
+            card: card.to_v3_json(),
+            ..earlier
+        })
+    }
+
+    /// Lets a stored character join the cast, and returns it as it is there, where its name may have a number. If the cast
+    /// is behind the store, it is returned as it was stored.
     async fn saved(&self, world: &World, stored: Character) -> Result<GalleryCharacter, Problem> {
         let app = &self.app;
         app.director.look_for_newcomers(&world.name).await;
 
         let current = app.worlds.get(&world.name);
         let world = current.as_deref().unwrap_or(world);
-        let character = world.character(&stored.slug).map_or(&stored, Arc::as_ref);
+        let character = world
+            .character(&stored.slug)
+            .filter(|joined| joined.card_version >= stored.card_version)
+            .map_or(&stored, Arc::as_ref);
         if character.picture {
             // The next list needs it. If this fails, that list's request makes it.
             thumbnail_file(app, world, character).await.ok();

@@ -1,0 +1,113 @@
+//! Reads the present or an earlier version of a person's own character, for an editor.
+
+use super::draft::read;
+use super::text::CardTextShape;
+use super::{owned, unknown};
+use crate::auth::Person;
+use crate::described::{IntoParams, ToSchema};
+use crate::extract::{Path, Query};
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use chrono::{DateTime, Utc};
+use parlor_macros::operation;
+use parlor_model::card::Visibility;
+use parlor_model::{Slug, World};
+use parlor_ports::catalogue::{EARLIER_CARDS_MAX, EarlierCard};
+use serde::{Deserialize, Serialize};
+
+/// All that an editor shows of a character, from one version.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct EditableCharacter {
+    /// The present version. Send it with a change, so that the change overwrites no other.
+    version: u64,
+    /// Display name.
+    name: String,
+    /// What they like to talk about.
+    likes: Vec<String>,
+    /// `public`, `unlisted` or `private`.
+    #[schema(value_type = String, example = "private")]
+    visibility: Visibility,
+    /// The card's texts.
+    text: CardTextShape,
+    /// True if this is an earlier version whose picture differs from the present one.
+    has_other_picture: bool,
+    /// The versions that can be brought back, newest first.
+    earlier: Vec<EarlierCardVersion>,
+}
+
+/// A version of a character that has been replaced.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct EarlierCardVersion {
+    /// Send it as `restore` in a change to bring it back.
+    version: u64,
+    /// When it was saved.
+    saved_at: DateTime<Utc>,
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct VersionQuery {
+    /// Reads this earlier version instead of the present one.
+    earlier: Option<u64>,
+}
+
+/// A character of yours, with its versions
+#[operation(get, path = "/api/characters/id/{id}/editable", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = String, Path, description = "Id or slug of the character."), VersionQuery),
+    responses(
+        (status = 200, body = EditableCharacter),
+        (status = 403, description = "`not_yours`"),
+        (status = 404, description = "`unknown_character`, `unknown_version`"),
+    ))]
+pub(crate) async fn editable_character(
+    person: Person,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+    Query(query): Query<VersionQuery>,
+) -> Result<Json<EditableCharacter>, Problem> {
+    let (world, character) = owned(&person, &app, &id)?;
+    let who = &character.slug;
+    let kept = app
+        .store
+        .kept_card(&world.name, who)
+        .await?
+        .ok_or_else(|| unknown(&id))?;
+    let earlier = app.store.earlier_card_versions(&world.name, who).await?;
+
+    let mut json = kept.card;
+    let mut has_other_picture = false;
+    if let Some(version) = query.earlier {
+        let wanted = earlier_card(&app, &world, who, version).await?;
+        has_other_picture = wanted.picture != app.store.kept_picture(&world.name, who).await?;
+        json = wanted.card;
+    }
+
+    let card = read(&json)?;
+    let own = card.own();
+    Ok(Json(EditableCharacter {
+        version: kept.version,
+        name: card.name(),
+        likes: own.likes,
+        visibility: own.visibility,
+        text: card.text().into(),
+        has_other_picture,
+        earlier: earlier
+            .into_iter()
+            .map(|(version, saved_at)| EarlierCardVersion { version, saved_at })
+            .collect(),
+    }))
+}
+
+pub(super) async fn earlier_card(
+    app: &AppState,
+    world: &World,
+    who: &Slug,
+    version: u64,
+) -> Result<EarlierCard, Problem> {
+    app.store.earlier_card(&world.name, who, version).await?.ok_or_else(|| {
+let detail = format!("the character has no such earlier version: only the latest {EARLIER_CARDS_MAX} are kept");
+Problem::not_found("unknown_version", detail)
+})
+}
