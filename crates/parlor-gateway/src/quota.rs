@@ -25,6 +25,7 @@ const COUNTED: &[(Method, &str)] = &[
     (Method::PUT, "/me/personas/{id}/picture"),
     (Method::POST, "/me/rooms/{id}/invite"),
     (Method::POST, "/api/characters"),
+    (Method::POST, "/api/characters/add-card"),
     (Method::POST, "/api/characters/read-card"),
     (Method::POST, "/api/characters/read-lorebook"),
     (Method::GET, "/api/characters/id/{id}/card"),

@@ -370,6 +370,7 @@ async fn every_route_of_the_api_is_documented() {
             "PATCH /me/sessions/{id}/messages/{line}",
             "POST /api/bots",
             "POST /api/characters",
+            "POST /api/characters/add-card",
             "POST /api/characters/import",
             "POST /api/characters/read-card",
             "POST /api/characters/read-lorebook",
@@ -515,7 +516,7 @@ async fn every_operation_answers_as_documented() {
             || ["no_rooms_here", "no_editor"].iter().any(|code| good.text.contains(code))
             || ["/me/sessions/{id}/characters", "/me/sessions/{id}/invite"].contains(&operation.path.as_str())
             || ["/api/invitations/preview", "/api/bundled-worlds/{world}"].contains(&operation.path.as_str())
-            || (["/api/characters", "/api/characters/read-card", "/api/characters/read-lorebook"].contains(&operation.path.as_str()) && operation.method == "POST")
+            || (["/api/characters", "/api/characters/add-card", "/api/characters/read-card", "/api/characters/read-lorebook"].contains(&operation.path.as_str()) && operation.method == "POST")
             || good.status.is_success();
         assert!(
             expected,

@@ -229,6 +229,12 @@ impl Card {
         self.outer.memory_bytes() + self.data.memory_bytes() + book + picture
     }
 
+    /// True if both describe their character in the same words. The envelope, where programs note the time of an export, and
+    /// the picture are not compared.
+    pub fn has_content_of(&self, other: &Self) -> bool {
+        self.data == other.data
+    }
+
     pub fn version(&self) -> Version {
         self.version
     }

@@ -183,6 +183,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("PATCH /me/sessions/{id}/messages/{line}", Owner),
     ("POST /api/bots", Look),
     ("POST /api/characters", SignedIn),
+    ("POST /api/characters/add-card", SignedIn),
     ("POST /api/characters/import", Operator),
     ("POST /api/characters/read-card", SignedIn),
     ("POST /api/characters/read-lorebook", SignedIn),

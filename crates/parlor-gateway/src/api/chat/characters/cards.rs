@@ -1,7 +1,9 @@
-//! The cards of people's own characters: reading a file into a draft, editing a card's text, and downloading it.
+//! The cards of people's own characters: reading a file into a draft or a new character, and downloading one.
 
+use super::draft::overflow_of;
+use super::saving::CardAuthor;
 use super::text::{CardTextShape, LoreEntryShape};
-use super::{owned, unknown, world_of};
+use super::{GalleryCharacter, owned, refresh_casts, unknown, world_of};
 use crate::api::catalogue::parse_card;
 use crate::auth::Person;
 use crate::bodies::BodyLimit;
@@ -18,11 +20,12 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use parlor_import::card::{self, CardFile};
 use parlor_macros::operation;
-use parlor_model::card::{Card, CardError, Members, Picture};
+use parlor_model::card::{Card, CardError, Members, Picture, Visibility};
 use parlor_model::world::Llm;
-use parlor_model::{Slug, World};
+use parlor_model::{Character, Slug, World};
 use serde::Serialize;
 use std::sync::Arc;
+use uuid::Uuid;
 
 /// An archive may be larger than other cards, because most of it is not unpacked.
 const UPLOAD_LIMIT: BodyLimit = BodyLimit {
@@ -84,21 +87,24 @@ pub(crate) async fn read_card(
     turn.respond(contents).await
 }
 
-fn contents_of(card: Card, context_tokens: u32) -> CardContents {
-    let own = card.own();
+fn warnings_of(card: &Card, context_tokens: u32) -> Vec<String> {
     let mut warnings = card.left_out(context_tokens);
-    if own.dialect.is_some() {
+    if card.own().dialect.is_some() {
         warnings.push("its dialect is left out: only the operator chooses one".to_owned());
     }
+    warnings
+}
+
+fn contents_of(card: Card, context_tokens: u32) -> CardContents {
     CardContents {
         name: card.name(),
         system_prompt: card.fields().description.clone(),
         greeting: card.fields().first_mes.clone(),
-        likes: own.likes,
+        likes: card.own().likes,
         text: card.text().into(),
         picture: card.picture().map(|it| STANDARD.encode(it.bytes())),
         taken: parts_of(&card),
-        warnings,
+        warnings: warnings_of(&card, context_tokens),
         whole_card: card.into_v3_without_picture(),
     }
 }
@@ -132,6 +138,101 @@ fn parts_of(card: &Card) -> Vec<String> {
         _ => Some(format!("{count} {part}s")),
     };
     parts.into_iter().filter_map(in_words).collect()
+}
+
+/// The result of adding a card to one's own characters.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct AddedCard {
+    /// The character.
+    character: GalleryCharacter,
+    /// False if the caller already had exactly this card.
+    is_new: bool,
+    /// Which parts of the card are not used, and why.
+    warnings: Vec<String>,
+}
+
+/// Add a card to your characters
+///
+/// The body is a PNG, JSON, CHARX or YAML file of 64 MiB at most. It becomes a private character, with its picture. If you
+/// have one with the same texts and picture, nothing is added, so an import can be repeated.
+#[operation(post, path = "/api/characters/add-card", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    request_body(content = Vec<u8>, content_type = "application/octet-stream",
+        description = "The card; its content type is ignored."),
+    responses(
+        (status = 200, body = AddedCard),
+        (status = 400, description = "`invalid_card`"),
+        (status = 403, description = "`account_required`"),
+        (status = 404, description = "`unknown_world`"),
+        (status = 409, description = "`catalogue_full`"),
+    ))]
+pub(crate) async fn add_card(author: CardAuthor, request: Request) -> Result<Response, Problem> {
+    let CardAuthor { person, app, .. } = &author;
+    person.require_account()?;
+    let (turn, bytes) = receive_upload(request, person, UPLOAD_LIMIT).await?;
+    let card = parse_card(&turn, bytes).await?;
+
+    // The cast is read only now, so that it has the cards of this person's earlier uploads.
+    refresh_casts(app).await;
+    let world = world_of(app, None)?;
+    let mut warnings = warnings_of(
+        &card,
+        world.llm.context_tokens_max.unwrap_or(Llm::TALK_TOKENS),
+    );
+    let owner = person.account.0;
+    let card = turn.parse(move || private_copy(card, owner)).await??;
+    if let Some(overflow) = overflow_of(app, &world, &card).await {
+        warnings.push(format!(
+"the card has about {} tokens, and the connected model has room for {}, so it reads only a part",
+overflow.tokens, overflow.tokens_max));
+    }
+
+    let twin = find_twin(app, &world, &card).await?;
+    let character = match twin {
+        Some(twin) => GalleryCharacter::seen_by(app, Some(person), &world, twin).await?,
+        None => author.add(&world, &card).await?,
+    };
+    turn.respond(AddedCard {
+        character,
+        is_new: twin.is_none(),
+        warnings,
+    })
+    .await
+}
+
+/// The card as it is stored for its new owner, with a picture that was in its text beside it.
+fn private_copy(card: Card, owner: Uuid) -> Result<Arc<Card>, Problem> {
+    let picture = card.picture().cloned();
+    let members = card
+        .owned_by(owner, Visibility::Private)
+        .into_v3_without_picture();
+    let card = Card::from_members(members)
+        .map_err(|error| Problem::malformed("invalid_card", error.to_string()))?;
+    Ok(Arc::new(card.with_picture(picture)))
+}
+
+/// The character of the same owner that has the same content and picture.
+async fn find_twin<'a>(
+    app: &AppState,
+    world: &'a World,
+    card: &Card,
+) -> Result<Option<&'a Character>, Problem> {
+    let owner = card.own().owner;
+    let name = card.name();
+    for other in &world.cast {
+        if other.name == name
+            && other.owner == owner
+            && other
+                .card
+                .as_ref()
+                .is_some_and(|theirs| theirs.has_content_of(card))
+        {
+            let picture = app.store.kept_picture(&world.name, &other.slug).await?;
+            if picture.as_deref() == card.picture().map(|picture| picture.bytes()) {
+                return Ok(Some(other));
+            }
+        }
+    }
+    Ok(None)
 }
 
 /// What a lorebook's file holds.
