@@ -115,23 +115,38 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for Query<T> {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Self::Rejection> {
-        let unreadable = |e: QueryRejection| {
-            let text = e.body_text();
-            let reason = text
-                .strip_prefix("Failed to deserialize query string: ")
-                .unwrap_or(&text);
-            let detail = format!("the query can't be read: {reason}");
-            Problem::malformed("invalid_query", detail)
-        };
         let pairs = axum::extract::Query::<Vec<(String, String)>>::try_from_uri(&parts.uri)
-            .map_err(unreadable)?;
+            .map_err(|error| unreadable(&error))?;
         let known = field_names::<T>();
         for (name, _) in &pairs.0 {
             check_name(name, known)?;
         }
-        let query = axum::extract::Query::<T>::try_from_uri(&parts.uri).map_err(unreadable)?;
+        let query = axum::extract::Query::<T>::try_from_uri(&parts.uri)
+            .map_err(|error| unreadable(&error))?;
         Ok(Self(query.0))
     }
+}
+
+/// Like [`Query`], but ignores unknown fields. It is for routes that earlier releases served with any query.
+pub(crate) struct LenientQuery<T>(pub(crate) T);
+
+impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for LenientQuery<T> {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Self::Rejection> {
+        let query = axum::extract::Query::<T>::try_from_uri(&parts.uri)
+            .map_err(|error| unreadable(&error))?;
+        Ok(Self(query.0))
+    }
+}
+
+fn unreadable(error: &QueryRejection) -> Problem {
+    let text = error.body_text();
+    let reason = text
+        .strip_prefix("Failed to deserialize query string: ")
+        .unwrap_or(&text);
+    let detail = format!("the query can't be read: {reason}");
+    Problem::malformed("invalid_query", detail)
 }
 
 /// The parameters of the path, as they are.

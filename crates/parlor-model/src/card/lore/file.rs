@@ -32,6 +32,14 @@ impl Lorebook {
         self.book.text("name")
     }
 
+    /// The book as a file of its own, in version 3 of the card format.
+    pub fn to_json(&self) -> String {
+        let mut file = Members::default();
+        file.put("spec", &"lorebook_v3");
+        file.put("data", &self.joined(None));
+        file.to_json()
+    }
+
     pub fn entries(&self) -> usize {
         self.book.objects("entries").count()
     }

@@ -5,10 +5,11 @@ use super::saving::CardAuthor;
 use super::text::{CardTextShape, LoreEntryShape};
 use super::{GalleryCharacter, owned, refresh_casts, unknown, world_of};
 use crate::api::catalogue::parse_card;
+use crate::api::pictures::convert;
 use crate::auth::Person;
 use crate::bodies::BodyLimit;
-use crate::described::ToSchema;
-use crate::extract::Path;
+use crate::described::{IntoParams, ToSchema};
+use crate::extract::{LenientQuery, Path};
 use crate::problem::Problem;
 use crate::state::AppState;
 use crate::uploads::{CARD_LIMIT, receive_upload};
@@ -19,11 +20,12 @@ use axum::response::{IntoResponse, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use parlor_import::card::{self, CardFile};
+use parlor_import::pictures::as_png;
 use parlor_macros::operation;
-use parlor_model::card::{Card, CardError, Members, Picture, Visibility};
+use parlor_model::card::{Card, CardError, Media, Members, Picture, Visibility, plain_picture};
 use parlor_model::world::Llm;
 use parlor_model::{Character, Slug, World};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -304,31 +306,77 @@ async fn stored_card(app: &AppState, world: &World, slug: &Slug) -> Result<(Card
     Ok((card, kept.address))
 }
 
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct DownloadQuery {
+    /// `png` converts the picture if necessary, `json` leaves it out, and `lorebook` gives only the lorebook.
+    #[param(value_type = Option<String>, example = "png")]
+    format: Option<DownloadFormat>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum DownloadFormat {
+    Png,
+    Json,
+    Lorebook,
+}
+
 /// Download a character of yours as a card
 ///
-/// A PNG if their picture is one, a CHARX if they have another picture, and otherwise JSON.
+/// By default a PNG if their picture is one, a CHARX if they have another picture, and otherwise JSON.
 #[operation(get, path = "/api/characters/id/{id}/card", tag = "chat", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = String, Path, description = "Id or slug of the character.")),
+    params(("id" = String, Path, description = "Id or slug of the character."), DownloadQuery),
     responses(
         (status = 200, content((Vec<u8> = "application/octet-stream")), description = "The card's file."),
         (status = 403, description = "`not_yours`"),
-        (status = 404, description = "`unknown_character`"),
+        (status = 404, description = "`unknown_character`, `no_lorebook`"),
+        (status = 422, description = "`invalid_picture`"),
     ))]
 pub(crate) async fn download_card(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
+    LenientQuery(query): LenientQuery<DownloadQuery>,
 ) -> Result<Response, Problem> {
     let (world, character) = owned(&person, &app, &id)?;
     let (card, address) = stored_card(&app, &world, &character.slug).await?;
     let picture = app.store.kept_picture(&world.name, &character.slug).await?;
-    let picture = picture.and_then(|bytes| Picture::stored(&bytes).ok());
-    let file = CardFile::of(&card.for_everybody().with_picture(picture.map(Arc::new)))
-        .map_err(|_| Problem::internal())?;
+    let picture = match query.format {
+        None => picture.and_then(|bytes| Picture::stored(&bytes).ok()),
+        Some(DownloadFormat::Png) => Some(png_of(picture).await?),
+        Some(_) => None,
+    };
+
+    let file = if query.format == Some(DownloadFormat::Lorebook) {
+        let book = card
+            .lorebook()
+            .ok_or_else(|| Problem::not_found("no_lorebook", "this character has no lorebook"))?;
+        CardFile {
+            ending: "lorebook.json",
+            bytes: book.to_json().into_bytes(),
+        }
+    } else {
+        CardFile::of(&card.for_everybody().with_picture(picture.map(Arc::new)))
+            .map_err(|_| Problem::internal())?
+    };
     let name = format!("attachment; filename=\"{address}.{}\"", file.ending);
     let headers = [
         (header::CONTENT_TYPE, "application/octet-stream"),
         (header::CONTENT_DISPOSITION, name.as_str()),
     ];
     Ok((headers, file.bytes).into_response())
+}
+
+/// The picture as a PNG, or a plain one if there is none.
+async fn png_of(picture: Option<Vec<u8>>) -> Result<Picture, Problem> {
+    let png = match picture {
+        None => Some(plain_picture()),
+        Some(file) if Media::of(&file) == Some(Media::Png) => Some(file),
+        Some(file) => convert(file, as_png).await,
+    };
+    png.and_then(|file| Picture::stored(&file).ok()).ok_or_else(|| {
+let detail = "the picture is damaged or too large for a PNG: download the card as JSON, or choose another picture";
+Problem::refused("invalid_picture", detail)
+})
 }
