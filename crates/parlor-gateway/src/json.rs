@@ -654,6 +654,20 @@ impl Character {
         character: &model::Character,
         present: bool,
     ) -> Self {
+        Self {
+            persona: viewer
+                .may_read_persona(world, character)
+                .then(|| character.description().to_owned()),
+            ..Self::without_persona(viewer, world, character, present)
+        }
+    }
+
+    /// The words that introduce a character to `viewer`.
+    pub(crate) fn about(
+        viewer: &Viewer,
+        world: &model::World,
+        character: &model::Character,
+    ) -> Option<String> {
         let may_read = viewer.may_read_persona(world, character);
         // People read a companion's persona when they choose one.
         let is_kind =
@@ -665,15 +679,23 @@ impl Character {
         };
         let persona = (may_read || is_kind).then_some(introduction);
         let mut texts = [character.about.trim()].into_iter().chain(persona);
-        let about = texts.find(|text| !text.is_empty());
+        texts.find(|text| !text.is_empty()).map(str::to_owned)
+    }
+
+    pub(crate) fn without_persona(
+        viewer: &Viewer,
+        world: &model::World,
+        character: &model::Character,
+        present: bool,
+    ) -> Self {
         Self {
-            about: about.map(str::to_owned),
+            about: Self::about(viewer, world, character),
             id: world
                 .has_chat()
                 .then(|| model::session::character_id(&world.name, &character.slug)),
             slug: character.address().to_string(),
             name: character.name.to_string(),
-            persona: may_read.then(|| character.description().to_owned()),
+            persona: None,
             traits: character.traits.clone(),
             likes: character.likes.clone(),
             catchphrases: character.catchphrases.clone(),

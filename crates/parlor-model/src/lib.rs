@@ -12,6 +12,7 @@ pub mod account;
 pub mod branch;
 pub mod card;
 pub mod care;
+pub mod cast_search;
 mod chat_task;
 pub mod check_in;
 pub mod client;

@@ -89,6 +89,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         // Chat
         // Only a gateway can tell that a caller is on its own machine, and therefore has no quota.
         .routes(routes!(chat::characters::cards::add_card))
+        .routes(routes!(chat::characters::search::search_characters))
         .routes(routes!(sessions::my_sessions))
         .routes(routes!(chat::closed_worlds::closed_worlds))
         .routes(served_by(get(talk::lines), routes!(of_chat::session_messages)))

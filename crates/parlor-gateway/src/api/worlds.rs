@@ -1,8 +1,8 @@
 //! Worlds and their cast.
 
 use crate::access::Viewer;
-use crate::described::ToSchema;
-use crate::extract::{JsonBody, Path};
+use crate::described::{IntoParams, ToSchema};
+use crate::extract::{JsonBody, LenientQuery, Path};
 use crate::json::{Character, List, World};
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::problem::Problem;
@@ -109,9 +109,16 @@ fn pace(text: &str) -> Result<Pace, Problem> {
     Err(Problem::refused("invalid_pace", detail).with("field", "pace"))
 }
 
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct CastQuery {
+    /// Leaves out `persona`, and the caller's private and unlisted characters, of which there may be thousands.
+    brief: Option<bool>,
+}
+
 /// The cast of a world
 #[operation(get, path = "/api/worlds/{world}/characters", tag = "worlds",
-    params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
+    params(("world" = String, Path, description = "Slug of the world.", example = "friends"), CastQuery),
     responses(
         (status = 200, body = List<Character>, description = "The characters that the caller may see, in the order of the world file."),
         (status = 404, description = "`unknown_world`"),
@@ -120,10 +127,18 @@ pub(crate) async fn characters(
     viewer: Viewer,
     State(app): State<AppState>,
     Path(name): Path<String>,
+    LenientQuery(query): LenientQuery<CastQuery>,
 ) -> Result<Json<List<Character>>, Problem> {
     let world = app.world(&name)?;
     let living = app.living().await?;
     let present = |c: &model::Character| living.iter().any(|r| r.acts_for(&world.name, &c.slug));
+    if query.brief == Some(true) {
+        let items = world
+            .public_cast()
+            .map(|c| Character::without_persona(&viewer, &world, c, present(c)));
+        return Ok(Json(items.collect()));
+    }
+
     let cast = viewer.cast(&world);
     let items = cast.map(|c| Character::seen_by(&viewer, &world, c, present(c)));
     Ok(Json(items.collect()))

@@ -68,7 +68,7 @@ pub(super) async fn of(app: &AppState, path: &str) -> Option<Preview> {
 
 fn of_character(world: &World, character: &Character) -> Preview {
     let stranger = Viewer::from(None);
-    let about = json::Character::seen_by(&stranger, world, character, false).about;
+    let about = json::Character::about(&stranger, world, character);
     // Apps that show previews don't render SVG.
     let is_shown = match world.visiting.faces.get(&character.slug) {
         Some(face) => !face.media_type.contains("svg"),

@@ -265,6 +265,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/characters/id/{id}/picture",
             "GET /api/characters/id/{id}/text",
             "GET /api/characters/id/{id}/thumbnail",
+            "GET /api/characters/search",
             "GET /api/characters/{character}/journey",
             "GET /api/chatroom/companions",
             "GET /api/chatroom/conversation/{id}",

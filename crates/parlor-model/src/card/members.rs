@@ -93,6 +93,11 @@ impl Members {
         parse_if(self.0.get(key)?, '"')
     }
 
+    /// The string under this key with its escapes, which takes no time to read.
+    pub(super) fn string_as_written(&self, key: &str) -> Option<&str> {
+        self.0.get(key)?.get().strip_prefix('"')?.strip_suffix('"')
+    }
+
     /// The unparsed items under this key, if it is a list.
     pub fn list(&self, key: &str) -> Option<Vec<&RawValue>> {
         parse_if(self.0.get(key)?, '[')

@@ -19,6 +19,7 @@ mod members;
 mod notes;
 mod picture;
 pub mod png;
+mod search;
 mod sides;
 mod text;
 mod words;
@@ -33,6 +34,7 @@ pub use macros::{MacroValues, SharedMacros, with_names};
 pub use members::Members;
 pub use picture::{Media, Picture};
 pub use png::{BASE64, into_png, plain_picture};
+pub use search::{SearchWord, search_key};
 pub use text::CardText;
 pub(crate) use words::trimmed;
 

@@ -80,6 +80,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /api/characters/id/{id}/picture", Owner),
     ("GET /api/characters/id/{id}/text", Owner),
     ("GET /api/characters/id/{id}/thumbnail", Owner),
+    ("GET /api/characters/search", SignedIn),
     ("GET /api/characters/{character}/journey", Look),
     ("GET /api/chatroom/companions", Public),
     ("GET /api/chatroom/conversation/{id}", SignedIn),

@@ -4,6 +4,7 @@ pub(crate) mod cards;
 mod draft;
 pub(crate) mod editing;
 mod saving;
+pub(crate) mod search;
 mod text;
 pub(crate) mod versions;
 
@@ -49,6 +50,9 @@ pub(crate) struct GalleryCharacter {
     label: String,
     /// Slug of the world.
     world: String,
+    /// Who they are, for visitors; null if nothing says so.
+    #[schema(required = true)]
+    about: Option<String>,
     /// What they like to talk about.
     likes: Vec<String>,
     /// Their catchphrases.
@@ -128,7 +132,10 @@ impl GalleryCharacter {
         world: &World,
         character: &Character,
     ) -> Self {
-        let own = person.is_some_and(|person| Viewer::from(person.clone()).owns(character));
+        let viewer = person
+            .cloned()
+            .map_or_else(|| Viewer::from(None), Viewer::from);
+        let own = viewer.owns(character);
         let name = person.and_then(|person| person.name.as_deref());
         let greeted = [name.unwrap_or(NAMELESS).into()];
         let moment = world.greeting_at(app.clock.now(), zone);
@@ -139,8 +146,9 @@ impl GalleryCharacter {
             id,
             slug: character.address().to_string(),
             name: character.name.to_string(),
-            label: world.label_of(character, person.map(|person| person.account.0)),
+            label: world.label_of(character, viewer.account()),
             world: world.name.to_string(),
+            about: crate::json::Character::about(&viewer, world, character),
             likes: character.likes.clone(),
             catchphrases: character.catchphrases.clone(),
             greeting: character.first_words(&greeted, moment),
@@ -186,12 +194,7 @@ pub(crate) async fn gallery(
 ) -> Result<Json<GalleryList>, Problem> {
     let zone = app.store.zone(person.account.0).await?;
     let limit = limit(query.limit)? as usize;
-    let skip: usize = match &query.cursor {
-        None => 0,
-        Some(text) => text.parse().map_err(|_| {
-            Problem::malformed("invalid_cursor", "use a nextCursor as it was given")
-        })?,
-    };
+    let skip = position_of(query.cursor.as_deref())?;
     let worlds = app.worlds.all();
     let named = |world: &&Arc<World>| {
         let wanted = query.world.as_deref();
@@ -217,6 +220,13 @@ pub(crate) async fn gallery(
     let items = items.collect();
     let next_cursor = rest.next().map(|_| (skip + limit).to_string());
     Ok(Json(GalleryList { items, next_cursor }))
+}
+
+/// The number of characters on the pages before a cursor.
+fn position_of(cursor: Option<&str>) -> Result<usize, Problem> {
+    cursor
+        .map_or(Ok(0), str::parse)
+        .map_err(|_| Problem::malformed("invalid_cursor", "use a nextCursor as it was given"))
 }
 
 /// One character

@@ -1,0 +1,211 @@
+//! Searches the characters that people chat with, and lists them briefly.
+
+use super::{position_of, refresh_casts};
+use crate::access::Viewer;
+use crate::api::limit;
+use crate::api::pictures::thumbnail_url;
+use crate::auth::Person;
+use crate::described::{IntoParams, ToSchema};
+use crate::extract::Query;
+use crate::json;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use parlor_macros::operation;
+use parlor_model::World;
+use parlor_model::card::Visibility;
+use parlor_model::cast_search::{CastOrder, CastSearch, ListedCharacter};
+use parlor_model::session::character_id;
+use parlor_model::text::shorten;
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+use uuid::Uuid;
+
+const QUERY_CHARS_MAX: usize = 200;
+const COMMON_TAGS_MAX: usize = 200;
+const TAGS_PER_CHARACTER_MAX: usize = 12;
+const ABOUT_CHARS_MAX: usize = 200;
+const CREATOR_CHARS_MAX: usize = 60;
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct CharacterQuery {
+    /// Words that must all occur, in at most 200 characters.
+    q: Option<String>,
+    /// Tags that a character must all have, separated by commas.
+    tags: Option<String>,
+    /// True for only the caller's own characters, and false for only the others.
+    own: Option<bool>,
+    /// Only of this world.
+    world: Option<String>,
+    /// The order among equally good matches: `recent`, which is the default, or `name`.
+    #[param(value_type = Option<String>, example = "name")]
+    order: Option<CastOrder>,
+    /// The `nextCursor` of the previous page.
+    cursor: Option<String>,
+    /// Page size, 1 to 200. Defaults to 50.
+    limit: Option<u32>,
+}
+
+/// A character, as a list shows them.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct CharacterSummary {
+    /// Their id.
+    id: Uuid,
+    /// Can be used in place of the id.
+    slug: String,
+    /// Display name.
+    name: String,
+    /// The name for lists. It has a number if the caller has several characters of this name.
+    label: String,
+    /// Slug of the world.
+    world: String,
+    /// A few words about them, or by them; may be empty.
+    about: String,
+    /// Who made their card; may be empty.
+    creator: String,
+    /// The first 12 tags of their card.
+    tags: Vec<String>,
+    /// `public`, `unlisted` or `private`.
+    #[schema(value_type = String, example = "public")]
+    visibility: Visibility,
+    /// True for a character of the caller's own.
+    own: bool,
+    /// The URL of a small version of their picture; null if there is none.
+    #[schema(required = true)]
+    thumbnail: Option<String>,
+}
+
+/// A tag of the characters that were found.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct TagCount {
+    /// One of its spellings.
+    tag: String,
+    /// How many of them have it.
+    count: usize,
+}
+
+/// One page of the characters that were found.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct FoundCharacters {
+    /// Matches in the name come first, then those in tags, and then those in the texts.
+    items: Vec<CharacterSummary>,
+    /// How many there are on all pages.
+    total: usize,
+    /// Their 200 most common tags.
+    tags: Vec<TagCount>,
+    /// Pass it as `cursor` to get the next page; null on the last page.
+    #[schema(required = true)]
+    next_cursor: Option<String>,
+}
+
+/// Find characters to talk with
+///
+/// It searches names, likes, tags and creators. In your own cards, it also searches the description, the personality, the
+/// scenario and the creator's notes. The tags and creators of other people's cards are neither shown nor searched.
+#[operation(get, path = "/api/characters/search", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(CharacterQuery),
+    responses((status = 200, body = FoundCharacters), (status = 422, description = "`too_long`")))]
+pub(crate) async fn search_characters(
+    person: Person,
+    State(app): State<AppState>,
+    Query(query): Query<CharacterQuery>,
+) -> Result<Json<FoundCharacters>, Problem> {
+    if query
+        .q
+        .as_ref()
+        .is_some_and(|words| words.chars().count() > QUERY_CHARS_MAX)
+    {
+        let detail = format!("a search may have {QUERY_CHARS_MAX} characters: use fewer words");
+        return Err(Problem::refused("too_long", detail).with("field", "q"));
+    }
+
+    // Another process may have just saved one of them.
+    refresh_casts(&app).await;
+    let worlds = app.worlds.all();
+    let search = tokio::task::spawn_blocking(move || query.run(&person.into(), &worlds));
+    search.await.map_err(|_| Problem::internal())?.map(Json)
+}
+
+impl CharacterQuery {
+    fn run(&self, viewer: &Viewer, worlds: &[Arc<World>]) -> Result<FoundCharacters, Problem> {
+        let start = position_of(self.cursor.as_deref())?;
+        let end = start.saturating_add(limit(self.limit)? as usize);
+        let search = CastSearch::new(
+            self.q.as_deref().unwrap_or_default(),
+            self.tags.as_deref().unwrap_or_default(),
+            self.order.unwrap_or_default(),
+        );
+        let found = search.run(self.listed(viewer, worlds));
+
+        let total = found.characters.len();
+        Ok(FoundCharacters {
+            items: found
+                .characters
+                .iter()
+                .take(end)
+                .skip(start)
+                .map(|one| CharacterSummary::of(viewer, *one))
+                .collect(),
+            total,
+            tags: found
+                .tags
+                .into_iter()
+                .take(COMMON_TAGS_MAX)
+                .map(|(tag, count)| TagCount { tag, count })
+                .collect(),
+            next_cursor: (end < total).then(|| end.to_string()),
+        })
+    }
+
+    fn listed<'a>(&self, viewer: &'a Viewer, worlds: &'a [Arc<World>]) -> Vec<ListedCharacter<'a>> {
+        worlds
+            .iter()
+            .filter(|world| world.has_chat() && viewer.may_meet_cast(world))
+            .filter(|world| {
+                self.world
+                    .as_ref()
+                    .is_none_or(|name| world.name.as_str() == name)
+            })
+            .flat_map(|world| {
+                viewer.cast(world).map(|character| ListedCharacter {
+                    world,
+                    character,
+                    shows_tags: character.owner.is_none() || viewer.owns(character),
+                    shows_texts: viewer.may_read_persona(world, character),
+                })
+            })
+            .filter(|one| self.own.is_none_or(|own| own == viewer.owns(one.character)))
+            .collect()
+    }
+}
+
+impl CharacterSummary {
+    fn of(viewer: &Viewer, listed: ListedCharacter<'_>) -> Self {
+        let ListedCharacter {
+            world, character, ..
+        } = listed;
+        let about = json::Character::about(viewer, world, character)
+            .or_else(|| Some(character.card.as_ref()?.opening_words(listed.shows_texts)));
+
+        Self {
+            id: character_id(&world.name, &character.slug),
+            slug: character.address().to_string(),
+            name: character.name.to_string(),
+            label: world.label_of(character, viewer.account()),
+            world: world.name.to_string(),
+            about: shorten(&about.unwrap_or_default(), ABOUT_CHARS_MAX),
+            creator: shorten(listed.creator().trim(), CREATOR_CHARS_MAX),
+            tags: listed
+                .tags()
+                .into_values()
+                .take(TAGS_PER_CHARACTER_MAX)
+                .collect(),
+            visibility: character.visibility,
+            own: viewer.owns(character),
+            thumbnail: thumbnail_url(world, character),
+        }
+    }
+}
