@@ -17,6 +17,8 @@ pub struct Persona {
     pub name: String,
     pub description: String,
     pub has_picture: bool,
+    /// Its owner's new talks begin with it.
+    pub is_default: bool,
 }
 
 impl Persona {

@@ -26,6 +26,11 @@ pub trait PersonaStore: Send + Sync {
         picture: Option<Vec<u8>>,
     ) -> PortResult<bool>;
 
+    /// Makes a persona its owner's only default, or takes that from it.
+    async fn set_default_persona(&self, owner: Uuid, id: Uuid, is_default: bool) -> PortResult<()>;
+
+    async fn default_persona(&self, owner: Uuid) -> PortResult<Option<Persona>>;
+
     /// Deletes a persona, and takes it out of its owner's chats. Returns false if they have no such persona.
     async fn delete_persona(&self, owner: Uuid, id: Uuid) -> PortResult<bool>;
 

@@ -12,10 +12,10 @@ use parlor_ports::PortResult;
 use parlor_ports::personas::PersonaStore;
 use uuid::Uuid;
 
-const COLUMNS: &str = "id, owner, name, description, picture IS NOT NULL";
+const COLUMNS: &str = "id, owner, name, description, picture IS NOT NULL, is_default";
 
 decode_fields! {
-    Persona: id, owner, name, description, has_picture;
+    Persona: id, owner, name, description, has_picture, is_default;
 }
 
 statements! {
@@ -25,6 +25,7 @@ statements! {
         WHERE id = $1 AND (SELECT count(*) FROM personas WHERE owner = $1) < $5";
     CHANGE = "UPDATE personas SET name = $3, description = $4 WHERE owner = $1 AND id = $2";
     SET_PICTURE = "UPDATE personas SET picture = $3 WHERE owner = $1 AND id = $2";
+    SET_DEFAULT = "UPDATE personas SET is_default = (id = $2 AND $3) WHERE owner = $1 AND (id = $2 OR (is_default AND $3))";
     DELETE = "DELETE FROM personas WHERE owner = $1 AND id = $2";
     /// Patches the options of the chats with the persona $2. Locks in id order, like every statement that locks several
     /// sessions.
@@ -32,6 +33,7 @@ statements! {
         SELECT id FROM sessions WHERE owner = $1 AND options -> 'persona' ->> 'id' = $2 {ORDER BY id|} FOR UPDATE)";
 
     FIND = "SELECT", COLUMNS, "FROM personas WHERE owner = $1 AND id = $2";
+    FIND_DEFAULT = "SELECT", COLUMNS, "FROM personas WHERE owner = $1 AND is_default";
     LIST = "SELECT", COLUMNS, "FROM personas WHERE owner = $1 ORDER BY lower(name), id";
     PICTURE = "SELECT picture FROM personas WHERE owner = $1 AND id = $2 AND picture IS NOT NULL";
 }
@@ -77,6 +79,21 @@ impl PersonaStore for dyn Database {
     ) -> PortResult<bool> {
         let set = query!(SET_PICTURE, owner, id, picture).erasing();
         self.changed("store the picture of a persona", set).await
+    }
+
+    async fn set_default_persona(&self, owner: Uuid, id: Uuid, is_default: bool) -> PortResult<()> {
+        let steps = vec![
+            query!(LOCK_OWNER, owner),
+            query!(SET_DEFAULT, owner, id, is_default),
+        ];
+        self.atomically("choose a default persona", steps)
+            .await
+            .map(drop)
+    }
+
+    async fn default_persona(&self, owner: Uuid) -> PortResult<Option<Persona>> {
+        self.row("read a default persona", query!(FIND_DEFAULT, owner))
+            .await
     }
 
     async fn delete_persona(&self, owner: Uuid, id: Uuid) -> PortResult<bool> {

@@ -69,10 +69,11 @@ impl Talks {
         mut choice: SessionChoice,
         pieces: bool,
     ) -> TalkResult<JoinedChat> {
-        if let SessionChoice::New(_, setup) = &mut choice
-            && partner.character.card.is_some()
-        {
-            setup.options.greeting_zone = self.store.zone(visitor.account).await?;
+        if let SessionChoice::New(_, setup) = &mut choice {
+            self.apply_default_persona(&visitor, setup).await?;
+            if partner.character.card.is_some() {
+                setup.options.greeting_zone = self.store.zone(visitor.account).await?;
+            }
         }
 
         let request = JoinRequest {
@@ -99,6 +100,7 @@ impl Talks {
 
         let mut setup = choices.checked(planner.greeter(&room).as_deref())?;
         setup.options.greeting_zone = self.store.zone(owner.account).await?;
+        self.apply_default_persona(owner, &mut setup).await?;
         room.setup = TalkSetup {
             title: setup.title.or(room.setup.title),
             ..setup

@@ -5,6 +5,7 @@ use parlor_model::Session;
 use parlor_model::earlier_personas::EarlierPersonas;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::persona::Persona;
+use parlor_model::room::TalkSetup;
 use parlor_model::room::{PERSON_SEAT, Room, TalkChange};
 use parlor_model::talk_options::PersonaChoice;
 use parlor_ports::sessions::SessionFilter;
@@ -44,6 +45,7 @@ impl Talks {
             name: String::new(),
             description: String::new(),
             has_picture: false,
+            is_default: false,
         })?;
         let is_added = self.store.add_persona(&persona).await?;
         is_added
@@ -141,6 +143,19 @@ impl Talks {
                 return Ok(talks);
             }
         }
+    }
+
+    /// Gives a new talk its owner's default persona, unless they have chosen another.
+    pub(crate) async fn apply_default_persona(
+        &self,
+        owner: &Visitor,
+        setup: &mut TalkSetup,
+    ) -> TalkResult<()> {
+        if setup.options.persona.is_none() && !owner.is_guest() {
+            let default = self.store.default_persona(owner.account).await?;
+            setup.options.persona = default.as_ref().map(Persona::chosen);
+        }
+        Ok(())
     }
 
     /// The choice of one of this person's personas for a talk, or of none.

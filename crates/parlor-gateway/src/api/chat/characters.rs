@@ -103,6 +103,28 @@ pub(crate) struct GalleryList {
     next_cursor: Option<String>,
 }
 
+/// The name and the time zone that the greeting of a new talk would use.
+#[derive(Default)]
+struct GreetedPerson {
+    name: Option<String>,
+    zone: Option<String>,
+}
+
+impl GreetedPerson {
+    async fn read(app: &AppState, person: Option<&Person>) -> Result<Self, Problem> {
+        let Some(person) = person else {
+            return Ok(Self::default());
+        };
+        let persona = app.store.default_persona(person.account.0).await?;
+        Ok(Self {
+            name: persona
+                .map(|persona| persona.name)
+                .or_else(|| person.name.as_deref().map(str::to_owned)),
+            zone: app.store.zone(person.account.0).await?,
+        })
+    }
+}
+
 impl GalleryCharacter {
     /// The character as shown to `person`, or to an anonymous caller, who must be allowed to see it.
     async fn seen_by(
@@ -111,24 +133,15 @@ impl GalleryCharacter {
         world: &World,
         character: &Character,
     ) -> Result<Self, Problem> {
-        let zone = match person {
-            Some(person) => app.store.zone(person.account.0).await?,
-            None => None,
-        };
-        Ok(Self::in_zone(
-            app,
-            person,
-            zone.as_deref(),
-            world,
-            character,
-        ))
+        let greeted = GreetedPerson::read(app, person).await?;
+        Ok(Self::greeting(app, person, &greeted, world, character))
     }
 
-    /// Like [`Self::seen_by`], when the person's time zone has been read already.
-    fn in_zone(
+    /// Like [`Self::seen_by`], when it is known already how the person is greeted.
+    fn greeting(
         app: &AppState,
         person: Option<&Person>,
-        zone: Option<&str>,
+        greeted: &GreetedPerson,
         world: &World,
         character: &Character,
     ) -> Self {
@@ -136,9 +149,8 @@ impl GalleryCharacter {
             .cloned()
             .map_or_else(|| Viewer::from(None), Viewer::from);
         let own = viewer.owns(character);
-        let name = person.and_then(|person| person.name.as_deref());
-        let greeted = [name.unwrap_or(NAMELESS).into()];
-        let moment = world.greeting_at(app.clock.now(), zone);
+        let moment = world.greeting_at(app.clock.now(), greeted.zone.as_deref());
+        let greeted = [greeted.name.as_deref().unwrap_or(NAMELESS).into()];
         let greetings = character.greetings(&greeted, moment).into_iter();
         let own_card = character.card.as_ref().filter(|_| own);
         let id = character_id(&world.name, &character.slug);
@@ -192,7 +204,7 @@ pub(crate) async fn gallery(
     State(app): State<AppState>,
     Query(query): Query<GalleryQuery>,
 ) -> Result<Json<GalleryList>, Problem> {
-    let zone = app.store.zone(person.account.0).await?;
+    let greeted = GreetedPerson::read(&app, Some(&person)).await?;
     let limit = limit(query.limit)? as usize;
     let skip = position_of(query.cursor.as_deref())?;
     let worlds = app.worlds.all();
@@ -215,7 +227,7 @@ pub(crate) async fn gallery(
     let page = rest.by_ref().take(limit);
     let items = page.map(|(world, character)| GalleryCharacter {
         system_prompt: None,
-        ..GalleryCharacter::in_zone(&app, Some(&person), zone.as_deref(), world, character)
+        ..GalleryCharacter::greeting(&app, Some(&person), &greeted, world, character)
     });
     let items = items.collect();
     let next_cursor = rest.next().map(|_| (skip + limit).to_string());

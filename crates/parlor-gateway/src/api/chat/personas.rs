@@ -34,6 +34,8 @@ pub(crate) struct PersonaShape {
     /// The URL of its picture, which only you see; null if there is none.
     #[schema(required = true)]
     picture: Option<String>,
+    /// True if the talks that you begin start with it.
+    is_default: bool,
 }
 
 impl From<Persona> for PersonaShape {
@@ -43,6 +45,7 @@ impl From<Persona> for PersonaShape {
             id,
             name: persona.name,
             description: persona.description,
+            is_default: persona.is_default,
             picture: persona
                 .has_picture
                 .then(|| format!("/me/personas/{id}/picture")),
@@ -67,10 +70,16 @@ pub(crate) struct PersonaDraft {
     /// What a language model is told about you there. It may contain `{{user}}` and `{{char}}`.
     #[schema(max_length = 4000)]
     description: Option<String>,
+    /// True makes the talks that you begin start with it, in place of any other persona.
+    is_default: Option<bool>,
 }
 
 impl From<PersonaDraft> for PersonaWords {
-    fn from(PersonaDraft { name, description }: PersonaDraft) -> Self {
+    fn from(
+        PersonaDraft {
+            name, description, ..
+        }: PersonaDraft,
+    ) -> Self {
         Self { name, description }
     }
 }
@@ -102,8 +111,12 @@ pub(crate) async fn add_persona(
     JsonBody(draft): JsonBody<PersonaDraft>,
 ) -> Result<(StatusCode, Json<PersonaShape>), Problem> {
     let owner = app.talks.visitor(person.account.0).await?;
+    let is_default = draft.is_default;
     let persona = app.talks.add_persona(&owner, draft.into()).await?;
-    Ok((StatusCode::CREATED, Json(persona.into())))
+    Ok((
+        StatusCode::CREATED,
+        with_default(&app, persona, is_default).await?,
+    ))
 }
 
 /// Change a persona of yours
@@ -124,10 +137,26 @@ pub(crate) async fn change_persona(
     Path(id): Path<String>,
     JsonBody(draft): JsonBody<PersonaDraft>,
 ) -> Result<Json<PersonaShape>, Problem> {
+    let is_default = draft.is_default;
     let changed = app
         .talks
         .change_persona(person.account.0, parse_id(&id)?, draft.into());
-    Ok(Json(changed.await?.into()))
+    with_default(&app, changed.await?, is_default).await
+}
+
+/// Stores whether a persona is the default, if the request says so.
+async fn with_default(
+    app: &AppState,
+    mut persona: Persona,
+    is_default: Option<bool>,
+) -> Result<Json<PersonaShape>, Problem> {
+    if let Some(is_default) = is_default {
+        app.store
+            .set_default_persona(persona.owner, persona.id, is_default)
+            .await?;
+        persona.is_default = is_default;
+    }
+    Ok(Json(persona.into()))
 }
 
 /// Delete a persona of yours

@@ -60,7 +60,7 @@ pub(crate) struct NewSession {
     story: Option<bool>,
     /// True: begin without what the character knows from other talks. Nothing is erased.
     blank: Option<bool>,
-    /// The id of the persona that you appear as. Without one, you are yourself.
+    /// The id of the persona that you appear as. Without one, you are your default persona, or else yourself.
     persona: Option<Uuid>,
 }
 
@@ -105,7 +105,7 @@ pub(crate) struct RoomRequest {
     story: Option<bool>,
     /// True: begin without what the characters know from other talks. Nothing is erased.
     blank: Option<bool>,
-    /// The id of the persona that you appear as. Without one, you are yourself.
+    /// The id of the persona that you appear as. Without one, you are your default persona, or else yourself.
     persona: Option<Uuid>,
 }
 
