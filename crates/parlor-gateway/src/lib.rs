@@ -74,7 +74,7 @@ pub use ids::Ids;
 pub use limits::{ChatLimits, RequestLimits};
 pub use listener::{RoleListener, RoleTrigger, role_router};
 pub use operator::Ops;
-pub use options::{AuthMode, GatewayOptions, Upstreams};
+pub use options::{AuthMode, GatewayOptions, ServerAddress, Upstreams};
 pub use problem::Problem;
 pub use proxy::HttpProxy;
 pub use serve::serve;

@@ -23,6 +23,7 @@ use parlor_talks::Talks;
 use parlor_talks::rooms::RoomService;
 use parlor_talks::talk::parts::TalkParts;
 use prometheus_client::registry::Registry;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
@@ -33,6 +34,14 @@ pub enum AuthMode {
     Here(AuthService),
     /// In the `auth` role, which their requests are proxied to.
     There(HttpProxy),
+}
+
+/// What a gateway knows about its own address.
+#[derive(Debug, Clone, Default)]
+pub struct ServerAddress {
+    /// The scheme, host and port that the operator has set for links.
+    pub public_url: Option<String>,
+    pub listening_on: Option<SocketAddr>,
 }
 
 /// The other roles that a gateway proxies requests to.
@@ -80,6 +89,7 @@ pub struct GatewayOptions {
     /// Host names (without port) under which the gateway may be called, besides `localhost` and
     /// IP addresses. `*` allows every name: only behind a proxy that checks it.
     pub allowed_hosts: Vec<String>,
+    pub address: ServerAddress,
     /// Origins, as `https://host`, whose scripts may call characters over the OpenAI API; `*` allows all.
     pub allowed_origins: Vec<String>,
     /// Where people sign up, in and out.

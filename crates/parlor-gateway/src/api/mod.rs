@@ -1,6 +1,7 @@
 //! The handlers, one module per subject. [`routes`] lists them all.
 
 pub(crate) mod accounts;
+mod address;
 pub(crate) mod bonds;
 pub(crate) mod bots;
 pub(crate) mod bundled_worlds;

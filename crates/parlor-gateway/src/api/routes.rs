@@ -21,9 +21,9 @@ use super::talk::handlers as talk;
 use super::talk::prompt::prompt_behind;
 use super::world_files::drafting;
 use super::{
-    bonds, bundled_worlds, catalogue, characters, compat, conversations, crisis_help, events,
-    facts, feeds, knows, lists, look, messages, pictures, playthroughs, profile, quarrels, search,
-    travel, world_files, worlds,
+    address, bonds, bundled_worlds, catalogue, characters, compat, conversations, crisis_help,
+    events, facts, feeds, knows, lists, look, messages, pictures, playthroughs, profile, quarrels,
+    search, travel, world_files, worlds,
 };
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
@@ -114,6 +114,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(personas::change_persona, personas::delete_persona))
         .routes(routes!(personas::persona_picture, personas::change_persona_picture, personas::delete_persona_picture))
         // Rooms
+        .routes(routes!(address::shared_address))
         .routes(routes!(rooms::list_rooms, rooms::make_room))
         .routes(routes!(rooms::read_room))
         .routes(served_by(patch(talk::change), routes!(of_room::change_room)))

@@ -255,6 +255,7 @@ async fn every_route_of_the_api_is_documented() {
             "DELETE /reset",
             "GET /.well-known/jwks.json",
             "GET /api/accounts/{username}/sessions",
+            "GET /api/address",
             "GET /api/bots/connect",
             "GET /api/bundled-worlds",
             "GET /api/bus/inboxes",

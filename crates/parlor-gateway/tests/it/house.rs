@@ -386,6 +386,7 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
         limits: RequestLimits::default(),
         quota: house.clone(),
         web: true,
+        address: parlor_gateway::ServerAddress::default(),
         v1_fallback: true,
         ops: Ops::Loopback,
         sign_in: AuthMode::Here(auth_service(&house, Arc::new(ManualClock::new(noon())))),

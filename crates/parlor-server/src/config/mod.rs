@@ -12,6 +12,7 @@ mod known;
 mod page_limits;
 mod paths;
 mod people;
+mod public_url;
 mod redact;
 mod retention;
 mod sampling;
@@ -197,6 +198,9 @@ pub struct Settings {
     pub deliveries: SocketAddr,
     /// The host at which other processes reach `deliveries`. Defaults to that address itself.
     pub deliveries_at: Option<String>,
+    /// The address at which other people reach the server, such as `https://parlor.example.org`. Invitations use it, and
+    /// its host is allowed.
+    pub public_url: Option<String>,
     /// Host names that requests may use, besides `localhost` and IP addresses; `*` for any.
     pub allowed_hosts: Vec<String>,
     /// Web pages, as `https://host`, whose scripts may ask characters over the OpenAI API; `*` for every page.
@@ -409,6 +413,7 @@ impl Config {
         let mut settings: Settings = figment.extract().map_err(explain)?;
         settings.check_sampling()?;
         settings.check_paths()?;
+        settings.apply_public_url()?;
         settings.store = without_driver(&settings.store);
 
         for (key, variable) in PASSWORDS {
@@ -614,6 +619,7 @@ impl Settings {
             deliveries: SocketAddr::from(([127, 0, 0, 1], 0)),
             deliveries_at: None,
             rooms_by_mind: false,
+            public_url: None,
             allowed_hosts: Vec::new(),
             allowed_origins: Vec::new(),
             trusted_proxies: Vec::new(),

@@ -6,6 +6,7 @@ use crate::process::editor::LiveEditor;
 use crate::process::opening::WorldOpener;
 use crate::process::sampler::TemplateSampler;
 use crate::process::server::Server;
+use parlor_gateway::ServerAddress;
 use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
 use parlor_ports::bundled_worlds::BundledWorlds;
 use parlor_ports::catalogue::CatalogueSize;
@@ -65,6 +66,7 @@ impl Server {
             self.lifecycle.helper(proxy.ended());
         }
 
+        options.address.listening_on = listener.local_addr().ok();
         let talks = options.talks();
         let gateway = Gateway::new(options);
         let router = gateway.router();
@@ -151,6 +153,10 @@ impl Server {
             issuer: settings.issuer()?,
             allowed_hosts: settings.allowed_hosts.clone(),
             allowed_origins: origins(&settings.allowed_origins)?,
+            address: ServerAddress {
+                public_url: settings.public_url.clone(),
+                listening_on: None,
+            },
             chat: None,
             chat_endpoint: false,
             rooms: None,

@@ -70,6 +70,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("DELETE /reset", Operate),
     ("GET /.well-known/jwks.json", Public),
     ("GET /api/accounts/{username}/sessions", Administrator),
+    ("GET /api/address", Public),
     ("GET /api/bots/connect", BotKey),
     ("GET /api/bundled-worlds", Operator),
     ("GET /api/bus/inboxes", Look),
