@@ -286,6 +286,9 @@ pub trait WorldEditor: Send + Sync {
         bytes: Vec<u8>,
     ) -> EditorResult<AttachedFile>;
 
+    /// Reads a file that the world's text may name as a card.
+    async fn card_file(&self, name: &str, path: String) -> EditorResult<Vec<u8>>;
+
     /// Plays a text on a store of its own. The running world is not touched.
     async fn try_out(&self, name: &str, trial: DraftTrial) -> EditorResult<Vec<TrialLine>>;
 

@@ -222,6 +222,10 @@ pub(crate) fn world_editor() -> OpenApiRouter<AppState> {
         .routes(routes!(world_files::check_world_draft))
         .routes(routes!(world_files::try_world_draft))
         .routes(routes!(world_files::attach_to_world))
+        .routes(routes!(
+            world_files::cards::read_world_card,
+            world_files::cards::edit_world_card
+        ))
         .routes(routes!(world_files::download_world))
         .routes(routes!(drafting::estimate_draft))
         .routes(routes!(drafting::list_drafts, drafting::begin_draft))

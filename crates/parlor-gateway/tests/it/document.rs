@@ -305,6 +305,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/world-files",
             "GET /api/world-files/{world}",
             "GET /api/world-files/{world}/archive",
+            "GET /api/world-files/{world}/card",
             "GET /api/world-files/{world}/versions/{number}",
             "GET /api/world-schema",
             "GET /api/worlds",
@@ -398,6 +399,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /api/roles/{id}/stop",
             "POST /api/tokens",
             "POST /api/world-files",
+            "POST /api/world-files/{world}/card",
             "POST /api/world-files/{world}/check",
             "POST /api/world-files/{world}/files",
             "POST /api/world-files/{world}/try",
@@ -496,7 +498,7 @@ async fn every_operation_answers_as_documented() {
             "/team",
         ];
         let expected = ["/knock", "/guests", "/register", "/refresh", "/api/tokens", "/api/usage/people"].contains(&operation.path.as_str())
-            || operation.path.ends_with("/picture")
+            || ["/picture", "/thumbnail"].iter().any(|end| operation.path.ends_with(end))
             || (operation.path.starts_with("/api/chatroom/")
                 && lonely.iter().any(|end| operation.path.ends_with(end)))
             || ["/api/accounts/", "/api/sessions/"].iter().any(|begin| operation.path.starts_with(begin))

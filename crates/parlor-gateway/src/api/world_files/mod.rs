@@ -1,6 +1,7 @@
 //! The editor for worlds: an operator makes worlds, and reads, checks, tries and saves their files. Every route takes
 //! [`Operator`] first, so nobody else's body is read.
 
+pub(crate) mod cards;
 pub(crate) mod drafting;
 mod json;
 

@@ -151,13 +151,38 @@ impl EditorState {
     }
 }
 
-/// Checks a text as if it stood in the world's file. The earlier versions are only read if the saved one doesn't explain
-/// everything that the text names.
+/// Checks a text as if it stood in the world's file.
 fn load_confined(
     file: &EditedFile,
     text: &str,
     document: Option<&Value>,
 ) -> Result<World, Vec<FileProblem>> {
+    with_confinement(file, document, |confinement| {
+        confinement.load(&file.path, text, document)
+    })
+}
+
+/// Reads a card's file, if a text that was typed on the page could name it.
+pub(super) fn read_confined_card(file: &EditedFile, path: &str) -> EditorResult<Vec<u8>> {
+    let document = serde_json::json!({ "characters": [{ "card": path }] });
+    if !with_confinement(file, Some(&document), |confinement| {
+        confinement.violations(&document).is_empty()
+    }) {
+        return Err(EditorError::Unusable(
+            "the card is not one of this world's files: choose it again".to_owned(),
+        ));
+    }
+    parlor_worlds::read_inside(&directory_of(&file.path), &parlor_check::with_slashes(path))
+        .map_err(|why| EditorError::Unusable(format!("the card can't be read: {why}")))
+}
+
+/// Calls `work` with what `document` may name. The earlier versions are only read if the saved one doesn't explain
+/// everything that it names.
+fn with_confinement<T>(
+    file: &EditedFile,
+    document: Option<&Value>,
+    work: impl FnOnce(&Confinement<'_>) -> T,
+) -> T {
     let dir = directory_of(&file.path);
     let exists = |path: &str| dir.join(path).is_file();
     let mut confinement = Confinement::new(&file.name, file.is_own, &exists);
@@ -169,7 +194,7 @@ fn load_confined(
     {
         confinement.trust(&earlier);
     }
-    confinement.load(&file.path, text, document)
+    work(&confinement)
 }
 
 /// A mystery that can't be solved yet may be saved, so that it can be written step by step.

@@ -142,6 +142,11 @@ impl WorldEditor for LiveEditor {
         .await
     }
 
+    async fn card_file(&self, name: &str, path: String) -> EditorResult<Vec<u8>> {
+        let file = self.0.find(name).await?;
+        blocking(move || drafts::read_confined_card(&file, &path)).await
+    }
+
     async fn try_out(&self, name: &str, mut trial: DraftTrial) -> EditorResult<Vec<TrialLine>> {
         let file = self.0.find(name).await?;
         let draft = self

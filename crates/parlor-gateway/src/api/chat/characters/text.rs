@@ -7,6 +7,9 @@ use serde::{Deserialize, Serialize};
 /// The texts of a card as its author wrote them, with macros such as `{{user}}`.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
+#[schema(example = json!({"nickname": "", "description": "A lighthouse keeper.", "personality": "", "scenario": "",
+    "examples": "", "instructions": "", "closing_instructions": "", "creator_notes": "", "greeting": "Sit down.",
+    "alternate_greetings": [], "group_greetings": [], "tags": ["sea"], "lore": []}))]
 pub(crate) struct CardTextShape {
     /// What `{{char}}` stands for; empty if that is the name.
     nickname: String,
