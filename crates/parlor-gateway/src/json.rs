@@ -186,7 +186,7 @@ pub struct Message {
         "queue": "q-{Name}", "key": "{Name}", "answers": null
     },
     "aliases": ["/start-convo-bro"], "model": null, "takesModel": true, "ownLife": null,
-    "mayOperate": true, "mayOperateServer": true
+    "mayOperate": true, "mayOperateServer": true, "lineBytesMax": 10000
 }))]
 pub struct World {
     /// Its slug.
@@ -241,6 +241,9 @@ pub struct World {
     /// this world.
     #[serde(rename = "mayOperateServer")]
     pub may_operate_server: bool,
+    /// The longest line that a person may say, in bytes of UTF-8.
+    #[serde(rename = "lineBytesMax")]
+    pub line_bytes_max: usize,
 }
 
 /// How the page draws a world: a table, a map, the nest of companions, a street of posts, a wall of portraits, the
@@ -605,6 +608,7 @@ impl World {
         paused: bool,
         pace: Pace,
         models: &dyn ModelConnector,
+        line_bytes_max: usize,
     ) -> Self {
         let routing = &world.routing;
         Self {
@@ -642,6 +646,7 @@ impl World {
                 .map(|life| OwnLifeState::of(life, world, models.model_of(world))),
             may_operate: viewer.may_enter(world) && viewer.operate().is_ok(),
             may_operate_server: viewer.operate().is_ok(),
+            line_bytes_max,
         }
     }
 }

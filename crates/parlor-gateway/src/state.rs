@@ -185,7 +185,14 @@ impl AppState {
         let pace = pace.or_else(|| self.director.own_pace(&world.name));
         let pace = pace.unwrap_or_default();
 
-        let mut standing = json::World::seen_by(viewer, world, paused, pace, &*self.models);
+        let mut standing = json::World::seen_by(
+            viewer,
+            world,
+            paused,
+            pace,
+            &*self.models,
+            self.limits.text_bytes_max,
+        );
         if standing.takes_model {
             let now = self.clock.now();
             let mut records = self.store.roles(ROLES_MAX).await?;

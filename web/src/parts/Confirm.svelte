@@ -1,6 +1,7 @@
 <script lang="ts">
   import { AlertDialog } from 'bits-ui';
   import { describeError } from '../lib/api/plain';
+  import { lengthLimit } from '../lib/length-limit';
 
   interface Props {
     title: string;
@@ -44,7 +45,7 @@
         {#if asks}
           <div>
             <label class="label" for="confirm-password">Your password</label>
-            <input id="confirm-password" class="field" type="password" required maxlength="256" autocomplete="current-password" bind:value={password} />
+            <input id="confirm-password" class="field" type="password" required {@attach lengthLimit(password, 256)} autocomplete="current-password" bind:value={password} />
           </div>
         {/if}
         {#if failure}<p class="failure" role="alert">{failure}</p>{/if}

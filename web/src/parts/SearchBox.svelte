@@ -29,7 +29,7 @@
 
 <form role="search" onsubmit={find}>
   <Search size={18} aria-hidden="true" />
-  <input type="search" class="field" dir="auto" maxlength="200" autocomplete="off" autocapitalize="none" aria-label={label} placeholder={label} bind:value oninput={type} />
+  <input type="search" class="field" dir="auto" autocomplete="off" autocapitalize="none" aria-label={label} placeholder={label} bind:value oninput={type} />
 </form>
 
 <style>

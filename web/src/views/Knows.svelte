@@ -43,7 +43,7 @@
   <div class="asking">
     <form role="search" onsubmit={search}>
       <label class="hidden-text" for="q">Words that were said</label>
-      <input id="q" type="search" class="field" dir="auto" maxlength="200" placeholder="Words that were said" autocomplete="off" bind:value={typed} />
+      <input id="q" type="search" class="field" dir="auto" placeholder="Words that were said" autocomplete="off" bind:value={typed} />
       <button type="submit" class="button primary"><Search size={18} aria-hidden="true" /> Find</button>
     </form>
     {#if failure}<p class="failure" role="alert">{failure}</p>{:else}<p class="soft" role="status">{outcome}</p>{/if}

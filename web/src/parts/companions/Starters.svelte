@@ -1,6 +1,7 @@
 <script lang="ts">
   import { describeError } from '../../lib/api/plain';
   import { fetchCandidates, type Candidate } from '../../lib/companions/companions.svelte';
+  import { lengthLimit } from '../../lib/length-limit';
   import Avatar from './Avatar.svelte';
 
   interface Props {
@@ -47,7 +48,7 @@
   <p class="speech" aria-live="polite">{kind?.about ?? ''}</p>
   {#if kind}
     <label class="label" for="{id}-name">Another name for {kind.name}, if you like</label>
-    <input id="{id}-name" class="field" maxlength={NAME_CHARS_MAX} autocomplete="off" placeholder={kind.name} bind:value={name} />
+    <input id="{id}-name" class="field" {@attach lengthLimit(name, NAME_CHARS_MAX)} autocomplete="off" placeholder={kind.name} bind:value={name} />
   {/if}
 </fieldset>
 

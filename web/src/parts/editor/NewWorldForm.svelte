@@ -5,6 +5,7 @@
   import { draftPath } from '../../lib/editor/paths';
   import { type IfTaken, InvalidWorld, NameIsTaken, type Problem, type SavedFile, sentence, type TakenName, worldFiles } from '../../lib/editor/requests';
   import { WishEntry } from '../../lib/editor/wish.svelte';
+  import { lengthLimit } from '../../lib/length-limit';
   import { router } from '../../lib/router.svelte';
   import WishEstimate from '../drafting/WishEstimate.svelte';
   import WishFields from '../drafting/WishFields.svelte';
@@ -129,7 +130,7 @@
     {#if start === 'upload' || start === 'draft'}
       <input id="world-title" class="field" disabled placeholder={start === 'draft' ? 'The model suggests one' : 'The file brings its own'} />
     {:else}
-      <input id="world-title" class="field" dir="auto" required maxlength="200" autocomplete="off" bind:value={title} />
+      <input id="world-title" class="field" dir="auto" required {@attach lengthLimit(title, 200)} autocomplete="off" bind:value={title} />
     {/if}
   </div>
 

@@ -47,7 +47,7 @@
         </select>
       {/if}
       <label class="hidden-text" for="inbox-name">Part of an inbox’s name</label>
-      <input id="inbox-name" type="search" class="field" maxlength="120" autocomplete="off" autocapitalize="none" spellcheck="false" placeholder="Part of its name" value={filter.inbox} oninput={(e) => type(e.currentTarget.value)} />
+      <input id="inbox-name" type="search" class="field" autocomplete="off" autocapitalize="none" spellcheck="false" placeholder="Part of its name" value={filter.inbox} oninput={(e) => type(e.currentTarget.value)} />
     </div>
   </div>
   {#if list === null}

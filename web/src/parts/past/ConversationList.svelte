@@ -125,7 +125,7 @@
     </label>
     <label>
       <span class="soft">With</span>
-      <input class="field" maxlength="80" autocomplete="off" placeholder="Anybody" value={filter.participant} onchange={(e) => change('participant', e.currentTarget.value.trim())} />
+      <input class="field" autocomplete="off" placeholder="Anybody" value={filter.participant} onchange={(e) => change('participant', e.currentTarget.value.trim())} />
     </label>
   {:else}
     <label>

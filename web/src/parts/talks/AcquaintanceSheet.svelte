@@ -1,6 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { describeError } from '../../lib/api/plain';
+  import { lengthLimit } from '../../lib/length-limit';
   import { me } from '../../lib/me.svelte';
   import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
   import { gallery } from '../../lib/talks/gallery.svelte';
@@ -62,7 +63,7 @@
       <h3>{name} may write first</h3>
       <div>
         <label class="label" for="check-in-reason">About what</label>
-        <input id="check-in-reason" class="field" required maxlength="300" autocomplete="off" placeholder="Ask how my day went" bind:value={reason} />
+        <input id="check-in-reason" class="field" required {@attach lengthLimit(reason, 300)} autocomplete="off" placeholder="Ask how my day went" bind:value={reason} />
       </div>
       <div class="row">
         <div>

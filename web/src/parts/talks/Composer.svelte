@@ -2,8 +2,11 @@
   import SendHorizontal from '@lucide/svelte/icons/send-horizontal';
   import Square from '@lucide/svelte/icons/square';
   import { tick, type Snippet } from 'svelte';
+  import { plural } from '../../lib/format';
+  import { charsBeyond } from '../../lib/length-limit';
   import type { Talk } from '../../lib/talks/talk.svelte';
   import { voiceChoices } from '../../lib/voice/choices.svelte';
+  import { worlds } from '../../lib/worlds.svelte';
   import Later from '../Later.svelte';
 
   interface Props {
@@ -26,14 +29,13 @@
   const unsent = $derived(talk.state === 'lost' ? talk.unsent.length : 0);
   const isEmpty = $derived(talk.draft.trim() === '');
   const goesOn = $derived(isEmpty && talk.mayGoOn);
-
-  /** The longest text that the server accepts. If its limit is lower, it says so itself. */
-  const TEXT_CHARS_MAX = 4_000;
+  const excess = $derived(charsBeyond(talk.draft.trim(), worlds.all?.[0]?.lineBytesMax ?? Infinity));
+  const maySend = $derived(!isHeld && excess === 0 && (!isEmpty || goesOn));
 
   function say(event?: SubmitEvent): void {
     event?.preventDefault();
     const text = talk.draft.trim();
-    if (isHeld || (isEmpty && !goesOn)) return;
+    if (!maySend) return;
     talk.draft = '';
     onsay(text);
   }
@@ -59,17 +61,18 @@
 <form class="compose" onsubmit={say}>
   {#if talk.failure}<p class="failure" role="alert">{talk.failure}</p>{/if}
   {@render children?.()}
+  {#if excess > 0}<p class="failure" role="alert">This is too long by {plural(excess, 'letter')}. Nothing was cut: shorten it, or send it in parts.</p>{/if}
   {#if dictationNote}<p class="soft dictation" role="status">{dictationNote}</p>{/if}
   <div class="row">
     <label class="hidden-text" for="words">{label}</label>
     <div class="box" data-text={talk.draft}>
-      <textarea id="words" class="field" rows="1" dir="auto" maxlength={TEXT_CHARS_MAX} placeholder={label} bind:value={talk.draft} {@attach takeFocus} onkeydown={pressed}></textarea>
+      <textarea id="words" class="field" rows="1" dir="auto" placeholder={label} bind:value={talk.draft} {@attach takeFocus} onkeydown={pressed}></textarea>
     </div>
     {#if voiceChoices.dictates}<Later load={dictateButton} props={{ ontext: addDictated, onnote: (note: string | null) => (dictationNote = note) }} as="sheet" />{/if}
     {#if talk.mayStop}
       <button type="button" class="button" onclick={() => talk.stop()}><Square size={16} aria-hidden="true" /> <span class="verb">Stop</span></button>
     {/if}
-    <button type="submit" class="button primary" disabled={isHeld || (isEmpty && !goesOn)}>
+    <button type="submit" class="button primary" disabled={!maySend}>
       <SendHorizontal size={18} aria-hidden="true" /> <span class="verb">{goesOn ? 'Go on' : talk.whisper === null ? 'Say it' : 'Whisper it'}</span>
     </button>
   </div>

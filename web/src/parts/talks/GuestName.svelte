@@ -38,7 +38,7 @@
 </script>
 
 <div class="asks">
-  <input class="field" dir="auto" maxlength="100" autocomplete="nickname" aria-label={QUESTION} placeholder={QUESTION} bind:value={name} onkeydown={pressed} />
+  <input class="field" dir="auto" autocomplete="nickname" aria-label={QUESTION} placeholder={QUESTION} bind:value={name} onkeydown={pressed} />
   <button type="button" class="button small" disabled={isBusy || name.trim() === ''} onclick={give}>Use this name</button>
 </div>
 

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { describeError } from '../../lib/api/plain';
+  import { lengthLimit } from '../../lib/length-limit';
   import { ChatTalk } from '../../lib/talks/chat.svelte';
   import { type AnyTalk, type Company, isStory } from '../../lib/talks/company';
   import { DATE_CHARS_MAX, type DetailChanges, formatDate, NOTE_CHARS_MAX, parseDate, TITLE_CHARS_MAX } from '../../lib/talks/details';
@@ -53,11 +54,11 @@
   <form onsubmit={save}>
     <div>
       <label class="label" for="talk-about">What is it about?</label>
-      <input id="talk-about" class="field" dir="auto" required={before.title !== ''} maxlength={TITLE_CHARS_MAX} autocomplete="off" bind:value={title} />
+      <input id="talk-about" class="field" dir="auto" required={before.title !== ''} {@attach lengthLimit(title, TITLE_CHARS_MAX)} autocomplete="off" bind:value={title} />
     </div>
     <div>
       <label class="label" for="talk-note">Author’s note</label>
-      <textarea id="talk-note" class="field" dir="auto" rows="3" maxlength={NOTE_CHARS_MAX} placeholder="It is raining, and the last train has left." aria-describedby="talk-note-about" bind:value={note}></textarea>
+      <textarea id="talk-note" class="field" dir="auto" rows="3" {@attach lengthLimit(note, NOTE_CHARS_MAX)} placeholder="It is raining, and the last train has left." aria-describedby="talk-note-about" bind:value={note}></textarea>
       <p id="talk-note-about" class="soft">
         {company.world?.model === null ? 'The note needs a language model, and none is connected.' : 'Characters keep the note in mind for every answer, in this talk only.'}
       </p>
@@ -94,7 +95,7 @@
         {#if date.kind === 'day'}
           <input class="field" type="date" aria-label="The day" required max="9999-12-31" bind:value={date.day} />
         {:else if date.kind === 'words'}
-          <input class="field" aria-label="The date in your own words" dir="auto" required maxlength={DATE_CHARS_MAX} autocomplete="off" placeholder="the third day of Frost" bind:value={date.words} />
+          <input class="field" aria-label="The date in your own words" dir="auto" required {@attach lengthLimit(date.words, DATE_CHARS_MAX)} autocomplete="off" placeholder="the third day of Frost" bind:value={date.words} />
         {/if}
       </div>
       <p id="talk-options-about" class="soft">

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { ask, type Character, client, isPassing, type World } from '../../lib/api/client';
   import { describeError } from '../../lib/api/plain';
+  import { lengthLimit } from '../../lib/length-limit';
   import { uuid } from '../../lib/uuid';
   import Choice from './Choice.svelte';
   import Sheet from '../Sheet.svelte';
@@ -54,11 +55,11 @@
     <Choice legend="With whom" name="to" {cast} not={from} bind:chosen={to} />
     <div>
       <label class="label" for="topic">About what</label>
-      <input id="topic" class="field" maxlength="300" autocomplete="off" placeholder="Anything" bind:value={topic} />
+      <input id="topic" class="field" {@attach lengthLimit(topic, 300)} autocomplete="off" placeholder="Anything" bind:value={topic} />
     </div>
     <div>
       <label class="label" for="message">What they say first</label>
-      <textarea id="message" class="field speech" rows="3" maxlength="2000" placeholder="Leave it to them" bind:value={message}></textarea>
+      <textarea id="message" class="field speech" rows="3" {@attach lengthLimit(message, 2000)} placeholder="Leave it to them" bind:value={message}></textarea>
     </div>
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
     {#if world.paused}<p class="soft">The world is paused: they will begin when it goes on.</p>{/if}

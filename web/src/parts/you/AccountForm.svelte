@@ -3,6 +3,7 @@
   import { describe, type World } from '../../lib/api/client';
   import { companionsOf } from '../../lib/companions/companions.svelte';
   import { hasCompanions } from '../../lib/front';
+  import { lengthLimit } from '../../lib/length-limit';
   import { me } from '../../lib/me.svelte';
   import { worlds } from '../../lib/worlds.svelte';
   import Starters from '../companions/Starters.svelte';
@@ -71,12 +72,12 @@
   {#if needsStarter}{@render starters()}{/if}
   <div>
     <label class="label" for="username">Username</label>
-    <input id="username" class="field" required minlength="3" maxlength="64" autocomplete="username" autocapitalize="none" spellcheck="false" bind:value={username} />
+    <input id="username" class="field" required minlength="3" {@attach lengthLimit(username, 64)} autocomplete="username" autocapitalize="none" spellcheck="false" bind:value={username} />
   </div>
   {#if isNew}
     <div>
       <label class="label" for="name">What they call you</label>
-      <input id="name" class="field" maxlength="100" autocomplete="nickname" aria-describedby="name-rule" bind:value={name} />
+      <input id="name" class="field" {@attach lengthLimit(name, 100)} autocomplete="nickname" aria-describedby="name-rule" bind:value={name} />
       <p id="name-rule" class="soft rule">You may leave it empty. Your username stays between you and this server.</p>
     </div>
   {/if}
@@ -88,7 +89,7 @@
       type="password"
       required
       minlength={isNew ? PASSWORD_CHARS_MIN : 1}
-      maxlength="256"
+      {@attach lengthLimit(password, 256)}
       autocomplete={isNew ? 'new-password' : 'current-password'}
       aria-describedby={isNew ? 'password-rule' : undefined}
       bind:value={password}
@@ -98,7 +99,7 @@
   {#if isNew && me.signUp === 'invitation'}
     <div>
       <label class="label" for="invitation">Invitation code</label>
-      <input id="invitation" class="field" required maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false" bind:value={invitation} />
+      <input id="invitation" class="field" required {@attach lengthLimit(invitation, 100)} autocomplete="off" autocapitalize="none" spellcheck="false" bind:value={invitation} />
     </div>
   {/if}
   {#if !needsStarter}{@render starters()}{/if}

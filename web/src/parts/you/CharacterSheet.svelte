@@ -2,6 +2,7 @@
   import FileUp from '@lucide/svelte/icons/file-up';
   import { onMount, untrack } from 'svelte';
   import { describe } from '../../lib/api/client';
+  import { lengthLimit } from '../../lib/length-limit';
   import { me } from '../../lib/me.svelte';
   import { type CharacterDraft, gallery, type GalleryCharacter } from '../../lib/talks/gallery.svelte';
   import { blankText, type CardText, pictureOf, textOf, uploadCard } from '../../lib/you/card';
@@ -153,7 +154,7 @@
     </div>
     <div>
       <label class="label" for="make-name">Name</label>
-      <input id="make-name" class="field" dir="auto" required maxlength={NAME_CHARS_MAX} autocomplete="off" bind:value={words.name} />
+      <input id="make-name" class="field" dir="auto" required {@attach lengthLimit(words.name, NAME_CHARS_MAX)} autocomplete="off" bind:value={words.name} />
     </div>
     <PictureField label="A picture of them" bind:picture />
     <TextField
@@ -167,7 +168,7 @@
     <CardDetails bind:text={words.text} />
     <div>
       <label class="label" for="make-likes">What they like to talk about, separated by commas</label>
-      <input id="make-likes" class="field" maxlength="1600" autocomplete="off" placeholder="ships, old maps" bind:value={words.likes} />
+      <input id="make-likes" class="field" {@attach lengthLimit(words.likes, 1600)} autocomplete="off" placeholder="ships, old maps" bind:value={words.likes} />
     </div>
     <fieldset>
       <legend class="label">Who can talk with them</legend>

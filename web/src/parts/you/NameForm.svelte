@@ -1,6 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { describe } from '../../lib/api/client';
+  import { lengthLimit } from '../../lib/length-limit';
   import { me, type Account } from '../../lib/me.svelte';
 
   let { account }: { account: Account } = $props();
@@ -30,7 +31,7 @@
 <form onsubmit={keep}>
   <label class="label" for="account-name">Your name, for characters</label>
   <div class="row">
-    <input id="account-name" class="field" maxlength="100" autocomplete="nickname" bind:value={name} />
+    <input id="account-name" class="field" {@attach lengthLimit(name, 100)} autocomplete="nickname" bind:value={name} />
     <button type="submit" class="button" disabled={busy}>Save</button>
   </div>
   {#if failure}

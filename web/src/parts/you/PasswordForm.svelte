@@ -1,5 +1,6 @@
 <script lang="ts">
   import { describe } from '../../lib/api/client';
+  import { lengthLimit } from '../../lib/length-limit';
   import { me } from '../../lib/me.svelte';
 
   interface Props {
@@ -37,7 +38,7 @@
   <input type="text" autocomplete="username" value={username} readonly hidden />
   <div>
     <label class="label" for="old-password">Current password</label>
-    <input id="old-password" class="field" type="password" required maxlength="256" autocomplete="current-password" bind:value={old} />
+    <input id="old-password" class="field" type="password" required {@attach lengthLimit(old, 256)} autocomplete="current-password" bind:value={old} />
   </div>
   <div>
     <label class="label" for="next-password">The new password</label>
@@ -47,7 +48,7 @@
       type="password"
       required
       minlength={PASSWORD_CHARS_MIN}
-      maxlength="256"
+      {@attach lengthLimit(next, 256)}
       autocomplete="new-password"
       aria-describedby="next-password-rule"
       bind:value={next}

@@ -2,6 +2,7 @@
   import type { Snippet } from 'svelte';
   import { describeError } from '../../lib/api/plain';
   import { heading } from '../../lib/heading';
+  import { lengthLimit } from '../../lib/length-limit';
   import { me } from '../../lib/me.svelte';
   import AccountForm from './AccountForm.svelte';
 
@@ -49,7 +50,7 @@
     {#if asGuest}
       <form class="guest" onsubmit={beGuest}>
         {#if asksName}
-          <label><span class="label">What should they call you?</span><input class="field" maxlength="100" autocomplete="nickname" required bind:value={name} /></label>
+          <label><span class="label">What should they call you?</span><input class="field" {@attach lengthLimit(name, 100)} autocomplete="nickname" required bind:value={name} /></label>
         {/if}
         <button type="submit" class="button primary">{asGuest}</button> <span class="soft">The first ten lines need no account.</span>
       </form>

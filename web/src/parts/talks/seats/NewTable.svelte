@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { World } from '../../../lib/api/client';
   import { describeError } from '../../../lib/api/plain';
+  import { lengthLimit } from '../../../lib/length-limit';
   import { TITLE_CHARS_MAX } from '../../../lib/talks/details';
   import { rooms } from '../../../lib/talks/rooms';
   import { to } from '../../../lib/route';
@@ -57,7 +58,7 @@
     {/if}
     <div>
       <label class="label" for="room-title">Title, if you like</label>
-      <input id="room-title" class="field" dir="auto" maxlength={TITLE_CHARS_MAX} autocomplete="off" placeholder="Kitchen table" bind:value={title} />
+      <input id="room-title" class="field" dir="auto" {@attach lengthLimit(title, TITLE_CHARS_MAX)} autocomplete="off" placeholder="Kitchen table" bind:value={title} />
     </div>
     <label class="blank"><input type="checkbox" bind:checked={blank} /> Begin blank: they recall nothing from other talks</label>
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}

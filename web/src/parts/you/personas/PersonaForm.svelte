@@ -1,6 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { describeError } from '../../../lib/api/plain';
+  import { lengthLimit } from '../../../lib/length-limit';
   import { type Persona, personas } from '../../../lib/you/personas.svelte';
   import TextField from '../card/TextField.svelte';
   import PictureField from '../PictureField.svelte';
@@ -41,7 +42,7 @@
 <form onsubmit={save}>
   <div>
     <label class="label" for="persona-name">Your name as this persona</label>
-    <input id="persona-name" class="field" dir="auto" required maxlength={NAME_CHARS_MAX} autocomplete="off" bind:value={name} />
+    <input id="persona-name" class="field" dir="auto" required {@attach lengthLimit(name, NAME_CHARS_MAX)} autocomplete="off" bind:value={name} />
   </div>
   <TextField label="Who you are" about="A language model is told this in the talks where you choose this persona." rows={5} bind:value={description} />
   <PictureField label="A picture, which only you see" bind:picture bind:stored />

@@ -1,0 +1,20 @@
+// Limits on what is typed or pasted. The attribute `maxlength` is never used, because it cuts a pasted text in silence.
+
+import type { Attachment } from 'svelte/attachments';
+import { plural } from './format';
+
+/** Keeps a field's form from being sent while `value` is too long, and says so at the field. */
+export function lengthLimit(value: string, charsMax: number): Attachment<HTMLInputElement | HTMLTextAreaElement> {
+  return (field) => {
+    const excess = [...value].length - charsMax;
+    field.setCustomValidity(excess > 0 ? `This is too long by ${plural(excess, 'letter')}. Shorten it to ${charsMax}.` : '');
+    if (excess > 0 && field === document.activeElement) field.reportValidity();
+  };
+}
+
+/** How many characters at the end of a text don't fit into this many bytes. */
+export function charsBeyond(text: string, bytesMax: number): number {
+  if (text.length * 3 <= bytesMax) return 0;
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytesMax));
+  return [...text.slice(read)].length;
+}
