@@ -1,7 +1,7 @@
 // Content that others wrote is always rendered as plain text.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { drawn, lines, live, openBrowser, picture, QUIET, Server, SIZES, visit, worldFile } from './support.mjs';
+import { lines, live, openBrowser, picture, QUIET, Server, SIZES, visit, worldFile } from './support.mjs';
 
 const MARKUP = '<img src=x onerror="window.taken=1">';
 const WORLD = `
@@ -74,7 +74,6 @@ test('names, topics, personas and lines with markup show as such, in every view'
       await page.goto(server.url + path);
       await page.locator('h1').waitFor();
       await page.locator(shows).first().waitFor();
-      await drawn(page);
       const found = await page.evaluate(() => ({
         taken: 'taken' in window,
         images: document.querySelectorAll('img[src="x"], script:not([src])').length,

@@ -1,6 +1,8 @@
 // Avatars: the picture from a character's card, or a portrait drawn from the name in the style of the
 // bundled casts. They load after the first view, so each face shows its initials first.
 
+import { DRAWN } from './pictures';
+
 const drawn = new Map<string, string>();
 const pending = new Map<string, Promise<string>>();
 /** How many portraits are cached. */
@@ -9,13 +11,13 @@ const DRAWN_MAX = 400;
 const SIDE = 256;
 
 /** Faces are cached by their picture's URL, or by the name they are drawn from. */
-const keyOf = (name: string, card: string | null): string => card ?? `\n${name}`;
+const keyOf = (name: string, card: string): string => card || `\n${name}`;
 
 /** The cached face for a name. */
-export const known = (name: string, card: string | null): string | null => drawn.get(keyOf(name, card)) ?? null;
+export const known = (name: string, card: string): string | null => drawn.get(keyOf(name, card)) ?? null;
 
 /** The face for this name, as an image URL. The same name always gets the same face. */
-export async function portrait(name: string, card: string | null): Promise<string> {
+export async function portrait(name: string, card: string): Promise<string> {
   const key = keyOf(name, card);
   const known = drawn.get(key);
   if (known !== undefined) return known;
@@ -28,8 +30,8 @@ export async function portrait(name: string, card: string | null): Promise<strin
   }
 }
 
-async function paint(key: string, name: string, card: string | null): Promise<string> {
-  const picture = (card === null ? null : await bitmap(card).catch(() => null)) ?? (await ink(name));
+async function paint(key: string, name: string, card: string): Promise<string> {
+  const picture = await (card === DRAWN ? ink(name) : bitmap(card));
   if (drawn.size >= DRAWN_MAX) {
     const [oldest, address] = drawn.entries().next().value ?? ['', ''];
     drawn.delete(oldest);
@@ -67,7 +69,7 @@ async function bitmap(drawing: string): Promise<string> {
   return blob === null ? drawing : URL.createObjectURL(blob);
 }
 
-/** Up to two initials, shown until there is a picture. */
+/** Up to two initials, shown where there is no picture. */
 export function initials(name: string): string {
   const words = name.match(/[\p{L}\p{N}]+/gu) ?? [];
   return words

@@ -2,13 +2,14 @@
 
 import { untrack } from 'svelte';
 import { ask, type Character, client, isPassing } from './api/client';
-import { picturesOf } from './pictures';
+import { picturesOf, DRAWN } from './pictures';
 import { to } from './route';
 
 interface Cast {
   members: readonly Character[];
   slugs: ReadonlyMap<string, string>;
   pictures: ReadonlyMap<string, string>;
+  hasBots: boolean;
 }
 
 /** The minimum interval between fetches of a cast. */
@@ -37,7 +38,7 @@ class Casts {
   /** The URL of a character's picture: null if there is none, undefined until that is known. */
   picture(world: string, name: string): string | null | undefined {
     const cast = this.#cast(world);
-    const picture = cast && (cast.pictures.get(name) ?? null);
+    const picture = cast && (cast.pictures.get(name) ?? (cast.hasBots ? DRAWN : null));
     return picture && this.edition ? `${picture}?edition=${this.edition}` : picture;
   }
 
@@ -91,7 +92,8 @@ class Casts {
     // Stages follow their cast, so it is replaced only if it differs.
     if (JSON.stringify(members) === JSON.stringify(this.#known.get(world)?.members)) return;
     const slugs = new Map(members.map(({ name, slug }) => [name, slug]));
-    this.#known = new Map(this.#known).set(world, { members, slugs, pictures: picturesOf(world, members) });
+    const hasBots = members.some(({ origin }) => origin === 'registered');
+    this.#known = new Map(this.#known).set(world, { members, slugs, hasBots, pictures: picturesOf(world, members) });
   }
 }
 

@@ -9,6 +9,9 @@ const KEY = Symbol('pictures');
 /** The URL of a character's picture: null if there is none, undefined until that is known. */
 export type Pictures = (name: string) => string | null | undefined;
 
+/** Stands for a portrait that is drawn from the name. Only bots get one, because nobody has imagined their looks. */
+export const DRAWN = '';
+
 export const offerPictures = (pictures: Pictures): Pictures => setContext(KEY, pictures);
 
 export const offeredPictures = (): Pictures => getContext<Pictures | undefined>(KEY) ?? (() => null);
@@ -20,6 +23,6 @@ export const picturesOf = (world: string, cast: readonly Character[]): ReadonlyM
       .filter((character) => character.picture)
       .map(({ name, slug }) => [
         name,
-        `/api/worlds/${encodeURIComponent(world)}/characters/${encodeURIComponent(slug)}/picture`,
+        `/api/worlds/${encodeURIComponent(world)}/characters/${encodeURIComponent(slug)}/thumbnail`,
       ]),
   );

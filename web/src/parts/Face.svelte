@@ -6,7 +6,7 @@
   interface Props {
     name: string;
     size: string;
-    /** Shows only initials: real people get no generated face. */
+    /** Shows only initials: a real person may have the name of a character. */
     plain?: boolean;
     /** Returns the URL of their picture, overriding the one that the view provides. */
     picture?: Pictures;
@@ -14,13 +14,11 @@
   let { name, size, plain = false, picture: own }: Props = $props();
 
   const offered = offeredPictures();
-  /**
-   * Undefined while the picture is being looked up, so that no face is generated for somebody who
-   * may have one.
-   */
-  const card = $derived(plain ? undefined : (own ?? offered)(name));
+  /** Undefined if there is no picture, or while it is being looked up. */
+  const card = $derived(plain ? undefined : ((own ?? offered)(name) ?? undefined));
   // A cached face shows at once, without flicker.
   let picture = $state(untrack(() => (card === undefined ? null : known(name, card))));
+  let broken = $state<string>();
   $effect(() => {
     const [wanted, from] = [name, card];
     const drawn = from === undefined ? null : known(wanted, from);
@@ -30,14 +28,14 @@
     let isCurrent = true;
     portrait(wanted, from).then(
       (painted) => isCurrent && (picture = painted),
-      () => undefined,
+      () => (broken = from),
     );
     return () => (isCurrent = false);
   });
 </script>
 
 <span class="face t{tint(name, 6)}" style:--size={size} aria-hidden="true">
-  {#if picture}<img src={picture} alt="" />{:else if card}<img class="uncut" src={card} alt="" />{:else}{initials(name)}{/if}
+  {#if picture}<img src={picture} alt="" />{:else if card && card !== broken}<img class="uncut" src={card} alt="" />{:else}<span class="initials" data-letters={initials(name)}></span>{/if}
 </span>
 
 <style>
@@ -52,6 +50,10 @@
     font-size: calc(var(--size) * 0.36);
     font-weight: 500;
     line-height: 1;
+  }
+  /* As text, they would count as a part of the label of a link or button. */
+  .initials::before {
+    content: attr(data-letters);
   }
   img {
     width: 100%;

@@ -28,7 +28,7 @@
   // A character who is shared by link is not in the cast, so their picture comes from the profile.
   const own = $derived(picturesOf(at, character ? [character] : []));
 
-  offerPictures((name) => (name === character?.name ? (own.get(name) ?? null) : casts.picture(at, name)));
+  offerPictures((name) => (name === character?.name && character.origin !== 'registered' ? (own.get(name) ?? null) : casts.picture(at, name)));
   setPageTitle(() => [character?.name, world.title]);
 </script>
 

@@ -21,7 +21,9 @@
   const LIKED_MAX = 8;
   const journeySheet = () => import('../map/JourneySheet.svelte');
 
-  const { character, likes, places, bestLines } = $derived(profile);
+  const { character, places, bestLines } = $derived(profile);
+  /** Somebody without a slug has left, or is there under another name. */
+  const likes = $derived(profile.likes.filter(({ slug }) => slug !== null));
   const traits = $derived(Object.entries(TRAITS).flatMap(([trait, word]) => (character.traits[trait] === undefined ? [] : [{ word, value: character.traits[trait] }])));
   const ofWorld = new Answer(() => (world.mechanics.includes('grudges') && isWatched(world) ? fetchQuarrels(world.name) : null));
   const quarrels = $derived(ofWorld.value?.filter((quarrel) => quarrel.apology === null && partiesOf(quarrel).includes(character.name)) ?? []);

@@ -5,4 +5,4 @@
   let { persona, size }: { persona: Persona; size: string } = $props();
 </script>
 
-<Face name={persona.name} {size} plain={persona.picture === null} picture={() => persona.picture} />
+<Face name={persona.name} {size} picture={() => persona.picture} />
