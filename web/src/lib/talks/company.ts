@@ -36,6 +36,12 @@ export function companyOf(talk: AnyTalk): Company {
   return { name, title: talk.room?.title ?? '', world: worldOf(talk.room?.world), character: null, faces: { world: talk.room?.world ?? '', others } };
 }
 
+/** The characters of a talk under the names that they have there. `character` is null if the user may not see them. */
+export function charactersOf(talk: AnyTalk, company: Company): { name: string; character: GalleryCharacter | null }[] {
+  if (talk instanceof ChatTalk) return [company];
+  return talk.members.flatMap(({ name, character_id, companion }) => (character_id ? { name, character: (!companion && gallery().find(character_id)) || null } : []));
+}
+
 /** Null for a chat that has not begun. */
 export const idOf = (talk: AnyTalk): string | null => (talk instanceof ChatTalk ? talk.session : talk.id);
 

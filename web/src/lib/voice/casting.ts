@@ -4,12 +4,15 @@ export type BrowserVoice = Pick<SpeechSynthesisVoice, 'voiceURI' | 'lang' | 'loc
 
 const languageOf = (tag: string): string => tag.toLowerCase().split(/[-_]/)[0] ?? '';
 
-/** Voices that send the text to the browser's maker are used only if the device has none of its own. */
-export function usableVoices<Voice extends BrowserVoice>(all: readonly Voice[], language: string): readonly Voice[] {
+/**
+ * The voices of the first of `languages` that has any, or else all.
+ * Voices that send the text to the browser's maker are used only if the device has none of its own.
+ */
+export function usableVoices<Voice extends BrowserVoice>(all: readonly Voice[], ...languages: string[]): readonly Voice[] {
   const local = all.filter(({ localService }) => localService);
   const allowed = local.length > 0 ? local : all;
-  const fitting = allowed.filter(({ lang }) => languageOf(lang) === languageOf(language));
-  return fitting.length > 0 ? fitting : allowed;
+  const byLanguage = languages.map((language) => allowed.filter(({ lang }) => languageOf(lang) === languageOf(language)));
+  return byLanguage.find((voices) => voices.length > 0) ?? allowed;
 }
 
 /** A number from 0 to 1 that depends only on the text. */

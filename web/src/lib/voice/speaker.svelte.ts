@@ -1,6 +1,8 @@
 // Reads lines aloud with the browser's own voices, one after another.
 
+import { assignedVoice, type VoicedCharacter } from './assigned.svelte';
 import { usableVoices, voiceOf } from './casting';
+import { guessLanguage } from './language';
 import { spokenPieces } from './spoken';
 
 /** Where lines come faster than they can be read, the oldest waiting ones are skipped. */
@@ -12,23 +14,25 @@ const LETTER_MS_MAX = 250;
 const synthesis = globalThis.speechSynthesis as SpeechSynthesis | undefined;
 
 interface Turn {
-  name: string;
+  who: VoicedCharacter;
+  language: string;
   pieces: string[];
   done: () => void;
 }
 
 class Speaker {
-  /** The voices that are used. Browsers load theirs late, and some have none. */
+  /** The voices that may be used. Browsers load theirs late, and some have none. */
   voices = $state.raw<readonly SpeechSynthesisVoice[]>([]);
 
   /** The first is being read. */
   #turns: Turn[] = [];
+  #language = navigator.language;
   #utterance: SpeechSynthesisUtterance | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor() {
     const list = (): void => {
-      this.voices = usableVoices(synthesis?.getVoices() ?? [], navigator.language);
+      this.voices = usableVoices(synthesis?.getVoices() ?? []);
     };
     list();
     synthesis?.addEventListener('voiceschanged', list);
@@ -41,10 +45,12 @@ class Speaker {
   }
 
   /** Resolves when the line has been read, skipped or stopped. */
-  say(name: string, line: string): Promise<void> {
+  say(who: VoicedCharacter, line: string): Promise<void> {
+    // A short line may not show its language, so that of the line before is kept.
+    this.#language = guessLanguage(line) ?? this.#language;
     return new Promise((done) => {
       if (this.#turns.length > WAITING_MAX) this.#turns.splice(1, 1)[0]?.done();
-      this.#turns.push({ name, pieces: spokenPieces(line), done });
+      this.#turns.push({ who, language: this.#language, pieces: spokenPieces(line), done });
       if (this.#utterance === null) this.#next();
     });
   }
@@ -64,7 +70,8 @@ class Speaker {
     if (!turn) return;
 
     // Without a voice of our choice the browser would take one, which might not be on the device.
-    const cast = voiceOf(turn.name, this.voices);
+    const assigned = this.voices.find(({ voiceURI }) => voiceURI === assignedVoice(turn.who.key));
+    const cast = assigned ? { voice: assigned } : voiceOf(turn.who.name, usableVoices(this.voices, turn.language, navigator.language));
     const piece = turn.pieces.shift();
     if (cast === null || piece === undefined) {
       this.#turns.shift()?.done();

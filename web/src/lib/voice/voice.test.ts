@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { usableVoices, voiceOf } from './casting';
+import { guessLanguage } from './language';
 import { spokenPieces } from './spoken';
 
 describe('what is read aloud', () => {
@@ -45,4 +46,14 @@ describe('a character’s voice', () => {
     expect(new Set(chosen.map((one) => one?.voice)).size).toBeGreaterThan(1);
     expect(new Set(chosen.map((one) => one?.pitch)).size).toBe(cast.length);
   });
+});
+
+it.each([
+  ['You are late, and the tea is cold.', 'en'],
+  ['Das ist nicht dein Schirm.', 'de'],
+  ['今日はいい天気ですね。', 'ja'],
+  ['She calls you 先生 and bows.', 'en'],
+  ['Okay!', null],
+])('the language of “%s” is %s', (line, language) => {
+  expect(guessLanguage(line)).toBe(language);
 });

@@ -11,9 +11,10 @@
   import { router } from '../../lib/router.svelte';
   import { Acquaintance } from '../../lib/talks/acquaintance.svelte';
   import type { ClosedWorld } from '../../lib/talks/closed.svelte';
-  import { type AnyTalk, type Company, idOf } from '../../lib/talks/company';
+  import { type AnyTalk, type Company, idOf, charactersOf } from '../../lib/talks/company';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import { invitationLinks } from '../../lib/talks/rooms';
+  import { voicedInTalk } from '../../lib/voice/assigned.svelte';
   import CasePanel from '../case/CasePanel.svelte';
   import Questions from '../case/Questions.svelte';
   import TypedAccusation from '../case/TypedAccusation.svelte';
@@ -75,6 +76,10 @@
     return cast.filter(({ slug, name }) => (table ? table.members.some(({ character }) => character === slug) : name === company.name));
   });
 
+  $effect(() => {
+    voicedInTalk.all = charactersOf(talk, company).map(({ name, character }) => ({ name, key: character?.own ? character.id : name }));
+    return () => (voicedInTalk.all = []);
+  });
   $effect(() => {
     if (talk.branch !== null) router.go(talk.branch);
   });

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { type VoicedCharacter, voicedInTalk } from '../../lib/voice/assigned.svelte';
   import { choose, voiceChoices } from '../../lib/voice/choices.svelte';
   import type { LineSource } from '../../lib/voice/source';
   import { speaker } from '../../lib/voice/speaker.svelte';
@@ -8,9 +9,11 @@
 
   const source = $derived(props.source);
 
+  const voiced = (name: string): VoicedCharacter => voicedInTalk.all.find((one) => one.name === name) ?? { key: name, name };
+
   $effect(() => {
     const heard = source;
-    heard.readAloudBy(({ from, text }) => speaker.say(from ?? props.name, text));
+    heard.readAloudBy(({ from, text }) => speaker.say(voiced(from ?? props.name), text));
     return () => {
       heard.readAloudBy(null);
       speaker.stop();
