@@ -42,7 +42,7 @@ const API_PATHS: [&str; 6] = [
 ];
 /// The paths at which the page shows a view, as `web/src/lib/route.ts` parses them. `{id}` is a UUID; any other name
 /// in braces matches any segment.
-const VIEWS: [&str; 29] = [
+const VIEWS: [&str; 30] = [
     "/",
     "/worlds",
     "/worlds/{world}",
@@ -58,6 +58,7 @@ const VIEWS: [&str; 29] = [
     "/worlds/{world}/bonds",
     "/search",
     "/talks",
+    "/cards",
     "/you",
     "/rooms",
     "/rooms/{id}",

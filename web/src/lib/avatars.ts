@@ -71,7 +71,7 @@ async function bitmap(drawing: string): Promise<string> {
 
 /** Up to two initials, shown where there is no picture. */
 export function initials(name: string): string {
-  const words = name.match(/[\p{L}\p{N}]+/gu) ?? [];
+  const words = name.replace(/ \(\d+\)$/, '').match(/[\p{L}\p{N}]+/gu) ?? [];
   return words
     .slice(0, 2)
     .map((word) => [...word][0]?.toUpperCase() ?? '')

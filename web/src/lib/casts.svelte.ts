@@ -1,4 +1,4 @@
-// Each world's cast, fetched once for all views. Provides faces and links where only names are known.
+// Each world's public cast, fetched once for all views. Provides faces and links where only names are known.
 
 import { untrack } from 'svelte';
 import { ask, type Character, client, isPassing } from './api/client';
@@ -14,13 +14,6 @@ interface Cast {
 
 /** The minimum interval between fetches of a cast. */
 const ASK_EVERY_MS = 5_000;
-
-/** A private character may have the slug of one of the world's. The server also finds each of them by its id. */
-function withDistinctSlugs(members: readonly Character[]): Character[] {
-  const counts = new Map<string, number>();
-  for (const { slug } of members) counts.set(slug, (counts.get(slug) ?? 0) + 1);
-  return members.map((member) => (counts.get(member.slug) === 1 ? member : { ...member, slug: member.id ?? member.slug }));
-}
 
 class Casts {
   /** Changes when pictures were replaced. It is part of their URLs, by which faces are cached. */
@@ -84,7 +77,7 @@ class Casts {
     this.#due.delete(world);
     let members: readonly Character[] = [];
     try {
-      members = withDistinctSlugs((await ask(client.GET('/api/worlds/{world}/characters', { params: { path: { world } } }))).items);
+      members = (await ask(client.GET('/api/worlds/{world}/characters', { params: { path: { world }, query: { brief: true } } }))).items;
     } catch (error) {
       if (isPassing(error)) return this.refresh(world);
     }
@@ -92,7 +85,8 @@ class Casts {
     // Stages follow their cast, so it is replaced only if it differs.
     if (JSON.stringify(members) === JSON.stringify(this.#known.get(world)?.members)) return;
     const slugs = new Map(members.map(({ name, slug }) => [name, slug]));
-    const hasBots = members.some(({ origin }) => origin === 'registered');
+    // Only a world of bots can be without a cast, before they come or after they have left.
+    const hasBots = members.length === 0 || members.some(({ origin }) => origin === 'registered');
     this.#known = new Map(this.#known).set(world, { members, slugs, hasBots, pictures: picturesOf(world, members) });
   }
 }

@@ -28,13 +28,13 @@ describe('a world', () => {
 it('the menu has no entries for features that the server lacks', () => {
   expect(menuOf([table])).toEqual(['home']);
   expect(menuOf([nest])).toEqual(['home', 'you']);
-  expect(menuOf([chat])).toEqual(['home', 'talks', 'you']);
-  expect(menuOf(all)).toEqual(['home', 'worlds', 'talks', 'you']);
+  expect(menuOf([chat])).toEqual(['home', 'cards', 'talks', 'you']);
+  expect(menuOf(all)).toEqual(['home', 'worlds', 'cards', 'talks', 'you']);
 });
 
 it('the menu leads the operator to the server, and people to what they have in closed worlds', () => {
-  expect(menuOf([{ ...chat, mayOperateServer: true }])).toEqual(['home', 'talks', 'you', 'server']);
-  expect(menuOf([table], true)).toEqual(['home', 'talks', 'you']);
+  expect(menuOf([{ ...chat, mayOperateServer: true }])).toEqual(['home', 'cards', 'talks', 'you', 'server']);
+  expect(menuOf([table], true)).toEqual(['home', 'cards', 'talks', 'you']);
 });
 
 it('error messages for visitors mention no setting, route or command', () => {

@@ -21,7 +21,10 @@ export const stageOf = (world: World): World['stage'] => (isPersonal(world) || m
 export const isWatched = (world: World): boolean =>
   mayEnter(world) && !isPersonal(world) && !(world.stage === 'wall' && world.talk === 'chat');
 
-const MENU = ['home', 'worlds', 'talks', 'you', 'server'] as const;
+/** People can have characters of their own here, or this visitor can open a world for that. */
+export const takesCards = (worlds: readonly World[]): boolean => worlds.some(({ talk, mayOperateServer }) => talk === 'chat' || mayOperateServer);
+
+const MENU = ['home', 'worlds', 'cards', 'talks', 'you', 'server'] as const;
 export type MenuEntry = (typeof MENU)[number];
 
 /**
@@ -32,9 +35,9 @@ export function menuOf(worlds: readonly World[], isSignedIn = false): MenuEntry[
   const talks = isSignedIn || worlds.some(hasTalks);
   const hasAccounts = talks || worlds.some(({ access }) => access !== 'open');
   const server = worlds.some(({ mayOperateServer }) => mayOperateServer);
-  const has = { home: true, worlds: worlds.length > 1, talks, you: hasAccounts, server };
+  const has = { home: true, worlds: worlds.length > 1, cards: isSignedIn || takesCards(worlds), talks, you: hasAccounts, server };
   return MENU.filter((entry) => has[entry]);
 }
 
 /** What Parlor is, for a first-time visitor. */
-export const WELCOME = 'A house full of characters. Watch them, or sit down with one.';
+export const WELCOME = 'A house full of characters.';

@@ -3,7 +3,7 @@
 /** What follows a world's name in a URL. */
 const WORLD_PAGES = ['people', 'past', 'about', 'map', 'bots', 'knows', 'bonds'] as const;
 /** Paths with a single segment. */
-const SINGLE_PAGES = ['worlds', 'conversations', 'talks', 'you', 'search', 'rooms', 'chatroom', 'server', 'ops'] as const;
+const SINGLE_PAGES = ['worlds', 'conversations', 'cards', 'talks', 'you', 'search', 'rooms', 'chatroom', 'server', 'ops'] as const;
 
 type Each<View> = View extends string ? { view: View } : never;
 
@@ -89,6 +89,7 @@ export const to = {
   conversation: (id: string): string => `/conversations/${part(id)}`,
   message: (conversation: string, id: string): string => `/conversations/${part(conversation)}#m-${part(id)}`,
   talks: (): string => '/talks',
+  cards: (): string => '/cards',
   you: (): string => '/you',
   search: (q = ''): string => withQuery('/search', { q }),
   chat: (): string => '/chat',

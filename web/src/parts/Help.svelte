@@ -15,7 +15,7 @@
   </details>
   <details>
     <summary>How do I add my own character?</summary>
-    <p>Sign in, open You, and make one there. Describe them, or choose a card in PNG, JSON, CHARX or YAML format.</p>
+    <p>Open Characters and sign in. Drop your cards or their folder there, or press <em>Make a character</em>.</p>
   </details>
   <details>
     <summary>How does my phone or a friend get in?</summary>

@@ -9,11 +9,10 @@
   import Meanwhile from '../parts/home/Meanwhile.svelte';
   import WorldWindow from '../parts/home/WorldWindow.svelte';
   import SearchBox from '../parts/SearchBox.svelte';
+  import Welcome from '../parts/shell/Welcome.svelte';
 
   /** Home, or the list of worlds. Both show the same cards, but the list gives more detail. */
   let { all, isHome }: { all: readonly World[]; isHome: boolean } = $props();
-
-  const [what, ...how] = WELCOME.split(/(?<=\.) /);
 
   setPageTitle(() => [isHome ? null : 'Worlds']);
 </script>
@@ -21,7 +20,7 @@
 <div class="page">
   <div class="head">
     <h1 class="page-title" use:heading={isHome}>
-      {#if isHome}{what} <span class="soft">{how.join(' ')}</span>{:else}Worlds{/if}
+      {#if isHome}{WELCOME} <span class="soft"><Welcome /></span>{:else}Worlds{/if}
     </h1>
     <SearchBox label="Find a character or a line" onfind={(q) => router.go(to.search(q))} />
   </div>

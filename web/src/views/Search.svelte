@@ -1,13 +1,12 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { hasChat } from '../lib/front';
+  import { CharacterSearch } from '../lib/characters/search.svelte';
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
   import { router } from '../lib/router.svelte';
   import { fetchLines, type FoundLines } from '../lib/talks/found';
-  import { gallery } from '../lib/talks/gallery.svelte';
   import { talkList } from '../lib/talks/list.svelte';
-  import { peopleFor, peopleOf } from '../lib/talks/people';
+  import { peopleIn } from '../lib/talks/people';
   import { matches } from '../lib/talks/search';
   import { setPageTitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
@@ -26,7 +25,8 @@
   let box: HTMLElement | undefined = $state();
 
   const isKnown = $derived(me.ready && worlds.all !== null);
-  const people = $derived(q === '' ? [] : peopleFor(q, (worlds.all ?? []).flatMap(peopleOf)));
+  const search = new CharacterSearch(() => (q === '' ? null : { q }));
+  const people = $derived(q === '' ? [] : (worlds.all ?? []).flatMap((world) => peopleIn(world, q, search.items)));
   const talks = $derived(q === '' || !me.ready ? [] : talkList().all.filter(({ name, title }) => matches(q, name, title)));
   const outcome = $derived.by(() => {
     if (q === '') return 'Type a name, an interest, or a few words that were said.';
@@ -45,8 +45,8 @@
     untrack(() => typed.trim() !== asked && (typed = asked));
   });
   $effect(() => {
-    const [list, characters] = [talkList(), gallery()];
-    if (isKnown && me.visitor !== 'stranger') untrack(() => void Promise.all([list.loadAll(), worlds.all?.some(hasChat) && characters.load()]));
+    const list = talkList();
+    if (isKnown && me.visitor !== 'stranger') untrack(() => void list.loadAll());
   });
   $effect(() => {
     void [round, me.visitor];

@@ -1,6 +1,5 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { hasChat } from '../lib/front';
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
   import { to } from '../lib/route';
@@ -39,9 +38,9 @@
     if (!isOpen) document.title = 'Talks · Parlor';
   });
   $effect(() => {
-    const [list, people] = [talkList(), gallery()];
-    void worlds.running;
-    if (isKnown) untrack(() => void Promise.all([list.load(), worlds.all?.some(hasChat) && people.load()]));
+    const list = talkList();
+    void [worlds.running, gallery().edition];
+    if (isKnown) untrack(() => void list.load());
   });
   // Reload the list after leaving a talk, which may have new lines.
   let wasOpen = false;
@@ -51,10 +50,9 @@
     untrack(() => wasOpen && isKnown && void talkList().load());
     wasOpen = isNow;
   });
-  // Retry whatever failed to load.
+  // Retry if the list failed to load.
   $effect(() => {
-    const failed = [talkList(), gallery()].filter(({ error }) => error !== null);
-    const timer = failed.length > 0 ? setInterval(() => void Promise.all(failed.map((one) => one.load())), RETRY_MS) : undefined;
+    const timer = talkList().error === null ? undefined : setInterval(() => void talkList().load(), RETRY_MS);
     return () => clearInterval(timer);
   });
 </script>

@@ -6,16 +6,13 @@
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
   import { to } from '../lib/route';
-  import { closedWorlds, watchClosedWorlds } from '../lib/talks/closed.svelte';
   import { setPageTitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import Confirm from '../parts/Confirm.svelte';
   import Help from '../parts/Help.svelte';
   import OwnUsage from '../parts/model/OwnUsage.svelte';
-  import ClosedCharacters from '../parts/you/ClosedCharacters.svelte';
   import GossipSwitch from '../parts/you/GossipSwitch.svelte';
   import NameForm from '../parts/you/NameForm.svelte';
-  import OwnCharacters from '../parts/you/OwnCharacters.svelte';
   import PasswordForm from '../parts/you/PasswordForm.svelte';
   import OwnPersonas from '../parts/you/personas/OwnPersonas.svelte';
   import SignIn from '../parts/you/SignIn.svelte';
@@ -29,8 +26,6 @@
   /** The user who is being asked to confirm deleting all their data. */
   let leaving = $state<string | null>(null);
 
-  const closed = $derived(closedWorlds().all);
-  const hasNoneClosed = $derived(closed?.every(({ characters }) => !characters.some(({ own }) => own)) ?? false);
   const hasModel = $derived(worlds.all?.some((world) => world.model !== null) ?? false);
   const gains = $derived(
     me.isGuest
@@ -40,7 +35,6 @@
 
   setPageTitle(() => ['You']);
   bundled.watch();
-  watchClosedWorlds();
 
   function signOut(): void {
     failure = null;
@@ -60,14 +54,6 @@
 {#snippet help()}<Help />{/snippet}
 {#snippet gossip()}<GossipSwitch />{/snippet}
 {#snippet operations()}<p>You choose the model and the worlds under <a href={to.server()}>Server</a>. <a href={to.ops()}>Operations</a> shows how it is doing.</p>{/snippet}
-{#snippet characters()}
-  {#each closed ?? [] as world (world.name)}<ClosedCharacters {world} />{/each}
-  {#if bundled.allowsCharacters}
-    <OwnCharacters {hasNoneClosed} />
-  {:else if hasNoneClosed && (!worlds.isOperator || bundled.isKnown)}
-    <p class="soft">Characters of your own live in a world with chat, and none is open here. Whoever runs this server can open one, such as Companions.</p>
-  {/if}
-{/snippet}
 {#snippet personas()}<OwnPersonas />{/snippet}
 {#snippet signIns()}{#key changes}<SignIns />{/key}{/snippet}
 {#snippet kept()}
@@ -106,7 +92,6 @@
         </div>
         {@render part('name-title', 'What they call you', name)}
         {@render part('gossip-title', 'Gossip', gossip)}
-        {@render part('characters-title', 'Your characters', characters)}
         {@render part('personas-title', 'Your personas', personas)}
         {#if hasModel}{@render part('usage-title', 'Your use of the model', usage)}{/if}
         {@render part('theme-title', 'Theme', look)}

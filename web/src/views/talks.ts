@@ -10,6 +10,7 @@ export const talkViews: Partial<Record<View, () => Promise<{ default: Component 
   chat: talks,
   rooms: talks,
   room: talks,
+  cards: () => import('./Characters.svelte'),
   you: () => import('./You.svelte'),
   search: () => import('./Search.svelte'),
   invite: () => import('./Invite.svelte'),

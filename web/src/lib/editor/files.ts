@@ -9,7 +9,7 @@ export const CARDS_MIB_MAX = 47;
 export const WORLD_MIB_MAX = 1024;
 export const PICTURE_MIB_MAX = 1;
 /** The longer side of a picture that had to be scaled down, in pixels. */
-const PICTURE_SIDE = 768;
+const PICTURE_SIDE = 1024;
 
 export const CARD_TYPES = '.png,.json,.charx,.yaml,.yml';
 
@@ -25,19 +25,20 @@ export function checkCards(cards: readonly File[]): void {
   }
 }
 
-export function base64Of(file: File): Promise<string> {
+export function base64Of(file: Blob): Promise<string> {
   return new Promise((resolve, reject) => {
     const reader = new FileReader();
     reader.onload = () => resolve(String(reader.result).replace(/^data:.*?(;base64,|$)/, ''));
-    reader.onerror = () => reject(new Error(`“${file.name}” can’t be read: choose it again.`));
+    reader.onerror = () => reject(new Error(`${file instanceof File ? `“${file.name}”` : 'The file'} can’t be read: choose it again.`));
     reader.readAsDataURL(file);
   });
 }
 
-/** The picture itself if it is small enough, and otherwise a smaller copy. */
+/** The picture itself if it is small enough and in a usual format, and otherwise a smaller copy. */
 export async function fittedPicture(file: File): Promise<Blob> {
-  if (file.size <= PICTURE_MIB_MAX * MIB) return file;
   const image = await createImageBitmap(file).catch(() => null);
+  const fits = image === null || (Math.max(image.width, image.height) <= 2 * PICTURE_SIDE && /^(image\/(png|jpeg|webp))?$/.test(file.type));
+  if (fits && file.size <= PICTURE_MIB_MAX * MIB) return file;
   if (image === null) throw new Error(`“${file.name}” has more than ${PICTURE_MIB_MAX} MiB and can’t be scaled down: choose a PNG, JPEG or WebP.`);
 
   const scale = Math.min(1, PICTURE_SIDE / Math.max(image.width, image.height));

@@ -20,7 +20,7 @@ export interface Company {
   /** The character of a talk for two, as long as they are there. */
   character: GalleryCharacter | null;
   /** What the faces are drawn from. */
-  faces: { name: string; character: string } | { world: string; others: readonly Member[] };
+  faces: { name: string; thumbnail: string | null } | { world: string; others: readonly Member[] };
 }
 
 const worldOf = (name: string | undefined): World | null => worlds.all?.find((world) => world.name === name) ?? null;
@@ -29,7 +29,7 @@ export function companyOf(talk: AnyTalk): Company {
   if (talk instanceof ChatTalk) {
     const character = gallery().find(talk.character) ?? null;
     const name = character?.name ?? talk.name ?? talkList().latestWith(talk.character)?.name ?? 'Somebody';
-    return { name, title: name, world: worldOf(character?.world), character, faces: { name, character: talk.character } };
+    return { name, title: character?.label ?? name, world: worldOf(character?.world), character, faces: { name, thumbnail: character?.thumbnail ?? null } };
   }
   const others = talk.members.filter((member) => member !== talk.you);
   const name = others.length === 1 ? (others[0]?.name ?? '') : 'the table';
@@ -52,21 +52,17 @@ export const isStory = (talk: AnyTalk, { character }: Company): boolean => talk.
  * All greetings that the talk could open with, which are those of its first character. There are
  * none if the user joined an ongoing conversation.
  */
-export function greetingsOf(talk: AnyTalk, { character, world }: Company): GalleryCharacter['greetings'] {
-  if (talk instanceof ChatTalk) return character?.greetings ?? [];
-  const slug = talk.members.find(({ role }) => role === 'ai')?.character;
-  const cast = world && casts.of(world.name);
-  if (!slug || !cast || talk.room?.joined_in) return [];
-  // Only a world that is made for chat exposes ids, and a slug may match a character in another
-  // world.
-  const first = gallery().find(cast.find((one) => one.slug === slug)?.id ?? slug);
-  return first?.world === world.name ? first.greetings : [];
+export function greetingsOf(talk: AnyTalk, company: Company): GalleryCharacter['greetings'] {
+  if (!(talk instanceof ChatTalk) && talk.room?.joined_in) return [];
+  return charactersOf(talk, company)[0]?.character?.greetings ?? [];
 }
 
 /** True if an answer in a chat is slow because no process runs that would write it. */
 export function isUnattended(talk: AnyTalk, { name, world, character }: Company): boolean {
   if (talk.trouble === null || talk.troubleState !== 'slow' || !character || world?.talk !== 'chat') return false;
-  return casts.of(world.name)?.find((one) => one.name === name)?.present === false;
+  // One role answers for the whole cast, and so also for the private characters that it doesn't list.
+  const cast = casts.of(world.name);
+  return (cast?.find((one) => one.name === name) ?? cast?.[0])?.present === false;
 }
 
 /** The talk's status, as a sentence. */

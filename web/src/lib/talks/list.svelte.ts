@@ -22,7 +22,7 @@ export type ListedTalk = {
   begunAt: string;
   /** The last line that this person heard. */
   last: Session['last'];
-} & ({ kind: 'chat'; character: string } | { kind: 'room'; others: readonly Member[] });
+} & ({ kind: 'chat'; character: string; thumbnail: string | null } | { kind: 'room'; others: readonly Member[] });
 
 /** The most pages of the list that a search goes through. */
 const PAGES_MAX = 20;
@@ -33,7 +33,8 @@ export const listedSession = (session: Session): ListedTalk => ({
   path: to.chatWith(session.character_id, session.id),
   world: session.world,
   character: session.character_id,
-  name: session.character ?? closedWorlds().nameOf(session.character_id) ?? 'Somebody who is gone',
+  thumbnail: session.thumbnail ?? null,
+  name: session.character_label ?? session.character ?? closedWorlds().nameOf(session.character_id) ?? 'Somebody who is gone',
   title: session.title ?? '',
   at: session.updated_at,
   begunAt: session.created_at,

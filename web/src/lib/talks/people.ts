@@ -2,9 +2,10 @@
 
 import type { World } from '../api/client';
 import { casts } from '../casts.svelte';
+import type { CharacterSummary } from '../characters/search.svelte';
 import { hasChat } from '../front';
+import { me } from '../me.svelte';
 import { to } from '../route';
-import { type GalleryCharacter, gallery } from './gallery.svelte';
 import { talkList } from './list.svelte';
 import { matches } from './search';
 import { pathOf, type Target } from './target';
@@ -24,14 +25,14 @@ export interface Person {
   talk: { path: string; target: Target | null; goesOn: boolean } | null;
 }
 
-/** The characters of one world, the user's own first. Those in the gallery include all that the user may see. */
-export function peopleOf(world: World): Person[] {
+/** The characters of one world that match the words. `found` is the server's answer for the worlds that are made for chat. */
+export function peopleIn(world: World, query: string, found: readonly CharacterSummary[]): Person[] {
+  if (!hasChat(world) || me.account === null) return peopleFor(query, castOf(world));
+  return found.filter((one) => one.world === world.name).map((one) => ofSummary(world, one));
+}
+
+function castOf(world: World): Person[] {
   const cast = casts.of(world.name) ?? [];
-  const listed = hasChat(world) ? gallery().all?.filter((one) => one.world === world.name) : undefined;
-  if (listed) {
-    const abouts = new Map(cast.map(({ slug, about }) => [slug, about]));
-    return listed.map((one) => ofGallery(world, one, abouts.get(one.slug))).sort((a, b) => Number(b.isOwn) - Number(a.isOwn));
-  }
   return cast.map(({ slug, name, about, likes }) => {
     const target = { world: world.name, with: slug };
     const talk = world.talk === null ? null : { path: pathOf(target, world.name), target, goesOn: false };
@@ -40,16 +41,16 @@ export function peopleOf(world: World): Person[] {
   });
 }
 
-function ofGallery(world: World, one: GalleryCharacter, about: string | null | undefined): Person {
-  const { id, name, likes, picture } = one;
+function ofSummary(world: World, one: CharacterSummary): Person {
+  const { id, label, about, thumbnail } = one;
   const latest = talkList().latestWith(id);
   const page = one.visibility === 'public' ? to.character(world.name, one.slug) : null;
   const talk = { path: latest?.path ?? to.chatWith(id), target: null, goesOn: latest !== undefined };
-  return { key: id, world, name, about: about || one.greeting || '', likes, picture, isOwn: one.own, page, talk };
+  return { key: id, world, name: label, about, likes: [], picture: thumbnail, isOwn: one.own, page, talk };
 }
 
 /** The characters that match the words, with matches by name first. */
-export function peopleFor(query: string, people: readonly Person[]): Person[] {
+function peopleFor(query: string, people: readonly Person[]): Person[] {
   const named = people.filter(({ name }) => matches(query, name));
   return [...named, ...people.filter((one) => !named.includes(one) && matches(query, one.name, one.about, ...one.likes))];
 }

@@ -9,7 +9,7 @@ export type Room = Schemas['RoomShape'];
 export type Member = Schemas['RoomMemberShape'];
 export type RoomLine = Schemas['RoomLineShape'];
 /** What somebody's face is drawn from. `companion` is the id of a person's own copy of a character. */
-export type Likeness = { name: string; role: string; character?: string | null; companion?: string | null };
+export type Likeness = { name: string; role: string; character?: string | null; character_id?: string; companion?: string | null; thumbnail?: string | null };
 
 const inRoom = (id: string) => ({ params: { path: { id } } });
 const atSeat = (id: string, seat: number) => ({ params: { path: { id, seat } } });

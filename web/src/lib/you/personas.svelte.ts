@@ -3,13 +3,11 @@
 import { ask, client } from '../api/client';
 import { describeError } from '../api/plain';
 import type { components } from '../api/schema';
-import { checkSize, fileBody } from '../api/upload';
+import { fileBody } from '../api/upload';
 import { me, perVisitor } from '../me.svelte';
 
 export type Persona = components['schemas']['PersonaShape'];
 type PersonaDraft = components['schemas']['PersonaDraft'];
-
-const PICTURE_MIB_MAX = 2;
 
 const withId = (id: string) => ({ params: { path: { id } } });
 
@@ -47,7 +45,6 @@ class Personas {
     if (picture === null) {
       await ask(client.DELETE('/me/personas/{id}/picture', withId(id)));
     } else {
-      checkSize(picture, PICTURE_MIB_MAX, 'choose a smaller one');
       await ask(client.PUT('/me/personas/{id}/picture', { ...withId(id), ...fileBody(picture) }));
       this.#painted.set(id, URL.createObjectURL(picture));
     }

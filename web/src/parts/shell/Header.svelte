@@ -4,6 +4,7 @@
   import MessagesSquare from '@lucide/svelte/icons/messages-square';
   import Server from '@lucide/svelte/icons/server';
   import UserRound from '@lucide/svelte/icons/user-round';
+  import Users from '@lucide/svelte/icons/users-round';
   import { type MenuEntry, menuOf, WELCOME } from '../../lib/front';
   import { me } from '../../lib/me.svelte';
   import { to, type View } from '../../lib/route';
@@ -14,10 +15,12 @@
   import LiveMark from './LiveMark.svelte';
   import SchemeButton from './SchemeButton.svelte';
   import VoiceButton from './VoiceButton.svelte';
+  import Welcome from './Welcome.svelte';
 
   const ENTRIES = {
     home: { name: 'Home', path: to.home(), Icon: House },
     worlds: { name: 'Worlds', path: to.worlds(), Icon: DoorOpen },
+    cards: { name: 'Characters', path: to.cards(), Icon: Users },
     talks: { name: 'Talks', path: to.talks(), Icon: MessagesSquare },
     you: { name: 'You', path: to.you(), Icon: UserRound },
     server: { name: 'Server', path: to.server(), Icon: Server },
@@ -25,6 +28,7 @@
   /** The menu entry for each view; all other views are inside a world. */
   const UNDER: Partial<Record<View, MenuEntry | 'none'>> = {
     home: 'home',
+    cards: 'cards',
     talks: 'talks',
     chat: 'talks',
     rooms: 'talks',
@@ -58,7 +62,7 @@
     {/each}
   </nav>
   <!-- A server with several worlds shows the welcome on its home page instead. -->
-  <p class="welcome soft">{worlds.only && here === 'home' ? WELCOME : ''}</p>
+  <p class="welcome soft">{#if worlds.only && here === 'home'}{WELCOME} <Welcome />{/if}</p>
   <LiveMark />
   <div class="tools"><VoiceButton /><SchemeButton /></div>
   <AwayNote />
@@ -114,6 +118,11 @@
     line-height: 1.15;
     text-wrap: balance;
   }
+  @media (46rem < width <= 62rem) {
+    nav :global(svg) {
+      display: none;
+    }
+  }
   @media (width <= 46rem) {
     .welcome {
       font-size: 0.75rem;
@@ -145,7 +154,8 @@
       border-top: 1px solid var(--line);
     }
     nav a {
-      flex: 1;
+      flex: 1 1 auto;
+      min-width: 0;
       flex-direction: column;
       justify-content: center;
       gap: 2px;

@@ -1,13 +1,13 @@
 <script lang="ts">
   import Users from '@lucide/svelte/icons/users';
   import { bundled } from '../../lib/bundled.svelte';
+  import { CharacterSearch } from '../../lib/characters/search.svelte';
   import { hasChat } from '../../lib/front';
   import { me } from '../../lib/me.svelte';
-  import { gallery } from '../../lib/talks/gallery.svelte';
-  import { peopleFor, peopleOf } from '../../lib/talks/people';
+  import { to, withQuery } from '../../lib/route';
+  import { peopleIn } from '../../lib/talks/people';
   import { worlds } from '../../lib/worlds.svelte';
   import Later from '../Later.svelte';
-  import MakeCharacter from '../you/MakeCharacter.svelte';
   import PersonCards from './PersonCards.svelte';
 
   /** How many are shown at first for one of several worlds. More are shown for a single world or a search. */
@@ -20,7 +20,8 @@
 
   const open = $derived((worlds.all ?? []).filter((world) => world.talk !== null).sort((a, b) => Number(hasChat(b)) - Number(hasChat(a))));
   const withTables = $derived(open.filter(({ rooms, guests }) => rooms && (guests || !me.isGuest)));
-  const groups = $derived(open.map((world) => ({ world, people: peopleFor(typed, peopleOf(world)) })).filter(({ people }) => people.length > 0));
+  const search = new CharacterSearch(() => ({ q: typed }));
+  const groups = $derived(open.map((world) => ({ world, people: peopleIn(world, typed, search.items) })).filter(({ people }) => people.length > 0));
 
   bundled.watch();
 </script>
@@ -32,15 +33,16 @@
       {#if me.account && withTables.length > 0}
         <button type="button" class="button small" onclick={() => (setsTable = true)}><Users size={16} aria-hidden="true" /> A table for several</button>
       {/if}
-      {#if bundled.allowsCharacters}<MakeCharacter isSmall />{/if}
+      {#if bundled.allowsCharacters}<a class="button small" href={to.cards()}>Your characters and cards</a>{/if}
     </div>
   </div>
   <input class="field find" type="search" dir="auto" aria-label="Find by name or interest" placeholder="Find by name or interest" autocomplete="off" bind:value={typed} />
-  {#if gallery().error}<p role="alert">{gallery().error} <button type="button" class="button small" onclick={() => gallery().load()}>Try again</button></p>{/if}
+  {#if search.failure}<p role="alert">{search.failure} <button type="button" class="button small" onclick={search.again}>Try again</button></p>{/if}
   {#each groups as { world, people } (world.name)}
     <div class="group">
       {#if open.length > 1}<h3>{world.title}</h3>{/if}
       <PersonCards {people} first={open.length > 1 && typed === '' ? FIRST_OF_EACH : FIRST} leadsTo="talk" />
+      {#if hasChat(world) && search.hasMore}<p><a href={withQuery(to.cards(), { q: typed })}>See the rest under Characters</a></p>{/if}
     </div>
   {/each}
   <p class="soft" role="status">{typed !== '' && groups.length === 0 ? 'Nobody matches that. Try another word.' : ''}</p>

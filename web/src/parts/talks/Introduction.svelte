@@ -17,6 +17,7 @@
   const slugs = $derived('others' in faces ? faces.others.map((member) => member.character) : [character?.slug]);
   const cast = $derived(world ? (casts.of(world.name) ?? []).filter(({ slug }) => slugs.includes(slug)) : []);
   const isForTwo = $derived(slugs.length === 1);
+  const about = $derived((character ?? cast[0])?.about);
   const likes = $derived([...new Set(character?.likes ?? cast.flatMap((one) => (isForTwo ? one.likes : one.likes.slice(0, 1))))]);
   const openers = $derived([isForTwo ? 'Hello! How was your day?' : 'Hello, everybody!', ...likes.slice(0, OPENERS_MAX).map((like) => `Tell me about ${like}.`)]);
   const advice = $derived.by(() => {
@@ -32,7 +33,7 @@
 
 <li class="introduction">
   <TalkFace of={faces} size="6rem" />
-  {#if isForTwo && cast[0]?.about}<p class="speech about">{plainOf(cast[0].about)}</p>{/if}
+  {#if isForTwo && about}<p class="speech about">{plainOf(about)}</p>{/if}
   <p class="soft note">
     {isForTwo && (character || slugs[0]) ? `${company.name} is an AI character: no person writes their lines.` : 'No person writes the lines of those marked AI.'}
     {#if world?.model === null && !world.mystery}Here they are scripted, without a language model: expect good manners, not real answers.{/if}

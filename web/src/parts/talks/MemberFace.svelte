@@ -1,10 +1,20 @@
 <script lang="ts">
   import { casts } from '../../lib/casts.svelte';
+  import { gallery } from '../../lib/talks/gallery.svelte';
   import type { Likeness } from '../../lib/talks/rooms';
   import Avatar from '../companions/Avatar.svelte';
   import Face from '../Face.svelte';
 
   let { world, who, size }: { world: string; who: Likeness; size: string } = $props();
+
+  /** A character that is not in the public cast is fetched by its id. */
+  function picture(): string | null | undefined {
+    if (who.thumbnail !== undefined) return who.thumbnail;
+    const cast = casts.of(world);
+    const listed = cast?.find(({ slug, id }) => (id ? id === who.character_id : slug === who.character));
+    if (cast && !listed && who.character_id) return gallery().find(who.character_id)?.thumbnail;
+    return casts.picture(world, listed?.name ?? who.name);
+  }
 </script>
 
 {#if who.character && who.companion}
@@ -12,5 +22,5 @@
 {:else if who.role === 'user'}
   <Face name={who.name} {size} plain />
 {:else}
-  <Face name={who.name} {size} picture={() => casts.picture(world, who.name)} />
+  <Face name={who.name} {size} {picture} />
 {/if}

@@ -54,6 +54,7 @@
     untrack(() => {
       if (talk instanceof ChatTalk && wanted !== null && talk.character === who && talk.session === wanted) return;
       talk?.close();
+      if (who !== null) gallery().renew(who);
       talk = who === null ? new RoomTalk(account, wanted ?? '') : new ChatTalk(account, who, wanted);
       talk.isReadOnly = closed !== null;
     });

@@ -3,7 +3,7 @@
   import type { Snippet } from 'svelte';
   import { heading } from '../../lib/heading';
   import { to } from '../../lib/route';
-  import { isStory, standing, type AnyTalk, type Company } from '../../lib/talks/company';
+  import { isStory, standing, type AnyTalk, type Company, charactersOf } from '../../lib/talks/company';
   import TalkFace from './TalkFace.svelte';
 
   /** `children` are the buttons for the whole talk. */
@@ -13,10 +13,13 @@
    * The URL of the character's page, if the talk has exactly one character and the page is public.
    */
   const profile = $derived.by(() => {
-    const { character, faces } = company;
-    if (character) return character.visibility === 'public' ? to.character(character.world, character.slug) : null;
-    const slug = 'others' in faces && faces.others.length === 1 ? faces.others[0]?.character : null;
-    return slug && company.world ? to.character(company.world.name, slug) : null;
+    const { faces, world } = company;
+    if ('others' in faces && faces.others.length !== 1) return null;
+    const kind = 'others' in faces && faces.others[0]?.companion && faces.others[0].character;
+    if (kind && world) return to.character(world.name, kind);
+
+    const character = charactersOf(talk, company)[0]?.character;
+    return character?.visibility === 'public' ? to.character(character.world, character.slug) : null;
   });
 </script>
 

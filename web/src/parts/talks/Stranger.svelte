@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { casts } from '../../lib/casts.svelte';
   import { heading } from '../../lib/heading';
   import { to } from '../../lib/route';
   import { gallery } from '../../lib/talks/gallery.svelte';
@@ -19,7 +18,6 @@
 
   const found = $derived(character === null ? null : gallery().find(character));
   const world = $derived(worlds.all?.find(({ name }) => name === found?.world));
-  const about = $derived(found && casts.of(found.world)?.find(({ slug }) => slug === found.slug)?.about);
 
   $effect(() => {
     if (found) document.title = `${found.name} · Parlor`;
@@ -29,10 +27,10 @@
 {#if found}
   <SignIn
     title={found.name}
-    lead={isTalk ? 'Sign in, and your talk goes on where it was.' : plainOf(about || '') || plainOf(found.greeting ?? '') || 'Sit down with them.'}
+    lead={isTalk ? 'Sign in, and your talk goes on where it was.' : plainOf(found.about ?? '') || plainOf(found.greeting ?? '') || 'Sit down with them.'}
     asGuest={world?.guests && !isTalk ? `Talk with ${found.name}` : undefined}
   >
-    {#snippet picture()}<TalkFace of={{ name: found.name, character: found.id }} size="8rem" />{/snippet}
+    {#snippet picture()}<TalkFace of={found} size="8rem" />{/snippet}
   </SignIn>
 {:else if found === undefined}
   <p class="soft waiting" role="status">One moment …</p>

@@ -1,24 +1,18 @@
 <script lang="ts">
-  import { gallery } from '../../lib/talks/gallery.svelte';
   import type { Member } from '../../lib/talks/rooms';
   import Face from '../Face.svelte';
   import MemberFace from './MemberFace.svelte';
 
   /** Whom a talk is with: one character, or a room's members, of whom up to three are shown. */
-  type Company = { name: string; character: string } | { world: string; others: readonly Member[] };
+  type Company = { name: string; thumbnail: string | null } | { world: string; others: readonly Member[] };
   let { of, size }: { of: Company; size: string } = $props();
 
   const FACES_MAX = 3;
-
-  function pictureOf(id: string): string | null | undefined {
-    const found = gallery().find(id);
-    return found && found.picture;
-  }
 </script>
 
-{#if 'character' in of}
-  {@const { name, character } = of}
-  <Face {name} {size} picture={() => pictureOf(character)} />
+{#if 'thumbnail' in of}
+  {@const { name, thumbnail } = of}
+  <Face {name} {size} picture={() => thumbnail} />
 {:else}
   {@const shown = of.others.slice(0, FACES_MAX)}
   <span class="faces" style:--side={size}>

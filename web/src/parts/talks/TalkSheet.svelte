@@ -3,10 +3,11 @@
   import { describeError } from '../../lib/api/plain';
   import { lengthLimit } from '../../lib/length-limit';
   import { ChatTalk } from '../../lib/talks/chat.svelte';
-  import { type AnyTalk, type Company, isStory } from '../../lib/talks/company';
+  import { type AnyTalk, type Company, isStory, charactersOf } from '../../lib/talks/company';
   import { DATE_CHARS_MAX, type DetailChanges, formatDate, NOTE_CHARS_MAX, parseDate, TITLE_CHARS_MAX } from '../../lib/talks/details';
   import { talkList } from '../../lib/talks/list.svelte';
   import Sheet from '../Sheet.svelte';
+  import CardButton from './CardButton.svelte';
   import ChatChoices from './ChatChoices.svelte';
   import PersonaButton from './PersonaButton.svelte';
 
@@ -50,6 +51,9 @@
 </script>
 
 <Sheet title="This talk" about={talk instanceof ChatTalk ? `With ${company.name}. Nobody else who signs in here reads it.` : 'The others at the table see its title, but not your note. The note shapes the answers to those who are here when you change it, and to later guests if you share the story.'} {onclose}>
+  <div class="cards">
+    {#each charactersOf(talk, company) as { character }, index (index)}{#if character}<CardButton {character} hasWords />{/if}{/each}
+  </div>
   <PersonaButton {talk} hasWords />
   <form onsubmit={save}>
     <div>
@@ -109,6 +113,13 @@
 </Sheet>
 
 <style>
+  .cards {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: var(--s2);
+    margin-bottom: var(--s3);
+  }
   form {
     display: grid;
     grid-template-columns: minmax(0, 1fr);

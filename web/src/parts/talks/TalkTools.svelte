@@ -6,6 +6,7 @@
   import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
   import type { AnyTalk, Company } from '../../lib/talks/company';
   import AcquaintanceSheet from './AcquaintanceSheet.svelte';
+  import CardButton from './CardButton.svelte';
   import HelpSheet from './HelpSheet.svelte';
   import PersonaButton from './PersonaButton.svelte';
   import TalkSheet from './TalkSheet.svelte';
@@ -26,6 +27,7 @@
     <NotebookPen size={20} aria-hidden="true" />
   </button>
 {/if}
+{#if company.character}<CardButton character={company.character} />{/if}
 <PersonaButton {talk} />
 {#if talk.isOwner}
   <button type="button" class="icon-button" aria-label="This talk: title, note and more" title="Title, note and more" onclick={() => (opened = 'talk')}>

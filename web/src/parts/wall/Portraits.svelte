@@ -58,7 +58,7 @@
       {#if cast}
         <p class="ways">
           {#if cast.length > INTRODUCED_MAX}<a class="button small" href={to.people(world.name)}>All {cast.length}</a>{/if}
-          {#if world.talk === 'chat'}<a class="button small" href={to.you()}>Make a character of your own</a>{/if}
+          {#if world.talk === 'chat'}<a class="button small" href={to.cards()}>Your own characters</a>{/if}
         </p>
       {/if}
     </section>

@@ -1,15 +1,17 @@
 <script lang="ts">
+  import { Answer } from '../../../lib/api/answer.svelte';
   import type { World } from '../../../lib/api/client';
-  import { describeError } from '../../../lib/api/plain';
-  import { plural } from '../../../lib/format';
-  import { hasCompanions } from '../../../lib/front';
+  import { CharacterSearch } from '../../../lib/characters/search.svelte';
+  import { plural, holds } from '../../../lib/format';
+  import { hasCompanions, hasChat } from '../../../lib/front';
   import type { Likeness } from '../../../lib/talks/rooms';
-  import { fetchCandidates, isSame, type Candidate } from '../../../lib/talks/candidates';
+  import { fetchCandidates, isSame, type Candidate, candidateOf } from '../../../lib/talks/candidates';
   import { to } from '../../../lib/route';
   import MemberFace from '../MemberFace.svelte';
 
   interface Props {
-    world: World;
+    /** Without a world, the user chooses among their own characters. */
+    world?: World;
     legend: string;
     /** Those who have a seat already. */
     seated?: readonly Likeness[];
@@ -24,55 +26,49 @@
   const SHOWN_MAX = 12;
 
   const id = $props.id();
-  let all = $state.raw<readonly Candidate[] | null>(null);
-  let failure = $state<string | null>(null);
   let typed = $state('');
+  let hasTyped = $state(false);
+  /** Chosen characters stay visible, whatever the next search is. */
+  let touched = $state.raw<readonly Candidate[]>([]);
 
-  const free = $derived(all?.filter((one) => !seated.some((member) => isSame(member, one))) ?? []);
-  const found = $derived(free.filter(({ name }) => name.toLocaleLowerCase().includes(typed.trim().toLocaleLowerCase())));
-  const first = $derived(found.slice(0, SHOWN_MAX));
-  // Chosen characters stay visible, whatever the next search is.
-  const shown = $derived([...first, ...free.filter((one) => chosen.includes(one.key) && !first.includes(one))]);
-  const others = $derived(found.filter((one) => !shown.includes(one)).length);
+  const isSearched = $derived(!world || (hasChat(world) && !hasCompanions(world)));
+  const search = new CharacterSearch(() => (isSearched ? { q: typed, ...(world ? { world: world.name } : { own: true }) } : null));
+  const cast = new Answer(() => (world && !isSearched ? fetchCandidates(world) : null), { keeps: true });
+  const source = $derived(isSearched ? search : cast);
 
-  $effect(() => void load());
+  const all = $derived(isSearched ? search.found && search.items.map(candidateOf) : (cast.value?.filter(({ name }) => holds(name, typed)) ?? null));
+  const found = $derived(all?.filter((one) => !seated.some((member) => isSame(member, one))) ?? []);
+  const shown = $derived(new Map([...found.slice(0, SHOWN_MAX), ...touched.filter(({ key }) => chosen.includes(key))].map((one) => [one.key, one])));
+  const others = $derived(found.filter(({ key }) => !shown.has(key)).length + (search.found?.total ?? 0) - search.items.length);
 
-  async function load(): Promise<void> {
-    failure = null;
-    try {
-      all = await fetchCandidates(world);
-    } catch (error) {
-      failure = describeError(error);
-    }
-  }
-
-  function toggle(key: string): void {
-    if (isSingle) chosen = [key];
-    else chosen = chosen.includes(key) ? chosen.filter((other) => other !== key) : [...chosen, key];
+  function toggle(who: Candidate): void {
+    touched = [...touched, who];
+    if (isSingle) chosen = [who.key];
+    else chosen = chosen.includes(who.key) ? chosen.filter((other) => other !== who.key) : [...chosen, who.key];
   }
 </script>
 
 <fieldset>
   <legend class="label">{legend}</legend>
-  {#if failure}
-    <p role="alert">{failure} <button type="button" class="button small" onclick={load}>Try again</button></p>
+  {#if hasTyped || found.length > SHOWN_MAX}
+    <label class="hidden-text" for={id}>Find a character by name</label>
+    <input {id} class="field" type="search" autocomplete="off" placeholder={isSearched ? 'Find by name or tag' : 'Find by name'} oninput={() => (hasTyped = true)} bind:value={typed} onkeydown={(event) => event.key === 'Enter' && event.preventDefault()} />
+  {/if}
+  {#if source.failure}
+    <p role="alert">{source.failure} <button type="button" class="button small" onclick={source.again}>Try again</button></p>
   {:else if all === null}
     <p class="soft" role="status">One moment …</p>
-  {:else if all.length === 0 && hasCompanions(world)}
+  {:else if world && cast.value?.length === 0 && hasCompanions(world)}
     <p class="soft">Nobody lives in your nest in {world.title} yet. <a href={to.world(world.name)}>Choose your first creature</a>.</p>
-  {:else if free.length === 0}
-    <p class="soft">There is nobody else to bring.</p>
+  {:else if found.length === 0 && !hasTyped}
+    <p class="soft">{world ? 'There is nobody else to bring.' : 'You have no characters yet.'}</p>
   {:else}
-    {#if free.length > SHOWN_MAX}
-      <label class="hidden-text" for={id}>Find a character by name</label>
-      <input {id} class="field" type="search" autocomplete="off" placeholder="Find by name" bind:value={typed} onkeydown={(event) => event.key === 'Enter' && event.preventDefault()} />
-    {/if}
     <div class="faces">
-      {#each shown as who (who.key)}
+      {#each shown.values() as who (who.key)}
         {@const { key, name } = who}
         <label class="pick" title={name}>
-          <input type={isSingle ? 'radio' : 'checkbox'} name={id} checked={chosen.includes(key)} onchange={() => toggle(key)} />
-          <MemberFace world={world.name} {who} size="3rem" />
+          <input type={isSingle ? 'radio' : 'checkbox'} name={id} checked={chosen.includes(key)} onchange={() => toggle(who)} />
+          <MemberFace world={world?.name ?? ''} {who} size="3rem" />
           <span class="name two-lines">{name}</span>
         </label>
       {/each}

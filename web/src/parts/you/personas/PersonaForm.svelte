@@ -3,7 +3,7 @@
   import { describeError } from '../../../lib/api/plain';
   import { lengthLimit } from '../../../lib/length-limit';
   import { type Persona, personas } from '../../../lib/you/personas.svelte';
-  import TextField from '../card/TextField.svelte';
+  import TextField from '../../characters/card/TextField.svelte';
   import PictureField from '../PictureField.svelte';
 
   /** With `persona`, edits that persona; otherwise makes a new one. */
@@ -45,7 +45,7 @@
     <input id="persona-name" class="field" dir="auto" required {@attach lengthLimit(name, NAME_CHARS_MAX)} autocomplete="off" bind:value={name} />
   </div>
   <TextField label="Who you are" about="A language model is told this in the talks where you choose this persona." rows={5} bind:value={description} />
-  <PictureField label="A picture, which only you see" bind:picture bind:stored />
+  <PictureField label="A picture, which only you see" bind:picture bind:stored bind:isBusy />
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <button type="submit" class="button primary" disabled={isBusy}>{isBusy ? 'One moment …' : before ? 'Save' : 'Create persona'}</button>
 </form>

@@ -3,7 +3,7 @@
     label: string;
     /** It changes only when the user types, so an untouched text keeps its own line ends. */
     value: string;
-    about?: string;
+    about?: string | undefined;
     rows?: number;
     required?: boolean;
     placeholder?: string;
@@ -15,11 +15,16 @@
 
 <div>
   <label class="label" for={id}>{label}</label>
-  <textarea {id} class="field" dir="auto" {rows} {required} {placeholder} aria-describedby={about && `${id}-about`} bind:value></textarea>
+  <textarea {id} class="field" dir="auto" {rows} style:--rows={rows} {required} {placeholder} aria-describedby={about && `${id}-about`} bind:value></textarea>
   {#if about}<p id="{id}-about" class="soft">{about}</p>{/if}
 </div>
 
 <style>
+  textarea {
+    field-sizing: content;
+    min-height: calc(var(--rows) * 1lh + var(--s4) + 2px);
+    max-height: max(45dvh, 8rem);
+  }
   p {
     font-size: var(--text-s);
   }

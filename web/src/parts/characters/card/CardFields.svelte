@@ -1,17 +1,28 @@
 <script lang="ts">
+  import { tokensOf } from '../../../lib/characters/lore';
   import { plural } from '../../../lib/format';
-  import type { CardText } from '../../../lib/you/card';
+  import type { CardText } from '../../../lib/characters/card';
   import Fold from '../../Fold.svelte';
   import Greetings from './Greetings.svelte';
+  import ListField from './ListField.svelte';
   import Lorebook from './Lorebook.svelte';
   import TextField from './TextField.svelte';
 
-  /** The parts of a card that a simple character does without. */
-  let { text = $bindable() }: { text: CardText } = $props();
+  /** The texts of a card, whether it is a person's own or belongs to a world. */
+  let { text = $bindable(), needsDescription = false }: { text: CardText; needsDescription?: boolean } = $props();
 
   const greetings = $derived(text.alternate_greetings.length + text.group_greetings.length);
 </script>
 
+<TextField
+  label="Description: who they are, and how they talk"
+  about={`About ${plural(tokensOf(text.description), 'token')}. {{char}} stands for their name, and {{user}} for that of whoever talks with them.`}
+  rows={6}
+  required={needsDescription}
+  bind:value={text.description}
+/>
+<TextField label="What they say first" placeholder="They wait for you to begin" bind:value={text.greeting} />
+{#if text.tags}<ListField label="Tags" bind:items={text.tags} />{/if}
 <div>
   <Fold title="Personality, scenario and examples">
     <TextField label="Personality" bind:value={text.personality} />
@@ -32,9 +43,3 @@
     <TextField label="Creator’s notes" about="They are for people. No model reads them." bind:value={text.creator_notes} />
   </Fold>
 </div>
-
-<style>
-  div {
-    border-bottom: 1px solid var(--line);
-  }
-</style>

@@ -1,0 +1,60 @@
+// Requests about cards. Only the server reads and writes their files.
+
+import { ask, client } from '../api/client';
+import type { components } from '../api/schema';
+import { checkSize, fileBody } from '../api/upload';
+
+type Schemas = components['schemas'];
+export type CardContents = Schemas['CardContents'];
+export type CardText = Schemas['CardTextShape'];
+export type EditableCharacter = Schemas['EditableCharacter'];
+export type LoreEntry = Schemas['LoreEntryShape'];
+
+const UPLOAD_MIB_MAX = 64;
+const SMALLER_CARD = 'export it without its extra pictures and sounds';
+
+export const blankText = (): CardText => ({
+  nickname: '',
+  description: '',
+  personality: '',
+  scenario: '',
+  examples: '',
+  instructions: '',
+  closing_instructions: '',
+  creator_notes: '',
+  greeting: '',
+  alternate_greetings: [],
+  group_greetings: [],
+  tags: [],
+  lore: [],
+});
+
+export async function uploadCard(file: File): Promise<CardContents> {
+  checkSize(file, UPLOAD_MIB_MAX, SMALLER_CARD);
+  return await ask(client.POST('/api/characters/read-card', fileBody(file)));
+}
+
+export async function uploadLorebook(file: File): Promise<Schemas['LorebookContents']> {
+  checkSize(file, UPLOAD_MIB_MAX, 'choose a smaller lorebook');
+  return await ask(client.POST('/api/characters/read-lorebook', fileBody(file)));
+}
+
+export async function addCard(file: File): Promise<Schemas['AddedCard']> {
+  checkSize(file, UPLOAD_MIB_MAX, SMALLER_CARD);
+  return await ask(client.POST('/api/characters/add-card', fileBody(file)));
+}
+
+/** One of this person's characters, as it is now or in an `earlier` version. */
+export const readEditable = (id: string, earlier?: number): Promise<EditableCharacter> =>
+  ask(client.GET('/api/characters/id/{id}/editable', { params: { path: { id }, query: earlier === undefined ? {} : { earlier } } }));
+
+/** The card of one of this person's characters, as a file that is named after them. */
+export async function cardFileOf(id: string): Promise<File> {
+  const params = { path: { id } };
+  const [{ label }, card] = await Promise.all([ask(client.GET('/api/characters/id/{id}', { params })), ask(client.GET('/api/characters/id/{id}/card', { params, parseAs: 'blob' }))]);
+  return new File([card], label);
+}
+
+export function pictureOf({ picture, name }: CardContents): File | null {
+  return picture === null ? null : new File([Uint8Array.from(atob(picture), (char) => char.charCodeAt(0))], name);
+}

@@ -1,0 +1,100 @@
+// A search among the characters of the worlds that are made for chat. The server runs it, because there may be thousands.
+
+import { untrack } from 'svelte';
+import { Answer } from '../api/answer.svelte';
+import { ask, client } from '../api/client';
+import { describeError } from '../api/plain';
+import type { components, operations } from '../api/schema';
+import { me } from '../me.svelte';
+import { gallery } from '../talks/gallery.svelte';
+import { worlds } from '../worlds.svelte';
+
+export type CharacterSummary = components['schemas']['CharacterSummary'];
+type Found = components['schemas']['FoundCharacters'];
+type Query = NonNullable<operations['search_characters']['parameters']['query']>;
+
+const fetchPage = (query: Query): Promise<Found> => ask(client.GET('/api/characters/search', { params: { query } }));
+
+export class CharacterSearch {
+  readonly #first: Answer<Found>;
+  #query: Query | null = null;
+  /** The pages after the first. */
+  #later = $state.raw<readonly Found[]>([]);
+  #laterFailure = $state<string | null>(null);
+  #isFetchingMore = false;
+  /** The latest request for a first page. The next one waits for it, and is dropped if the user has typed on meanwhile. */
+  #running: Promise<unknown> = Promise.resolve();
+
+  /** Searches again whenever the state that `question` reads changes. Nobody is found for a stranger. */
+  constructor(question: () => Query | null) {
+    this.#first = new Answer(
+      () => {
+        void [gallery().edition, worlds.running];
+        const query = me.visitor === 'stranger' ? null : question();
+        return query && untrack(() => this.#begin(query));
+      },
+      { keeps: true },
+    );
+  }
+
+  /** Null until the first answer has arrived. */
+  get found(): Pick<Found, 'total' | 'tags'> | null {
+    return this.#first.value;
+  }
+
+  get items(): CharacterSummary[] {
+    // Pages overlap if a character was added between them.
+    const all = this.#pages.flatMap(({ items }) => items);
+    return [...new Map(all.map((one) => [one.id, one])).values()];
+  }
+
+  get hasMore(): boolean {
+    return Boolean(this.#pages.at(-1)?.nextCursor);
+  }
+
+  get failure(): string | null {
+    return this.#first.failure ?? this.#laterFailure;
+  }
+
+  get #pages(): readonly Found[] {
+    return this.#first.value ? [this.#first.value, ...this.#later] : [];
+  }
+
+  again = (): void => this.#first.again();
+
+  more = async (): Promise<void> => {
+    const query = this.#query;
+    const last = this.#pages.at(-1);
+    if (this.#isFetchingMore || !last?.nextCursor) return;
+
+    this.#isFetchingMore = true;
+    try {
+      const page = await fetchPage({ ...query, cursor: last.nextCursor });
+      if (last === this.#pages.at(-1)) this.#later = [...this.#later, page];
+      this.#laterFailure = null;
+    } catch (error) {
+      this.#laterFailure = describeError(error);
+    }
+    this.#isFetchingMore = false;
+  };
+
+  #begin(query: Query): Promise<Found> {
+    // After an edit the list keeps its length, so that the user keeps their place in it.
+    const laterCount = JSON.stringify(query) === JSON.stringify(this.#query) ? this.#later.length : 0;
+    this.#query = query;
+
+    const answer = this.#running.then(async () => {
+      if (query !== this.#query) throw new Error('A newer search has replaced this one.');
+      const first = await fetchPage(query);
+      const later: Found[] = [];
+      for (let last = first; later.length < laterCount && last.nextCursor !== null; later.push(last)) {
+        last = await fetchPage({ ...query, cursor: last.nextCursor });
+      }
+      this.#later = later;
+      this.#laterFailure = null;
+      return first;
+    });
+    this.#running = answer.catch(() => undefined);
+    return answer;
+  }
+}

@@ -1,0 +1,132 @@
+<script lang="ts">
+  import Pencil from '@lucide/svelte/icons/pencil';
+  import { initials, tint } from '../../lib/avatars';
+  import type { CharacterSummary } from '../../lib/characters/search.svelte';
+  import { to } from '../../lib/route';
+  import { router } from '../../lib/router.svelte';
+  import { sessions } from '../../lib/talks/sessions';
+
+  interface Props {
+    character: CharacterSummary;
+    /** Null unless several characters are being chosen. */
+    isChosen: boolean | null;
+    onchoose: () => void;
+    onedit: () => void;
+  }
+  let { character, isChosen, onchoose, onedit }: Props = $props();
+
+  const SHARED: Record<string, string> = { unlisted: 'Shared by link', public: 'Shared with everybody' };
+
+  const { id, name, label, about, creator, tags, thumbnail, own, visibility } = $derived(character);
+  let broken = $state<string | null>(null);
+
+  /** Goes on with the latest talk, if there is one. */
+  async function talk(event: MouseEvent): Promise<void> {
+    if (event.metaKey || event.ctrlKey || event.shiftKey) return;
+    event.preventDefault();
+    const talks = await sessions.page(null, id).then(({ items }) => items, () => []);
+    const [latest] = talks.toSorted((a, b) => Date.parse(b.updated_at) - Date.parse(a.updated_at));
+    router.go(to.chatWith(id, latest?.id));
+  }
+</script>
+
+<li class:chosen={isChosen}>
+  <div class="picture" style:background="var(--tint-{tint(label, 6)})" aria-hidden="true">
+    {#if thumbnail && thumbnail !== broken}<img src={thumbnail} alt="" loading="lazy" onerror={() => (broken = thumbnail)} />{:else}{initials(name)}{/if}
+  </div>
+  <div class="text">
+    {#if isChosen === null}
+      <a class="name" href={to.chatWith(id)} onclick={talk}>{label}</a>
+    {:else}
+      <label class="name"><input type="checkbox" checked={isChosen} onchange={onchoose} />{label}</label>
+    {/if}
+    {#if creator}<p class="soft one-line">by <bdi>{creator}</bdi></p>{/if}
+    <p class="soft two-lines about" dir="auto">{about}</p>
+    {#if tags.length > 0}<p class="tags one-line">{tags.join(' · ')}</p>{/if}
+    {#if own && SHARED[visibility]}<p>{SHARED[visibility]}</p>{/if}
+  </div>
+  {#if own && isChosen === null}
+    <button type="button" aria-label="Edit {label}" title="Edit, download or delete" onclick={onedit}><Pencil size={16} aria-hidden="true" /></button>
+  {/if}
+</li>
+
+<style>
+  li {
+    position: relative;
+    min-width: 0;
+    overflow: hidden;
+    background: var(--panel);
+    border: 1px solid var(--line);
+    border-radius: var(--round-m);
+  }
+  li:hover {
+    border-color: var(--brass);
+  }
+  .chosen {
+    outline: 3px solid var(--brass);
+  }
+  .picture {
+    display: grid;
+    place-items: center;
+    aspect-ratio: 1;
+    color: #14231d;
+    font-size: 3rem;
+  }
+  img {
+    width: 100%;
+    aspect-ratio: 1;
+    object-fit: cover;
+    object-position: 50% 20%;
+  }
+  .text {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 2px;
+    padding: var(--s2) var(--s3) var(--s3);
+  }
+  .name {
+    font-weight: 500;
+    line-height: 1.25;
+    text-decoration: none;
+    cursor: pointer;
+  }
+  .name::after {
+    content: '';
+    position: absolute;
+    inset: 0;
+  }
+  p {
+    font-size: var(--text-xs);
+    line-height: 1.3;
+  }
+  .one-line {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  .tags {
+    color: var(--brass);
+  }
+  button,
+  input {
+    position: absolute;
+    z-index: 1;
+    top: var(--s2);
+    right: var(--s2);
+  }
+  input {
+    width: 1.5rem;
+    height: 1.5rem;
+    margin: 0;
+    accent-color: var(--brass);
+  }
+  button {
+    display: grid;
+    place-items: center;
+    width: 2.25rem;
+    height: 2.25rem;
+    background: var(--panel);
+    border: 1px solid var(--line-strong);
+    border-radius: 50%;
+  }
+</style>

@@ -1,0 +1,179 @@
+<script lang="ts">
+  import FileUp from '@lucide/svelte/icons/file-up';
+  import { bundled } from '../lib/bundled.svelte';
+  import { droppedFiles, picked, type PickedFile } from '../lib/characters/dropped';
+  import { importer } from '../lib/characters/importer.svelte';
+  import { sentence } from '../lib/editor/requests';
+  import { names } from '../lib/format';
+  import { hasChat } from '../lib/front';
+  import { heading } from '../lib/heading';
+  import { me } from '../lib/me.svelte';
+  import { closedWorlds, watchClosedWorlds } from '../lib/talks/closed.svelte';
+  import { setPageTitle } from '../lib/title.svelte';
+  import { worlds } from '../lib/worlds.svelte';
+  import Collection from '../parts/characters/Collection.svelte';
+  import ImportReport from '../parts/characters/ImportReport.svelte';
+  import Later from '../parts/Later.svelte';
+  import ClosedNote from '../parts/talks/ClosedNote.svelte';
+  import SignIn from '../parts/you/SignIn.svelte';
+  import WhoIsHere from '../parts/you/WhoIsHere.svelte';
+
+  const loadSheet = () => import('../parts/characters/CharacterSheet.svelte');
+
+  /** The character in the editor; without an id, a new one. */
+  let edited = $state.raw<{ id?: string } | null>(null);
+  let isDragging = $state(false);
+  let failure = $state<string | null>(null);
+
+  const hasAccount = $derived(me.account !== null && !me.isGuest);
+  const takesFiles = $derived(hasAccount && bundled.allowsCharacters && edited === null);
+  const closed = $derived(closedWorlds().all?.filter(({ characters }) => characters.some(({ own }) => own)) ?? []);
+
+  setPageTitle(() => ['Characters']);
+  bundled.watch();
+  watchClosedWorlds();
+
+  /** Characters live in a world that is made for chat, so one is opened if there is none. */
+  async function withWorld(work: () => unknown): Promise<void> {
+    failure = null;
+    try {
+      if (bundled.forCharacters) await bundled.open(bundled.forCharacters.name);
+      await work();
+    } catch (error) {
+      failure = sentence(error);
+    }
+  }
+
+  function take(reading: PickedFile[] | Promise<PickedFile[]>): void {
+    void withWorld(async () => {
+      const files = await reading;
+      if (files.length === 0) throw new Error('There are no files in it.');
+      importer().add(files);
+    });
+  }
+
+  function onchange({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
+    take([...(input.files ?? [])].map(picked));
+    input.value = '';
+  }
+
+  function ondragover(event: DragEvent): void {
+    if (edited || !event.dataTransfer?.types.includes('Files')) return;
+    event.preventDefault();
+    isDragging = takesFiles;
+  }
+
+  function ondrop(event: DragEvent): void {
+    ondragover(event);
+    if (isDragging && event.dataTransfer) take(droppedFiles(event.dataTransfer));
+    isDragging = false;
+  }
+</script>
+
+<svelte:window {ondrop} {ondragover} ondragleave={(event) => event.relatedTarget === null && (isDragging = false)} />
+
+{#snippet empty()}
+  {#if closed.length === 0}
+    <div class="empty">
+      <FileUp size={40} strokeWidth={1.25} aria-hidden="true" />
+      <h2>Drop your cards here, or a whole folder</h2>
+      <p class="soft">They can be PNG, JSON, CHARX or YAML files. SillyTavern keeps its cards in <code>data/default-user/characters</code>.</p>
+      {#if bundled.forCharacters}<p class="soft">Your first character opens the world {bundled.forCharacters.title}, where your characters live.</p>{/if}
+    </div>
+  {/if}
+{/snippet}
+
+<WhoIsHere>
+  {#key me.visitor}
+    {#if !hasAccount}
+      <SignIn
+        title="Characters"
+        lead="Bring your character cards from SillyTavern and other programs, or write a character of your own."
+        note="You need an account on this server for that, so that they stay yours alone."
+      />
+    {:else}
+      <div class="page" class:dragging={isDragging}>
+        <div class="head">
+          <div>
+            <h1 class="page-title" use:heading>Characters</h1>
+            {#if bundled.allowsCharacters}<p class="soft">Choose one to talk. <span class="desktop">To add cards, drop files or a folder anywhere on this page.</span></p>{/if}
+          </div>
+          {#if bundled.allowsCharacters}
+            <label class="button primary"><input class="hidden-text" type="file" multiple {onchange} />Import cards</label>
+            <label class="button desktop"><input class="hidden-text" type="file" webkitdirectory {onchange} />Import a folder</label>
+            <button type="button" class="button" onclick={() => withWorld(() => (edited = {}))}>Make a character</button>
+          {/if}
+        </div>
+        {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+        <ImportReport />
+
+        {#each closed as world (world.name)}
+          <section aria-label="Your characters in {world.title}">
+            <p class="name">{names(world.characters.filter(({ own }) => own).map(({ name }) => name), 8)}</p>
+            <ClosedNote {world} />
+          </section>
+        {/each}
+        {#if worlds.all?.some(hasChat)}
+          <Collection onedit={(id) => (edited = { id })} {empty} />
+        {:else if bundled.allowsCharacters}
+          {@render empty()}
+        {:else if closed.length === 0 && (!worlds.isOperator || bundled.isKnown)}
+          <p class="soft">None of the worlds that are open here takes characters of your own. Whoever runs this server can open one that does, such as Companions.</p>
+        {/if}
+      </div>
+      {#if edited}<Later load={loadSheet} props={{ ...edited, onclose: () => (edited = null) }} as="sheet" />{/if}
+    {/if}
+  {/key}
+</WhoIsHere>
+
+<style>
+  .page {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s3);
+    align-content: start;
+    min-height: var(--free);
+  }
+  .dragging {
+    outline: 3px dashed var(--brass);
+    outline-offset: -8px;
+  }
+  .head {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: var(--s2);
+  }
+  .head div {
+    flex: 1 1 22rem;
+  }
+  label {
+    position: relative;
+    cursor: pointer;
+  }
+  label:has(:focus-visible) {
+    outline: 2px solid var(--brass);
+    outline-offset: 2px;
+  }
+  .empty {
+    display: grid;
+    justify-items: center;
+    gap: var(--s3);
+    padding: var(--s7) var(--s4);
+    border: 2px dashed var(--line-strong);
+    border-radius: var(--round-m);
+    text-align: center;
+    overflow-wrap: anywhere;
+  }
+  .name {
+    font-weight: 500;
+  }
+  .failure {
+    color: var(--velvet);
+  }
+  @media (pointer: coarse) and (width <= 46rem) {
+    .desktop {
+      display: none;
+    }
+  }
+</style>
