@@ -80,6 +80,9 @@ export const worldFiles = {
   earlier: (world: string, number: number) => ask(client.GET('/api/world-files/{world}/versions/{number}', { params: { path: { world, number } } })),
   play: (world: string, body: Trial) => ask(client.POST('/api/world-files/{world}/try', { ...named(world), body })),
   archive,
+  readCard: (world: string, path: string) => ask(client.GET('/api/world-files/{world}/card', { params: { path: { world }, query: { path } } })),
+  editCard: (world: string, path: string, body: Schemas['CardTextShape']) =>
+    ask(client.POST('/api/world-files/{world}/card', { params: { path: { world }, query: { path } }, body })),
   /** `character` is the slug of the one whom a picture shows. */
   attach: (world: string, kind: AttachmentKind, file: Blob, character?: string) =>
     ask(client.POST('/api/world-files/{world}/files', { params: { path: { world }, query: character ? { kind, character } : { kind } }, ...fileBody(file) })),

@@ -31,7 +31,7 @@
   const removeLorebook = (index: number): void => draft.set(`${at}/lorebooks`, lorebooks.length > 1 ? lorebooks.toSpliced(index, 1) : undefined);
 </script>
 
-<Labelled pointer="{at}/card" label={null} hint="A card (PNG, JSON, CHARX or YAML, at most {CARD_MIB_MAX} MiB) says who they are. What you write in this form overrides it.">
+<Labelled pointer="{at}/card" label={null} hint="A card (PNG, JSON, CHARX or YAML, at most {CARD_MIB_MAX} MiB) says who they are.">
   <Chips labels={card ? [fileName(card)] : []} onremove={() => draft.set(`${at}/card`, undefined)} />
   <div class="editor-row"><FileButton label={card ? 'Choose another card' : 'Choose a card'} accept={CARD_TYPES} take={(file) => attach('card', file)} /></div>
 </Labelled>

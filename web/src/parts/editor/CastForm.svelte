@@ -4,11 +4,13 @@
   import { getForms } from '../../lib/editor/forms.svelte';
   import { worldFiles } from '../../lib/editor/requests';
   import CardFiles from './CardFiles.svelte';
+  import CardTexts from './CardTexts.svelte';
   import Choice from './Choice.svelte';
   import Entries from './Entries.svelte';
   import Field from './Field.svelte';
   import FileButton from './FileButton.svelte';
   import Fold from './Fold.svelte';
+  import FromCharacters from './FromCharacters.svelte';
   import MemberFace from './MemberFace.svelte';
   import Names from './Names.svelte';
   import Picture from './Picture.svelte';
@@ -27,18 +29,17 @@
   async function addFromCard(file: File): Promise<void> {
     checkSize(file, CARD_MIB_MAX);
     const { name, path } = await worldFiles.attach(forms.draft.name, 'card', file);
-    forms.draft.change({ op: 'append', pointer: '/characters', value: { name: name ?? file.name, card: path } });
+    forms.draft.change({ op: 'append', pointer: '/characters', value: { name: forms.freeName('/characters', name ?? file.name), card: path } });
   }
 </script>
 
 <Entries list="/characters" noun="character" {describe} fresh={() => ({ name: forms.freeName('/characters', 'New character') })}>
   {#snippet icon(index)}<MemberFace {index} />{/snippet}
-  {#snippet tools()}<FileButton label="Add from cards" accept={CARD_TYPES} multiple take={addFromCard} />{/snippet}
+  {#snippet tools()}<FromCharacters label="Add from your characters" take={addFromCard} /><FileButton label="Add from cards" accept={CARD_TYPES} multiple take={addFromCard} />{/snippet}
   {#snippet form(at, index)}
     <Field pointer="{at}/name" label="Name" hint="" isRequired />
-    <Field pointer="{at}/persona" label="Persona" kind="text" />
+    <CardTexts {at} />
     <Field pointer="{at}/about" label="About" kind="text" hint="Who they are, for visitors. Without it, a world that anybody may enter shows the persona." />
-    <Field pointer="{at}/greeting" label="Greeting" kind="text" />
     <Field pointer="{at}/wants" label="Wants" />
     <Picture {index} />
 

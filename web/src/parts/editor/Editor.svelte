@@ -6,6 +6,7 @@
   import { Forms, setForms } from '../../lib/editor/forms.svelte';
   import { type Problem, type SavedFile, worldFiles } from '../../lib/editor/requests';
   import { keepUnsaved, unsavedOf } from '../../lib/editor/unsaved';
+  import { router } from '../../lib/router.svelte';
   import { setPageTitle } from '../../lib/title.svelte';
   import ActionsForm from './ActionsForm.svelte';
   import BondsForm from './BondsForm.svelte';
@@ -29,6 +30,7 @@
   const narrow = new MediaQuery('(width <= 60rem)');
   let pane = $state<TextPane>();
 
+  const isReady = $derived(draft.isReady);
   const marks = $derived(new Map(draft.problems.map(({ line, message }) => [line, message])));
 
   async function showLine({ line, column }: Pick<Problem, 'line' | 'column'>): Promise<void> {
@@ -45,6 +47,14 @@
   setPageTitle(() => ['Edit', draft.saved.world.title]);
   $effect(() => keepUnsaved(draft.name, draft.unsaved));
   $effect(() => () => draft.close());
+  // A link from a talk names its character.
+  $effect(() => {
+    if (!isReady) return;
+    untrack(() => {
+      const index = forms.cast.findIndex(({ slug }) => slug !== null && slug === router.query.get('character'));
+      if (index >= 0) void forms.reveal(`/characters/${index}`);
+    });
+  });
   $effect(() => {
     if (!narrow.current && forms.tab === 'Text') forms.tab = 'World';
   });

@@ -1,5 +1,6 @@
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import { untrack, onMount } from 'svelte';
+  import { cardFileOf } from '../../lib/characters/card';
   import { drafts } from '../../lib/editor/drafting';
   import { base64Of, CARD_MIB_MAX, CARD_TYPES, CARDS_MAX, CARDS_MIB_MAX, checkCards, checkSize, WORLD_MIB_MAX } from '../../lib/editor/files';
   import { draftPath } from '../../lib/editor/paths';
@@ -11,6 +12,7 @@
   import WishFields from '../drafting/WishFields.svelte';
   import Chips from './Chips.svelte';
   import FileButton from './FileButton.svelte';
+  import FromCharacters from './FromCharacters.svelte';
   import TakenNameSheet from './TakenNameSheet.svelte';
 
   interface Props {
@@ -23,7 +25,7 @@
   let { originals, copy, onmade }: Props = $props();
 
   const STARTS = [
-    { value: 'cards', label: 'Character cards', about: 'Each card becomes a character. They make small talk even without a language model.' },
+    { value: 'cards', label: 'Character cards', about: 'The world gets its own copy of each card. They make small talk even without a language model.' },
     { value: 'draft', label: 'A sentence or a story', about: 'A language model drafts the cast, or a whole mystery.' },
     { value: 'template', label: 'The template', about: 'Two characters who talk to each other, and with you.' },
     { value: 'chat', label: 'The chat template', about: 'One character whom people talk with.' },
@@ -47,6 +49,21 @@
   $effect(() => {
     if (entry.wish !== null) failure = null;
   });
+
+  onMount(() => void addOwn(router.query.get('characters')?.split(',') ?? []));
+
+  /** Adds the characters that were chosen before this form was opened. */
+  async function addOwn(ids: readonly string[]): Promise<void> {
+    if (ids.length === 0) return;
+    start = 'cards';
+    isBusy = true;
+    try {
+      for (const id of ids) addCard(await cardFileOf(id));
+    } catch (error) {
+      failure = sentence(error);
+    }
+    isBusy = false;
+  }
 
   function addCard(card: File): void {
     const others = cards.filter(({ name, size }) => name !== card.name || size !== card.size);
@@ -144,7 +161,7 @@
           {#if start === value && value === 'cards'}
             <div class="drop">
               <Chips labels={cards.map(({ name }) => name)} onremove={(index) => (cards = cards.toSpliced(index, 1))} />
-              <div class="editor-row"><FileButton label="Choose cards" accept={CARD_TYPES} multiple take={addCard} /></div>
+              <div class="editor-row"><FromCharacters label="Choose from your characters" take={addCard} /><FileButton label="Choose cards" accept={CARD_TYPES} multiple take={addCard} /></div>
               <p class="editor-hint">Or drop them here. PNG, JSON, CHARX or YAML: up to {CARDS_MAX} cards, {CARD_MIB_MAX} MiB each and {CARDS_MIB_MAX} MiB together.</p>
             </div>
           {:else if start === value && value === 'draft'}
