@@ -5,8 +5,9 @@ import { SvelteMap } from 'svelte/reactivity';
 import { asList, asTable, asText, isIndex, isWithin, keysOf, type Table, valueAt } from './document';
 import type { Draft } from './draft.svelte';
 import { type Hint, hintAt } from './hints';
-import type { Problem } from './requests';
+import { type Problem, sentence } from './requests';
 import { type Section, sectionOf } from './sections';
+import { inFieldWords } from './wording';
 
 /** Something that a key can name. `value` is written, and `also` are other ways to write it. */
 export interface Option {
@@ -21,6 +22,8 @@ export interface Member {
   slug: string | null;
 }
 
+const withoutIndexes = (pointer: string): string => pointer.replace(/\/\d+(?=\/|$)/g, '');
+
 export class Forms {
   tab = $state<Section | 'Text'>('World');
   /** The index of each list's open entry, by the list's pointer. */
@@ -29,6 +32,9 @@ export class Forms {
   readonly pictures = new SvelteMap<string, string>();
   /** The elements that show problems, by their pointer. */
   readonly #places = new SvelteMap<string, HTMLElement>();
+
+  /** The labels of the fields that have been shown, by their pointers without indexes. */
+  readonly #labels = new SvelteMap<string, string>();
 
   readonly cast: readonly Member[];
 
@@ -96,6 +102,15 @@ export class Forms {
         if (this.#places.get(pointer) === element) this.#places.delete(pointer);
       };
     };
+  }
+
+  noteLabel(pointer: string, label: string): void {
+    untrack(() => this.#labels.set(withoutIndexes(pointer), label));
+  }
+
+  /** A problem and its remedy as sentences, in the words of the forms. */
+  describe(problem: Problem): string[] {
+    return inFieldWords(problem, (pointer) => this.#labels.get(withoutIndexes(pointer))).map(sentence);
   }
 
   /** The problems that the element for this pointer shows. */

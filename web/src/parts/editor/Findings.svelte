@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Draft } from '../../lib/editor/draft.svelte';
+  import { getForms } from '../../lib/editor/forms.svelte';
   import { type Problem, sentence } from '../../lib/editor/requests';
   import { plural } from '../../lib/format';
   import SolutionSheet from './SolutionSheet.svelte';
@@ -13,6 +14,7 @@
   }
   let { draft, onfield, online }: Props = $props();
 
+  const forms = getForms();
   let showsSolution = $state(false);
 
   const summary = $derived.by(() => {
@@ -32,9 +34,10 @@
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <ul class="list" tabindex="0" aria-label="Problems and warnings">
       {#each draft.problems as problem}
+        {@const [message, help] = forms.describe(problem)}
         <li>
           <button type="button" class="where figure" onclick={() => online(problem)}>Line {problem.line}</button>
-          <button type="button" onclick={() => onfield(problem)}>{sentence(problem.message)} <span class="soft">{problem.help ? sentence(problem.help) : ''}</span></button>
+          <button type="button" onclick={() => onfield(problem)}>{message} <span class="soft">{help}</span></button>
         </li>
       {/each}
       {#each draft.warnings as warning}<li><span class="where warning">Warning</span><span>{sentence(warning)}</span></li>{/each}

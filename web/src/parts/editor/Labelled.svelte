@@ -10,17 +10,24 @@
     pointer: string;
     /** Null if the control brings its own. */
     label: string | null;
+    /** The label that the control brings. */
+    ownLabel?: string;
     /** Default: the key's description in the schema. */
     hint?: string | undefined;
     /** Gets the attributes that connect the control with the rest. */
     children: Snippet<[Pick<HTMLAttributes<HTMLElement>, 'id' | 'aria-describedby' | 'aria-invalid'>]>;
   }
-  let { pointer, label, hint, children }: Props = $props();
+  let { pointer, label, ownLabel, hint, children }: Props = $props();
 
   const id = $props.id();
   const forms = getForms();
   const problems = $derived(forms.problemsAt(pointer));
   const description = $derived(hint ?? forms.hint(pointer).description);
+
+  $effect(() => {
+    const name = label ?? ownLabel;
+    if (name) forms.noteLabel(pointer, name);
+  });
 </script>
 
 <div {@attach forms.place(pointer)}>

@@ -14,7 +14,7 @@
   const turn = (isOn: boolean): void => forms.draft.set(pointer, isOn ? {} : undefined);
 </script>
 
-<Labelled {pointer} label={null} hint="">
+<Labelled {pointer} label={null} ownLabel={label} hint="">
   {#snippet children(control)}
     <label class="editor-switch"><input {...control} type="checkbox" role="switch" bind:checked={() => table !== undefined, turn} />{label}</label>
     {@render details(`${control.id}-hint`)}

@@ -1,12 +1,15 @@
 <script lang="ts">
-  import { type Problem, sentence } from '../../lib/editor/requests';
+  import { getForms } from '../../lib/editor/forms.svelte';
+  import type { Problem } from '../../lib/editor/requests';
 
   let { problems, id }: { problems: readonly Problem[]; id?: string } = $props();
+
+  const forms = getForms();
 </script>
 
 {#if problems.length > 0}
   <div {id} class="problems">
-    {#each problems as { message, help }}<p class="editor-failure">{sentence(message)} {help ? sentence(help) : ''}</p>{/each}
+    {#each problems as problem}<p class="editor-failure">{forms.describe(problem).join(' ')}</p>{/each}
   </div>
 {/if}
 

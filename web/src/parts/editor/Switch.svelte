@@ -9,7 +9,7 @@
   const isOn = $derived((forms.value(pointer) ?? forms.hint(pointer).fallback) === true);
 </script>
 
-<Labelled {pointer} label={null} {hint}>
+<Labelled {pointer} label={null} ownLabel={label} {hint}>
   {#snippet children(control)}
     <label class="editor-switch">
       <input {...control} type="checkbox" role="switch" bind:checked={() => isOn, (now) => forms.draft.set(pointer, now)} />{label}

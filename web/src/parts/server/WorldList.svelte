@@ -4,7 +4,7 @@
   import { describe } from '../../lib/api/client';
   import { bundled, type BundledWorld } from '../../lib/bundled.svelte';
   import { editorPath, newWorldPath } from '../../lib/editor/paths';
-  import { type FileSummary, sentence, worldFiles } from '../../lib/editor/requests';
+  import { type FileSummary, worldFiles } from '../../lib/editor/requests';
   import { unsavedOf } from '../../lib/editor/unsaved';
   import { to } from '../../lib/route';
   import { worlds } from '../../lib/worlds.svelte';
@@ -60,7 +60,7 @@
     <div class="titles">
       <h3>{#if isOpen}<a href={to.world(name)}>{title}</a>{:else}{title}{/if}</h3>
       <p class="soft">{about}</p>
-      {#if file?.problem}<p class="problem">Its file can’t be used{isOpen ? ', so an earlier version still runs' : ''}. {sentence(file.problem)}</p>{/if}
+      {#if file?.problem}<p class="problem">Its file can’t be used{isOpen ? ', so an earlier version still runs' : ''}. Press Edit to see why.</p>{/if}
       {#if file && unsavedOf(name)}<p class="unsaved">It has unsaved changes in this tab.</p>{/if}
     </div>
     <div class="actions">
