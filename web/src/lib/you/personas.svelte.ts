@@ -19,8 +19,9 @@ class Personas {
   /** Faces are cached by URL, and a new picture has the same URL. So these stand in for those that were just set. */
   #painted = new Map<string, string>();
 
-  find(id: string | undefined): Persona | undefined {
-    return this.all?.find((persona) => persona.id === id);
+  /** The user's persona in a talk with these details. A talk that has none yet begins with the default. */
+  in(details: { persona?: string } | null): Persona | undefined {
+    return this.all?.find((persona) => (details ? persona.id === details.persona : persona.is_default));
   }
 
   async load(): Promise<void> {

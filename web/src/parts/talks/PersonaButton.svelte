@@ -13,12 +13,12 @@
 
   let isOpen = $state(false);
 
-  const chosen = $derived(talk.details?.persona);
-  const persona = $derived(personas().find(chosen));
+  const chosen = $derived(talk.details ? talk.details.persona : 'default');
+  const persona = $derived(personas().in(talk.details));
   const label = $derived(persona ? `Your persona here: ${persona.name}` : 'Choose a persona');
 
   $effect(() => {
-    if (chosen !== undefined) void personas().load();
+    if (chosen !== undefined && !me.isGuest) void personas().load();
   });
 </script>
 

@@ -14,7 +14,7 @@
   let failure = $state<string | null>(null);
 
   /** Empty if the user is themselves. */
-  const chosen = $derived(personas().find(talk.details?.persona)?.id ?? '');
+  const chosen = $derived(personas().in(talk.details)?.id ?? '');
   const about = $derived(
     talk instanceof ChatTalk
       ? 'The character learns your persona in this talk only. What the two of you say is remembered as usual.'

@@ -13,7 +13,7 @@
   onMount(() => void personas().load());
 </script>
 
-<p class="soft">A persona is somebody whom you play: a name, a description and a picture. You choose one for each talk.</p>
+<p class="soft">A persona is somebody whom you play: a name, a description and a picture. You can choose one in each talk, and make one the default for new talks.</p>
 {#if personas().error}
   <p role="alert">{personas().error} <button type="button" class="button small" onclick={() => personas().load()}>Try again</button></p>
 {:else if personas().all?.length}
@@ -21,7 +21,7 @@
     {#each personas().all ?? [] as persona (persona.id)}
       <li>
         <PersonaFace {persona} size="3rem" />
-        <p class="name">{persona.name}</p>
+        <p class="name">{persona.name} {#if persona.is_default}<span class="soft">(default)</span>{/if}</p>
         <button type="button" class="button small" aria-label="Edit the persona {persona.name}" onclick={() => (opened = { what: 'write', persona })}>Edit</button>
         <button type="button" class="button small delete" aria-label="Delete the persona {persona.name}" onclick={() => (opened = { what: 'delete', persona })}>Delete</button>
       </li>

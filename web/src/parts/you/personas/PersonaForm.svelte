@@ -18,6 +18,7 @@
   let description = $state(before?.description ?? '');
   let picture = $state.raw<Blob | null>(null);
   let stored = $state(before?.picture ?? null);
+  let isDefault = $state(before?.is_default ?? false);
   let isBusy = $state(false);
   let failure = $state<string | null>(null);
 
@@ -27,7 +28,7 @@
     failure = null;
     let isSaved = false;
     try {
-      ({ id } = await personas().save(id, { name, description }));
+      ({ id } = await personas().save(id, { name, description, is_default: isDefault }));
       isSaved = true;
       if (picture !== null || (stored === null && before?.picture)) await personas().paint(id, picture);
       onsaved(id);
@@ -46,6 +47,7 @@
   </div>
   <TextField label="Who you are" about="A language model is told this in the talks where you choose this persona." rows={5} bind:value={description} />
   <PictureField label="A picture, which only you see" bind:picture bind:stored bind:isBusy />
+  <label><input type="checkbox" bind:checked={isDefault} /> Make it the default: my new talks begin with it</label>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <button type="submit" class="button primary" disabled={isBusy}>{isBusy ? 'One moment …' : before ? 'Save' : 'Create persona'}</button>
 </form>
