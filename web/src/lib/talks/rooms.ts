@@ -14,14 +14,14 @@ export type Likeness = { name: string; role: string; character?: string | null; 
 const inRoom = (id: string) => ({ params: { path: { id } } });
 const atSeat = (id: string, seat: number) => ({ params: { path: { id, seat } } });
 
-/** Links that were made on this page, by room: the server returns each only once. */
+/** The paths of the links that were made on this page, by room: the server returns each only once. */
 export const invitationLinks = new Map<string, string>();
 
 /** Ids of chats that became rooms on this page, until those are opened. */
 export const newRooms = new Set<string>();
 
 export function keepLink(room: Room): Room {
-  if (room.link) invitationLinks.set(room.id, location.origin + room.link);
+  if (room.link) invitationLinks.set(room.id, room.link);
   return room;
 }
 

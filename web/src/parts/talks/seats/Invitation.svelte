@@ -1,8 +1,9 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { describeError } from '../../../lib/api/plain';
-  import { isLocalLink } from '../../../lib/talks/local-link';
+  import { me } from '../../../lib/me.svelte';
   import { invitationLinks, rooms } from '../../../lib/talks/rooms';
+  import SharedLink from '../../SharedLink.svelte';
 
   interface Props {
     /** The room's id. */
@@ -14,7 +15,6 @@
   let { room, isOut, onchange }: Props = $props();
 
   let link = $state(untrack(() => (isOut ? invitationLinks.get(room) : undefined)));
-  let field: HTMLInputElement | undefined = $state();
   let renewer: HTMLElement | undefined = $state();
   let outcome = $state<string | null>(null);
   let failure = $state<string | null>(null);
@@ -43,29 +43,14 @@
       failure = describeError(error);
     }
   }
-
-  async function copy(): Promise<void> {
-    try {
-      await navigator.clipboard.writeText(link ?? '');
-      outcome = 'Copied. Whoever opens it and signs in has a seat.';
-    } catch {
-      // Only a page on localhost or over TLS may use the clipboard.
-      field?.select();
-      outcome = 'The link is selected: copy it from there.';
-    }
-  }
 </script>
 
 {#if link}
-  <div class="row">
-    <input class="field" readonly aria-label="Invitation link" value={link} bind:this={field} onfocus={() => field?.select()} />
-    <button type="button" class="button primary" onclick={copy}>Copy</button>
-  </div>
-  {#if isLocalLink(link)}
-    <p role="note">
-      <strong>This link works only on this computer.</strong> For others on a network that you trust, start Parlor with
-      <code>--listen 0.0.0.0:8000</code>, and replace <code>{new URL(link).hostname}</code> in the link with this computer’s network address.
-    </p>
+  <SharedLink path={link} label="Invitation link" />
+  {#if me.signUp === 'invitation'}
+    <p>Somebody without an account also needs a code to sign up. Whoever runs the server gets one with <code>parlor account invite</code>.</p>
+  {:else if me.signUp === 'closed'}
+    <p>Nobody can sign up here. Whoever runs the server makes an account with <code>parlor account create NAME</code>.</p>
   {/if}
 {/if}
 <p class="soft" role="status">{outcome ?? standing}</p>
@@ -83,9 +68,6 @@
   .row {
     display: flex;
     gap: var(--s2);
-  }
-  .field {
-    min-width: 0;
   }
   p {
     font-size: var(--text-s);
