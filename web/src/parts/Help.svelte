@@ -9,8 +9,7 @@
     <summary>Why do the answers sound canned?</summary>
     <p>
       Without a language model, characters speak from a script. Whoever runs the server can open this page on the server’s own machine and
-      connect one in a world’s About tab: Ollama, LM Studio, llama.cpp, OpenAI, Anthropic or Gemini. For OpenRouter, choose the other server
-      with OpenAI’s API, and enter <code>https://openrouter.ai/api/v1</code>.
+      connect one in a world’s About tab: Ollama, LM Studio, llama.cpp, KoboldCpp, OpenRouter, OpenAI, Anthropic or Gemini.
     </p>
   </details>
   <details>

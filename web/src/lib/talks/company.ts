@@ -42,6 +42,12 @@ export function charactersOf(talk: AnyTalk, company: Company): { name: string; c
   return talk.members.flatMap(({ name, character_id, companion }) => (character_id ? { name, character: (!companion && gallery().find(character_id)) || null } : []));
 }
 
+/** The names of the characters whose cards were written for a language model, while none is connected. */
+export function withoutModel(talk: AnyTalk, company: Company): string[] {
+  if (company.world?.model !== null || !company.world.takesModel || company.world.mystery) return [];
+  return charactersOf(talk, company).flatMap(({ name, character }) => (character?.own || (character?.story && character.style === 'roleplay') ? name : []));
+}
+
 /** Null for a chat that has not begun. */
 export const idOf = (talk: AnyTalk): string | null => (talk instanceof ChatTalk ? talk.session : talk.id);
 

@@ -6,11 +6,13 @@
 
   let { status, connect, limitChanges }: { status: ModelState; connect: (request: ConnectRequest) => Promise<void>; limitChanges: number } = $props();
 
-  /** `example` is a sample address, for self-hosted providers that need no key. */
+  /** `example` is a sample address, for self-hosted providers that need no key. The `usual` address is filled in. */
   const PROVIDERS = [
     { title: 'Google Gemini', api: 'gemini', example: null, needsAddress: false },
     { title: 'OpenAI', api: 'openai', example: null, needsAddress: false },
     { title: 'Anthropic', api: 'anthropic', example: null, needsAddress: false },
+    { title: 'OpenRouter', api: 'openai', example: null, needsAddress: true, usual: 'https://openrouter.ai/api/v1' },
+    { title: 'KoboldCpp', api: 'openai', example: 'http://gpu:5001/v1', needsAddress: true, usual: 'http://127.0.0.1:5001/v1' },
     { title: 'Ollama', api: 'ollama', example: 'http://gpu:11434', needsAddress: true },
     { title: 'Another server with OpenAI’s API', api: 'openai', example: 'http://gpu:8000/v1', needsAddress: true },
   ] as const;
@@ -47,7 +49,8 @@
 
   /** Clears the form, so that a key typed for one provider is never sent to another. */
   function startOver(): void {
-    address = key = model = '';
+    key = model = '';
+    address = 'usual' in provider ? provider.usual : '';
     workspace = provider.api === 'anthropic' ? (status.workspace ?? '') : '';
     forgetAnswers();
   }
@@ -111,6 +114,7 @@
 
 <form aria-labelledby="model-elsewhere" onsubmit={submit} bind:this={form}>
   <h3 id="model-elsewhere">From a provider, or another machine</h3>
+  <p class="soft hint">Such as OpenRouter, OpenAI, Anthropic or Gemini. KoboldCpp is in this list too, wherever it runs.</p>
   <div>
     <label class="label" for="model-provider">Provider</label>
     <select id="model-provider" class="field" bind:value={provider} onchange={startOver}>
@@ -126,7 +130,7 @@
   {:else}
     <div>
       <label class="label" for="model-key">API key</label>
-      <input id="model-key" class="field" type="password" autocomplete="off" aria-describedby="model-key-hint" placeholder={isKeyKept ? 'The one you gave before' : usesDefaultAddress ? '' : 'Only if it asks for one'} bind:value={key} />
+      <input id="model-key" class="field" type="password" autocomplete="off" aria-describedby="model-key-hint" placeholder={isKeyKept ? 'The one you gave before' : usesDefaultAddress || provider.title === 'OpenRouter' ? '' : 'Only if it asks for one'} bind:value={key} />
       <p id="model-key-hint" class="soft hint">Kept on the server in a private file, and never shown again.</p>
     </div>
   {/if}

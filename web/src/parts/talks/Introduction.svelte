@@ -3,6 +3,7 @@
   import { casts } from '../../lib/casts.svelte';
   import { plainOf } from '../../lib/markdown/plain';
   import type { AnyTalk, Company } from '../../lib/talks/company';
+  import { withoutModel } from '../../lib/talks/company';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import ConnectButton from '../model/ConnectButton.svelte';
   import Greeting from './Greeting.svelte';
@@ -17,6 +18,8 @@
   const slugs = $derived('others' in faces ? faces.others.map((member) => member.character) : [character?.slug]);
   const cast = $derived(world ? (casts.of(world.name) ?? []).filter(({ slug }) => slugs.includes(slug)) : []);
   const isForTwo = $derived(slugs.length === 1);
+  /** For a card, a note above the text box says so instead. */
+  const isScripted = $derived(world?.model === null && withoutModel(talk, company).length === 0);
   const about = $derived((character ?? cast[0])?.about);
   const likes = $derived([...new Set(character?.likes ?? cast.flatMap((one) => (isForTwo ? one.likes : one.likes.slice(0, 1))))]);
   const openers = $derived([isForTwo ? 'Hello! How was your day?' : 'Hello, everybody!', ...likes.slice(0, OPENERS_MAX).map((like) => `Tell me about ${like}.`)]);
@@ -36,13 +39,13 @@
   {#if isForTwo && about}<p class="speech about">{plainOf(about)}</p>{/if}
   <p class="soft note">
     {isForTwo && (character || slugs[0]) ? `${company.name} is an AI character: no person writes their lines.` : 'No person writes the lines of those marked AI.'}
-    {#if world?.model === null && !world.mystery}Here they are scripted, without a language model: expect good manners, not real answers.{/if}
+    {#if isScripted && !world?.mystery}Here they are scripted, without a language model: expect good manners, not real answers.{/if}
     {#if world && !world.takesModel}This world is always scripted, even if a model is connected.{/if}
     {advice}
     {#if talk.details?.blank}This talk began blank: nothing from other talks is recalled in it.{/if}
   </p>
   <p class="soft note"><span class="buoy"><LifeBuoy size={15} aria-hidden="true" /></span> <i>Get help</i> lists helplines, for real emergencies and hard times.</p>
-  {#if world?.model === null && world.takesModel}<ConnectButton />{/if}
+  {#if isScripted && world?.takesModel}<ConnectButton />{/if}
 </li>
 <Greeting {talk} {company} />
 {#if talk.isFresh && talk.state !== 'ended' && !world?.mystery}

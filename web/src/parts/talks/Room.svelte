@@ -26,6 +26,7 @@
   import GuestName from './GuestName.svelte';
   import GuestNote from './GuestNote.svelte';
   import Lines from './Lines.svelte';
+  import NoModelNote from './NoModelNote.svelte';
   import RoomHead from './RoomHead.svelte';
   import SeatsPanel from './seats/SeatsPanel.svelte';
   import TableTools from './seats/TableTools.svelte';
@@ -128,6 +129,7 @@
       <Composer {talk} {label} {isHeld} onsay={sayTyped}>
         {#if caseWorld}<TypedAccusation world={caseWorld} {talk} found={found.value} />{/if}
         {#if caseWorld && !isHeld}<Questions world={caseWorld} found={found.value} {suspects} bind:addressee onask={put} />{/if}
+        <NoModelNote {talk} {company} />
         {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}
         {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
         {#if table?.wasChat}<p class="soft widened" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the story.</p>{/if}
