@@ -107,8 +107,8 @@
   .ai .words {
     border: 0;
     border-left: 4px solid #b98524;
-    background: var(--paper);
-    color: var(--paper-ink);
+    background: light-dark(var(--paper), var(--wall-high));
+    color: var(--ink);
     box-shadow: 0 1px 2px var(--shade);
     font-size: 1.125rem;
   }

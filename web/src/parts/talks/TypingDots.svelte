@@ -11,14 +11,14 @@
     gap: 0.375rem;
     padding: var(--s3) var(--s4);
     border-radius: var(--round-m);
-    background: var(--paper);
+    background: light-dark(var(--paper), var(--wall-high));
     box-shadow: 0 1px 2px var(--shade);
   }
   .dots span {
     width: 0.5rem;
     height: 0.5rem;
     border-radius: 50%;
-    background: #6d6552;
+    background: var(--ink-soft);
     animation: nod 1.1s var(--ease) infinite alternate;
   }
   .dots span:nth-child(2) {
