@@ -170,7 +170,7 @@ test('the forms write a cast, bonds, places, facts and actions that can be saved
   await unfold(page, 'Likes and traits');
   await field(page, 'Likes').pressSequentially('old maps\nrain');
   await field(page, 'Openness').fill('0.9');
-  await unfold(page, 'Voice, home and groups');
+  await unfold(page, 'Way of speaking, home and groups');
   await field(page, 'Home').selectOption('Cellar');
   await unfold(page, 'Card and lorebooks');
   const lorebook = JSON.stringify({ entries: [{ keys: ['cellar'], content: 'The cellar floods.' }] });
@@ -182,7 +182,7 @@ test('the forms write a cast, bonds, places, facts and actions that can be saved
   await field(page, 'work').fill('I draw maps.');
   await check(page, 'character');
 
-  await tab(page, 'Bonds').click();
+  await tab(page, 'Relationships').click();
   await checked(page);
   await add(page, 'Friends', 'Ada');
   await add(page, 'What they say of another', 'About Bo');
@@ -312,7 +312,7 @@ test('a trial plays the unsaved text, and leaves the running world alone', async
   await check(page, 'trial');
 
   const first = await log.innerText();
-  await press(page, 'Throw the dice again');
+  await press(page, 'Try another version');
   await until('other lines', async () => ![first, ''].includes(await log.innerText()));
   await field(page, 'What to try').selectOption('Boris');
   await field(page, 'Say something to Boris').fill('Who are you?');
@@ -320,7 +320,7 @@ test('a trial plays the unsaved text, and leaves the running world alone', async
   await log.getByText("I'm Boris. I was here first.").waitFor();
 
   await field(page, 'Use the language model').check();
-  await press(page, 'Throw the dice again');
+  await press(page, 'Try another version');
   await page.getByRole('alert').getByText(/No language model speaks/).waitFor();
   assert.deepEqual((await server.get('/api/worlds/trial/characters')).items.map(({ name }) => name), ['Ada', 'Bo']);
   assert.deepEqual((await server.get('/api/worlds/trial/conversations')).items, []);
@@ -459,7 +459,7 @@ test('a cast of a hundred has one form at a time, and can be searched', async (t
   await entry(page, 'Ada').click();
   await field(page, 'Find among 100 characters').fill('extra 97');
   await entry(page, 'Extra 97').click();
-  await field(page, 'Persona').pressSequentially('The last one in.');
+  await field(page, 'Description').pressSequentially('The last one in.');
   assert.match(await textOf(page), /name = "Extra 97"\ndialect = "voice"\npersona = "The last one in."/);
 });
 

@@ -52,7 +52,7 @@ test('a visitor sees the cast, starts a conversation and reads it in one place, 
   await page.locator('.passage', { hasText: 'the last blueberry muffin' }).locator('.line').first().waitFor();
   assert.equal(await page.locator('.stage .bubble').evaluate((bubble) => bubble.textContent.trim()), '');
   await until('a note on its way', () => page.evaluate(() => window.noteSeen));
-  await page.getByRole('button', { name: 'Catch up' }).waitFor();
+  await page.getByRole('button', { name: 'Skip ahead' }).waitFor();
   await skipping(page, 'ten lines', async () => (await lines(page).count()) >= 10);
   const ids = await lineIds(page);
   assert.equal(new Set(ids).size, ids.length);

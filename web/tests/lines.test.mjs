@@ -104,7 +104,7 @@ const SAME_BREATH_MS = 1100;
 test('help is available on request, and an alarm can be dismissed', async () => {
   const page = await newcomer(browser, server);
   await sitDown(page);
-  await page.getByRole('button', { name: 'Get help' }).click();
+  await page.getByRole('button', { name: 'Crisis help' }).click();
   await page.getByRole('dialog').getByRole('link', { name: '988' }).waitFor();
   assert.deepEqual(await faultsOf(page, 'help-on-request'), []);
   await page.keyboard.press('Escape');

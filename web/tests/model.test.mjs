@@ -144,7 +144,7 @@ test('a wrong key is explained, and the right key lists, tests and connects a mo
   await press(page, 'Change the model');
   await page.getByRole('heading', { name: 'heron is connected' }).waitFor();
   await press(page, 'Disconnect');
-  await page.getByRole('heading', { name: 'The voices are scripted' }).waitFor();
+  await page.getByRole('heading', { name: 'The lines are scripted' }).waitFor();
   assert.equal((await server.get('/api/worlds/friends')).model, null);
   assert.deepEqual(page.faults, []);
 });
@@ -195,14 +195,14 @@ test('a long chat is imported only after its summaries are priced, and can do wi
   const question = page.getByRole('group', { name: 'Should the model summarise barn.jsonl?' });
 
   await press(page, 'This talk: title, note and more');
-  await page.getByLabel('Import a chat').setInputFiles(file);
+  await page.getByLabel('Import a talk').setInputFiles(file);
   await question.getByText(/about \d+ calls and [\d,]+ tokens, and costs about \$0\.0/).waitFor();
   await checkSizes(page, 'import-question');
   await question.getByRole('button', { name: 'Cancel' }).click();
   await question.waitFor({ state: 'detached' });
   assert.equal(await page.getByText('Imported 400 lines').count(), 0);
 
-  await page.getByLabel('Import a chat').setInputFiles(file);
+  await page.getByLabel('Import a talk').setInputFiles(file);
   const importing = page.waitForRequest(/sessions\/import\?/);
   await press(page, 'Import without summaries');
   assert.match((await importing).url(), /summaries=false/);
@@ -222,7 +222,7 @@ test('the operator is told that a flag takes precedence, and a visitor is offere
   assert.equal(await page.getByLabel('API key').count(), 0);
 
   const visitor = await visit(browser, server.url, { extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.9' } });
-  await visitor.getByText('Scripted voices').waitFor();
+  await visitor.getByText('Scripted lines').waitFor();
   assert.equal(await offer(visitor).count(), 0);
 });
 
@@ -236,7 +236,7 @@ test('watched conversations stay scripted, and are labelled so, until the operat
   await page.getByRole('dialog').getByText(/calls an hour/).waitFor();
   await checkSizes(page, 'model-own-life-sheet');
   await press(page, 'Done');
-  await page.getByText('Scripted voices').waitFor();
+  await page.getByText('Scripted lines').waitFor();
 
   await page.getByRole('switch', { name: 'Use the model between characters' }).check();
 

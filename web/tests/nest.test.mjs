@@ -123,7 +123,7 @@ test('the latest conversation is typed and said line by line, skipped and replay
 
 test('the nest notices a sign-out without a socket, and other pages still open theirs', async () => {
   const page = await nester({ companions: 3, clock: true });
-  for (const name of ['Moods', 'Earlier talks', 'Listen']) await part(page, name);
+  for (const name of ['Moods', 'Earlier conversations', 'Listen']) await part(page, name);
   assert.equal(page.sockets, 0);
 
   const opened = page.waitForEvent('websocket');
@@ -185,7 +185,7 @@ test('who comes back to the nest has it at once, and no connection (CL-66, CL-67
 
 test('ten conversations of before are there, collapsed, and are read when they are opened (CL-41, CL-42, CL-46)', async () => {
   const page = await nester({ companions: 40, runs: 12, reducedMotion: 'reduce' });
-  await part(page, 'Earlier talks');
+  await part(page, 'Earlier conversations');
   const past = page.getByRole('region', { name: 'What they said before' });
   assert.equal(await past.locator('details').count(), 10);
   assert.equal(await past.locator('details[open]').count(), 0);
@@ -201,7 +201,7 @@ test('ten conversations of before are there, collapsed, and are read when they a
   assert.equal(await page.evaluate(() => document.activeElement?.id), 'stage-title');
   await page.getByRole('button', { name: 'To the latest' }).click();
   await page.getByRole('button', { name: 'Skip' }).click();
-  await part(page, 'Earlier talks');
+  await part(page, 'Earlier conversations');
   await press(page, 'Mark all as heard');
   await until('the badge to go', async () => !/not heard/.test(await badge(page).textContent()));
   assert.deepEqual(page.faults, []);
@@ -306,7 +306,7 @@ for (const scheme of SCHEMES) {
     await page.locator('.script .typing').waitFor();
     await page.getByRole('button', { name: 'Pause' }).click();
     await look(page, 'playing');
-    await part(page, 'Earlier talks');
+    await part(page, 'Earlier conversations');
     await page.locator('.past summary').first().click();
     await page.locator('.past summary').first().scrollIntoViewIfNeeded();
     await look(page, 'past');

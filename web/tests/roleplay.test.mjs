@@ -220,9 +220,9 @@ test('a chat is imported, continued and downloaded again', async () => {
   const sheet = page.getByRole('dialog');
   await sitDown(page);
   await press(page, 'This talk: title, note and more');
-  await sheet.getByLabel('Import a chat').setInputFiles(ORLA);
+  await sheet.getByLabel('Import a talk').setInputFiles(ORLA);
   await sheet.getByText('this is a character card, not a chat').waitFor();
-  await sheet.getByLabel('Import a chat').setInputFiles(CHAT);
+  await sheet.getByLabel('Import a talk').setInputFiles(CHAT);
   await sheet.getByText('taken as UTC').waitFor();
   await checkAtAllSizes(page, 'chat-import');
   await sheet.getByRole('link', { name: 'Open the imported talk' }).click();
@@ -241,11 +241,11 @@ test('a group chat opens as a room, where its hidden line can be restored', asyn
   const page = await newcomer(browser, server);
   await sitDown(page);
   await press(page, 'This talk: title, note and more');
-  await page.getByLabel('Import a chat').setInputFiles(GROUP);
+  await page.getByLabel('Import a talk').setInputFiles(GROUP);
   await page.getByRole('link', { name: 'Open the imported talk' }).click();
   await page.waitForURL(/\/rooms\//);
 
-  const mark = page.getByText('it was hidden in the imported chat');
+  const mark = page.getByText('it was hidden in the imported file');
   await mark.waitFor();
   await press(page, 'Restore');
   await mark.waitFor({ state: 'detached' });

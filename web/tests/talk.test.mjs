@@ -53,12 +53,12 @@ const BLANK_TALKS = {
   async chat(page) {
     await sitDown(page, 'Orla');
     await openSheet(page);
-    await press(page, 'Begin a blank talk');
+    await press(page, 'Begin without memories');
   },
   async room(page) {
     await press(page, 'A table for several');
     await page.getByRole('checkbox', { name: /Orla/ }).check();
-    await page.getByRole('checkbox', { name: /^Begin blank/ }).check();
+    await page.getByRole('checkbox', { name: /^Begin without memories/ }).check();
     assert.deepEqual(await faultsOf(page, 'talk-new-table'), []);
     await press(page, 'Sit down together');
   },

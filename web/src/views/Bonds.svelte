@@ -26,7 +26,7 @@
 </script>
 
 <div class="page">
-  <TabHead {world} section="Bonds" about="Who speaks to whom, how often and how warmly." />
+  <TabHead {world} section="Relationships" about="Who speaks to whom, how often and how warmly." />
   <div class="controls">
     <div>
       <label class="label" for="every">Time</label>
@@ -45,11 +45,11 @@
     <a class="button" href={graphMlPath(at, every)} download="{at}.graphml" title="For Gephi or networkx"><Download size={16} aria-hidden="true" /> GraphML</a>
   </div>
   {#if answer.failure}
-    <Notice urgent title="The bonds can’t be shown" text={answer.failure} action="Try again" onaction={answer.again} />
+    <Notice urgent title="The relationships can’t be shown" text={answer.failure} action="Try again" onaction={answer.again} />
   {:else if graph === null}
     <p class="soft" role="status">Counting lines …</p>
   {:else if graph.bonds.length === 0}
-    <Notice title="No bonds yet" text="They grow as the characters talk with each other." action="Look in on them" onaction={() => router.go(to.world(at))} />
+    <Notice title="No relationships yet" text="They grow as the characters talk with each other." action="Look in on them" onaction={() => router.go(to.world(at))} />
   {:else}
     {#if !graph.complete}<p class="soft">Much was said here: only the latest lines are counted.</p>{/if}
     <BondsOverTime {graph} {chosen} onchoose={(name) => change('of', name ?? '')} />

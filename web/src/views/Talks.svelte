@@ -59,7 +59,7 @@
 
 <WhoIsHere>
   {#if worlds.all?.every(({ talk, rooms }) => talk === null && !rooms) && (me.account === null || closedWorlds().all?.length === 0)}
-    <Notice level={1} title="You can only listen here" text="The characters of this house talk among themselves." action="Listen to them" onaction={() => router.go(to.home())} />
+    <Notice level={1} title="You can only listen here" text="The characters here talk among themselves." action="Listen to them" onaction={() => router.go(to.home())} />
   {:else if target}
     {#key router.query.toString()}<Joining {target} world={worlds.all?.find(({ name }) => name === router.query.get('world')) ?? null} />{/key}
   {:else if me.account === null}

@@ -21,7 +21,7 @@ it('does not offer a value that its field would damage', () => {
 
 it('shows problems with friends and opinions under Bonds', () => {
   const pointers = ['/characters/0/friends/1', '/characters/0/answers/about-bo', '/characters/0/answers/about-me', '/dialects/x', ''];
-  expect(pointers.map(sectionOf)).toEqual(['Bonds', 'Bonds', 'Cast', null, null]);
+  expect(pointers.map(sectionOf)).toEqual(['Relationships', 'Relationships', 'Cast', null, null]);
 });
 
 it('finds places in a text by characters, and replaces only what differs', () => {

@@ -68,7 +68,10 @@ export class Forms {
   }
 
   get dialects(): Option[] {
-    return Object.keys(asTable(this.value('/dialects'))).map((name) => ({ value: name, label: name }));
+    return Object.entries(asTable(this.value('/dialects'))).map(([name, dialect]) => ({
+      value: name,
+      label: `${asTable(dialect).kind === 'llm' ? 'A language model' : 'A script'} (${name})`,
+    }));
   }
 
   get places(): Option[] {

@@ -2,7 +2,7 @@
 
 import { keysOf } from './document';
 
-export const SECTIONS = ['World', 'Cast', 'Bonds', 'Places', 'Facts', 'Actions'] as const;
+export const SECTIONS = ['World', 'Cast', 'Relationships', 'Places', 'Facts', 'Actions'] as const;
 export type Section = (typeof SECTIONS)[number];
 
 const BY_TABLE = new Map<string | undefined, Section>([
@@ -26,5 +26,5 @@ export const isAboutOther = (question: string): boolean => question.startsWith(A
 export function sectionOf(pointer: string): Section | null {
   const [table, , key, question = ''] = keysOf(pointer);
   const isBond = table === 'characters' && (key === 'friends' || (key === 'answers' && isAboutOther(question)));
-  return isBond ? 'Bonds' : (BY_TABLE.get(table) ?? null);
+  return isBond ? 'Relationships' : (BY_TABLE.get(table) ?? null);
 }

@@ -10,7 +10,7 @@ export const isScripted = (conversation: string): boolean => conversation.starts
 
 /** Describes who writes new lines. Earlier lines may date from before the model was connected. */
 export function whoSpeaks({ ownLife }: Pick<World, 'ownLife'>): string {
-  if (!ownLife?.usesModel) return 'Scripted voices';
+  if (!ownLife?.usesModel) return 'Scripted lines';
   const name = ownLife.model ?? 'a model';
   if (ownLife.scriptedWhenWatched) return `Scripted; on request ${name}`;
   return ownLife.partlyScripted ? `Scripts and ${name}` : `From now on: ${name}`;

@@ -28,7 +28,7 @@
   const FRESH_MS = 60_000;
   /** How many stand in the room while nobody is talking. */
   const AT_HOME_MAX = 5;
-  const PARTS = { latest: 'Listen', before: 'Earlier talks', companions: 'Moods' };
+  const PARTS = { latest: 'Listen', before: 'Earlier conversations', companions: 'Moods' };
   const OPENINGS: Record<string, string> = { absence: 'They missed you,', rare_event: 'Something rare happened' };
   type Part = keyof typeof PARTS;
 

@@ -29,8 +29,8 @@
       <button
         type="button"
         class="when soft figure"
-        title="{fullTime(message.createdAt)}. Look at its envelope"
-        aria-label="{timeOfDay(message.createdAt)}, look at the envelope of what {message.from} said"
+        title="{fullTime(message.createdAt)}. See how it was delivered"
+        aria-label="{timeOfDay(message.createdAt)}, see the delivery of what {message.from} said"
         onclick={() => onmessage?.(message)}
       >
         {timeOfDay(message.createdAt)}

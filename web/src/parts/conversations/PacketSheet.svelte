@@ -67,9 +67,9 @@
       {/each}
     </dl>
     {#if failure}
-      <p class="soft">Its envelope can’t be loaded: {failure}</p>
+      <p class="soft">Its details can’t be loaded: {failure}</p>
     {:else if !inspected}
-      <p class="soft">Opening the envelope …</p>
+      <p class="soft">One moment …</p>
     {:else}
       {#if inspected.deliveries.length > 0}
         <section aria-labelledby="sent">
@@ -85,7 +85,7 @@
         <section aria-labelledby="hop"><h3 id="hop">The hop</h3><Legs {hop} /></section>
       {/if}
       <section aria-labelledby="envelope">
-        <h3 id="envelope">Envelope</h3>
+        <h3 id="envelope">The message as it was sent</h3>
         {#if inspected.envelope}
           <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
           <pre class="code" tabindex="0">{JSON.stringify(inspected.envelope, null, 2)}</pre>

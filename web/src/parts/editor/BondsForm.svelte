@@ -31,7 +31,7 @@
     <Names pointer="{at}/friends" label="Friends" options={forms.characters.toSpliced(index, 1)} hint={FRIENDS} />
     <div>
       <Answers pointer="{at}/answers" questions={opinionsOf(index)} shows={isAboutOther} adding="What they say of another" hasHints={false} />
-      <p class="editor-hint">It is their scripted answer when a person asks about the other. For a language model, write it into the persona.</p>
+      <p class="editor-hint">It is their scripted answer when a person asks about the other. For a language model, add it to their description, or to their card if they have one.</p>
     </div>
   {/snippet}
 </Entries>

@@ -39,7 +39,7 @@
   {#snippet form(at, index)}
     <Field pointer="{at}/name" label="Name" hint="" isRequired />
     <CardTexts {at} />
-    <Field pointer="{at}/about" label="About" kind="text" hint="Who they are, for visitors. Without it, a world that anybody may enter shows the persona." />
+    <Field pointer="{at}/about" label="About" kind="text" hint="Who they are, for visitors. Without it, a world that anybody may enter shows the description, or a card’s notes." />
     <Field pointer="{at}/wants" label="Wants" />
     <Picture {index} />
 
@@ -53,13 +53,13 @@
         {#each TRAITS as trait (trait)}<Field pointer="{at}/traits/{trait.toLowerCase()}" label={trait} kind="number" />{/each}
       </div>
     </Fold>
-    <Fold title="Voice, home and groups" pointers={['dialect', 'style', 'place', 'haunts', 'groups'].map((key) => `${at}/${key}`)}>
+    <Fold title="Way of speaking, home and groups" pointers={['dialect', 'style', 'place', 'haunts', 'groups'].map((key) => `${at}/${key}`)}>
       <div class="editor-pair">
-        <Choice pointer="{at}/dialect" label="Dialect" options={forms.dialects} none="The world’s only one" hint="How they find their words." />
+        <Choice pointer="{at}/dialect" label="Who writes their lines" options={forms.dialects} none="The world’s only one" hint="One of the scripts or language models that the world’s text sets up." />
         <Choice pointer="{at}/style" label="Style" options={STYLES} none="Whichever suits them" hint="How a language model writes their lines to people." />
       </div>
       <Choice pointer="{at}/place" label="Home" options={forms.places} none="None" hint="Where they live and start. Add places under Places." />
-      {#if forms.places.length > 0}<Names pointer="{at}/haunts" label="Haunts" options={forms.places} hint="Places that they like to go to." />{/if}
+      {#if forms.places.length > 0}<Names pointer="{at}/haunts" label="Favourite places" options={forms.places} hint="Places that they like to go to." />{/if}
       <Field pointer="{at}/groups" label="Groups" kind="lines" />
     </Fold>
     <Fold title="Card and lorebooks" pointers={[`${at}/card`, `${at}/lorebooks`]}><CardFiles {at} /></Fold>

@@ -13,7 +13,7 @@
 
 <Fold {title} pointers={[pointer]}>
   <Group {pointer}>
-    <Field pointer="{pointer}/trust" label="Trust" kind="number" />
+    <Field pointer="{pointer}/trust" label="Trust" kind="number" hint="How much the character must like the person in this talk. One kind line makes it 0.3, and two make it 0.5." />
     <Names pointer="{pointer}/knows" label="Facts that the person knows" options={forms.facts} hint="Only facts with an id can be chosen." />
   </Group>
 </Fold>

@@ -23,7 +23,7 @@
   // The forms beside the file's text. In a narrow window the text is one more tab.
   let { file, schema }: { file: SavedFile; schema: Table } = $props();
 
-  const FORMS = { World: WorldForm, Cast: CastForm, Bonds: BondsForm, Places: PlacesForm, Facts: FactsForm, Actions: ActionsForm };
+  const FORMS = { World: WorldForm, Cast: CastForm, Relationships: BondsForm, Places: PlacesForm, Facts: FactsForm, Actions: ActionsForm };
 
   const draft = untrack(() => new Draft(worldFiles, file, unsavedOf(file.world.name)));
   const forms = setForms(untrack(() => new Forms(draft, schema)));

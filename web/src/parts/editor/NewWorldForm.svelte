@@ -27,8 +27,8 @@
   const STARTS = [
     { value: 'cards', label: 'Character cards', about: 'The world gets its own copy of each card. They make small talk even without a language model.' },
     { value: 'draft', label: 'A sentence or a story', about: 'A language model drafts the cast, or a whole mystery.' },
-    { value: 'template', label: 'The template', about: 'Two characters who talk to each other, and with you.' },
-    { value: 'chat', label: 'The chat template', about: 'One character whom people talk with.' },
+    { value: 'template', label: 'An example with two characters', about: 'Two characters who talk to each other, and with you.' },
+    { value: 'chat', label: 'An example with one character', about: 'One character whom people talk with.' },
     { value: 'copy', label: 'A copy of a world', about: 'Its cast, places and rules, without what was said there.' },
     { value: 'upload', label: 'A world’s file', about: 'One that was downloaded from a Parlor server. It can replace the world of its name, or be added beside it.' },
   ] as const;

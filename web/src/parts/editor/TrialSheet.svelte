@@ -37,7 +37,7 @@
     <div class="editor-row tools">
       <label class="editor-switch"><input type="checkbox" role="switch" bind:checked={trial.usesModel} />Use the language model</label>
       <button type="button" class="button small" disabled={trial.partner !== '' && trial.lines.length === 0} onclick={() => trial.again()}>
-        <Dices size={16} aria-hidden="true" />Throw the dice again
+        <Dices size={16} aria-hidden="true" />Try another version
       </button>
     </div>
     {#if trial.usesModel}<p class="editor-lead">The model writes the next lines. They count towards its daily limits.</p>{/if}

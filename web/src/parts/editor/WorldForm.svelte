@@ -22,7 +22,7 @@
   <Field pointer="/world/title" label="Title" hint="" />
   <Field pointer="/world/about" label="About" kind="text" />
   <div class="editor-pair">
-    <Field pointer="/world/pace" label="Pace" />
+    <Field pointer="/world/pace" label="Pause between lines" hint="Such as 0, 30ms, 2.5s or 1m. Without one, the server’s setting applies." />
     <Choice pointer="/world/access" label="Who may enter" options={ACCESS} hint="" />
   </div>
   <Switch pointer="/world/guests" label="Guests may talk" />
@@ -30,8 +30,8 @@
 
 <h2>What goes on</h2>
 <Group pointer="/mechanics">
-  <Mechanic name="rooms" label="Rooms" hint="People may sit down with the characters. A world that is made for chat has rooms without this.">
-    {#if forms.value('/mechanics/rooms/allowed') !== undefined}<Switch pointer="/mechanics/rooms/allowed" label="Rooms are allowed" hint="" />{/if}
+  <Mechanic name="rooms" label="Talks with people" hint="People may sit down with the characters. A world that is made only for that doesn’t need this switch.">
+    {#if forms.value('/mechanics/rooms/allowed') !== undefined}<Switch pointer="/mechanics/rooms/allowed" label="Tables for several are allowed" hint="" />{/if}
     <Field pointer="/mechanics/rooms/lines_max" label="Lines that answer a person, at most" kind="number" hint="" />
   </Mechanic>
   <Mechanic name="exchange_limit" label="Conversations end" hint="A conversation among characters stops after a number of lines.">
@@ -57,7 +57,7 @@
   </Entries>
 </Fold>
 <ScriptedAnswers pointer="/answers" title="Scripted answers of everybody" />
-<p class="editor-lead">Dialects, the other mechanics and everything else are edited in the text.</p>
+<p class="editor-lead">Scripts, further rules and everything else are edited in the text.</p>
 
 <style>
   h2 {

@@ -64,7 +64,7 @@
     {#if status}
       <div class="now" class:speaks={status.current}>
         <h3 tabindex="-1" bind:this={summary}>
-          {status.current ? `${status.current.model} is connected` : 'The voices are scripted'}
+          {status.current ? `${status.current.model} is connected` : 'The lines are scripted'}
         </h3>
         {#if status.connected}
           <p>Characters use it to answer you from now on, even after a restart.</p>
@@ -77,8 +77,8 @@
         {/if}
         {#if scripted.length > 0}
           <p class="soft">
-            Characters in {names(scripted)} stay scripted. To make them use the model, give them a dialect of
-            kind <code>llm</code> in the world file.
+            Characters in {names(scripted)} stay scripted. To change that, edit the world or a copy of it: its text needs a section
+            under <code>[dialects]</code> with <code>kind = "llm"</code>.
           </p>
         {/if}
       </div>

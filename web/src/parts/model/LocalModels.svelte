@@ -52,7 +52,7 @@
   {#each offers ?? [] as offer (offer)}
     {@const title = titleOf(offer)}
     {#if offer.models.length === 0}
-      <p class="soft">{title} is running, but has no model for chat yet: download one there. <button type="button" class="again" onclick={look}>Look again</button></p>
+      <p class="soft">{title} is running, but has no model that can talk yet: download one there. <button type="button" class="again" onclick={look}>Look again</button></p>
     {:else}
       <div class="offer">
         <select class="field" aria-label="Models of {title}" bind:value={offer.chosen}>

@@ -77,7 +77,7 @@
       {#if !world.model && world.takesModel}<ConnectButton inline />{/if}
     </div>
     {@render head?.()}
-    <button type="button" class="skip" class:idle={reader.waiting < 2} onclick={() => { reader.catchUp(); follow(); }}>Catch up</button>
+    <button type="button" class="skip" class:idle={reader.waiting < 2} onclick={() => { reader.catchUp(); follow(); }}>Skip ahead</button>
   </div>
   {#if world.mayOperate && world.ownLife?.canSwitch}
     <div class="own-life"><Later load={ownLifeSwitch} props={{ world: world.name, life: world.ownLife, label: 'Use the model between characters' }} as="sheet" /></div>

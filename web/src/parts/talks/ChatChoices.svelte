@@ -66,9 +66,9 @@
   {#if character}
     <div class="row">
       {#if talk.session !== null}<a class="button" href={to.chatWith(character.id)}>Begin a new talk</a>{/if}
-      <button type="button" class="button" disabled={isBusy} onclick={() => attempt(beginBlank)}>Begin a blank talk</button>
+      <button type="button" class="button" disabled={isBusy} onclick={() => attempt(beginBlank)}>Begin without memories</button>
     </div>
-    <p class="soft">In a blank talk, {name} recalls nothing from your other talks. Nothing is erased.</p>
+    <p class="soft">In a talk without memories, {name} recalls nothing from your other talks. Nothing is erased.</p>
   {/if}
   {#if talk.session !== null}<button type="button" class="button danger" onclick={() => (isConfirmingDelete = true)}>Delete this talk</button>{/if}
 </section>

@@ -62,17 +62,17 @@
 
 {#if talk.session !== null}
   <div class="row">
-    <a class="button small" href="/me/sessions/{talk.session}/export" download>Download this chat</a>
+    <a class="button small" href="/me/sessions/{talk.session}/export" download>Download this talk</a>
     <a class="button small" href="/me/sessions/{talk.session}/export?format=sillytavern" download>Download for SillyTavern</a>
   </div>
 {/if}
 {#if me.isGuest}
-  <p class="soft">To import a chat, you need an account.</p>
+  <p class="soft">To import a talk, you need an account.</p>
 {:else if talk.state !== 'ended'}
   <div>
-    <label class="label" for="chat-file">Import a chat from Parlor or SillyTavern</label>
+    <label class="label" for="chat-file">Import a talk from Parlor or SillyTavern</label>
     <FileField id="chat-file" aria-describedby="chat-file-about" onfiles={bring} />
-    <p id="chat-file-about" class="soft">It becomes a new talk, and {name} remembers what was said in it. For a group chat, import the cards of all its characters first.</p>
+    <p id="chat-file-about" class="soft">It becomes a new talk, and {name} remembers what was said in it. For a group, import the cards of all its characters first.</p>
   </div>
   {#if question}<ImportQuestion fileName={question.file.name} estimate={question.estimate} {name} onanswer={answer} />{/if}
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
@@ -84,7 +84,7 @@
         {@const { id, character_id, lines } = imported.session}
         <p>Imported {plural(lines, 'line')}. <a href={to.chatWith(character_id, id)}>Open the imported talk</a></p>
       {:else if imported.room}
-        <p>Imported the group chat. <a href={to.room(imported.room.id)}>Open the imported talk</a></p>
+        <p>Imported the group as a table. <a href={to.room(imported.room.id)}>Open the imported talk</a></p>
       {/if}
       {#if !hasSummaries}<p class="soft">Its lines will not be summarised.</p>{/if}
       {#each imported.notes as note (note)}<p class="soft">{note}</p>{/each}

@@ -15,7 +15,7 @@
   const asked = $derived(world === undefined ? null : crisisHelp(world, talkId).catch(() => null));
 </script>
 
-<Sheet title="Get help" about="Real people to call, for real emergencies and hard times" {onclose}>
+<Sheet title="Crisis help" about="Real people to call, for real emergencies and hard times" {onclose}>
   <div class="parts">
     {#await asked}
       <HelpNote text={WITHOUT_SERVER} />

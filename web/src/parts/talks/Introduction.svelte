@@ -42,9 +42,9 @@
     {#if isScripted && !world?.mystery}Here they are scripted, without a language model: expect good manners, not real answers.{/if}
     {#if world && !world.takesModel}This world is always scripted, even if a model is connected.{/if}
     {advice}
-    {#if talk.details?.blank}This talk began blank: nothing from other talks is recalled in it.{/if}
+    {#if talk.details?.blank}This talk began without memories: nothing from other talks is recalled in it.{/if}
   </p>
-  <p class="soft note"><span class="buoy"><LifeBuoy size={15} aria-hidden="true" /></span> <i>Get help</i> lists helplines, for real emergencies and hard times.</p>
+  <p class="soft note"><span class="buoy"><LifeBuoy size={15} aria-hidden="true" /></span> <i>Crisis help</i> lists helplines, for real emergencies and hard times.</p>
   {#if isScripted && world?.takesModel}<ConnectButton />{/if}
 </li>
 <Greeting {talk} {company} />

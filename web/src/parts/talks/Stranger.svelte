@@ -43,7 +43,7 @@
     <Gallery />
   </div>
 {:else}
-  <SignIn title="Talks" lead="Sit down with somebody from the house. Your talks are kept for you until you come back." />
+  <SignIn title="Talks" lead="Sit down with one of the characters. Your talks are kept for you until you come back." />
   <div class="page"><Gallery /></div>
 {/if}
 

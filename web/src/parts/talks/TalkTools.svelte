@@ -19,8 +19,8 @@
   const notebook = $derived(me.isGuest ? 'Memory' : 'Memory and check-ins');
 </script>
 
-<button type="button" class="icon-button help" aria-label="Get help" title="Get help: helplines for real emergencies and hard times" onclick={() => (opened = 'help')}>
-  <LifeBuoy size={20} aria-hidden="true" /><span>Get help</span>
+<button type="button" class="icon-button help" aria-label="Crisis help" title="Crisis help: helplines for real emergencies and hard times" onclick={() => (opened = 'help')}>
+  <LifeBuoy size={20} aria-hidden="true" /><span>Crisis help</span>
 </button>
 {#if acquaintance}
   <button type="button" class="icon-button" aria-label={notebook} title={notebook} onclick={() => (opened = 'acquaintance')}>

@@ -22,7 +22,7 @@
   const REASONS: Record<Withheld, string> = {
     taken_back: 'it repeats or answers words that were edited or deleted',
     removed: 'you removed or corrected it in the notebook',
-    hidden: 'it was hidden in the imported chat',
+    hidden: 'it was hidden in the imported file',
     forgotten: 'somebody else asked for it to be forgotten',
     rewound: 'it was said after the save that you loaded',
     private: 'it isn’t shared with everybody here',
@@ -68,7 +68,7 @@
 {#if isSharing}
   <Confirm
     title="Share the story so far?"
-    text="Characters may then tell everybody with a seat what you have heard aloud here, also while this was a chat, and the author’s note applies to all. Whispers stay private, unless an answer has repeated them aloud."
+    text="Characters may then tell everybody with a seat what you have heard aloud here, also before others joined, and the author’s note applies to all. Whispers stay private, unless an answer has repeated them aloud."
     verb="Share"
     drop={() => talk.change({ share_story: true, share_answers: true })}
     onclose={() => (isSharing = false)}

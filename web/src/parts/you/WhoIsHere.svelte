@@ -21,7 +21,7 @@
 {#if me.ready && worlds.all !== null}
   {@render children()}
 {:else if error}
-  <Notice {level} urgent title="The house is closed" text={error} action="Try again" onaction={() => Promise.all([me.load(), worlds.load()])} />
+  <Notice {level} urgent title="The server can’t be reached" text={error} action="Try again" onaction={() => Promise.all([me.load(), worlds.load()])} />
 {:else}
   <p class="soft waiting" role="status">One moment …</p>
 {/if}

@@ -60,7 +60,7 @@
       <label class="label" for="room-title">Title, if you like</label>
       <input id="room-title" class="field" dir="auto" {@attach lengthLimit(title, TITLE_CHARS_MAX)} autocomplete="off" placeholder="Kitchen table" bind:value={title} />
     </div>
-    <label class="blank"><input type="checkbox" bind:checked={blank} /> Begin blank: they recall nothing from other talks</label>
+    <label class="blank"><input type="checkbox" bind:checked={blank} /> Begin without memories: they recall nothing from other talks</label>
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
     <button type="submit" class="button primary" disabled={busy}>{busy ? 'One moment …' : 'Sit down together'}</button>
   </form>

@@ -77,8 +77,8 @@
         label="Share the story so far"
         isOn={room.share_story}
         meaning={room.share_story
-          ? 'Everybody who has a seat, or gets one, can read any earlier chat, and your note shapes the answers to them.'
-          : 'Lets the others read any earlier chat, and lets the characters talk about it and about your note. What you share can’t be taken back.'}
+          ? 'Everybody who has a seat, or gets one, can read what was said before others joined, and your note shapes the answers to them.'
+          : 'Lets the others read what was said before others joined, and lets the characters talk about it and about your note. What you share can’t be taken back.'}
         save={(isShared: boolean) => talk.change({ share_story: isShared })}
       />
     </section>
