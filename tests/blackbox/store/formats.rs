@@ -22,6 +22,7 @@
 //! From format 20 on yara has imported a chat of two lines without summaries.
 //! From format 21 on zelda's companions remember the lines that they said, and Hogwarts is in the middle of a match.
 //! From format 22 on abel has a chat with Odda in a world `inn`, whose outline has a uid and a character who has left.
+//! From format 23 on berta has a default persona and two characters called Orla, one with an earlier version and a thumbnail.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -98,6 +99,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     }
     if number_of(format) >= 21 {
         zeldas_companions_have_talked(&api).await;
+    }
+    if number_of(format) >= 23 {
+        bertas_collection_is_there(&api).await;
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
@@ -250,6 +254,29 @@ async fn ullas_persona_and_import_are_there(api: &Api) {
     assert_eq!(chat["persona"], persona["id"]);
     let lines = get(&format!("/me/sessions/{}/messages", text(&chat["id"]))).await;
     assert_eq!(lines["items"][0]["timestamp"], "2024-06-05T15:12:07Z");
+}
+
+async fn bertas_collection_is_there(api: &Api) {
+    let berta = signed_in(api, "berta").await;
+    assert_eq!(
+        berta.get(api, "/me/personas").await.expect(200)["items"][0]["is_default"],
+        true
+    );
+    let found = berta
+        .get(api, "/api/characters/search?own=true&order=name")
+        .await
+        .expect(200);
+    assert_eq!(found["items"][1]["label"], "Orla (2)");
+    let thumbnail = berta.get(api, &text(&found["items"][0]["thumbnail"])).await;
+    assert_eq!(thumbnail.header("content-type"), "image/jpeg");
+
+    let path = "/api/characters/id/orla/editable";
+    let version = &berta.get(api, path).await.expect(200)["earlier"][0]["version"];
+    let earlier = berta
+        .get(api, &format!("{path}?earlier={version}"))
+        .await
+        .expect(200);
+    assert_eq!(earlier["text"]["description"], "An innkeeper.");
 }
 
 async fn veras_story_is_there(api: &Api, dir: &TempDir) {
