@@ -288,10 +288,11 @@ test('a talk is given another title, all that is kept is saved, and the account 
 test('somebody makes a character from a card, talks with them, changes and deletes them', async () => {
   const page = await member();
   const name = `Ada ${page.username}`;
+  await goTo(page, 'Characters');
   await page.getByRole('button', { name: 'Make a character' }).click();
   const sheet = page.getByRole('dialog');
   await sheet.getByLabel('A character card').setInputFiles({ name: 'no.json', mimeType: 'application/json', buffer: Buffer.from('{}') });
-  await sheet.locator('.card').getByText('no.json can’t be used').waitFor();
+  await sheet.getByText('no.json can’t be used').waitFor();
   await sheet.getByLabel('Name', { exact: true }).fill('Half');
   await page.keyboard.press('Escape');
   await press(page, 'Make a character');
@@ -301,6 +302,7 @@ test('somebody makes a character from a card, talks with them, changes and delet
   assert.equal(await sheet.getByLabel('Name', { exact: true }).inputValue(), name);
   await sheet.getByRole('button', { name: 'Create character' }).click();
   await sheet.waitFor({ state: 'detached' });
+  await goTo(page, 'Talks');
   await sitDown(page, name);
   await page.getByText('Yours is the green one.').waitFor();
   const painted = cardOf(page, name).locator('img');
@@ -315,23 +317,24 @@ test('somebody makes a character from a card, talks with them, changes and delet
   await answered(page, 1);
   const stranger = await member();
   assert.equal(await stranger.getByRole('link', { name: new RegExp(`^${name}`) }).count(), 0, 'private is private');
-  await goTo(page, 'You');
+  await goTo(page, 'Characters');
   await press(page, `Edit ${name}`);
   await until('what was written', async () => (await sheet.getByLabel('What they say first').inputValue()) !== '');
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'Download as PNG' }).click()]);
+  assert.match(download.suggestedFilename(), /^ada.*\.png$/);
   await sheet.getByLabel('What they say first').fill('Mine is the blue one.');
   await sheet.getByRole('button', { name: 'Save' }).click();
   await sheet.waitFor({ state: 'detached' });
-  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: `Download card of ${name}` }).click()]);
-  assert.match(download.suggestedFilename(), /^ada.*\.png$/);
   await page.getByRole('link', { name, exact: true }).click();
   // The talk that was begun before the change keeps its greeting, and a new one has the new greeting.
   await page.getByText('Yours is the green one.').waitFor();
   await page.goto(page.url().replace(/\/[0-9a-f-]{36}$/, ''));
   await page.getByText('Mine is the blue one.').waitFor();
-  await goTo(page, 'You');
-  await page.getByRole('button', { name: `Delete ${name}` }).click();
+  await goTo(page, 'Characters');
+  await press(page, `Edit ${name}`);
+  await press(page, 'Delete this character');
   await page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click();
-  await page.getByRole('button', { name: `Delete ${name}` }).waitFor({ state: 'detached' });
+  await page.getByText('Drop your cards here').waitFor();
   assert.deepEqual([...page.faults, ...stranger.faults], []);
   await stranger.context().close();
   await page.context().close();
@@ -340,6 +343,7 @@ test('somebody makes a character from a card, talks with them, changes and delet
 test('whoever has the address of an unlisted character meets them, and finds nothing of who made them', async () => {
   const page = await member({ permissions: ['clipboard-read', 'clipboard-write'] });
   const name = `Bo ${page.username}`;
+  await goTo(page, 'Characters');
   await page.getByRole('button', { name: 'Make a character' }).click();
   const sheet = page.getByRole('dialog');
   await sheet.getByLabel('Name', { exact: true }).fill(name);
@@ -348,8 +352,10 @@ test('whoever has the address of an unlisted character meets them, and finds not
   await sheet.getByLabel('Anyone with the link').check();
   await sheet.getByRole('button', { name: 'Create character' }).click();
   await sheet.waitFor({ state: 'detached' });
-  await goTo(page, 'You');
-  await page.getByRole('button', { name: `Copy the address of ${name}` }).click();
+  await press(page, `Edit ${name}`);
+  await press(page, 'Copy');
+  await sheet.getByText('Copied.').waitFor();
+  await press(page, 'Close');
   const address = await page.evaluate(() => navigator.clipboard.readText());
   assert.match(address, /\/chat\/[0-9a-f-]{36}$/);
   await page.getByRole('link', { name: new RegExp(`^${name}`) }).click();

@@ -62,8 +62,8 @@ test('own characters and talks keep their names in a closed world, which the ope
   await restart(server, await ownWorld(false));
   await page.goto(server.url);
   await page.getByText('Your talk with Marla is in a closed world').waitFor();
-  await goTo(page, 'You');
-  await page.getByRole('list', { name: /^Your characters in/ }).getByText('Marla').waitFor();
+  await goTo(page, 'Characters');
+  await page.getByRole('region', { name: /^Your characters in/ }).getByText('Marla').waitFor();
   await page.getByRole('button', { name: 'Open Companions' }).waitFor();
   await check(page, 'closed-you');
 

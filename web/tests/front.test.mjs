@@ -108,7 +108,7 @@ test('a server with several worlds shows a live preview of each, and all share o
   await serve('companions', 'friends', 'hogwarts', 'chatlings');
   const page = await open(server.url);
   await title(page, 'A house full of characters.');
-  assert.deepEqual(await menu(page).allInnerTexts(), ['Home', 'Worlds', 'Talks', 'You', 'Server']);
+  assert.deepEqual(await menu(page).allInnerTexts(), ['Home', 'Worlds', 'Characters', 'Talks', 'You', 'Server']);
   for (const name of ['Central Perk', 'Hogwarts']) await page.locator('.window', { hasText: name }).getByText('Live', { exact: true }).waitFor();
   const problems = await faultsOf(page, 'home');
   await page.emulateMedia({ colorScheme: 'dark' });

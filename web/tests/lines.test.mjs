@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
-import { answered, doWithLast, lines, newcomer, press, say, sitDown, yourTalks } from './guest.mjs';
+import { answered, doWithLast, goTo, lines, newcomer, press, say, sitDown, yourTalks } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until } from './support.mjs';
 
 /** The model's next replies. It stops after a comma, and null stands for a "payment required" error. */
@@ -46,11 +46,12 @@ const lastIs = (page, text) => until(text, async () => (await lines(page)).at(-1
 
 test('an answer shows its actions, and can be regenerated, continued, edited, stopped, deleted and branched from', async () => {
   const page = await newcomer(browser, server);
+  await goTo(page, 'Characters');
   await press(page, 'Make a character');
   await page.getByLabel('Name', { exact: true }).fill('Orla');
   await page.getByLabel('Who they are, and how they talk').fill('An innkeeper.');
   await press(page, 'Create character');
-  await sitDown(page, 'Orla');
+  await page.getByRole('link', { name: 'Orla' }).click();
   replies.push('*She sets down the glass.* You are late.\n\nEat.', 'The kitchen is closed.', 'But there is bread.');
   await say(page, 'Good evening.');
   await lastIs(page, 'She sets down the glass. You are late.\n\nEat.');

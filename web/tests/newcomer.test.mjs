@@ -120,18 +120,19 @@ test('a guest sees what is remembered of them', async () => {
   await page.context().close();
 });
 
-test('Talks lets the operator make a character, and tells a visitor what is required', async () => {
-  const stranger = await visit(browser, `${server.url}/talks`, PHONE);
-  const offer = stranger.getByRole('link', { name: 'Make a character' });
+test('the first screen leads the operator to their cards, and a visitor is told what is required', async () => {
+  const stranger = await visit(browser, server.url, PHONE);
+  const offer = stranger.getByRole('link', { name: 'bring your cards' });
   await offer.waitFor();
   assert.deepEqual(await faultsOf(stranger, 'make-offered'), []);
   await offer.click();
-  await stranger.getByText('You can also make characters of your own').waitFor();
+  await stranger.getByText('You need an account on this server').waitFor();
   const operator = await newcomer(browser, server, CALM);
+  await goTo(operator, 'Characters');
   await button(operator, 'Make a character').waitFor();
 
   const visitor = await newcomer(browser, server, { ...PHONE, extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.7' } });
-  await goTo(visitor, 'You');
+  await goTo(visitor, 'Characters');
   await visitor.getByText('Whoever runs this server can open one').waitFor();
   assert.equal(await button(visitor, 'Make a character').count(), 0);
   await Promise.all([stranger, operator, visitor].map((page) => page.context().close()));
@@ -139,7 +140,7 @@ test('Talks lets the operator make a character, and tells a visitor what is requ
 
 test('a user can make a character, and clicking on it resumes the talk', async () => {
   const page = await newcomer(browser, server, CALM);
-  await goTo(page, 'You');
+  await goTo(page, 'Characters');
   await press(page, 'Make a character');
   const sheet = page.getByRole('dialog');
   await sheet.getByLabel('Name', { exact: true }).fill('Marla');
@@ -150,7 +151,8 @@ test('a user can make a character, and clicking on it resumes the talk', async (
   await say(page, 'Is the lamp lit?');
   await answered(page, 1);
   const talk = new URL(page.url()).pathname;
-  await goTo(page, 'You');
-  await page.locator(`.own a[href="${talk}"]`).waitFor();
+  await goTo(page, 'Characters');
+  await page.getByRole('link', { name: 'Marla', exact: true }).click();
+  await page.waitForURL(server.url + talk);
   await page.context().close();
 });

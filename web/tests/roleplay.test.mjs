@@ -79,11 +79,10 @@ async function end(page) {
 test('several cards are imported at once, and the editor changes only what is typed', async () => {
   const page = await newcomer(browser, server);
   const sheet = page.getByRole('dialog');
-  await goTo(page, 'You');
-  await press(page, 'Make a character');
-  await sheet.getByLabel('A character card').setInputFiles([ORLA, CHAT, picture('Ada')]);
-  await sheet.getByText('Imported 2 of 3 files').waitFor();
-  await sheet.getByText('a chat of SillyTavern').waitFor();
+  await goTo(page, 'Characters');
+  await page.getByLabel('Import cards').setInputFiles([ORLA, CHAT, picture('Ada')]);
+  await page.getByText('Imported 2 of 3 files').waitFor();
+  await page.getByText('a chat of SillyTavern').waitFor();
   await checkAtAllSizes(page, 'several-cards');
   await press(page, 'Done');
 
@@ -95,13 +94,13 @@ test('several cards are imported at once, and the editor changes only what is ty
     await press(page, 'Save');
     await sheet.waitFor({ state: 'detached' });
   };
-  const before = await downloaded(page, 'Download card of Orla');
   await edit('Orla');
+  const before = await downloaded(page, 'Download as JSON');
   await unfold(sheet, 'Personality');
   await save();
-  assert.equal(await downloaded(page, 'Download card of Orla'), before);
 
   await edit('Orla');
+  assert.equal(await downloaded(page, 'Download as JSON'), before);
   await sheet.getByLabel('Name', { exact: true }).fill('Maeve');
   await unfold(sheet, 'Other greetings');
   await press(page, 'Add other greeting');
@@ -110,15 +109,21 @@ test('several cards are imported at once, and the editor changes only what is ty
   await sheet.getByLabel('Attach a lorebook').setInputFiles(file('lore.json', { entries: { 0: { key: ['gull'], content: 'Gulls steal.', comment: 'Birds' } } }));
   await sheet.getByText('Added from lore.json: 1 entry.').waitFor();
   await press(page, 'Add an entry');
-  await sheet.getByLabel('Keys, one on each line').pressSequentially('lamp\nold light');
+  await sheet.getByLabel(/^Keys, sep/).pressSequentially('lamp, old light');
+  await sheet.getByLabel('Probability').fill('40');
   await sheet.getByLabel('What the model is told').fill('The lamp is lit.');
   await checkAtAllSizes(page, 'card-editor');
   await save();
 
-  const { data } = JSON.parse(await downloaded(page, 'Download card of Maeve'));
+  await edit('Maeve');
+  const { data } = JSON.parse(await downloaded(page, 'Download as JSON'));
   const { character_book, ...rest } = data;
   assert.deepEqual(rest, { ...JSON.parse(before).data, name: 'Maeve', alternate_greetings: ['Come in, {{user}}.'] });
   assert.deepEqual(character_book.entries.map(({ keys }) => keys), [['gull'], ['lamp', 'old light']]);
+  assert.equal(character_book.entries[1].extensions.probability, 40);
+  await unfold(sheet, 'Lorebook');
+  await sheet.getByLabel('Find an entry').fill('steal');
+  await sheet.getByText('1 entry found').waitFor();
   await end(page);
 });
 

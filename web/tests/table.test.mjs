@@ -1,7 +1,7 @@
 // Talks and the room at every size and in both themes: readable, reachable, and with no overflow.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { answered, newcomer, say, sitDown } from './guest.mjs';
+import { answered, goTo, newcomer, say, sitDown } from './guest.mjs';
 import { bringFonts, drawn, faultsOf, openBrowser, picture, SCHEMES, Server, sizesFor, until, visit } from './support.mjs';
 
 let server;
@@ -35,10 +35,12 @@ for (const scheme of SCHEMES) {
     const page = await newcomer(browser, server, options);
     await drawn(page);
     problems.push(...(await looks(page, 'gallery', scheme)));
+    await goTo(page, 'Characters');
     await page.getByRole('button', { name: 'Make a character' }).click();
     await page.getByRole('dialog').waitFor();
     problems.push(...(await looks(page, 'make', scheme)));
     await page.keyboard.press('Escape');
+    await goTo(page, 'Talks');
     await sitDown(page);
     await say(page, 'Good evening. Is the armour always this loud, or only when there are guests in the house?');
     await answered(page, 1);

@@ -120,7 +120,12 @@ test('in a chat, new answers are read once that is chosen: each once, without di
   await isCancelled(page, 1);
 
   await turnReading(page);
+  const other = voice.startsWith('Ann') ? 'Ben' : 'Ann';
+  await press(page, 'Voice');
+  await page.getByLabel('Voice of Tony Stark').selectOption(other);
+  await press(page, 'Close');
   await ask(page, 5);
+  assert.equal((await said(page)).at(-1).voice.split(' ')[0], other);
   await goTo(page, 'You');
   await isCancelled(page, 2);
   assert.deepEqual(page.faults, []);

@@ -103,10 +103,10 @@ async fn an_editor_gets_the_cards_own_text_and_changes_only_what_differs() {
 }
 
 #[tokio::test]
-async fn a_character_cannot_be_renamed_to_a_name_that_is_taken() {
+async fn a_public_character_cannot_be_renamed_to_a_name_that_is_taken() {
     let chat = start(Setting::Embedded).await;
     let ann = Guest::up(&chat.api, "Ann").await;
-    for (name, visibility) in [("Orla", "public"), ("Maeve", "private")] {
+    for (name, visibility) in [("Orla", "public"), ("Maeve", "public")] {
         let draft =
             json!({ "name": name, "system_prompt": "An innkeeper.", "visibility": visibility });
         ann.ask(&chat.api, Method::POST, "/api/characters", draft)

@@ -182,3 +182,36 @@ async fn a_persona_beyond_a_limit_is_refused() {
         "too_many_personas"
     );
 }
+
+#[tokio::test]
+async fn new_talks_begin_with_the_one_default_persona() {
+    let chat = start(Setting::Embedded).await;
+    let api = &chat.api;
+    let ann = Guest::up(api, "Ann").await;
+    let vex = persona(api, &ann, "Vex", "A smuggler.").await;
+    let wren = persona(api, &ann, "Wren", "A baker.").await;
+
+    for (id, is_default, name) in [
+        (&vex, true, "Vex"),
+        (&wren, true, "Wren"),
+        (&vex, false, "Wren"),
+        (&wren, false, "Ann"),
+    ] {
+        ann.ask(
+            api,
+            Method::PATCH,
+            &format!("/me/personas/{id}"),
+            json!({ "is_default": is_default }),
+        )
+        .await
+        .expect(200);
+        for kind in KINDS {
+            let talk = OwnTalk::begin(api, &ann, kind, TONY, json!({})).await;
+            let prompt = prompt_in(&chat, &talk).await;
+            assert!(
+                prompt.contains(&format!("You talk to {name}.")),
+                "{kind}: {prompt}"
+            );
+        }
+    }
+}

@@ -543,3 +543,37 @@ async fn the_command_line_makes_worlds_from_cards_and_from_copies_too() {
         );
     }
 }
+
+#[tokio::test]
+async fn an_edit_of_a_card_is_a_copy_and_no_card_outside_the_world_is_read() {
+    let dir = tempfile::tempdir().unwrap();
+    let card = r#"{"name": "Orla", "description": "An innkeeper."}"#;
+    fs::write(dir.path().join("beside.json"), card).unwrap();
+    parlor(dir.path(), &["new", "inn"]).await;
+    let (_server, api) = up(dir.path(), &["inn.toml"]).await;
+    let original = upload(&api, "/api/world-files/inn/files?kind=card", card)
+        .await
+        .expect(201);
+    let route = format!("inn/card?path={}", original["path"].as_str().unwrap());
+
+    let mut edited = read(&api, &route).await;
+    edited["description"] = json!("A pilot.");
+    let copy = send(&api, Method::POST, &format!("/{route}"), edited.clone())
+        .await
+        .expect(201);
+    assert_eq!(
+        read(
+            &api,
+            &format!("inn/card?path={}", copy["path"].as_str().unwrap())
+        )
+        .await,
+        edited
+    );
+    assert_eq!(read(&api, &route).await["description"], "An innkeeper.");
+
+    for path in ["beside.json", "inn.files/../beside.json"] {
+        api.get(&format!("/api/world-files/inn/card?path={path}"))
+            .await
+            .expect(422);
+    }
+}

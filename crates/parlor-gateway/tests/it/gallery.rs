@@ -161,7 +161,7 @@ async fn two_people_can_have_private_characters_with_the_same_name() {
     let anns = anns.json();
     let bens = bens.json();
     assert_ne!(anns["id"], bens["id"]);
-    assert_eq!(lounge.make(&ben, "RACHEL").await.code(), "name_taken");
+    assert_eq!(lounge.make(&ben, "RACHEL").await.status, 201);
     look(&lounge.house, &lounge.worlds);
     let cleo = lounge.sign_up("cleo").await;
     let by_name = "/api/characters/id/rachel";

@@ -258,7 +258,12 @@ async fn the_patterns_of_a_persons_characters_count_against_their_quota() {
 
     for (name, status) in [("Odda", 201), ("Bran", 201), ("Wick", 409)] {
         let draft = json!({ "name": name, "system_prompt": "A keeper.", "card": { "character_book": book } });
-        post(&api, &ann, "/api/characters", draft.to_string())
+        // On the server's own machine there is no quota.
+        let request = api
+            .request(reqwest::Method::POST, "/api/characters")
+            .bearer_auth(&ann.token)
+            .header("via", "1.1 proxy");
+        parlor_blackbox::Api::send(request.json(&draft))
             .await
             .expect(status);
     }

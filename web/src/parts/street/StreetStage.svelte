@@ -81,7 +81,7 @@
           {@const at = places.get(name)}
           {#if at}
             <li class:read={read.includes(name)} class:close={!hasFaces} style:transform="translate({at.x}px, {at.y}px)">
-              <!-- Keyboard users can reach these characters in the column and under People. -->
+              <!-- Keyboard users can reach these characters in the column and under Cast. -->
               <a class="person" tabindex="-1" href={casts.page(world.name, name)} title={name} aria-label={name}>
                 <Face {name} size={hasFaces ? 'calc(var(--side) * 0.86)' : '2.25rem'} />
                 {#if line?.from === name}<Speaks />{/if}
