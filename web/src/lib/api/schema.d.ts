@@ -41,6 +41,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/address": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The address for links to this server
+         * @description Only a caller on the server's own machine is told its addresses in the local networks.
+         */
+        get: operations["shared_address"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/bots": {
         parameters: {
             query?: never;
@@ -172,6 +192,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/characters/add-card": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Add a card to your characters
+         * @description The body is a PNG, JSON, CHARX or YAML file of 64 MiB at most. It becomes a private character, with its picture. If you
+         *     have one with the same texts and picture, nothing is added, so an import can be repeated.
+         */
+        post: operations["add_card"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/characters/id/{id}": {
         parameters: {
             query?: never;
@@ -206,9 +247,26 @@ export interface paths {
         };
         /**
          * Download a character of yours as a card
-         * @description A PNG if their picture is one, a CHARX if they have another picture, and otherwise JSON.
+         * @description By default a PNG if their picture is one, a CHARX if they have another picture, and otherwise JSON.
          */
         get: operations["download_card"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/characters/id/{id}/editable": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** A character of yours, with its versions */
+        get: operations["editable_character"];
         put?: never;
         post?: never;
         delete?: never;
@@ -251,6 +309,26 @@ export interface paths {
          * @description To edit them, send them back as the `text` of `PATCH /api/characters/id/{id}`.
          */
         get: operations["card_text"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/characters/id/{id}/thumbnail": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Thumbnail of a character
+         * @description A square of at most 256 pixels. A picture that is small already, or that can't be decoded, is sent as it is.
+         */
+        get: operations["gallery_thumbnail"];
         put?: never;
         post?: never;
         delete?: never;
@@ -315,6 +393,27 @@ export interface paths {
          * @description The body is a lorebook of SillyTavern, Chub, Risu, Agnai or NovelAI, or a card that has one. Nothing is stored.
          */
         post: operations["read_lorebook"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/characters/search": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Find characters to talk with
+         * @description It searches names, likes, tags and creators. In your own cards, it also searches the description, the personality, the
+         *     scenario and the creator's notes. The tags and creators of other people's cards are neither shown nor searched.
+         */
+        get: operations["search_characters"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -1580,6 +1679,30 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/world-files/{world}/card": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The texts of a world's card
+         * @description For operators.
+         */
+        get: operations["read_world_card"];
+        put?: never;
+        /**
+         * Add an edited copy of a world's card
+         * @description The copy is used once the world file names it. The original stays, for the world's earlier versions. For operators.
+         */
+        post: operations["edit_world_card"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/world-files/{world}/check": {
         parameters: {
             query?: never;
@@ -1834,6 +1957,26 @@ export interface paths {
          *     was said recently where the caller may listen; never from chats, rooms or somebody's companions.
          */
         get: operations["character_profile"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/worlds/{world}/characters/{slug}/thumbnail": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Thumbnail of a character
+         * @description A square of at most 256 pixels. A picture that is small already, or that can't be decoded, is sent as it is.
+         */
+        get: operations["thumbnail"];
         put?: never;
         post?: never;
         delete?: never;
@@ -3789,6 +3932,15 @@ export interface components {
             /** @description One of the world's actions. */
             name: string;
         };
+        /** @description The result of adding a card to one's own characters. */
+        AddedCard: {
+            /** @description The character. */
+            character: components["schemas"]["GalleryCharacter"];
+            /** @description False if the caller already had exactly this card. */
+            is_new: boolean;
+            /** @description Which parts of the card are not used, and why. */
+            warnings: string[];
+        };
         /** @description The size and cost of a typical answer, once a talk or its past is long enough to fill the prompt. */
         AnswerEstimate: {
             /**
@@ -4231,7 +4383,26 @@ export interface components {
                 [key: string]: unknown;
             };
         };
-        /** @description The texts of a card as its author wrote them, with macros such as `{{user}}`. */
+        /**
+         * @description The texts of a card as its author wrote them, with macros such as `{{user}}`.
+         * @example {
+         *       "nickname": "",
+         *       "description": "A lighthouse keeper.",
+         *       "personality": "",
+         *       "scenario": "",
+         *       "examples": "",
+         *       "instructions": "",
+         *       "closing_instructions": "",
+         *       "creator_notes": "",
+         *       "greeting": "Sit down.",
+         *       "alternate_greetings": [],
+         *       "group_greetings": [],
+         *       "tags": [
+         *         "sea"
+         *       ],
+         *       "lore": []
+         *     }
+         */
         CardTextShape: {
             /** @description The other greetings that a talk can open with. */
             alternate_greetings: string[];
@@ -4257,6 +4428,8 @@ export interface components {
             personality: string;
             /** @description Where and how a talk takes place. */
             scenario: string;
+            /** @description Words by which its owner finds it. If they are left out, they stay as they are. */
+            tags?: string[] | null;
         };
         /**
          * @description The file of a character card.
@@ -4389,6 +4562,37 @@ export interface components {
             place: components["schemas"]["ProfilePlace"] | null;
             /** @description Where they have been, latest first. */
             places: components["schemas"]["VisitedPlace"][];
+        };
+        /** @description A character, as a list shows them. */
+        CharacterSummary: {
+            /** @description A few words about them, or by them; may be empty. */
+            about: string;
+            /** @description Who made their card; may be empty. */
+            creator: string;
+            /**
+             * Format: uuid
+             * @description Their id.
+             */
+            id: string;
+            /** @description The name for lists. It has a number if the caller has several characters of this name. */
+            label: string;
+            /** @description Display name. */
+            name: string;
+            /** @description True for a character of the caller's own. */
+            own: boolean;
+            /** @description Can be used in place of the id. */
+            slug: string;
+            /** @description The first 12 tags of their card. */
+            tags: string[];
+            /** @description The URL of a small version of their picture; null if there is none. */
+            thumbnail: string | null;
+            /**
+             * @description `public`, `unlisted` or `private`.
+             * @example public
+             */
+            visibility: string;
+            /** @description Slug of the world. */
+            world: string;
         };
         /** @description All check-ins of a person. */
         CheckInList: {
@@ -4979,6 +5183,19 @@ export interface components {
          * @enum {string}
          */
         DraftingState: "running" | "stopped" | "done";
+        /** @description A version of a character that has been replaced. */
+        EarlierCardVersion: {
+            /**
+             * Format: date-time
+             * @description When it was saved.
+             */
+            saved_at: string;
+            /**
+             * Format: int64
+             * @description Send it as `restore` in a change to bring it back.
+             */
+            version: number;
+        };
         /**
          * @description An earlier version of a world's file.
          * @example {
@@ -4997,6 +5214,29 @@ export interface components {
              * @description When it was replaced; null for version 0.
              */
             replacedAt: string | null;
+        };
+        /** @description All that an editor shows of a character, from one version. */
+        EditableCharacter: {
+            /** @description The versions that can be brought back, newest first. */
+            earlier: components["schemas"]["EarlierCardVersion"][];
+            /** @description True if this is an earlier version whose picture differs from the present one. */
+            has_other_picture: boolean;
+            /** @description What they like to talk about. */
+            likes: string[];
+            /** @description Display name. */
+            name: string;
+            /** @description The card's texts. */
+            text: components["schemas"]["CardTextShape"];
+            /**
+             * Format: int64
+             * @description The present version. Send it with a change, so that the change overwrites no other.
+             */
+            version: number;
+            /**
+             * @description `public`, `unlisted` or `private`.
+             * @example private
+             */
+            visibility: string;
         };
         /**
          * @description A change to one entry. What is left out stays.
@@ -5467,6 +5707,17 @@ export interface components {
             /** @description What it is called, in one line of at most 60 characters. Defaults to the character's name. */
             name?: string | null;
         };
+        /** @description One page of the characters that were found. */
+        FoundCharacters: {
+            /** @description Matches in the name come first, then those in tags, and then those in the texts. */
+            items: components["schemas"]["CharacterSummary"][];
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
+            nextCursor: string | null;
+            /** @description Their 200 most common tags. */
+            tags: components["schemas"]["TagCount"][];
+            /** @description How many there are on all pages. */
+            total: number;
+        };
         /** @description A program that serves models. */
         FoundProvider: {
             address: string;
@@ -5513,6 +5764,8 @@ export interface components {
         };
         /** @description A character to talk with. */
         GalleryCharacter: {
+            /** @description Who they are, for visitors; null if nothing says so. */
+            about: string | null;
             /** @description Their catchphrases. */
             catchphrases: string[];
             /** @description What they say first, to the caller; null if they wait to be spoken to. */
@@ -5524,6 +5777,8 @@ export interface components {
              * @description The id to use with `/ws/{character_id}`.
              */
             id: string;
+            /** @description The name for lists. It has a number if the caller has several characters of this name. */
+            label: string;
             /** @description What they like to talk about. */
             likes: string[];
             /** @description Display name. */
@@ -5543,6 +5798,8 @@ export interface components {
             style: string;
             /** @description Who they are, for a language model, as the owner wrote it; only for the owner. */
             system_prompt?: string | null;
+            /** @description The URL of a small version of their picture; null if there is none. */
+            thumbnail: string | null;
             /**
              * @description Who may see and talk with them: `public`, `unlisted` or `private`.
              * @example public
@@ -6775,6 +7032,8 @@ export interface components {
                 characters: string[];
                 /** @description The first lines of a talk need no account: see `POST /guests`. */
                 guests: boolean;
+                /** @description The longest line that a person may say, in bytes of UTF-8. */
+                lineBytesMax: number;
                 /** @description The caller may pause it, set its pace and close its conversations. */
                 mayOperate: boolean;
                 /**
@@ -6864,8 +7123,70 @@ export interface components {
             keys: string[];
             /** @description Its title, which no model reads. */
             name: string;
+            options?: components["schemas"]["LoreOptionsShape"] | null;
             /** @description Its other settings. Send them back unchanged, and leave them empty in a new entry. */
             settings: string;
+        };
+        /** @description The settings of a lorebook's entry, in SillyTavern's terms. */
+        LoreOptionsShape: {
+            /** @description True if keys must match in upper and lower case. */
+            case_sensitive: boolean;
+            /**
+             * Format: int32
+             * @description For how many lines it rests after that.
+             */
+            cooldown: number;
+            /**
+             * Format: int32
+             * @description How many lines must have been said before it is used.
+             */
+            delay: number;
+            /**
+             * Format: int32
+             * @description For position 4: how many lines before the end.
+             */
+            depth: number;
+            /** @description True if other entries can't bring it up. */
+            exclude_recursion: boolean;
+            /** @description Only one of the entries of a group is used at a time. */
+            group: string;
+            /**
+             * Format: int32
+             * @description Which of them must occur: 0 any, 1 not all, 2 none, 3 all.
+             */
+            logic: number;
+            /**
+             * Format: double
+             * @description Lower values come earlier in the prompt, and are dropped first.
+             */
+            order: number;
+            /**
+             * Format: int32
+             * @description 0 and 1 are before and after the description, 2 and 3 at the author's note, 4 at `depth`, 5 and 6 at the
+             *     examples, and 7 at an outlet.
+             */
+            position: number;
+            /** @description True if it brings up no other entries. */
+            prevent_recursion: boolean;
+            /**
+             * Format: double
+             * @description The chance that it is used when its keys occur, in percent.
+             */
+            probability: number;
+            /**
+             * Format: int32
+             * @description How many of the latest lines are searched, if not as many as for the whole book.
+             */
+            scan_depth?: number | null;
+            /** @description Further keys, of which `logic` says how they must occur. */
+            secondary_keys: string[];
+            /**
+             * Format: int32
+             * @description For how many lines it stays in use.
+             */
+            sticky: number;
+            /** @description True if keys don't match inside longer words. */
+            whole_words: boolean;
         };
         /** @description What a lorebook's file holds. */
         LorebookContents: {
@@ -7270,7 +7591,7 @@ export interface components {
             note?: string | null;
             /**
              * Format: uuid
-             * @description The id of the persona that you appear as. Without one, you are yourself.
+             * @description The id of the persona that you appear as. Without one, you are your default persona, or else yourself.
              */
             persona?: string | null;
             /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
@@ -7533,6 +7854,8 @@ export interface components {
         PersonaDraft: {
             /** @description What a language model is told about you there. It may contain `{{user}}` and `{{char}}`. */
             description?: string | null;
+            /** @description True makes the talks that you begin start with it, in place of any other persona. */
+            is_default?: boolean | null;
             /** @description What you are called in talks with this persona. */
             name?: string | null;
         };
@@ -7550,6 +7873,8 @@ export interface components {
              * @description Pass it as a talk's `persona`.
              */
             id: string;
+            /** @description True if the talks that you begin start with it. */
+            is_default: boolean;
             /** @description What you are called there. */
             name: string;
             /** @description The URL of its picture, which only you see; null if there is none. */
@@ -8085,6 +8410,11 @@ export interface components {
             character: string | null;
             /**
              * Format: uuid
+             * @description Id of the character; missing for a person.
+             */
+            character_id?: string;
+            /**
+             * Format: uuid
              * @description Id of the companion, if it is its owner's own copy of the character.
              */
             companion: string | null;
@@ -8148,7 +8478,7 @@ export interface components {
             note?: string | null;
             /**
              * Format: uuid
-             * @description The id of the persona that you appear as. Without one, you are yourself.
+             * @description The id of the persona that you appear as. Without one, you are your default persona, or else yourself.
              */
             persona?: string | null;
             /** @description Join those who are at the place of this slug. */
@@ -8428,6 +8758,8 @@ export interface components {
              * @description Id of the character.
              */
             character_id: string;
+            /** @description That name with a number, only if the person has several characters of this name. */
+            character_label?: string;
             /** @description Slug of the character. */
             character_slug: string;
             /** Format: date-time */
@@ -8454,6 +8786,8 @@ export interface components {
              * @example CLOSED
              */
             status: string;
+            /** @description The URL of the character's thumbnail, if they have a picture. */
+            thumbnail?: string;
             /** @description What it is about; null before anything was said. */
             title: string | null;
             /**
@@ -8481,6 +8815,24 @@ export interface components {
              * @description Spent today.
              */
             spent: number;
+        };
+        /**
+         * @description Where other people reach this server.
+         * @example {
+         *       "reach": "network",
+         *       "origins": [
+         *         "http://192.168.1.20:8000"
+         *       ]
+         *     }
+         */
+        SharedAddress: {
+            /** @description What a link for others begins with, the most likely first. */
+            origins: string[];
+            /**
+             * @description `public` if the setting `public_url` is set, `network` if the server listens in its machine's networks, `machine` if
+             *     it listens only on that machine, and otherwise `unknown`.
+             */
+            reach: string;
         };
         /** @description What there is to see. Both are null if something is already going on, or nothing can begin. */
         Sight: {
@@ -8744,6 +9096,13 @@ export interface components {
             step: number;
             /** @description To whom; several are separated by a comma. */
             to: string;
+        };
+        /** @description A tag of the characters that were found. */
+        TagCount: {
+            /** @description How many of them have it. */
+            count: number;
+            /** @description One of its spellings. */
+            tag: string;
         };
         /** @description A conversation among somebody's companions. */
         Talk: {
@@ -9079,6 +9438,14 @@ export interface components {
             likes?: string[] | null;
             /** @description Display name, at most 60 characters. A character who is renamed keeps their id and their slug. */
             name?: string | null;
+            /** @description A PNG, JPEG or WebP file in base64. An empty string removes the picture. */
+            picture?: string | null;
+            /**
+             * Format: int64
+             * @description In a change: an earlier version whose card and picture come back, before the other fields are applied. The
+             *     visibility stays as it is.
+             */
+            restore?: number | null;
             /**
              * @description How a language model writes for them: `roleplay` (with paragraphs and *actions*) or `line` (about one spoken
              *     line). Defaults to `roleplay`.
@@ -9088,6 +9455,11 @@ export interface components {
             /** @description Who they are and how they talk, for a language model; at most 20,000 characters. */
             system_prompt?: string | null;
             text?: components["schemas"]["CardTextShape"] | null;
+            /**
+             * Format: int64
+             * @description In a change: the `version` that was edited. If the character has been saved since, nothing is changed.
+             */
+            version?: number | null;
             /**
              * @description Who may see and talk with them: `public`, `unlisted` or `private`. Defaults to `private`.
              * @example private
@@ -9216,7 +9588,8 @@ export interface components {
          *       "takesModel": true,
          *       "ownLife": null,
          *       "mayOperate": true,
-         *       "mayOperateServer": true
+         *       "mayOperateServer": true,
+         *       "lineBytesMax": 10000
          *     }
          */
         World: {
@@ -9230,6 +9603,8 @@ export interface components {
             characters: string[];
             /** @description The first lines of a talk need no account: see `POST /guests`. */
             guests: boolean;
+            /** @description The longest line that a person may say, in bytes of UTF-8. */
+            lineBytesMax: number;
             /** @description The caller may pause it, set its pace and close its conversations. */
             mayOperate: boolean;
             /**
@@ -9707,6 +10082,53 @@ export interface operations {
                 };
                 content: {
                     "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    shared_address: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SharedAddress"];
                 };
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
@@ -10408,8 +10830,123 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `too_long`, `invalid_character` */
+            /** @description `too_long`, `invalid_character`, `invalid_picture` */
             422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    add_card: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The card; its content type is ignored. */
+        requestBody?: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AddedCard"];
+                };
+            };
+            /** @description `invalid_card`, `broken_body` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `account_required`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `catalogue_full` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -10641,7 +11178,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character` */
+            /** @description `unknown_character`, `unknown_version` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -10650,7 +11187,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `name_taken`, `catalogue_full` */
+            /** @description `changed_meanwhile`, `name_taken`, `catalogue_full` */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -10686,7 +11223,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `too_long`, `invalid_character` */
+            /** @description `too_long`, `invalid_character`, `invalid_picture` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -10726,7 +11263,13 @@ export interface operations {
     };
     download_card: {
         parameters: {
-            query?: never;
+            query?: {
+                /**
+                 * @description `png` converts the picture if necessary, `json` leaves it out, and `lorebook` gives only the lorebook.
+                 * @example png
+                 */
+                format?: string;
+            };
             header?: never;
             path: {
                 /** @description Id or slug of the character. */
@@ -10743,6 +11286,15 @@ export interface operations {
                 };
                 content: {
                     "application/octet-stream": string;
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
             /** @description `invalid_token`, `sign_in_required` */
@@ -10763,7 +11315,114 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character` */
+            /** @description `unknown_character`, `no_lorebook` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_picture` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    editable_character: {
+        parameters: {
+            query?: {
+                /** @description Reads this earlier version instead of the present one. */
+                earlier?: number;
+            };
+            header?: never;
+            path: {
+                /** @description Id or slug of the character. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EditableCharacter"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_yours` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character`, `unknown_version` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -11101,6 +11760,84 @@ export interface operations {
             };
         };
     };
+    gallery_thumbnail: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id or slug of the character. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Their picture. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "image/png": string;
+                    "image/jpeg": string;
+                    "image/webp": string;
+                    "image/svg+xml": string;
+                };
+            };
+            /** @description Not modified: the caller's `ETag` matches. */
+            304: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character`, `no_picture` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     import: {
         parameters: {
             query?: {
@@ -11390,6 +12127,98 @@ export interface operations {
             };
             /** @description `too_fast` */
             429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    search_characters: {
+        parameters: {
+            query?: {
+                /** @description Words that must all occur, in at most 200 characters. */
+                q?: string;
+                /** @description Tags that a character must all have, separated by commas. */
+                tags?: string;
+                /** @description True for only the caller's own characters, and false for only the others. */
+                own?: boolean;
+                /** @description Only of this world. */
+                world?: string;
+                /**
+                 * @description The order among equally good matches: `recent`, which is the default, or `name`.
+                 * @example name
+                 */
+                order?: string;
+                /** @description The `nextCursor` of the previous page. */
+                cursor?: string;
+                /** @description Page size, 1 to 200. Defaults to 50. */
+                limit?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FoundCharacters"];
+                };
+            };
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_long` */
+            422: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -17885,6 +18714,236 @@ export interface operations {
             };
         };
     };
+    read_world_card: {
+        parameters: {
+            query: {
+                /**
+                 * @description The card's file, as a character's `card` names it.
+                 * @example teahouse.files/ada-5d41402a.png
+                 */
+                path: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example teahouse
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CardTextShape"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    edit_world_card: {
+        parameters: {
+            query: {
+                /**
+                 * @description The card's file, as a character's `card` names it.
+                 * @example teahouse.files/ada-5d41402a.png
+                 */
+                path: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example teahouse
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["CardTextShape"];
+            };
+        };
+        responses: {
+            /** @description It is stored. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WorldAttachedFile"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `invalid_query`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     check_world_draft: {
         parameters: {
             query?: never;
@@ -18834,7 +19893,10 @@ export interface operations {
     };
     characters: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Leaves out `persona`, and the caller's private and unlisted characters, of which there may be thousands. */
+                brief?: boolean;
+            };
             header?: never;
             path: {
                 /**
@@ -18854,6 +19916,15 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["List_Character"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
             /** @description `unknown_world` */
@@ -19187,6 +20258,101 @@ export interface operations {
                 };
             };
             /** @description `unknown_world`, `unknown_character` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    thumbnail: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example friends
+                 */
+                world: string;
+                /**
+                 * @description Slug of the character.
+                 * @example marla-quince
+                 */
+                slug: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The picture of their card, or their face beside the world's file. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "image/png": string;
+                    "image/jpeg": string;
+                    "image/webp": string;
+                    "image/svg+xml": string;
+                };
+            };
+            /** @description Not modified: the caller's `ETag` matches. */
+            304: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character`, `no_picture`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
