@@ -36,7 +36,7 @@
 
 {#if me.account && !me.isGuest}<button type="button" class="button small" onclick={() => (isOpen = true)}>{label}</button>{/if}
 {#if isOpen}
-  <Sheet title="Your characters" about="The world gets its own copy of each card. Whoever may enter the world can meet them." {onclose}>
+  <Sheet title="Your characters" about="The world gets its own copy of each card. That copy is not private: whoever can reach this server can see it." {onclose}>
     <div class="editor-stack">
       <CharacterPicker legend="Choose characters" bind:chosen />
       {#if failure}<p class="editor-failure" role="alert">{failure}</p>{/if}

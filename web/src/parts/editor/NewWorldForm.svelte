@@ -7,6 +7,7 @@
   import { type IfTaken, InvalidWorld, NameIsTaken, type Problem, type SavedFile, sentence, type TakenName, worldFiles } from '../../lib/editor/requests';
   import { WishEntry } from '../../lib/editor/wish.svelte';
   import { lengthLimit } from '../../lib/length-limit';
+  import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
   import WishEstimate from '../drafting/WishEstimate.svelte';
   import WishFields from '../drafting/WishFields.svelte';
@@ -189,6 +190,12 @@
         <p>{failure}</p>
         {#each problems as { line, message, help }}<p>Line {line}: {sentence(message)} {help ? sentence(help) : ''}</p>{/each}
       </div>
+    {/if}
+    {#if start === 'cards' && cards.length > 0}
+      <p class="editor-lead" role="note">
+        <strong>A world is not private.</strong> Everybody who can reach this server can see these characters, read their descriptions and talk with them.
+        To keep them to yourself, sit down with them under <a href={to.cards()}>Characters</a> instead.
+      </p>
     {/if}
     {#if start === 'draft' && !failure}<WishEstimate {entry} />{/if}
     <button type="submit" class="button primary" aria-busy={isBusy}>{isBusy ? 'One moment …' : start === 'draft' ? 'Draft the world' : 'Make the world'}</button>
