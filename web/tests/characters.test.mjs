@@ -1,6 +1,6 @@
 // A collection of cards: bringing it, finding in it, editing it, and casting tables and worlds from it.
 import assert from 'node:assert/strict';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
@@ -17,6 +17,7 @@ before(async () => {
   await writeFile(join(folder, 'amy.png'), card('Amy', null, [400, 600], { tags: ['Redhead'] }));
   await writeFile(join(folder, 'old', 'amy.json'), JSON.stringify({ name: 'Amy', description: 'A pilot.' }));
   await writeFile(join(folder, 'notes.txt'), 'Not a card.');
+  await copyFile(new URL('../public/icon-192.png', import.meta.url), join(folder, 'old', 'joy.png'));
 });
 after(async () => {
   await browser?.close();
@@ -35,7 +36,7 @@ async function collector(t, options) {
   });
   await goTo(page, 'Characters');
   await page.getByLabel('Import a folder').setInputFiles(folder);
-  await page.getByText('Imported 2 of 3 files').waitFor();
+  await page.getByText('Imported 2 characters').waitFor();
   await page.getByRole('link', { name: 'Amy (2)' }).waitFor();
   return page;
 }
@@ -47,6 +48,7 @@ async function finish(page, button) {
 
 test('a folder is listed with thumbnails and initials, is searched, and sits down at a table with a public link', async (t) => {
   const page = await collector(t, { colorScheme: 'dark', viewport: { width: 390, height: 844 } });
+  assert.match(await page.locator('summary', { hasText: 'Left out' }).innerText(), /2 files/);
   await tiles(page).last().scrollIntoViewIfNeeded();
   await until('the thumbnail', () => tiles(page).locator('img').evaluate(({ naturalWidth }) => naturalWidth === 256));
   assert.equal(await tiles(page).first().locator('.picture').innerText(), 'A');

@@ -46,7 +46,7 @@ try {
   await goTo(page, 'Characters');
   const began = performance.now();
   await page.getByLabel('Import a folder').setInputFiles(folder);
-  const outcome = await page.getByText(/Imported [\d,]+ of/).innerText({ timeout: 0 });
+  const outcome = await page.getByText(/Imported [\d,]+ characters/).innerText({ timeout: 0 });
   console.log(`${outcome} It took ${Math.round((performance.now() - began) / 1_000)} s.`);
   await page.goto('about:blank');
   await reportStart(`with ${CARDS} cards`);

@@ -81,7 +81,7 @@ test('several cards are imported at once, and the editor changes only what is ty
   const sheet = page.getByRole('dialog');
   await goTo(page, 'Characters');
   await page.getByLabel('Import cards').setInputFiles([ORLA, CHAT, picture('Ada')]);
-  await page.getByText('Imported 2 of 3 files').waitFor();
+  await page.getByText('Imported 2 characters').waitFor();
   await page.getByText('a chat of SillyTavern').waitFor();
   await checkAtAllSizes(page, 'several-cards');
   await press(page, 'Done');

@@ -16,6 +16,8 @@ export interface ImportResult {
 
 /** In a folder, only these are sent. */
 const CARD_FILE = /\/[^./][^/]*\.(a?png|json|charx|ya?ml)$/i;
+/** Folders of cards often hold further pictures, such as a character's expressions. */
+const PLAIN_PICTURE = /holds no character card/;
 const TOO_FAST_PAUSE_MS = 3_000;
 const LIST_EVERY_MS = 3_000;
 
@@ -31,7 +33,12 @@ class Importer {
   #isStopping = false;
 
   add(files: readonly PickedFile[]): void {
-    if (this.waiting.length === 0) this.clear();
+    if (!this.isRunning) {
+      const paths = new Set(files.map(({ path }) => path));
+      this.waiting = this.waiting.filter(({ path }) => !paths.has(path));
+      this.results = [];
+    }
+
     const isSent = ({ path }: PickedFile): boolean => !path.includes('/') || CARD_FILE.test(path);
     const skipped = files.filter((file) => !isSent(file)).map(({ path }): ImportResult => ({ path, outcome: 'skipped', notes: [] }));
     this.results = [...this.results, ...skipped];
@@ -82,6 +89,7 @@ class Importer {
       const status = error instanceof Refusal ? error.status : 400;
       if (status === 429) await new Promise((done) => setTimeout(done, TOO_FAST_PAUSE_MS));
       else if ([0, 401, 404].includes(status) || status > 500) this.obstacle = sentence(error);
+      else if (path.includes('/') && PLAIN_PICTURE.test(sentence(error))) return { path, outcome: 'skipped', notes: [] };
       else return { path, outcome: 'failed', notes: [sentence(error)] };
       return null;
     }

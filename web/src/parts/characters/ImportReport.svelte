@@ -36,7 +36,7 @@
         {#if isRunning}
           Importing {plural(total, 'file')}. Keep this tab open.
         {:else}
-          Imported {count(having('added').length)} of {plural(total, 'file')}.
+          Imported {plural(having('added').length, 'character')}.
           {#if waiting.length > 0}Still waiting: {count(waiting.length)}.{:else if having('added').length > 0}Only you can talk with these characters, until you change that.{/if}
         {/if}
       </p>
@@ -52,7 +52,7 @@
       <div>
         {@render group('Not imported', having('failed'), true)}
         {@render group('Already here', having('known'))}
-        {@render group('Left out, because they are not PNG, JSON, CHARX or YAML', having('skipped'))}
+        {@render group('Left out, because they are plain pictures or other files', having('skipped'))}
         {@render group('Imported, with parts that Parlor doesn’t use', having('added').filter(({ notes }) => notes.length > 0))}
       </div>
     {/if}

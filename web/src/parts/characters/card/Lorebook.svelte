@@ -33,6 +33,7 @@
 
   const tokensIn = (some: readonly LoreEntry[]): number => some.reduce((sum, { content }) => sum + tokensOf(content), 0);
   const asideOf = (entry: LoreEntry): string => `${!entry.enabled ? 'off' : entry.constant ? 'always' : plural(entry.keys.length, 'key')} · ${plural(tokensIn([entry]), 'token')}`;
+  const wordsOf = ({ keys, content }: LoreEntry): string => `${keys.join()}\n${content}`.replace(/\s+/g, ' ').trim();
   const titleOf = ({ name, keys }: LoreEntry): string => name.trim() || keys.join(', ').trim() || 'An entry without a title';
 
   function add(): void {
@@ -51,9 +52,12 @@
     attached = [];
     try {
       const book = await uploadLorebook(file);
-      if (entries.length + book.entries.length > ENTRIES_MAX) throw new Error(`A lorebook has at most ${count(ENTRIES_MAX)} entries: remove some first.`);
-      entries.push(...book.entries);
-      attached = [`Added from ${file.name}: ${plural(book.entries.length, 'entry', 'entries')}.`, ...book.warnings.map((warning) => `Note: ${warning}.`)];
+      const known = new Set(entries.map(wordsOf));
+      const fresh = book.entries.filter((entry) => !known.has(wordsOf(entry)));
+      if (entries.length + fresh.length > ENTRIES_MAX) throw new Error(`A lorebook has at most ${count(ENTRIES_MAX)} entries: remove some first.`);
+      entries.push(...fresh);
+      attached = [`Added from ${file.name}: ${plural(fresh.length, 'entry', 'entries')}.`, ...book.warnings.map((warning) => `Note: ${warning}.`)];
+      if (fresh.length < book.entries.length) attached = [...attached, `Already in this lorebook: ${count(book.entries.length - fresh.length)}.`];
     } catch (error) {
       failure = `${file.name} can’t be used. ${describe(error)}`;
     }
