@@ -43,6 +43,13 @@ export async function enter(world: World | null, target: Target): Promise<string
   return latestOf([...chats, ...tables]) ?? to.chatWith(id);
 }
 
+/** The URL of the person's latest own talk in which this is the only character, or else of a new one. */
+export async function latestTalkWith(id: string): Promise<string> {
+  const [chats, tables] = await Promise.all([sessions.page(null, id), rooms.list()]);
+  const isTheirs = ({ is_owner, members }: Room): boolean => is_owner && members.flatMap(({ character_id }) => character_id ?? []).join() === id;
+  return latestOf([...chats.items.map(listedSession), ...tables.filter(isTheirs).map(listedRoom)]) ?? to.chatWith(id);
+}
+
 const latestOf = (talks: readonly ListedTalk[]): string | undefined => talks.toSorted((a, b) => Date.parse(b.at) - Date.parse(a.at))[0]?.path;
 
 async function idOf(world: World, slug: string): Promise<string> {

@@ -4,7 +4,7 @@
   import type { CharacterSummary } from '../../lib/characters/search.svelte';
   import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
-  import { sessions } from '../../lib/talks/sessions';
+  import { latestTalkWith } from '../../lib/talks/begin';
 
   interface Props {
     character: CharacterSummary;
@@ -24,9 +24,7 @@
   async function talk(event: MouseEvent): Promise<void> {
     if (event.metaKey || event.ctrlKey || event.shiftKey) return;
     event.preventDefault();
-    const talks = await sessions.page(null, id).then(({ items }) => items, () => []);
-    const [latest] = talks.toSorted((a, b) => Date.parse(b.updated_at) - Date.parse(a.updated_at));
-    router.go(to.chatWith(id, latest?.id));
+    router.go(await latestTalkWith(id).catch(() => to.chatWith(id)));
   }
 </script>
 
