@@ -96,11 +96,11 @@
         <div class="head">
           <div>
             <h1 class="page-title" use:heading>Characters</h1>
-            {#if bundled.allowsCharacters}<p class="soft">Choose one to talk. <span class="desktop">To add cards, drop files or a folder anywhere on this page.</span></p>{/if}
+            {#if bundled.allowsCharacters}<p class="soft lead">Choose one to talk. To add cards, drop files or a folder anywhere on this page.</p>{/if}
           </div>
           {#if bundled.allowsCharacters}
             <label class="button primary"><input class="hidden-text" type="file" multiple {onchange} />Import cards</label>
-            <label class="button desktop"><input class="hidden-text" type="file" webkitdirectory {onchange} />Import a folder</label>
+            <label class="button"><input class="hidden-text" type="file" webkitdirectory {onchange} />Import a folder</label>
             <button type="button" class="button" onclick={() => withWorld(() => (edited = {}))}>Make a character</button>
           {/if}
         </div>
@@ -171,9 +171,17 @@
   .failure {
     color: var(--velvet);
   }
-  @media (pointer: coarse) and (width <= 46rem) {
-    .desktop {
+  @media (width <= 46rem) {
+    .page {
+      padding-top: var(--s3);
+    }
+    .lead {
       display: none;
+    }
+    .head .button {
+      flex: 1 1 auto;
+      padding-inline: var(--s1);
+      font-size: var(--text-s);
     }
   }
 </style>

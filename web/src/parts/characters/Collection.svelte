@@ -56,17 +56,17 @@
     <option value={true}>Others here</option>
   </select>
   <select class="field" aria-label="Order" bind:value={isByName}>
-    <option value={false}>Newest first</option>
+    <option value={false}>Last changed</option>
     <option value={true}>From A to Z</option>
   </select>
 </div>
 
 {#if tags.length + otherTags.length > 0}
-  <div class="tags" role="group" aria-label="Tags">
+  <div class="tags" class:all={showsAllTags} role="group" aria-label="Tags">
     {#each [...new Set(tags)].map((tag) => ({ tag, count: 0 })).concat(showsAllTags ? otherTags : otherTags.slice(0, TAGS_FIRST)) as one (one.tag)}
       <button type="button" class="tag" aria-pressed={tags.includes(one.tag)} onclick={() => toggleTag(one.tag)}>
         <bdi>{one.tag}</bdi>
-        {#if one.count > 0}<span class="soft figure">{count(one.count)}</span>{/if}
+        {#if one.count > 0}<span class="soft figure">({count(one.count)})</span>{/if}
       </button>
     {/each}
     {#if otherTags.length > TAGS_FIRST}
@@ -136,5 +136,16 @@
   .more {
     justify-self: center;
     overflow-anchor: none;
+  }
+  @media (width <= 46rem) {
+    .tags:not(.all) {
+      flex-wrap: nowrap;
+      margin: calc(-1 * var(--s1));
+      padding: var(--s1);
+      overflow-x: auto;
+    }
+    .tags button {
+      flex: none;
+    }
   }
 </style>
