@@ -26,7 +26,7 @@ after(async () => {
 
 const tiles = (page) => page.getByRole('list', { name: 'Characters' }).getByRole('listitem');
 const description = (page) => page.getByLabel('Description: who they are');
-const greeting = (page) => page.getByLabel('What they say first', { exact: true });
+const greeting = (page) => page.getByLabel('What they say first');
 
 async function collector(t, options) {
   const page = await newcomer(browser, server, { reducedMotion: 'reduce', ...options });

@@ -212,7 +212,7 @@ test('two tabs of one talk say the same', async () => {
   await answered(page, 1);
   const other = await page.context().newPage();
   await other.goto(page.url());
-  await other.getByText('Tony Stark is at the table').waitFor();
+  await other.getByText('Tony Stark is here', { exact: true }).waitFor();
   await say(other, 'And here the other.');
   await answered(page, 2);
   await answered(other, 2);
@@ -259,8 +259,8 @@ test('a talk is given another title, all that is kept is saved, and the account 
   await page.getByRole('button', { name: /^This talk/ }).click();
   // The sheet takes the focus a moment after it opens.
   await page.getByRole('dialog').and(page.locator(':focus-within')).waitFor();
-  await page.getByLabel('What is it about?').fill('<b>Rust</b> & other enemies');
-  await page.getByLabel('What is it about?').press('Enter');
+  await page.getByLabel('Title of the talk').fill('<b>Rust</b> & other enemies');
+  await page.getByLabel('Title of the talk').press('Enter');
   await talks.getByText('<b>Rust</b> & other enemies').waitFor();
   await page.reload();
   await talks.getByText('<b>Rust</b> & other enemies').waitFor();
@@ -401,7 +401,7 @@ test('a guest says ten lines without an account, and keeps them and what they we
   await press(page, 'Keep this talk');
   await signUp(page, 'was-a-guest', 'Gus');
   await page.getByRole('dialog').waitFor({ state: 'detached' });
-  await page.getByText('Ines Okafor is at the table').waitFor();
+  await page.getByText('Ines Okafor is here', { exact: true }).waitFor();
   assert.equal(await box(page).inputValue(), 'Number eleven.');
   await press(page, 'Say it');
   await answered(page, 11);

@@ -162,7 +162,7 @@ test('the forms write a cast, bonds, places, facts and actions that can be saved
   await check(page, 'places');
 
   await tab(page, 'Cast').click();
-  await field(page, 'Add from cards').setInputFiles([cardFile('Cleo'), cardFile('Dora')]);
+  await field(page, 'Add from files').setInputFiles([cardFile('Cleo'), cardFile('Dora')]);
   await entry(page, 'Dora').click();
   await press(page, 'Remove this character');
   await press(page, 'Remove');
@@ -236,8 +236,8 @@ test('a picture is scaled down if it is too large, and replaces the one that the
     await saved(page);
 
     await follow(page, 'Go there');
-    await follow(page, 'People');
-    await page.getByRole('heading', { level: 1, name: /People|live/ }).waitFor();
+    await follow(page, 'Cast');
+    await page.getByRole('heading', { level: 1, name: /Cast|live/ }).waitFor();
     await until('the picture in the world', async () => (await colourOfAda()) === colour.join());
     await follow(page, 'About');
     await follow(page, 'Edit');

@@ -120,7 +120,7 @@ test('a server with several worlds shows a live preview of each, and all share o
     await menu(page).getByText('Home').click();
     await page.getByRole('link', { name: new RegExp(`: ${name}$`) }).click();
     await title(page, name);
-    assert.deepEqual(await page.getByRole('navigation', { name: 'This world' }).getByRole('link').allInnerTexts(), ['Now', 'People', 'Past', 'About']);
+    assert.deepEqual(await page.getByRole('navigation', { name: 'This world' }).getByRole('link').allInnerTexts(), ['Now', 'Cast', 'Past', 'About']);
   }
   await page.locator('.wall .person').first().waitFor();
   problems.push(...(await faultsOf(page, 'wall')));

@@ -196,7 +196,7 @@ test('an edit marks the answers that repeat its words, points to those out of vi
   await press(page, 'Memory and check-ins');
   await page.locator('li.entry', { hasText: 'Puffin' }).getByRole('button', { name: 'Forget' }).click();
   await press(page, 'Forget it');
-  await lineWith('Puffin').getByText('in the notebook').waitFor();
+  await lineWith('Puffin').getByText('in their memory').waitFor();
   await end(page);
 });
 

@@ -122,7 +122,7 @@ test('the chosen character answers aloud and goes on, until they are sent away',
   await answersOf('Ross').first().waitFor();
 
   await press(page, 'Seats and invitation');
-  await press(page, 'Send away Ross');
+  await press(page, 'Send out of earshot: Ross');
   await press(page, 'Close');
   await page.getByRole('radio', { name: 'Anyone', checked: true }).waitFor();
   assert.deepEqual(page.faults, []);

@@ -68,7 +68,7 @@ for (const [kind, options] of [['chat', DESK], ['room', PHONE]]) {
   test(`a ${kind} begins blank with a chosen greeting, takes a title and a note, goes on and is continued`, async () => {
     const page = await withOrla(options);
     await BLANK_TALKS[kind](page);
-    await log(page).getByText('This talk began blank').waitFor();
+    await log(page).getByText('This talk began without memories').waitFor();
     await log(page).getByText('You are late.').waitFor();
     assert.equal(await page.getByRole('button', { name: 'Say it' }).isDisabled(), true);
     await press(page, 'The next greeting');
@@ -76,7 +76,7 @@ for (const [kind, options] of [['chat', DESK], ['room', PHONE]]) {
     assert.deepEqual(await faultsOf(page, `talk-greeting-${kind}`), []);
 
     await openSheet(page);
-    await page.getByLabel('What is it about?').fill('At the inn');
+    await page.getByLabel('Title of the talk').fill('At the inn');
     await page.getByLabel('Author’s note').fill('It is snowing.');
     assert.deepEqual(await faultsOf(page, `talk-sheet-${kind}`), []);
     await press(page, 'Save');
@@ -99,7 +99,7 @@ for (const [kind, options] of [['chat', DESK], ['room', PHONE]]) {
     await page.reload();
     await log(page).getByText('We are closed.').waitFor();
     await openSheet(page);
-    assert.equal(await page.getByLabel('What is it about?').inputValue(), 'At the inn');
+    assert.equal(await page.getByLabel('Title of the talk').inputValue(), 'At the inn');
     assert.equal(await page.getByLabel('Author’s note').inputValue(), 'It is snowing.');
     assert.deepEqual(page.faults, []);
     await page.context().close();
@@ -151,7 +151,7 @@ test('a chat with Rachel becomes a room through an invitation, and the newcomer 
   await log(ann).getByText('I keep a newt.').waitFor();
 
   await ann.setViewportSize({ width: 1440, height: 900 });
-  await ann.getByRole('switch', { name: 'Share the story so far' }).check();
+  await ann.getByRole('switch', { name: 'Share the earlier lines' }).check();
   await log(bob).getByText('I keep a newt.').waitFor();
   assert.deepEqual(await faultsOf(ann, 'story-shared'), []);
   assert.deepEqual([...ann.faults, ...bob.faults], []);
@@ -168,7 +168,7 @@ test('adding a second character turns a chat into a room in every tab, and a sea
   const id = idOf(page);
   const other = await page.context().newPage();
   await other.goto(page.url());
-  await other.getByText('Rachel is at the table').waitFor();
+  await other.getByText('Rachel is here', { exact: true }).waitFor();
   await openSheet(page);
   await press(page, 'Bring a character');
   await page.getByRole('radio', { name: /Ross/ }).check();

@@ -122,7 +122,7 @@ test('operations switch faults on and off, on a server that was started for them
 test('who goes to another view by keyboard is at its heading', async () => {
   const page = await visit(browser, server.url);
   await live(page);
-  for (const [name, heading] of [['People', 'People'], ['Past', 'Conversations'], ['About', 'About Central Perk'], ['Now', 'Central Perk']]) {
+  for (const [name, heading] of [['Cast', 'Cast'], ['Past', 'Conversations'], ['About', 'About Central Perk'], ['Now', 'Central Perk']]) {
     await page.getByRole('navigation', { name: 'This world' }).getByRole('link', { name }).focus();
     await page.keyboard.press('Enter');
     await until(`the focus at ${heading}`, () => page.evaluate(() => document.activeElement?.tagName === 'H1' && document.activeElement.textContent).then((text) => text === heading));

@@ -31,7 +31,7 @@
 </script>
 
 <div class="page">
-  <TabHead {world} section="People" about={world.talk ? 'Everybody who lives here. You can talk with each of them.' : 'Everybody who lives here.'} />
+  <TabHead {world} section="Cast" about={world.talk ? 'Everybody who lives here. You can talk with each of them.' : 'Everybody who lives here.'} />
   {#if cast === undefined}
     <p class="soft waiting" role="status">One moment …</p>
   {:else if cast.length === 0}

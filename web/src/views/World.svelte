@@ -15,17 +15,17 @@
   let { world }: { world: World } = $props();
 
   interface Page {
-    tab: 'People' | 'Past' | 'About';
+    tab: 'Cast' | 'Past' | 'About';
     load: () => Promise<{ default: Component<{ world: World }> }>;
     /** The page is available even to those who may not listen. */
     isOpen?: true;
   }
   const past: Page = { tab: 'Past', load: () => import('./Past.svelte') };
   const PAGES: Partial<Record<View, Page>> = {
-    people: { tab: 'People', load: () => import('./People.svelte'), isOpen: true },
-    character: { tab: 'People', load: () => import('./Character.svelte'), isOpen: true },
-    bonds: { tab: 'People', load: () => import('./Bonds.svelte') },
-    bots: { tab: 'People', load: () => import('./Bots.svelte') },
+    people: { tab: 'Cast', load: () => import('./People.svelte'), isOpen: true },
+    character: { tab: 'Cast', load: () => import('./Character.svelte'), isOpen: true },
+    bonds: { tab: 'Cast', load: () => import('./Bonds.svelte') },
+    bots: { tab: 'Cast', load: () => import('./Bots.svelte') },
     past,
     conversations: past,
     feed: { tab: 'Past', load: () => import('./Feed.svelte') },

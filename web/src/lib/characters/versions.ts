@@ -9,7 +9,7 @@ export type FieldName = keyof CharacterFields;
 export const FIELD_LABELS: Record<FieldName, string> = {
   name: 'Name',
   description: 'Description',
-  greeting: 'What they say first',
+  greeting: 'Greeting',
   tags: 'Tags',
   personality: 'Personality',
   scenario: 'Scenario',

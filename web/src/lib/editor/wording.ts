@@ -22,6 +22,7 @@ export function inFieldWords({ pointer, message, help }: Pick<Problem, 'pointer'
         const field = labelOf(`${place}/${word.trim()}`);
         return field ? `“${field}”` : labelOf(place) ? `“${labelOf(place)}”${word}` : whole;
       })
+      .replace(/is not an? (\w+)(?=:|$)/, (whole, key: string) => (fieldOf(key) ? `can’t be used for “${fieldOf(key)}”` : whole))
       .replace(/'(\w+)'/g, (whole, key: string) => (fieldOf(key) ? `“${fieldOf(key)}”` : whole));
 
   const isInForm = reword(message) !== message || labelOf(pointer) !== undefined;

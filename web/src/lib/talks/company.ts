@@ -80,7 +80,7 @@ export function standing(talk: AnyTalk, company: Company): string {
   if (talk instanceof ChatTalk) {
     if (isUnattended(talk, company)) return `${name} is away just now`;
     if (talk.state === 'idle') return `${name} is here: say something`;
-    return `${name} is ${talk.typing?.text || talk.rewriting?.text ? 'talking' : talk.isBusy ? 'looking for words' : 'at the table'}`;
+    return `${name} is ${talk.typing?.text || talk.rewriting?.text ? 'talking' : talk.isBusy ? 'looking for words' : 'here'}`;
   }
   if (talk.isAway) return 'You are away from the table';
   const present = talk.members.filter((member) => member.present && member !== talk.you);

@@ -4,7 +4,7 @@ import type { World } from '../api/client';
 import { isWatched } from '../front';
 import { to } from '../route';
 
-export type Section = 'People' | 'Relationships' | 'Directory' | 'Scenes' | 'Conversations' | 'Posts' | 'Who knows it';
+export type Section = 'Cast' | 'Relationships' | 'Directory' | 'Scenes' | 'Conversations' | 'Posts' | 'Who knows it';
 
 interface Way {
   name: Section;
@@ -17,7 +17,7 @@ interface Way {
 export function sectionsBeside(section: Section, world: World): Way[] {
   const { name, mechanics } = world;
   const people: Way[] = [
-    { name: 'People', path: to.people(name) },
+    { name: 'Cast', path: to.people(name) },
     { name: 'Relationships', path: to.bonds(name) },
     { name: 'Directory', path: to.bots(name), needs: 'bots' },
   ];

@@ -35,7 +35,7 @@
 
 <Entries list="/characters" noun="character" {describe} fresh={() => ({ name: forms.freeName('/characters', 'New character') })}>
   {#snippet icon(index)}<MemberFace {index} />{/snippet}
-  {#snippet tools()}<FromCharacters label="Add from your characters" take={addFromCard} /><FileButton label="Add from cards" accept={CARD_TYPES} multiple take={addFromCard} />{/snippet}
+  {#snippet tools()}<FromCharacters label="Add from your characters" take={addFromCard} /><FileButton label="Add from files" accept={CARD_TYPES} multiple take={addFromCard} />{/snippet}
   {#snippet form(at, index)}
     <Field pointer="{at}/name" label="Name" hint="" isRequired />
     <CardTexts {at} />

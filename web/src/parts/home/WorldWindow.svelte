@@ -66,7 +66,7 @@
     <a class="button primary enter" href={to.world(world.name)}>{action}<span class="hidden-text">: {world.title}</span></a>
     {#if isWide}
       <p class="ways">
-        <a href={to.people(world.name)}>{cast ? plural(cast.length, 'character') : 'People'}</a>
+        <a href={to.people(world.name)}>{cast ? plural(cast.length, 'character') : 'Cast'}</a>
         {#if isWatched(world)}<a href={to.past(world.name)}>Past</a>{/if}
         <a href={to.about(world.name)}>About</a>
       </p>

@@ -22,6 +22,8 @@
   const isScripted = $derived(world?.model === null && withoutModel(talk, company).length === 0);
   const about = $derived((character ?? cast[0])?.about);
   const likes = $derived([...new Set(character?.likes ?? cast.flatMap((one) => (isForTwo ? one.likes : one.likes.slice(0, 1))))]);
+  /** Small talk would not fit it. */
+  const hasOpeningScene = $derived(Boolean(character?.story && character.style === 'roleplay' && character.greeting));
   const openers = $derived([isForTwo ? 'Hello! How was your day?' : 'Hello, everybody!', ...likes.slice(0, OPENERS_MAX).map((like) => `Tell me about ${like}.`)]);
   const advice = $derived.by(() => {
     if (talk instanceof RoomTalk && talk.room?.joined_in) return 'They may pass on what you say aloud.';
@@ -48,7 +50,7 @@
   {#if isScripted && world?.takesModel}<ConnectButton />{/if}
 </li>
 <Greeting {talk} {company} />
-{#if talk.isFresh && talk.state !== 'ended' && !world?.mystery}
+{#if talk.isFresh && talk.state !== 'ended' && !world?.mystery && !hasOpeningScene}
   <li class="openers">
     {#each openers as opener (opener)}<button type="button" class="button small" onclick={() => begin(opener)}>{opener}</button>{/each}
   </li>

@@ -132,7 +132,7 @@
         <NoModelNote {talk} {company} />
         {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}
         {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
-        {#if table?.wasChat}<p class="soft widened" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the story.</p>{/if}
+        {#if table?.wasChat}<p class="soft widened" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the earlier lines.</p>{/if}
         {#if table}<TableTools talk={table} />{/if}
         <!-- In a mystery, the suspect is chosen beside the questions. -->
         {#if table && !caseWorld}<WhoAnswers talk={table} />{/if}

@@ -50,14 +50,14 @@
   }
 </script>
 
-<Sheet title="This talk" about={talk instanceof ChatTalk ? `With ${company.name}. Nobody else who signs in here reads it.` : 'The others at the table see its title, but not your note. The note shapes the answers to those who are here when you change it, and to later guests if you share the story.'} {onclose}>
+<Sheet title="This talk" about={talk instanceof ChatTalk ? `With ${company.name}. Nobody else who signs in here reads it.` : 'The others at the table see its title, but not your note. The note shapes the answers to those who are here when you change it, and to later guests if you share the earlier lines.'} {onclose}>
   <div class="cards">
     {#each charactersOf(talk, company) as { character }, index (index)}{#if character}<CardButton {character} hasWords />{/if}{/each}
   </div>
   <PersonaButton {talk} hasWords />
   <form onsubmit={save}>
     <div>
-      <label class="label" for="talk-about">What is it about?</label>
+      <label class="label" for="talk-about">Title of the talk</label>
       <input id="talk-about" class="field" dir="auto" required={before.title !== ''} {@attach lengthLimit(title, TITLE_CHARS_MAX)} autocomplete="off" bind:value={title} />
     </div>
     <div>

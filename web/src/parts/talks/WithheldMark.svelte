@@ -21,7 +21,7 @@
 
   const REASONS: Record<Withheld, string> = {
     taken_back: 'it repeats or answers words that were edited or deleted',
-    removed: 'you removed or corrected it in the notebook',
+    removed: 'you removed or corrected it in their memory',
     hidden: 'it was hidden in the imported file',
     forgotten: 'somebody else asked for it to be forgotten',
     rewound: 'it was said after the save that you loaded',
@@ -67,7 +67,7 @@
 
 {#if isSharing}
   <Confirm
-    title="Share the story so far?"
+    title="Share the earlier lines?"
     text="Characters may then tell everybody with a seat what you have heard aloud here, also before others joined, and the author’s note applies to all. Whispers stay private, unless an answer has repeated them aloud."
     verb="Share"
     drop={() => talk.change({ share_story: true, share_answers: true })}

@@ -10,7 +10,7 @@
 
   interface Props {
     world: World;
-    tab: 'Now' | 'People' | 'Past' | 'About';
+    tab: 'Now' | 'Cast' | 'Past' | 'About';
     /** Shown above everything else. */
     strip?: Snippet;
     children: Snippet;
@@ -19,7 +19,7 @@
 
   const tabs = $derived([
     { name: 'Now', path: worlds.only ? to.home() : to.world(world.name) },
-    { name: 'People', path: to.people(world.name) },
+    { name: 'Cast', path: to.people(world.name) },
     { name: 'Past', path: to.past(world.name) },
     { name: 'About', path: to.about(world.name) },
   ]);

@@ -21,7 +21,7 @@
   required={needsDescription}
   bind:value={text.description}
 />
-<TextField label="What they say first" placeholder="They wait for you to begin" bind:value={text.greeting} />
+<TextField label="Greeting: what they say first" placeholder="They wait for you to begin" bind:value={text.greeting} />
 {#if text.tags}<ListField label="Tags" bind:items={text.tags} />{/if}
 <div>
   <Fold title="Personality, scenario and examples">

@@ -140,7 +140,7 @@
   {@const entry = toForget}
   <Confirm
     title="Should {name} forget this?"
-    text={entry.talk_id === null ? 'It is deleted from the notebook.' : 'The line and the answers to it are no longer recalled. They stay in their talk until you delete them there.'}
+    text={entry.talk_id === null ? 'It is deleted from their memory.' : 'The line and the answers to it are no longer recalled. They stay in their talk until you delete them there.'}
     verb="Forget it"
     drop={() => change(notebook.delete(entry), 'Forgotten.')}
     onclose={() => (toForget = null)}

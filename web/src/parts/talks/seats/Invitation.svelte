@@ -27,7 +27,7 @@
   });
 
   const standing = $derived.by(() => {
-    if (link) return 'Whoever opens it and signs in has a seat, and hears what is said from then on.';
+    if (link) return 'Whoever opens it can take a seat, and hears what is said from then on.';
     return isOut ? 'An invitation link is active. It can’t be shown again, but you can replace it.' : 'There is no invitation link, so nobody new can join.';
   });
 

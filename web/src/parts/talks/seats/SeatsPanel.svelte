@@ -74,7 +74,7 @@
   {#if typeof room.share_story === 'boolean'}
     <section>
       <SavedSwitch
-        label="Share the story so far"
+        label="Share the earlier lines"
         isOn={room.share_story}
         meaning={room.share_story
           ? 'Everybody who has a seat, or gets one, can read what was said before others joined, and your note shapes the answers to them.'
