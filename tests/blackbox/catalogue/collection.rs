@@ -75,7 +75,7 @@ async fn only_cards_that_come_from_another_machine_count_against_the_quota() {
 }
 
 #[tokio::test]
-async fn a_namesake_gets_a_number_only_in_lists_and_a_repeated_card_is_skipped() {
+async fn a_namesake_keeps_its_number_at_a_table_and_a_repeated_card_is_skipped() {
     let chat = start(Setting::Embedded).await;
     let api = &chat.api;
     let ann = Guest::up(api, "Ann").await;
@@ -103,6 +103,17 @@ async fn a_namesake_gets_a_number_only_in_lists_and_a_repeated_card_is_skipped()
     talk.say("Hello.").await;
     assert!(chat.last_prompt().contains("Orla is a pilot."));
     assert_eq!(talk.listed().await["character_label"], "Orla (2)");
+
+    let third = add(
+        api,
+        &ann,
+        json!({ "name": "Orla", "description": "A baker." }),
+    )
+    .await;
+    let room = ann
+        .make(api, json!({ "characters": [third["id"], second["id"]] }))
+        .await;
+    assert_eq!(room["title"], "Orla (3), Orla (2)");
 }
 
 #[tokio::test]

@@ -3,7 +3,7 @@
 use super::RoomRules;
 use parlor_model::likeness::NamesInTalk;
 use parlor_model::room::{MemberStanding, Room, RoomMember};
-use parlor_model::{Slug, World};
+use parlor_model::{Character, Name, Slug, World};
 use uuid::Uuid;
 
 impl RoomRules {
@@ -29,7 +29,8 @@ fn follow_names(room: &mut Room, world: &World) {
     let renamed: Vec<_> = (room.members.iter())
         .filter_map(|member| {
             let me = world.character(slug_of(member)?)?;
-            (me.name != member.name && me.is_for(Some(room.owner))).then_some((member.seat, me))
+            let name = name_in(room, world, me);
+            (name != member.name && me.is_for(Some(room.owner))).then_some((member.seat, me, name))
         })
         .collect();
     if renamed.is_empty() {
@@ -37,7 +38,7 @@ fn follow_names(room: &mut Room, world: &World) {
     }
 
     // Characters who have swapped their names free them for each other in the first round.
-    for (seat, me) in renamed.iter().chain(&renamed) {
+    for (seat, me, wanted) in renamed.iter().chain(&renamed) {
         let keeps_name =
             |other: &&RoomMember| other.seat != *seat && !(other.is_person() && me.is_public());
         let taken = room
@@ -45,10 +46,25 @@ fn follow_names(room: &mut Room, world: &World) {
             .iter()
             .filter(keeps_name)
             .map(|other| other.name.as_str());
-        let name = NamesInTalk::of(taken).take(&me.name);
+        let name = NamesInTalk::of(taken).take(wanted);
         room.rename(*seat, name);
     }
     RoomRules::tell_apart(room);
+}
+
+/// Namesakes that belong to the room's owner keep the numbers that they have in the owner's lists.
+fn name_in(room: &Room, world: &World, me: &Character) -> Name {
+    let has_namesake = me.owner == Some(room.owner)
+        && room
+            .members
+            .iter()
+            .filter_map(|member| world.character(slug_of(member)?))
+            .any(|other| other.name == me.name && other.owner == me.owner && other.slug != me.slug);
+    if has_namesake {
+        world.label_of(me, me.owner).into()
+    } else {
+        me.name.clone()
+    }
 }
 
 fn follow_departures(room: &mut Room, world: &World) {

@@ -29,7 +29,6 @@ impl RoomHost {
         }
 
         let now = self.parts.clock().now();
-        let names = Vec::from_iter(new.characters.iter().map(|(_, name)| name.as_str()));
         let mut setup = new.setup.clone();
         let persona = setup.options.persona.take();
         let mut room = Room {
@@ -41,7 +40,6 @@ impl RoomHost {
             updated_at: now,
             state: RoomState {
                 options: setup.options,
-                title: setup.title.unwrap_or_else(|| title_of(&names.join(", "))),
                 ..RoomState::default()
             },
             members: Vec::new(),
@@ -52,6 +50,10 @@ impl RoomHost {
             let seat = rules.seat_character(&mut room, character.clone(), name);
             seats.push(seat.map_err(full)?);
         }
+        RoomRules::follow_cast(&mut room, runtime.engine.world());
+        let names = Vec::from_iter(room.members.iter().map(|member| member.name.as_str()));
+        room.state.title = setup.title.unwrap_or_else(|| title_of(&names.join(", ")));
+
         let name = persona.as_ref().map(|persona| persona.name.as_str());
         let seat = rules.seat_person(&mut room, owner.account, name.or(owner.name.as_deref()));
         room.choose_persona(seat.map_err(full)?, persona.map(|persona| persona.id));
