@@ -248,3 +248,38 @@ async fn a_lorebook_of_two_megabytes_is_saved_and_its_edited_options_take_effect
         );
     }
 }
+
+#[tokio::test]
+async fn a_guest_sees_only_the_face_of_a_private_character_and_only_at_their_table() {
+    let chat = start(Setting::Embedded).await;
+    let api = &chat.api;
+    let ann = Guest::up(api, "Ann").await;
+    let ben = Guest::up(api, "Ben").await;
+    let draft = json!({ "name": "Orla", "system_prompt": "An innkeeper.", "picture": BASE64_STANDARD.encode(plain_picture()) });
+    let orla = ann
+        .ask(api, Method::POST, "/api/characters", draft)
+        .await
+        .expect(201);
+    let thumbnail = text(&orla["thumbnail"]);
+
+    for (character, status) in [("tony-stark", 404), ("orla", 200)] {
+        let room = ann.make(api, json!({ "characters": [character] })).await;
+        ben.ask(
+            api,
+            Method::POST,
+            "/me/rooms/join",
+            json!({ "invite": room["invite"] }),
+        )
+        .await
+        .expect(200);
+        assert_eq!(
+            ben.0.get(api, &thumbnail).await.status,
+            status,
+            "{character}"
+        );
+    }
+    ben.0
+        .get(api, &format!("/api/characters/id/{}", text(&orla["id"])))
+        .await
+        .expect(404);
+}

@@ -18,9 +18,10 @@ use parlor_macros::operation;
 use parlor_model::card::Media;
 use parlor_model::session::character_id;
 use parlor_model::{Character, Origin, World};
+use parlor_ports::rooms::ROOMS_LISTED_MAX;
 use sha2::{Digest, Sha256};
 use std::num::NonZeroUsize;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 use tokio::sync::Semaphore;
 
 /// The content security policy for pictures: they can only be displayed.
@@ -148,10 +149,35 @@ pub(crate) async fn gallery_thumbnail(
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let (world, character) = visible_to_anybody(&person, &app, &id)?;
+    let (world, character) = match (visible_to_anybody(&person, &app, &id), &person) {
+        (Err(refusal), Ok(person)) => met_at_table(&app, person, &id).await?.ok_or(refusal)?,
+        (found, _) => found?,
+    };
     Ok(thumbnail_file(&app, &world, &character)
         .await?
         .respond(&headers))
+}
+
+/// A private character whose owner has seated them at a table with this person, who may therefore see their face.
+async fn met_at_table(
+    app: &AppState,
+    person: &Person,
+    id: &str,
+) -> Result<Option<(Arc<World>, Arc<Character>)>, Problem> {
+    let rooms = app
+        .store
+        .rooms_of(person.account.0, ROOMS_LISTED_MAX)
+        .await?;
+    Ok(rooms.iter().find_map(|room| {
+        room.seat_of(person.account.0)?;
+        let world = app.worlds.get(&room.world)?;
+        let character = world.character_of_id(id.parse().ok()?)?.clone();
+        let is_seated = room
+            .seated()
+            .filter_map(|member| member.character.as_ref())
+            .any(|seated| seated.slug == character.slug);
+        (is_seated && character.owner == Some(room.owner)).then_some((world, character))
+    }))
 }
 
 /// The URL of a character's thumbnail. It changes with the card, because pages keep faces by their URLs.

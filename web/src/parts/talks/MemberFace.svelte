@@ -12,8 +12,11 @@
     if (who.thumbnail !== undefined) return who.thumbnail;
     const cast = casts.of(world);
     const listed = cast?.find(({ slug, id }) => (id ? id === who.character_id : slug === who.character));
-    if (cast && !listed && who.character_id) return gallery().find(who.character_id)?.thumbnail;
-    return casts.picture(world, listed?.name ?? who.name);
+    if (!cast || listed || !who.character_id) return casts.picture(world, listed?.name ?? who.name);
+
+    // A guest may see the face of the host's private character, but nothing else of them.
+    const found = gallery().find(who.character_id);
+    return found === null ? `/api/characters/id/${who.character_id}/thumbnail` : found?.thumbnail;
   }
 </script>
 
