@@ -25,6 +25,12 @@ pub enum CardError {
         /// The limit, in bytes.
         max: usize,
     },
+    /// An edited text is too long. `label` is its name in an editor.
+    #[error("the {label} can have at most {max}: shorten that text, or move a part of it into the lorebook", max = byte_size(*bytes_max))]
+    TextTooLong {
+        label: &'static str,
+        bytes_max: usize,
+    },
     #[error("a card can have at most {} {what}: remove some", grouped(*max))]
     TooMany { what: &'static str, max: usize },
     #[error(

@@ -1,6 +1,6 @@
 //! A card's own text, as its author edits it. Macros are not expanded, and only what differs is written back.
 
-use super::limits::{self, GREETINGS_MAX, LORE_ENTRIES_MAX, TAGS_MAX, TEXT_BYTES_MAX};
+use super::limits::{GREETINGS_MAX, LORE_ENTRIES_MAX, TAGS_MAX, TEXT_BYTES_MAX};
 use super::lore::entry_text::LoreEntryText;
 use super::lore::forms;
 use super::{Card, CardError};
@@ -27,18 +27,22 @@ pub struct CardText {
 }
 
 impl CardText {
-    /// Each text, with its key in a card.
-    fn texts(&self) -> [(&'static str, &String); 9] {
+    /// Each text, with its key in a card and its name in an editor.
+    fn texts(&self) -> [(&'static str, &'static str, &String); 9] {
         [
-            ("nickname", &self.nickname),
-            ("description", &self.description),
-            ("personality", &self.personality),
-            ("scenario", &self.scenario),
-            ("mes_example", &self.examples),
-            ("system_prompt", &self.instructions),
-            ("post_history_instructions", &self.closing_instructions),
-            ("creator_notes", &self.creator_notes),
-            ("first_mes", &self.greeting),
+            ("nickname", "nickname", &self.nickname),
+            ("description", "description", &self.description),
+            ("personality", "personality", &self.personality),
+            ("scenario", "scenario", &self.scenario),
+            ("mes_example", "example dialogue", &self.examples),
+            ("system_prompt", "system prompt", &self.instructions),
+            (
+                "post_history_instructions",
+                "post-history instructions",
+                &self.closing_instructions,
+            ),
+            ("creator_notes", "creator's notes", &self.creator_notes),
+            ("first_mes", "greeting", &self.greeting),
         ]
     }
 
@@ -96,9 +100,9 @@ impl Card {
             return Ok(card);
         }
 
-        for ((key, new), (_, old)) in text.texts().into_iter().zip(before.texts()) {
+        for ((key, label, new), (_, _, old)) in text.texts().into_iter().zip(before.texts()) {
             if new != old {
-                limits::check("a text of the card", new.len(), TEXT_BYTES_MAX)?;
+                check_length(label, new)?;
                 card.data.put(key, new);
             }
         }
@@ -146,6 +150,16 @@ impl Card {
         }
         Self::from_json(card.to_v3_json().as_bytes()).map(|read| read.with_picture(card.picture))
     }
+}
+
+fn check_length(label: &'static str, text: &str) -> Result<(), CardError> {
+    if text.len() > TEXT_BYTES_MAX {
+        return Err(CardError::TextTooLong {
+            label,
+            bytes_max: TEXT_BYTES_MAX,
+        });
+    }
+    Ok(())
 }
 
 fn check_count(what: &'static str, count: usize, max: usize) -> Result<(), CardError> {
