@@ -3,7 +3,7 @@
 use super::limits::{GREETINGS_MAX, LORE_ENTRIES_MAX, TAGS_MAX, TEXT_BYTES_MAX};
 use super::lore::entry_text::LoreEntryText;
 use super::lore::forms;
-use super::{Card, CardError};
+use super::{Card, CardError, Members};
 use serde_json::json;
 
 /// The parts of a card that an editor shows, except for the name.
@@ -22,6 +22,10 @@ pub struct CardText {
     pub group_greetings: Vec<String>,
     /// `None` leaves them as they are.
     pub tags: Option<Vec<String>>,
+    /// The text of the note that stands among the latest lines. `None` leaves it as it is.
+    pub note: Option<String>,
+    /// `None` leaves it as it is.
+    pub creator: Option<String>,
     /// The entries that are used. Those beyond the limit stay in the card.
     pub lore: Vec<LoreEntryText>,
 }
@@ -85,6 +89,8 @@ impl Card {
             alternate_greetings: data.texts("alternate_greetings", usize::MAX),
             group_greetings: data.texts("group_only_greetings", usize::MAX),
             tags: Some(self.tags()),
+            note: Some(self.note_members().text("prompt")),
+            creator: Some(self.creator()),
             lore: entries.map(LoreEntryText::of).collect(),
         }
     }
@@ -113,6 +119,18 @@ impl Card {
             }
         }
 
+        if let Some(note) = text.note.as_ref().filter(|_| text.note != before.note) {
+            check_length("character's note", note)?;
+            card.put_note(note);
+        }
+        if let Some(creator) = text
+            .creator
+            .as_ref()
+            .filter(|_| text.creator != before.creator)
+        {
+            check_length("creator", creator)?;
+            card.data.put("creator", creator);
+        }
         if let Some(tags) = text.tags.as_ref().filter(|_| text.tags != before.tags) {
             check_count("tags", tags.len(), TAGS_MAX)?;
             card.data.put("tags", tags);
@@ -125,30 +143,52 @@ impl Card {
                 .zip(&before.lore)
                 .all(|(new, old)| new.leaves_unchanged(old));
         if !keeps_lore {
-            check_count("lorebook entries", text.lore.len(), LORE_ENTRIES_MAX)?;
-            let entries = text.lore.iter().map(|entry| Ok(entry.written()?.to_raw()));
-            let mut entries: Vec<_> = entries.collect::<Result<_, CardError>>()?;
-            let mut book = card.data.object("character_book").unwrap_or_default();
-            entries.extend(
-                forms::entries(&book)
-                    .skip(LORE_ENTRIES_MAX)
-                    .map(|unused| unused.to_raw()),
-            );
-            book.put("entries", &entries);
-            super::lore::check_keys(&book)?;
-            // An entry with SillyTavern's settings would switch recursion on for those that were there before.
-            if self
-                .fields()
-                .book
-                .as_ref()
-                .is_some_and(|old| !old.recursive && !old.entries.is_empty())
-            {
-                book.put_missing("recursive_scanning", &false);
-            }
-            book.put_missing("extensions", &json!({}));
-            card.data.put("character_book", &book);
+            card.put_lore(&text.lore)?;
         }
         Self::from_json(card.to_v3_json().as_bytes()).map(|read| read.with_picture(card.picture))
+    }
+
+    fn put_lore(&mut self, lore: &[LoreEntryText]) -> Result<(), CardError> {
+        check_count("lorebook entries", lore.len(), LORE_ENTRIES_MAX)?;
+        let entries = lore.iter().map(|entry| Ok(entry.written()?.to_raw()));
+        let mut entries: Vec<_> = entries.collect::<Result<_, CardError>>()?;
+        let mut book = self.data.object("character_book").unwrap_or_default();
+        entries.extend(
+            forms::entries(&book)
+                .skip(LORE_ENTRIES_MAX)
+                .map(|unused| unused.to_raw()),
+        );
+        book.put("entries", &entries);
+        super::lore::check_keys(&book)?;
+
+        // An entry with SillyTavern's settings would switch recursion on for those that were there before.
+        if self
+            .fields()
+            .book
+            .as_ref()
+            .is_some_and(|old| !old.recursive && !old.entries.is_empty())
+        {
+            book.put_missing("recursive_scanning", &false);
+        }
+        book.put_missing("extensions", &json!({}));
+        self.data.put("character_book", &book);
+        Ok(())
+    }
+
+    fn note_members(&self) -> Members {
+        self.data
+            .object("extensions")
+            .and_then(|extensions| extensions.object("depth_prompt"))
+            .unwrap_or_default()
+    }
+
+    /// Keeps the note's depth and role.
+    fn put_note(&mut self, text: &str) {
+        let mut note = self.note_members();
+        note.put("prompt", &text);
+        let mut extensions = self.data.object("extensions").unwrap_or_default();
+        extensions.put("depth_prompt", &note);
+        self.data.put("extensions", &extensions);
     }
 }
 
@@ -201,6 +241,24 @@ mod tests {
         let json = card().with_text(&text).unwrap().to_v3_json();
         let entries = r#"{"scan_depth":3,"entries":[{"keys":["lamp"],"content":"Lit.","id":12345678901234567890123},{"keys":"gull, tern","content":"Birds.","comment":"Seabirds","extensions":{"sticky":2},"enabled":false}]"#;
         assert!(json.contains(entries), "{json}");
+    }
+
+    #[test]
+    fn an_edited_note_keeps_its_depth_and_parts_that_are_left_out_stay() {
+        let json = json!({ "name": "Bo", "creator": "Ann", "tags": ["sea"], "extensions": { "depth_prompt": { "prompt": "Calm.", "depth": 1 } } });
+        let card = Card::from_json(json.to_string().as_bytes()).unwrap();
+        let text = CardText {
+            note: Some("Angry.".to_owned()),
+            ..CardText::default()
+        };
+
+        let edited = card.with_text(&text).unwrap();
+        let note = edited.fields().depth_prompt.as_ref().unwrap();
+        assert_eq!((note.text.as_str(), note.depth), ("Angry.", 1));
+        assert_eq!(
+            (edited.creator(), edited.tags()),
+            (card.creator(), card.tags())
+        );
     }
 
     #[test]

@@ -4408,6 +4408,8 @@ export interface components {
             alternate_greetings: string[];
             /** @description The card's post-history instructions. */
             closing_instructions: string;
+            /** @description Who made the card. If it is left out, it stays as it is. */
+            creator?: string | null;
             /** @description Notes for the card's users, which no model reads. */
             creator_notes: string;
             /** @description Who they are and how they talk. */
@@ -4424,6 +4426,8 @@ export interface components {
             lore: components["schemas"]["LoreEntryShape"][];
             /** @description What `{{char}}` stands for; empty if that is the name. */
             nickname: string;
+            /** @description The card's note, which stands among the latest lines. If it is left out, it stays as it is. */
+            note?: string | null;
             /** @description A short version of the description. */
             personality: string;
             /** @description Where and how a talk takes place. */

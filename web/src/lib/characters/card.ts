@@ -26,6 +26,8 @@ export const blankText = (): CardText => ({
   alternate_greetings: [],
   group_greetings: [],
   tags: [],
+  note: '',
+  creator: '',
   lore: [],
 });
 

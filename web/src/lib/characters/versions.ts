@@ -19,6 +19,8 @@ export const FIELD_LABELS: Record<FieldName, string> = {
   lore: 'Lorebook',
   instructions: 'System prompt',
   closing_instructions: 'Post-history instructions',
+  note: 'Character’s note',
+  creator: 'Creator',
   nickname: 'Nickname',
   creator_notes: 'Creator’s notes',
   likes: 'What they like to talk about',

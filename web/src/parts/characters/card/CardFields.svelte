@@ -39,7 +39,9 @@
   <Fold title="Instructions and notes">
     <TextField label="System prompt" about="It replaces the model’s usual instructions." bind:value={text.instructions} />
     <TextField label="Post-history instructions" about="The model reads them last, before every answer." bind:value={text.closing_instructions} />
+    <TextField label="Character’s note" about="The model reads it among the latest lines." bind:value={() => text.note ?? '', (note) => (text.note = note)} />
     <TextField label="Nickname" about={'If there is one, {{char}} stands for it instead of the name.'} rows={1} bind:value={text.nickname} />
+    <TextField label="Creator" rows={1} bind:value={() => text.creator ?? '', (creator) => (text.creator = creator)} />
     <TextField label="Creator’s notes" about="They are for people. No model reads them." bind:value={text.creator_notes} />
   </Fold>
 </div>

@@ -35,6 +35,10 @@ pub(crate) struct CardTextShape {
     group_greetings: Vec<String>,
     /// Words by which its owner finds it. If they are left out, they stay as they are.
     tags: Option<Vec<String>>,
+    /// The card's note, which stands among the latest lines. If it is left out, it stays as it is.
+    note: Option<String>,
+    /// Who made the card. If it is left out, it stays as it is.
+    creator: Option<String>,
     /// The entries of the lorebook.
     lore: Vec<LoreEntryShape>,
 }
@@ -116,7 +120,7 @@ macro_rules! same_fields {
 
 same_fields! {
     CardTextShape, CardText: nickname, description, personality, scenario, examples, instructions,
-        closing_instructions, creator_notes, greeting, alternate_greetings, group_greetings, tags; lore
+        closing_instructions, creator_notes, greeting, alternate_greetings, group_greetings, tags, note, creator; lore
 }
 
 same_fields! {
