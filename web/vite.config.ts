@@ -45,8 +45,15 @@ export default defineConfig({
     // The policy of the page allows no inline script and no data: font or style.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
-    // What every page needs is one file: a browser asks for only six at a time.
-    rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'house', tags: ['$initial'] }] } } },
+    rolldownOptions: {
+      output: {
+        // What every page needs is one file: a browser asks for only six at a time.
+        codeSplitting: { groups: [{ name: 'house', tags: ['$initial'] }] },
+        // That file names nearly all others, and hashes don't compress.
+        chunkFileNames: 'assets/[name]-[hash:7].js',
+        assetFileNames: 'assets/[name]-[hash:7][extname]',
+      },
+    },
     sourcemap: false,
     license: { fileName: 'licences.md' },
   },

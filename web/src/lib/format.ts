@@ -4,16 +4,9 @@ const whole = new Intl.NumberFormat('en');
 const short = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });
 const relative = new Intl.RelativeTimeFormat('en', { numeric: 'auto', style: 'short' });
 const clock = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', second: '2-digit' });
-const day = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 const full = new Intl.DateTimeFormat('en-GB', { dateStyle: 'full', timeStyle: 'medium' });
 
 export const count = (n: number): string => (Math.abs(n) < 10_000 ? whole.format(n) : short.format(n));
-
-/** Events per second: `0`, `0.4`, `12`, `2K`. */
-export function perSecond(rate: number): string {
-  if (rate === 0) return '0';
-  return rate < 10 ? rate.toFixed(1) : count(Math.round(rate));
-}
 
 /** `one line`, `12 lines`. */
 export const plural = (n: number, one: string, many = `${one}s`): string =>
@@ -35,7 +28,7 @@ export function ago(time: string, nowMs: number): string {
   return seconds < 10 ? 'just now' : relative.format(-Math.trunc(seconds), 'second');
 }
 
-const valid = (time: string): Date | null => {
+export const valid = (time: string): Date | null => {
   const date = new Date(time);
   return Number.isNaN(date.getTime()) ? null : date;
 };
@@ -46,32 +39,11 @@ export const timeOfDay = (time: string): string => {
   return date ? clock.format(date) : '';
 };
 
-/** The time of the day, with the day where it is not today. */
-export function moment(time: string, nowMs: number): string {
-  const date = valid(time);
-  if (!date) return '';
-  const now = new Date(nowMs);
-  if (now.toDateString() === date.toDateString()) return clock.format(date);
-  return `${now.getFullYear() === date.getFullYear() ? day.format(date) : wholeDate(time)}, ${clock.format(date)}`;
-}
-
-/** `3 Mar 2026`. */
-export const wholeDate = (time: string): string => valid(time)?.toLocaleDateString('en-GB', { dateStyle: 'medium' }) ?? '';
-
 /** Everything, for a tooltip. */
 export const fullTime = (time: string): string => {
   const date = valid(time);
   return date ? full.format(date) : '';
 };
-
-/** `840 µs`, `12 ms`, `1.4 s`, `2 min`. */
-export function duration(micros: number): string {
-  if (micros < 1_000) return `${Math.round(micros)} µs`;
-  if (micros < 10_000) return `${(micros / 1_000).toFixed(1)} ms`;
-  if (micros < 1_000_000) return `${Math.round(micros / 1_000)} ms`;
-  if (micros < 120_000_000) return `${(micros / 1_000_000).toFixed(1)} s`;
-  return `${Math.round(micros / 60_000_000)} min`;
-}
 
 /** `Ross`, `Ross and Rachel`, `Ross, Rachel and 3 others`. */
 export function names(all: readonly string[], most = 3): string {
@@ -89,11 +61,3 @@ export function moodWord(mood: number | null): Mood {
   if (mood > 0) return mood > 0.5 ? 'bright' : 'warm';
   return mood < -0.5 ? 'cross' : 'sour';
 }
-
-const folded = (text: string): string => text.normalize('NFD').replace(/\p{M}/gu, '').toLocaleLowerCase();
-
-/** Whether `text` contains what was typed, ignoring case and accents. */
-export const holds = (text: string, typed: string): boolean => folded(text).includes(folded(typed.trim()));
-
-/** In the currency of the server's prices, which has no name here. */
-export const money = (sum: number): string => sum.toFixed(4);

@@ -114,42 +114,6 @@ class Me {
     this.#gone();
   }
 
-  /** Changes or clears the name. */
-  async rename(name: string): Promise<void> {
-    this.account = await ask(client.PATCH('/me', { body: { name } }));
-  }
-
-  /** Lets characters count the days as this device does. If that fails, they keep to the zone that they had. */
-  async tellZone(): Promise<void> {
-    const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-    if (this.account === null || (this.account.zone ?? 'UTC') === zone) return;
-    const told = await ask(client.PATCH('/me', { body: { zone } })).catch(() => null);
-    if (told && told.id === this.account?.id) this.account = { ...this.account, zone };
-  }
-
-  /** Allows or refuses that characters pass on what this person says. */
-  async allowGossip(gossip: boolean): Promise<void> {
-    this.account = await ask(client.PATCH('/me', { body: { gossip } }));
-  }
-
-  /** Changes the password, which signs this person out everywhere else. */
-  async changePassword(password: string, next: string): Promise<void> {
-    await ask(client.PUT('/me/password', { body: { password, new: next } }));
-  }
-
-  /** Where this person is signed in, the latest first. */
-  async signIns(): Promise<readonly SignIn[]> {
-    return (await ask(client.GET('/me/sign-ins'))).items;
-  }
-
-  async endSignIn({ id }: SignIn): Promise<void> {
-    await ask(client.DELETE('/me/sign-ins/{id}', { params: { path: { id } } }));
-  }
-
-  async endOtherSignIns(): Promise<void> {
-    await ask(client.DELETE('/me/sign-ins'));
-  }
-
   /** Polls for a sign-out instead of keeping a connection open, until the returned function is called. */
   pollInstead(): () => void {
     const poll = (): void => void this.#poll();

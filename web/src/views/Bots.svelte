@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { World } from '../lib/api/client';
-  import { count, perSecond, plural } from '../lib/format';
+  import { perSecond } from '../lib/figures';
+  import { count, plural } from '../lib/format';
   import { Directory, PAGE } from '../lib/bots/directory.svelte';
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';

@@ -1,7 +1,8 @@
 <script lang="ts">
   import { describe } from '../lib/api/client';
+  import { perSecond } from '../lib/figures';
   import { OperationsState } from '../lib/operations/operations.svelte';
-  import { count, names, perSecond, plural } from '../lib/format';
+  import { count, names, plural } from '../lib/format';
   import { heading } from '../lib/heading';
   import { router } from '../lib/router.svelte';
   import { worlds } from '../lib/worlds.svelte';

@@ -2,7 +2,8 @@
   import { untrack } from 'svelte';
   import type { World } from '../lib/api/client';
   import { casts } from '../lib/casts.svelte';
-  import { holds, plural } from '../lib/format';
+  import { plural } from '../lib/format';
+  import { holds } from '../lib/holds';
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
   import { introductionOf } from '../lib/world/people';

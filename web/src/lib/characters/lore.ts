@@ -1,6 +1,6 @@
 // The entries of a lorebook while they are edited.
 
-import { holds } from '../format';
+import { holds } from '../holds';
 import type { LoreEntry } from './card';
 
 /** A regular expression between slashes, which may contain commas, or else anything up to a comma. */

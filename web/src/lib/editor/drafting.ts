@@ -2,7 +2,8 @@
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
-import { money, plural } from '../format';
+import { money } from '../figures';
+import { plural } from '../format';
 
 type Schemas = components['schemas'];
 export type Drafting = Schemas['Drafting'];

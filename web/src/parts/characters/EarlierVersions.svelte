@@ -3,7 +3,8 @@
   import type { CharacterEdit } from '../../lib/characters/edit.svelte';
   import { FIELD_LABELS, textOfField, differences, fieldsOf } from '../../lib/characters/versions';
   import { sentence } from '../../lib/editor/requests';
-  import { moment, plural } from '../../lib/format';
+  import { moment } from '../../lib/figures';
+  import { plural } from '../../lib/format';
   import Fold from '../Fold.svelte';
   import Quoted from './Quoted.svelte';
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { duration } from '../../lib/format';
+  import { duration } from '../../lib/figures';
   import type { Leg } from '../../lib/conversations/legs';
 
   let { hop }: { hop: readonly Leg[] } = $props();

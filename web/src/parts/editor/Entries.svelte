@@ -4,7 +4,8 @@
   import { type Snippet, tick } from 'svelte';
   import type { Table } from '../../lib/editor/document';
   import { getForms } from '../../lib/editor/forms.svelte';
-  import { holds, plural } from '../../lib/format';
+  import { plural } from '../../lib/format';
+  import { holds } from '../../lib/holds';
   import Confirm from '../Confirm.svelte';
   import Count from './Count.svelte';
   import Group from './Group.svelte';

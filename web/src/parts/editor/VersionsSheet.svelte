@@ -2,7 +2,7 @@
   import { Answer } from '../../lib/api/answer.svelte';
   import type { Draft } from '../../lib/editor/draft.svelte';
   import { worldFiles } from '../../lib/editor/requests';
-  import { moment } from '../../lib/format';
+  import { moment } from '../../lib/figures';
   import Sheet from '../Sheet.svelte';
   import Comparison from './Comparison.svelte';
 

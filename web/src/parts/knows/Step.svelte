@@ -1,6 +1,7 @@
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
-  import { fullTime, moment, plural } from '../../lib/format';
+  import { moment } from '../../lib/figures';
+  import { fullTime, plural } from '../../lib/format';
   import { type Branch, hasTime } from '../../lib/knows/trees';
   import { to } from '../../lib/route';
   import Face from '../Face.svelte';

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
-  import { count, fullTime, moment } from '../../lib/format';
+  import { moment } from '../../lib/figures';
+  import { count, fullTime } from '../../lib/format';
   import { hasTime, isFirstWitness, type Witness } from '../../lib/knows/trees';
   import Face from '../Face.svelte';
 

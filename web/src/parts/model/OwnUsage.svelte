@@ -1,7 +1,8 @@
 <script lang="ts">
   import { ask, client, describe } from '../../lib/api/client';
   import { questions } from '../../lib/api/questions';
-  import { money, plural } from '../../lib/format';
+  import { money } from '../../lib/figures';
+  import { plural } from '../../lib/format';
   import { worlds } from '../../lib/worlds.svelte';
 
   const reports = Promise.all([ask(client.GET('/me/usage', { params: { query: { days: 1 } } })), questions.usage(1)]);

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { tick } from 'svelte';
-  import { duration } from '../../lib/format';
+  import { duration } from '../../lib/figures';
   import { type ConnectRequest, type ModelState, modelRequests, reasonOf, WAITING } from '../../lib/model/requests';
   import AnswerCost from './AnswerCost.svelte';
 

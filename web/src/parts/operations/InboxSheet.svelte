@@ -1,7 +1,8 @@
 <script lang="ts">
   import type { Inbox } from '../../lib/api/questions';
+  import { perSecond } from '../../lib/figures';
   import type { Course } from '../../lib/operations/operations.svelte';
-  import { count, perSecond } from '../../lib/format';
+  import { count } from '../../lib/format';
   import { to } from '../../lib/route';
   import Chart from './Chart.svelte';
   import Sheet from '../Sheet.svelte';

@@ -1,7 +1,8 @@
 <script lang="ts">
   import type { Inbox } from '../../lib/api/questions';
+  import { perSecond } from '../../lib/figures';
   import { STILL, type Course } from '../../lib/operations/operations.svelte';
-  import { count, perSecond, plural } from '../../lib/format';
+  import { count, plural } from '../../lib/format';
   import { router } from '../../lib/router.svelte';
   import { worlds } from '../../lib/worlds.svelte';
   import Spark from '../Spark.svelte';

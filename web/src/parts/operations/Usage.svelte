@@ -1,7 +1,8 @@
 <script lang="ts">
   import { describe } from '../../lib/api/client';
   import { questions, type UsageReport } from '../../lib/api/questions';
-  import { count, duration, fullTime, moment, money, plural } from '../../lib/format';
+  import { duration, moment, money } from '../../lib/figures';
+  import { count, fullTime, plural } from '../../lib/format';
 
   const DAYS = 7;
   const ROWS_MAX = 100;

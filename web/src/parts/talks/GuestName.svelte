@@ -1,7 +1,7 @@
 <script lang="ts">
   import { describeError } from '../../lib/api/plain';
-  import { me } from '../../lib/me.svelte';
   import type { Talk } from '../../lib/talks/talk.svelte';
+  import { rename } from '../../lib/you/account';
 
   /**
    * Asks a guest for a name. It is rendered inside the composer's form, so it can't be a form
@@ -20,7 +20,7 @@
     isBusy = true;
     open.failure = null;
     try {
-      await me.rename(name.trim());
+      await rename(name.trim());
       open.reintroduce();
       document.getElementById('words')?.focus();
     } catch (error) {

@@ -2,7 +2,8 @@
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import { tick } from 'svelte';
   import { clock } from '../../lib/clock.svelte';
-  import { fullTime, moment } from '../../lib/format';
+  import { moment } from '../../lib/figures';
+  import { fullTime } from '../../lib/format';
   import { router } from '../../lib/router.svelte';
   import { casts } from '../../lib/casts.svelte';
   import { type AnyTalk, type Company, isUnattended } from '../../lib/talks/company';

@@ -13,6 +13,7 @@
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import { setPageTitle } from '../../lib/title.svelte';
   import { worlds } from '../../lib/worlds.svelte';
+  import { tellZone } from '../../lib/you/account';
   import Notice from '../Notice.svelte';
   import ClosedNote from './ClosedNote.svelte';
   import Room from './Room.svelte';
@@ -46,7 +47,7 @@
   const isReady = $derived(talk instanceof ChatTalk ? talk.isLoaded || (id === null && found !== undefined) : talk?.isLoaded);
 
   setPageTitle(() => [isReady ? company?.title : 'A talk']);
-  onMount(() => void me.tellZone());
+  onMount(() => void tellZone());
 
   // A new talk's URL gets its id once the server has sent it, and it stays the same talk.
   $effect(() => {

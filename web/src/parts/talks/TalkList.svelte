@@ -1,6 +1,7 @@
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
-  import { ago, fullTime, moment } from '../../lib/format';
+  import { moment } from '../../lib/figures';
+  import { ago, fullTime } from '../../lib/format';
   import type { ListedTalk } from '../../lib/talks/list.svelte';
   import { plainOf, withoutMarkdown } from '../../lib/markdown/plain';
   import { worlds } from '../../lib/worlds.svelte';

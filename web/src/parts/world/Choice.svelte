@@ -1,7 +1,7 @@
 <script lang="ts">
   import Dices from '@lucide/svelte/icons/dices';
   import type { Character } from '../../lib/api/client';
-  import { holds } from '../../lib/format';
+  import { holds } from '../../lib/holds';
   import Face from '../Face.svelte';
 
   interface Props {

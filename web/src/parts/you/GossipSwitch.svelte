@@ -1,5 +1,6 @@
 <script lang="ts">
   import { me } from '../../lib/me.svelte';
+  import { allowGossip } from '../../lib/you/account';
   import SavedSwitch from '../SavedSwitch.svelte';
 
   const isOn = $derived(me.account?.gossip ?? true);
@@ -8,4 +9,4 @@
   );
 </script>
 
-<SavedSwitch label="Characters may pass on what I say" {isOn} {meaning} save={(isAllowed: boolean) => me.allowGossip(isAllowed)} />
+<SavedSwitch label="Characters may pass on what I say" {isOn} {meaning} save={(isAllowed: boolean) => allowGossip(isAllowed)} />

@@ -3,6 +3,7 @@
   import { describe } from '../../lib/api/client';
   import { lengthLimit } from '../../lib/length-limit';
   import { me, type Account } from '../../lib/me.svelte';
+  import { rename } from '../../lib/you/account';
 
   let { account }: { account: Account } = $props();
 
@@ -16,7 +17,7 @@
     busy = true;
     told = failure = null;
     try {
-      await me.rename(name.trim());
+      await rename(name.trim());
       const { chosenName } = me.account ?? account;
       name = chosenName ?? '';
       told = chosenName === null ? 'They use no name now.' : `They call you ${chosenName} from the next talk on.`;

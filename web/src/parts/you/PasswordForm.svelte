@@ -1,7 +1,7 @@
 <script lang="ts">
   import { describe } from '../../lib/api/client';
   import { lengthLimit } from '../../lib/length-limit';
-  import { me } from '../../lib/me.svelte';
+  import { changePassword } from '../../lib/you/account';
 
   interface Props {
     /** For password managers. */
@@ -23,7 +23,7 @@
     done = false;
     failure = null;
     try {
-      await me.changePassword(old, next);
+      await changePassword(old, next);
       [old, next, done] = ['', '', true];
       ondone();
     } catch (error) {

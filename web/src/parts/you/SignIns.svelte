@@ -2,7 +2,8 @@
   import { describe } from '../../lib/api/client';
   import { clock } from '../../lib/clock.svelte';
   import { ago, fullTime } from '../../lib/format';
-  import { me, type SignIn } from '../../lib/me.svelte';
+  import type { SignIn } from '../../lib/me.svelte';
+  import { endOtherSignIns, endSignIn, signIns } from '../../lib/you/account';
 
   let all = $state.raw<readonly SignIn[] | null>(null);
   let failure = $state<string | null>(null);
@@ -13,7 +14,7 @@
     failure = null;
     try {
       await end();
-      all = await me.signIns();
+      all = await signIns();
     } catch (error) {
       failure = describe(error);
     }
@@ -38,13 +39,13 @@
         {#if one.current}
           <span class="soft">here</span>
         {:else}
-          <button type="button" class="button small" aria-label="Sign out {nameOf(one)}" onclick={() => after(() => me.endSignIn(one))}>Sign out</button>
+          <button type="button" class="button small" aria-label="Sign out {nameOf(one)}" onclick={() => after(() => endSignIn(one))}>Sign out</button>
         {/if}
       </li>
     {/each}
   </ul>
   {#if others.length > 1}
-    <button type="button" class="button" onclick={() => after(() => me.endOtherSignIns())}>Sign out everywhere else</button>
+    <button type="button" class="button" onclick={() => after(() => endOtherSignIns())}>Sign out everywhere else</button>
   {/if}
 {/if}
 

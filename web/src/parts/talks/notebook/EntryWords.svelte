@@ -1,5 +1,6 @@
 <script lang="ts">
-  import { fullTime, wholeDate } from '../../../lib/format';
+  import { wholeDate } from '../../../lib/figures';
+  import { fullTime } from '../../../lib/format';
   import { to } from '../../../lib/route';
   import { talkList } from '../../../lib/talks/list.svelte';
   import type { Entry } from '../../../lib/talks/notebook';

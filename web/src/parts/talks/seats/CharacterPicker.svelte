@@ -2,8 +2,9 @@
   import { Answer } from '../../../lib/api/answer.svelte';
   import type { World } from '../../../lib/api/client';
   import { CharacterSearch } from '../../../lib/characters/search.svelte';
-  import { plural, holds } from '../../../lib/format';
+  import { plural } from '../../../lib/format';
   import { hasCompanions, hasChat } from '../../../lib/front';
+  import { holds } from '../../../lib/holds';
   import type { Likeness } from '../../../lib/talks/rooms';
   import { fetchCandidates, isSame, type Candidate, candidateOf } from '../../../lib/talks/candidates';
   import { to } from '../../../lib/route';

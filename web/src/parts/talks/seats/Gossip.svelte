@@ -1,7 +1,8 @@
 <script lang="ts">
   import { describeError } from '../../../lib/api/plain';
   import { clock } from '../../../lib/clock.svelte';
-  import { fullTime, moment } from '../../../lib/format';
+  import { moment } from '../../../lib/figures';
+  import { fullTime } from '../../../lib/format';
   import { rooms, type RoomLine } from '../../../lib/talks/rooms';
   import Emphasised from '../../markdown/Emphasised.svelte';
   import Names from '../../Names.svelte';
