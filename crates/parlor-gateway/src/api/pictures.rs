@@ -1,8 +1,6 @@
 //! Serves the pictures of characters, and their thumbnails.
 
-use super::chat::characters::visible_to_anybody;
 use crate::access::Viewer;
-use crate::auth::Person;
 use crate::extract::Path;
 use crate::middleware::etag;
 use crate::openapi::errors::WorldErrors;
@@ -18,10 +16,9 @@ use parlor_macros::operation;
 use parlor_model::card::Media;
 use parlor_model::session::character_id;
 use parlor_model::{Character, Origin, World};
-use parlor_ports::rooms::ROOMS_LISTED_MAX;
 use sha2::{Digest, Sha256};
 use std::num::NonZeroUsize;
-use std::sync::{Arc, LazyLock};
+use std::sync::LazyLock;
 use tokio::sync::Semaphore;
 
 /// The content security policy for pictures: they can only be displayed.
@@ -51,7 +48,7 @@ impl PictureFile {
     }
 
     /// Responds with 304 if the caller already has it.
-    fn respond(self, headers: &HeaderMap) -> Response {
+    pub(crate) fn respond(self, headers: &HeaderMap) -> Response {
         let policy = [(header::CONTENT_SECURITY_POLICY, POLICY)];
         (policy, etag::answer(headers, self.media_type, self.bytes)).into_response()
     }
@@ -111,75 +108,6 @@ pub(crate) async fn thumbnail(
         .respond(&headers))
 }
 
-/// Picture of a character
-#[operation(get, path = "/api/characters/id/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = String, Path, description = "Id or slug of the character.")),
-    responses(
-        (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
-            description = "Their picture."),
-        (status = 304, description = "Not modified: the caller's `ETag` matches."),
-        (status = 404, description = "`unknown_character`, `no_picture`"),
-    ))]
-pub(crate) async fn gallery_picture(
-    person: Result<Person, Problem>,
-    State(app): State<AppState>,
-    Path(id): Path<String>,
-    headers: HeaderMap,
-) -> Result<Response, Problem> {
-    let (world, character) = visible_to_anybody(&person, &app, &id)?;
-    Ok(picture_file(&app, &world, &character)
-        .await?
-        .respond(&headers))
-}
-
-/// Thumbnail of a character
-///
-/// A square of at most 256 pixels. A picture that is small already, or that can't be decoded, is sent as it is.
-#[operation(get, path = "/api/characters/id/{id}/thumbnail", tag = "chat", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = String, Path, description = "Id or slug of the character.")),
-    responses(
-        (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
-            description = "Their picture."),
-        (status = 304, description = "Not modified: the caller's `ETag` matches."),
-        (status = 404, description = "`unknown_character`, `no_picture`"),
-    ))]
-pub(crate) async fn gallery_thumbnail(
-    person: Result<Person, Problem>,
-    State(app): State<AppState>,
-    Path(id): Path<String>,
-    headers: HeaderMap,
-) -> Result<Response, Problem> {
-    let (world, character) = match (visible_to_anybody(&person, &app, &id), &person) {
-        (Err(refusal), Ok(person)) => met_at_table(&app, person, &id).await?.ok_or(refusal)?,
-        (found, _) => found?,
-    };
-    Ok(thumbnail_file(&app, &world, &character)
-        .await?
-        .respond(&headers))
-}
-
-/// A private character whose owner has seated them at a table with this person, who may therefore see their face.
-async fn met_at_table(
-    app: &AppState,
-    person: &Person,
-    id: &str,
-) -> Result<Option<(Arc<World>, Arc<Character>)>, Problem> {
-    let rooms = app
-        .store
-        .rooms_of(person.account.0, ROOMS_LISTED_MAX)
-        .await?;
-    Ok(rooms.iter().find_map(|room| {
-        room.seat_of(person.account.0)?;
-        let world = app.worlds.get(&room.world)?;
-        let character = world.character_of_id(id.parse().ok()?)?.clone();
-        let is_seated = room
-            .seated()
-            .filter_map(|member| member.character.as_ref())
-            .any(|seated| seated.slug == character.slug);
-        (is_seated && character.owner == Some(room.owner)).then_some((world, character))
-    }))
-}
-
 /// The URL of a character's thumbnail. It changes with the card, because pages keep faces by their URLs.
 pub(crate) fn thumbnail_url(world: &World, character: &Character) -> Option<String> {
     character.picture.then(|| {
@@ -203,7 +131,7 @@ fn pictured<'a>(viewer: &Viewer, world: &'a World, slug: &str) -> Result<&'a Cha
         .ok_or_else(|| unknown_character(world, slug))
 }
 
-async fn picture_file(
+pub(crate) async fn picture_file(
     app: &AppState,
     world: &World,
     character: &Character,

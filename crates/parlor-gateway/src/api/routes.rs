@@ -55,7 +55,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(catalogue::remove))
         .routes(routes!(pictures::picture))
         .routes(routes!(pictures::thumbnail))
-        .routes(routes!(pictures::gallery_thumbnail))
+        .routes(routes!(chat::characters::pictures::gallery_thumbnail))
         .routes(routes!(bonds::world_bonds))
         .routes(routes!(knows::who_knows))
         // Facts
@@ -258,7 +258,7 @@ pub(crate) fn chat_characters() -> OpenApiRouter<AppState> {
             characters::editing::delete_character
         ))
         .routes(routes!(
-            pictures::gallery_picture,
+            characters::pictures::gallery_picture,
             characters::editing::change_picture
         ))
 }

@@ -3,6 +3,7 @@
 pub(crate) mod cards;
 mod draft;
 pub(crate) mod editing;
+pub(crate) mod pictures;
 mod saving;
 pub(crate) mod search;
 pub(crate) mod text;
@@ -282,7 +283,7 @@ fn visible(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, 
 }
 
 /// Like [`visible`], but an anonymous caller finds what a guest would, so that a link can show where it leads.
-pub(crate) fn visible_to_anybody(
+fn visible_to_anybody(
     person: &Result<Person, Problem>,
     app: &AppState,
     id: &str,

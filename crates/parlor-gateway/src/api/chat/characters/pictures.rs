@@ -1,0 +1,82 @@
+//! The picture and the thumbnail of a character who is named by id.
+
+use super::{FoundCharacter, visible_to_anybody};
+use crate::api::pictures::{picture_file, thumbnail_file};
+use crate::auth::Person;
+use crate::extract::Path;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::extract::State;
+use axum::http::HeaderMap;
+use axum::response::Response;
+use parlor_macros::operation;
+use parlor_ports::rooms::ROOMS_LISTED_MAX;
+
+/// Picture of a character
+#[operation(get, path = "/api/characters/id/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = String, Path, description = "Id or slug of the character.")),
+    responses(
+        (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
+            description = "Their picture."),
+        (status = 304, description = "Not modified: the caller's `ETag` matches."),
+        (status = 404, description = "`unknown_character`, `no_picture`"),
+    ))]
+pub(crate) async fn gallery_picture(
+    person: Result<Person, Problem>,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+    headers: HeaderMap,
+) -> Result<Response, Problem> {
+    let (world, character) = visible_to_anybody(&person, &app, &id)?;
+    Ok(picture_file(&app, &world, &character)
+        .await?
+        .respond(&headers))
+}
+
+/// Thumbnail of a character
+///
+/// A square of at most 256 pixels. A picture that is small already, or that can't be decoded, is sent as it is.
+#[operation(get, path = "/api/characters/id/{id}/thumbnail", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = String, Path, description = "Id or slug of the character.")),
+    responses(
+        (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
+            description = "Their picture."),
+        (status = 304, description = "Not modified: the caller's `ETag` matches."),
+        (status = 404, description = "`unknown_character`, `no_picture`"),
+    ))]
+pub(crate) async fn gallery_thumbnail(
+    person: Result<Person, Problem>,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+    headers: HeaderMap,
+) -> Result<Response, Problem> {
+    let (world, character) = match (visible_to_anybody(&person, &app, &id), &person) {
+        (Err(refusal), Ok(person)) => met_at_table(&app, person, &id).await?.ok_or(refusal)?,
+        (found, _) => found?,
+    };
+    Ok(thumbnail_file(&app, &world, &character)
+        .await?
+        .respond(&headers))
+}
+
+/// A private character whose owner has seated them at a table with this person, who may therefore see their face.
+async fn met_at_table(
+    app: &AppState,
+    person: &Person,
+    id: &str,
+) -> Result<Option<FoundCharacter>, Problem> {
+    let rooms = app
+        .store
+        .rooms_of(person.account.0, ROOMS_LISTED_MAX)
+        .await?;
+    Ok(rooms.iter().find_map(|room| {
+        room.seat_of(person.account.0)?;
+        let world = app.worlds.get(&room.world)?;
+        let character = world.character_of_id(id.parse().ok()?)?.clone();
+        let is_seated = room
+            .seated()
+            .filter_map(|member| member.character.as_ref())
+            .any(|seated| seated.slug == character.slug);
+        (is_seated && character.owner == Some(room.owner)).then_some((world, character))
+    }))
+}
