@@ -174,7 +174,8 @@ test('the limits are saved in the dialog, and a rejected key leads back to it', 
   await page.getByLabel('Calls per day').fill('50');
   await page.getByLabel('Calls per day').blur();
   await page.getByText('at most 4,000').waitFor();
-  await page.getByText('heron ignores the temperature').scrollIntoViewIfNeeded();
+  // Each saved limit replaces this element, so the test can't wait for it to stand still.
+  await page.getByText('heron ignores the temperature').evaluate((note) => note.scrollIntoView());
   await checkSizes(page, 'model-limits');
   await page.getByLabel('Context size').fill('');
   await press(page, 'Save the limits');
