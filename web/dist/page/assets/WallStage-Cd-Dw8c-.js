@@ -1,1 +1,0 @@
-import{Jn as e,On as t,er as n,tr as r}from"./index-DxnDUvv6.js";import{t as i}from"./Wall-D3pq2faX.js";function a(a,o){r(o,!0);{let n=e(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return t(n)}})}n()}export{a as default};

@@ -1,0 +1,1 @@
+var e=e=>e.normalize(`NFD`).replace(/\p{M}/gu,``).toLocaleLowerCase(),t=(t,n)=>e(t).includes(e(n.trim()));export{t};
