@@ -117,7 +117,7 @@ async fn a_namesake_keeps_its_number_at_a_table_and_a_repeated_card_is_skipped()
 }
 
 #[tokio::test]
-async fn a_search_ranks_names_before_tags_before_texts_and_tells_others_only_names() {
+async fn a_search_ranks_names_first_and_hides_the_tags_and_texts_of_other_peoples_cards() {
     let chat = start(Setting::Embedded).await;
     let api = &chat.api;
     let ann = Guest::up(api, "Ann").await;
@@ -163,7 +163,7 @@ async fn a_search_ranks_names_before_tags_before_texts_and_tells_others_only_nam
 }
 
 #[tokio::test]
-async fn a_stale_change_is_refused_and_an_earlier_version_comes_back_without_its_visibility() {
+async fn a_stale_change_is_refused_and_restoring_a_version_keeps_the_present_visibility() {
     let chat = start(Setting::Embedded).await;
     let api = &chat.api;
     let ann = Guest::up(api, "Ann").await;
