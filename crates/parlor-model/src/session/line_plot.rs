@@ -121,6 +121,16 @@ impl LinePlot {
         })
     }
 
+    /// Removes the record of the characters who have heard its facts.
+    pub fn drop_hearers(&mut self) {
+        for mark in &mut self.0 {
+            if let PlotMark::Telling(telling) = mark {
+                telling.before.clear();
+                telling.gossip_to = None;
+            }
+        }
+    }
+
     /// The actions of the line's latest version in words, if it has any.
     pub fn deeds(&self) -> Option<String> {
         let standing = self

@@ -268,7 +268,7 @@ impl Answerer {
                 .playthrough(&world.name, Some(person), store),
         )?;
         if is_isolated(world, room) {
-            lines.retain(|found| found.talk == room.id);
+            forget(world, &mut lines, |found| found.talk != room.id);
         }
         let case = PlayerCase::in_playthrough(lines, &playthrough);
         let learned = case.learned().iter().rev();
@@ -304,7 +304,8 @@ impl Answerer {
         })
     }
 
-    /// The lines of a person's case, as far as the speaker may remember them.
+    /// The lines of a person's case, as far as the speaker may remember them. In a mystery the notebook is the player's,
+    /// so they keep a note even if the speaker doesn't remember hearing it.
     async fn case_lines(
         &self,
         world: &World,
@@ -315,7 +316,7 @@ impl Answerer {
         let mut lines = store.case_lines(&world.name, person).await?;
         let is_here = |talk| talk == context.room.id;
         if is_isolated(world, context.room) {
-            lines.retain(|found| is_here(found.talk));
+            forget(world, &mut lines, |found| !is_here(found.talk));
         }
         if world.plot.mystery.is_some() {
             // Otherwise, a new version of a line would only say that its fact has been told.
@@ -325,7 +326,9 @@ impl Answerer {
         if lines.iter().any(|found| !is_here(found.talk)) {
             let people = std::iter::once(person).collect();
             let forgetting = Forgetting::load(store, &world.name, &context.me.slug, people).await?;
-            lines.retain(|found| is_here(found.talk) || !forgetting.covers(&found.line));
+            forget(world, &mut lines, |found| {
+                !is_here(found.talk) && forgetting.covers(&found.line)
+            });
         }
         Ok(lines)
     }
@@ -352,6 +355,16 @@ impl Answerer {
         } else {
             0.0
         })
+    }
+}
+
+/// Drops the lines that characters don't remember. In a mystery, it only drops who else has heard them.
+fn forget(world: &World, lines: &mut Vec<CaseLine>, is_forgotten: impl Fn(&CaseLine) -> bool) {
+    if world.plot.mystery.is_none() {
+        return lines.retain(|found| !is_forgotten(found));
+    }
+    for found in lines.iter_mut().filter(|found| is_forgotten(found)) {
+        found.line.changes.plot.drop_hearers();
     }
 }
 
