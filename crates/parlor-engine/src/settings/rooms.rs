@@ -1,6 +1,6 @@
 //! **Rooms** (`[mechanics.rooms]`): signed-in people sit down with several characters and each other, or join a
 //! conversation between characters. Everyone knows only what they witnessed, and turns are decided without a model
-//! ([`crate::rooms`]). A world with chat has rooms even without this table.
+//! ([`crate::rooms`]). A world with chat or a mystery has rooms even without this table.
 
 use super::MechanicSettings;
 use crate::EngineError;
@@ -52,7 +52,8 @@ impl Rooms {
     /// A world's room settings, or `None` if it has no rooms. Never fails for a checked world.
     pub fn of(world: &World) -> Result<Option<Self>, EngineError> {
         let settings = super::of::<Self>(world)?;
-        let settings = settings.or_else(|| world.has_chat().then(Self::default));
+        let is_for_people = world.has_chat() || world.plot.mystery.is_some();
+        let settings = settings.or_else(|| is_for_people.then(Self::default));
         Ok(settings.filter(|rooms| rooms.allowed))
     }
 }

@@ -1,6 +1,7 @@
 //! Explains why a mystery can't be solved, given a player who has asked everything.
 
 use super::sleuth::Sleuth;
+use crate::settings::rooms::has_talks;
 use parlor_model::plot::{Fact, FactBook, FactSecrecy, Mystery};
 use parlor_model::{Character, FactId, World};
 use std::collections::HashSet;
@@ -30,6 +31,17 @@ impl CaseFlaw {
             help: help.into(),
         }
     }
+}
+
+/// The flaw of a world in which the server would refuse to begin a talk.
+pub(super) fn of_setting(world: &World) -> Option<CaseFlaw> {
+    (!has_talks(world)).then(|| {
+        CaseFlaw::new(
+            "/mechanics/rooms/allowed",
+            "no player can begin a talk with a suspect",
+            "remove allowed = false",
+        )
+    })
 }
 
 /// The places where the chain of clues breaks. A secret that only waits for a broken link is named with that link.

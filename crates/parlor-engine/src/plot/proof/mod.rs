@@ -50,7 +50,8 @@ impl CaseProof {
 
         let mut sleuth = Sleuth::new(world);
         sleuth.ask_everything();
-        proof.flaws = flaws::of_chain(&sleuth, mystery);
+        proof.flaws.extend(flaws::of_setting(world));
+        proof.flaws.extend(flaws::of_chain(&sleuth, mystery));
         proof.is_attempted = facts().any(|fact| fact.names_suspects());
         if !proof.is_attempted {
             let note = "the mystery is not proved to be solvable: say whom its facts rule out and point to, with \

@@ -24,11 +24,15 @@ impl CaseSolution {
         culprit: &Arc<Character>,
         notes_min: usize,
     ) -> Self {
+        let mut longest = thorough.clone();
+        longest.meet(culprit);
+
         let mut search = MoveSearch {
             thorough,
+            culprit,
             goals: goals(thorough, culprit),
             notes_min,
-            best: thorough.steps.clone(),
+            best: longest.steps,
             choices_left: CHOICES_MAX,
         };
         search.extend(Sleuth::new(thorough.world));
@@ -122,6 +126,7 @@ fn goals(thorough: &Sleuth<'_>, culprit: &Character) -> Vec<Vec<FactId>> {
 /// A branch-and-bound search, which plays each choice of clues for the goals.
 struct MoveSearch<'a, 'b> {
     thorough: &'b Sleuth<'a>,
+    culprit: &'b Arc<Character>,
     goals: Vec<Vec<FactId>>,
     notes_min: usize,
     best: Vec<SolutionStep>,
@@ -168,6 +173,7 @@ impl<'a> MoveSearch<'a, '_> {
             }
         }
 
+        sleuth.meet(self.culprit);
         if sleuth.notes().count() >= self.notes_min && sleuth.steps.len() <= self.best.len() {
             self.best = sleuth.steps;
         }

@@ -10,6 +10,9 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use uuid::Uuid;
 
+/// What a player says to a culprit from whom they need no note.
+const LAST_QUESTION: &str = "Did you do it?";
+
 #[derive(Debug, Clone)]
 pub enum SleuthMove {
     Ask(String),
@@ -120,6 +123,18 @@ impl<'a> Sleuth<'a> {
     fn ask_questions(&mut self, suspect: &Arc<Character>) {
         for question in self.questions(suspect) {
             while self.make(suspect, &question) {}
+        }
+    }
+
+    /// Begins a talk with a suspect unless there is one, because an accusation needs it.
+    pub(super) fn meet(&mut self, suspect: &Arc<Character>) {
+        let made = SleuthMove::Ask(LAST_QUESTION.to_owned());
+        if !self.treatments.contains_key(&suspect.slug) && !self.make(suspect, &made) {
+            self.steps.push(SolutionStep {
+                suspect: suspect.clone(),
+                made,
+                told: Vec::new(),
+            });
         }
     }
 
