@@ -2,6 +2,7 @@
 
 mod actions;
 mod facts;
+mod mystery;
 
 use super::cast::CheckedCast;
 use super::context::CheckContext;
@@ -9,10 +10,9 @@ use parlor_model::past_talks::TermRun;
 use parlor_model::spelling::{shorten, suggest};
 use parlor_model::story_date::StoryDate;
 use parlor_model::world::file::WorldFile;
-use parlor_model::world::plot::tables::{MysteryTable, PersonConditionTable};
+use parlor_model::world::plot::tables::PersonConditionTable;
 use parlor_model::world::plot::{
-    CastCircle, CircleMember, CircleNames, FactBook, Mystery, PersonCondition, WorldPlot,
-    id_of_fact,
+    CastCircle, CircleMember, CircleNames, FactBook, PersonCondition, WorldPlot, id_of_fact,
 };
 use parlor_model::{CrisisHelp, FactId, Place};
 use std::collections::{BTreeMap, HashSet};
@@ -57,7 +57,10 @@ pub(super) fn check(
     WorldPlot {
         facts,
         actions: check.actions(),
-        mystery: file.mystery.as_ref().and_then(|table| check.mystery(table)),
+        mystery: file
+            .mystery
+            .as_ref()
+            .and_then(|table| check.mystery(table, &cast.characters)),
         date,
         is_date_chosen: file.world.date.is_some(),
     }
@@ -153,35 +156,5 @@ impl PlotCheck<'_> {
             );
         }
         phrases
-    }
-
-    fn mystery(&self, table: &MysteryTable) -> Option<Mystery> {
-        let facts = self.file.facts.len();
-        if table.facts_min > facts {
-            let message = format!("nobody can ever accuse: the world has only {facts} facts");
-            self.context
-                .report_with_help("/mystery/facts_min", message, "ask for fewer");
-        }
-
-        let at = "/mystery/culprit";
-        // The schema has already reported a missing culprit.
-        let name = Some(&table.culprit).filter(|name| !name.is_empty())?;
-        let CircleMember::Character(culprit) = self.member(name, at)? else {
-            self.context.report_with_help(
-                at,
-                "the culprit is no character",
-                "name one of the cast",
-            );
-            return None;
-        };
-
-        Some(Mystery {
-            briefing: table.briefing.trim().to_owned(),
-            questions: table.questions.clone(),
-            culprit,
-            truth: table.truth.trim().to_owned(),
-            facts_min: table.facts_min,
-            hides_solution: table.hide_solution,
-        })
     }
 }

@@ -13,7 +13,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 /// The keys that can hold the name of a character or a place.
-const NAMING_KEYS: [&str; 14] = [
+const NAMING_KEYS: [&str; 15] = [
     "/characters/*/friends/*",
     "/characters/*/place",
     "/characters/*/haunts/*",
@@ -23,6 +23,7 @@ const NAMING_KEYS: [&str; 14] = [
     "/facts/*/accuses/*",
     "/actions/*/by/*",
     "/mystery/culprit",
+    "/mystery/not_suspects/*",
     "/mechanics/aside/by",
     "/mechanics/travel/incidents/*/at/*",
     "/mechanics/travel/incidents/*/who/*/*",

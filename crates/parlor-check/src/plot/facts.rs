@@ -74,7 +74,8 @@ impl PlotCheck<'_> {
             );
         }
 
-        let known_by = self.circle(table.known_by.as_deref(), &at("known_by"));
+        let nobody = table.found_by_game.then_some(&[][..]);
+        let known_by = self.circle(table.known_by.as_deref().or(nobody), &at("known_by"));
         Fact {
             name: table.id.clone(),
             clears: self.suspects(&table.clears, &at("clears")),
@@ -85,6 +86,7 @@ impl PlotCheck<'_> {
                 None => FactSecrecy::None,
             },
             says: table.says.clone(),
+            is_found_by_game: table.found_by_game,
             asked_by: self.phrases(&table.asked_by, &at("asked_by")),
             covers: table
                 .covers

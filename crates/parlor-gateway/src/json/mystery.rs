@@ -15,6 +15,8 @@ pub struct MysteryShape {
     pub facts_min: usize,
     /// How many secrets there are to find.
     pub secrets: usize,
+    /// The slugs of those who can be questioned but not accused.
+    pub not_suspects: Vec<String>,
 }
 
 impl MysteryShape {
@@ -23,6 +25,11 @@ impl MysteryShape {
             briefing: mystery.briefing.clone(),
             questions: mystery.questions.clone(),
             facts_min: mystery.facts_min,
+            not_suspects: world
+                .public_cast()
+                .filter(|one| !world.plot.is_suspect(one))
+                .map(|one| one.address().to_string())
+                .collect(),
             secrets: world
                 .plot
                 .facts

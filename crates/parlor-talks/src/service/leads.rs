@@ -149,7 +149,10 @@ impl RecentTalk {
                 &self.talk.room.member(seat)?.character.as_ref()?.slug
             }
         };
-        Some((line.id, accused.clone()))
+        world
+            .plot
+            .is_suspect(world.character(accused)?)
+            .then(|| (line.id, accused.clone()))
     }
 
     fn is_own(&self, line: &RoomLine) -> bool {

@@ -152,13 +152,13 @@ fn cause_of_silence(sleuth: &Sleuth<'_>, fact: &Fact) -> (&'static str, String, 
         .public_cast()
         .any(|suspect| fact.is_witnessed_by(suspect))
     {
-        let help = "name a suspect who does";
+        let help = "name a suspect who does, or add found_by_game = true";
         return ("/known_by", "nobody knows it".to_owned(), help.to_owned());
     }
 
     if fact.secrecy == FactSecrecy::Kept {
         let reason = "it is a secret without a condition, which a script never tells and a model is given from the start";
-        let help = "add tell_if = { knows = [\"the id of a clue\"] }, or { trust = 0.5 }";
+        let help = "add tell_if = { knows = [\"the id of a clue\"] }, or { trust = 0.45 }";
         return ("/secret", reason.to_owned(), help.to_owned());
     }
 
@@ -228,7 +228,9 @@ pub(super) fn of_verdict(sleuth: &Sleuth<'_>, culprit: &Character) -> Vec<CaseFl
         })
         .collect();
 
-    let others = world.public_cast().filter(|one| one.slug != culprit.slug);
+    let others = world
+        .public_cast()
+        .filter(|one| one.slug != culprit.slug && world.plot.is_suspect(one));
     let left = others.filter(|one| !sleuth.truths().any(|fact| fact.clears.includes(one)));
     flaws.extend(left.map(|suspect| still_suspected(world, suspect)));
     flaws
@@ -240,7 +242,7 @@ fn still_suspected(world: &World, suspect: &Character) -> CaseFlaw {
     let (lies, unheard): (Vec<_>, Vec<_>) = clearing.partition(|fact| fact.covers.is_some());
 
     let add = format!(
-        "add clears = [\"{}\"] to a fact that rules them out",
+        "add clears = [\"{}\"] to a fact that rules them out, or list them under not_suspects",
         suspect.slug
     );
     let (reason, help) = if !unheard.is_empty() {
@@ -259,7 +261,7 @@ fn still_suspected(world: &World, suspect: &Character) -> CaseFlaw {
     CaseFlaw::new("/mystery/culprit", message, help)
 }
 
-fn labels(facts: &[&Arc<Fact>]) -> String {
+pub(super) fn labels(facts: &[&Arc<Fact>]) -> String {
     let named = facts.iter().take(NAMED_MAX).map(|fact| fact.label());
     let named = named.collect::<Vec<_>>().join(", ");
     match facts.len().saturating_sub(NAMED_MAX) {

@@ -60,6 +60,14 @@ impl CaseProof {
             return Some(proof);
         }
 
+        let supplied: Vec<_> = facts().filter(|fact| fact.is_found_by_game).collect();
+        if !supplied.is_empty() {
+            proof.notes.push(format!(
+                "the proof relies on your game for {}",
+                flaws::labels(&supplied)
+            ));
+        }
+
         proof.flaws.extend(flaws::of_verdict(&sleuth, culprit));
         if proof.flaws.is_empty() {
             if !sleuth.truths().any(|fact| fact.accuses.includes(culprit)) {

@@ -64,10 +64,7 @@ impl CaseSolution {
                 SleuthMove::Ask(question) => format!("Ask {suspect}: \"{question}\""),
                 SleuthMove::Compliment => format!("Pay {suspect} a compliment."),
                 SleuthMove::Confront(note) => {
-                    let gets_it =
-                        |step: &SolutionStep| step.told.iter().any(|fact| fact.id == note.id);
-                    let number = 1 + self.steps.iter().position(gets_it).unwrap_or_default();
-                    format!("Confront {suspect} with the note from move {number}.")
+                    format!("Confront {suspect} with {}.", self.source_of(note))
                 }
             };
 
@@ -79,6 +76,18 @@ impl CaseSolution {
 
         moves.push(format!("Accuse {}.", self.culprit.name));
         moves
+    }
+
+    /// Refers to a note by where the player has got it.
+    fn source_of(&self, note: &Fact) -> String {
+        match self
+            .steps
+            .iter()
+            .position(|step| step.told.iter().any(|fact| fact.id == note.id))
+        {
+            Some(index) => format!("the note from move {}", index + 1),
+            None => format!("the game's note {}", note.label()),
+        }
     }
 }
 
@@ -109,7 +118,8 @@ fn goals(thorough: &Sleuth<'_>, culprit: &Character) -> Vec<Vec<FactId>> {
     };
 
     let innocents = thorough.world.public_cast();
-    let innocents = innocents.filter(|one| one.slug != culprit.slug);
+    let innocents =
+        innocents.filter(|one| one.slug != culprit.slug && thorough.world.plot.is_suspect(one));
     let mut goals: Vec<_> = innocents
         .map(|one| truths_that(&|fact| fact.clears.includes(one)))
         .collect();

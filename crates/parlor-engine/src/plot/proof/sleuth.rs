@@ -51,13 +51,17 @@ impl SleuthMove {
 }
 
 impl<'a> Sleuth<'a> {
+    /// A new player, who has what the game gives.
     pub(super) fn new(world: &'a World) -> Self {
-        Self {
+        let mut sleuth = Self {
             world,
             listeners: Default::default(),
             treatments: HashMap::new(),
             steps: Vec::new(),
-        }
+        };
+        let found = world.plot.facts.all().filter(|fact| fact.is_found_by_game);
+        sleuth.assume(found.map(|fact| fact.id));
+        sleuth
     }
 
     /// The most trust with which a question is ever answered.

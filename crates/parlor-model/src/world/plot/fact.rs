@@ -39,6 +39,8 @@ pub struct Fact {
     pub clears: CastCircle,
     /// The suspects in a mystery to whom it points.
     pub accuses: CastCircle,
+    /// True if a game gives it to its players.
+    pub is_found_by_game: bool,
     /// Caches the result of [`Self::language`].
     pub language: OnceLock<Option<String>>,
 }
@@ -89,6 +91,7 @@ impl Fact {
             question: FactQuestion::default(),
             clears: CastCircle::default(),
             accuses: CastCircle::default(),
+            is_found_by_game: false,
             language: OnceLock::new(),
         }
     }

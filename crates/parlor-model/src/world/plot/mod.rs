@@ -31,7 +31,7 @@ pub use crate::session::line_plot::{LinePlot, PlotMark, TakenAction, Telling};
 
 use crate::room::{RoomLine, SeatNumber};
 use crate::story_date::StoryDate;
-use crate::{ConversationId, FactId, Slug};
+use crate::{Character, ConversationId, FactId, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -56,6 +56,13 @@ pub fn id_of_fact(world: &str, name: &str) -> FactId {
 }
 
 impl WorldPlot {
+    /// True if this character can be accused in the world's mystery.
+    pub fn is_suspect(&self, character: &Character) -> bool {
+        self.mystery
+            .as_ref()
+            .is_some_and(|mystery| !mystery.not_suspects.includes(character))
+    }
+
     /// True for a mystery whose owner doesn't want to see the solution.
     pub fn hides_solution(&self) -> bool {
         (self.mystery.as_ref()).is_some_and(|mystery| mystery.hides_solution)
@@ -101,6 +108,8 @@ pub struct Mystery {
     pub briefing: String,
     pub questions: Vec<String>,
     pub culprit: Slug,
+    /// Those who can be questioned but not accused.
+    pub not_suspects: CastCircle,
     pub truth: String,
     pub facts_min: usize,
     /// True if the file's owner wants to play it, and must not be shown the solution by accident.

@@ -63,14 +63,17 @@ pub struct FactTable {
     /// In a mystery: the suspects to whom this fact points, rightly or not.
     #[schemars(length(max = 1000))]
     pub accuses: Vec<String>,
+    /// Whether your game gives it to the player, as when they search a room. `parlor check` then counts it as found,
+    /// and by default no character knows it.
+    pub found_by_game: bool,
 }
 
 /// A condition on a person. All of its parts must hold.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct PersonConditionTable {
-    /// The minimum bond that the character must have with the person in this talk. One kind line raises the bond to
-    /// 0.3, and two raise it to 0.5.
+    /// The minimum bond that the character must have with the person in this talk. One kind line is enough for
+    /// 0.25, and two are enough for 0.45. Your game can also set it.
     #[schemars(with = "f64", range(min = 0.0, max = 0.95))]
     pub trust: Option<f64>,
     /// The ids of facts that the person must already have been told, or been given by your game.
@@ -140,6 +143,9 @@ pub struct MysteryTable {
     /// Who did it: a slug or name.
     #[schemars(length(min = 1))]
     pub culprit: String,
+    /// The characters or groups who can be questioned but not accused, such as the detective's assistant.
+    #[schemars(length(max = 1000))]
+    pub not_suspects: Vec<String>,
     /// What really happened.
     #[schemars(length(min = 1, max = 4000))]
     pub truth: String,

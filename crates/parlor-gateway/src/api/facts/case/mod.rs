@@ -86,6 +86,7 @@ pub(crate) async fn accuse(
     };
     let accused = Viewer::from(person.clone())
         .find_named(&world, &body.character)
+        .filter(|one| world.plot.is_suspect(one))
         .ok_or_else(unknown)?;
     let talk = talk_with(&app, &world, &case, accused, &person).await?;
 

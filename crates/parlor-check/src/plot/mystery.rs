@@ -1,0 +1,52 @@
+//! Checks `[mystery]`.
+
+use super::PlotCheck;
+use parlor_model::Character;
+use parlor_model::world::plot::tables::MysteryTable;
+use parlor_model::world::plot::{CircleMember, Mystery};
+
+impl PlotCheck<'_> {
+    pub(super) fn mystery(&self, table: &MysteryTable, cast: &[Character]) -> Option<Mystery> {
+        let facts = self.file.facts.len();
+        if table.facts_min > facts {
+            let message = format!("nobody can ever accuse: the world has only {facts} facts");
+            self.context
+                .report_with_help("/mystery/facts_min", message, "ask for fewer");
+        }
+
+        let at = "/mystery/culprit";
+        // The schema has already reported a missing culprit.
+        let name = Some(&table.culprit).filter(|name| !name.is_empty())?;
+        let CircleMember::Character(culprit) = self.member(name, at)? else {
+            self.context.report_with_help(
+                at,
+                "the culprit is no character",
+                "name one of the cast",
+            );
+            return None;
+        };
+
+        let at = "/mystery/not_suspects";
+        let not_suspects = self.circle(Some(&table.not_suspects), at);
+        if cast
+            .iter()
+            .any(|one| one.slug == culprit && not_suspects.includes(one))
+        {
+            self.context.report_with_help(
+                at,
+                "nobody could accuse the culprit",
+                "take them off this list",
+            );
+        }
+
+        Some(Mystery {
+            briefing: table.briefing.trim().to_owned(),
+            questions: table.questions.clone(),
+            culprit,
+            not_suspects,
+            truth: table.truth.trim().to_owned(),
+            facts_min: table.facts_min,
+            hides_solution: table.hide_solution,
+        })
+    }
+}
