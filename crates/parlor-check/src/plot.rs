@@ -131,19 +131,54 @@ impl PlotCheck<'_> {
     }
 
     fn condition(&self, table: &PersonConditionTable, at: &str) -> PersonCondition {
-        if table.trust.is_none() && table.knows.is_empty() {
+        if table.trust.is_none() && table.knows.is_empty() && table.contradiction.is_none() {
             let help =
                 "write { trust = 0.5 } or { knows = [\"the id of a fact\"] }, or leave it out";
             self.context
                 .report_with_help(at, "the condition asks for nothing", help);
         }
-        let numbered = table.knows.iter().enumerate();
-        let known = numbered
-            .filter_map(|(index, name)| self.fact_named(name, &format!("{at}/knows/{index}")));
+
+        let contradiction = table
+            .contradiction
+            .as_ref()
+            .and_then(|names| self.contradiction(names, &format!("{at}/contradiction")));
+        let mut knows = self.fact_ids(&table.knows, &format!("{at}/knows"));
+        knows.extend(contradiction.into_iter().flatten());
         PersonCondition {
             trust: table.trust,
-            knows: known.map(|index| self.id_of(index)).collect(),
+            knows,
+            contradiction,
         }
+    }
+
+    fn contradiction(&self, names: &[String], at: &str) -> Option<[FactId; 2]> {
+        if self.file.mystery.is_none() || !at.starts_with("/facts/") {
+            self.context.report_with_help(
+                at,
+                "only a secret in a mystery is opened by a contradiction",
+                "use knows instead",
+            );
+        }
+
+        let [one, other] = self.fact_ids(names, at).try_into().ok()?;
+        if one == other {
+            self.context.report_with_help(
+                at,
+                "a fact can't contradict itself",
+                "name two different facts",
+            );
+        }
+        Some([one, other])
+    }
+
+    /// Resolves a list of ids, and reports the unknown ones.
+    fn fact_ids(&self, names: &[String], at: &str) -> Vec<FactId> {
+        names
+            .iter()
+            .enumerate()
+            .filter_map(|(index, name)| self.fact_named(name, &format!("{at}/{index}")))
+            .map(|index| self.id_of(index))
+            .collect()
     }
 
     fn phrases(&self, written: &[String], at: &str) -> Vec<TermRun> {

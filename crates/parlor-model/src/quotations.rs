@@ -19,13 +19,32 @@ impl Quotations {
         if self.0.is_empty() {
             return line;
         }
-        if self.0.contains(line.trim()) {
+        if self.has(line.trim()) {
             return "";
         }
         match line.split_once(AFTER_ADDRESS) {
-            Some((address, rest)) if self.0.contains(rest.trim()) => address,
+            Some((address, rest)) if self.has(rest.trim()) => address,
             _ => line,
         }
+    }
+
+    /// True for one quotation, and for two in a row.
+    fn has(&self, text: &str) -> bool {
+        self.0.contains(text)
+            || self
+                .0
+                .iter()
+                .filter_map(|first| text.strip_prefix(first.as_str()))
+                .any(|rest| self.0.contains(rest.trim()))
+    }
+
+    /// The rest of a line that begins with this text, with or without an address before it.
+    pub fn rest_after<'a>(text: &str, line: &'a str) -> Option<&'a str> {
+        let addressed = line.split_once(AFTER_ADDRESS).map(|(_, rest)| rest);
+        std::iter::once(line)
+            .chain(addressed)
+            .find_map(|words| words.trim().strip_prefix(text.trim()))
+            .map(str::trim)
     }
 
     /// True if the line is exactly this text, with or without an address before it.

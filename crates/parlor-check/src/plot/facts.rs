@@ -129,9 +129,6 @@ impl PlotCheck<'_> {
     }
 
     fn question(&self, table: &FactTable, at: &str) -> FactQuestion {
-        let numbered = table.question_after.iter().enumerate();
-        let after =
-            numbered.filter_map(|(index, name)| self.fact_named(name, &format!("{at}/{index}")));
         let authored = table.question.as_deref().map(str::trim);
         let derived = || {
             let mystery = self.file.mystery.as_ref();
@@ -140,7 +137,7 @@ impl PlotCheck<'_> {
         FactQuestion {
             text: authored.map(str::to_owned).or_else(derived),
             is_authored: authored.is_some(),
-            after: after.map(|index| self.id_of(index)).collect(),
+            after: self.fact_ids(&table.question_after, at),
         }
     }
 

@@ -33,8 +33,20 @@ pub struct PlotListener {
 }
 
 impl PlotListener {
+    /// A condition with a contradiction is never met by what a person knows, but only by a move.
     pub(super) fn meets(&self, condition: &PersonCondition) -> bool {
-        condition.trust <= self.trust && condition.knows.iter().all(|fact| self.case.knows(*fact))
+        condition.contradiction.is_none() && self.meets_rest_of(condition)
+    }
+
+    /// True if the person meets a condition apart from its contradiction.
+    pub(super) fn meets_rest_of(&self, condition: &PersonCondition) -> bool {
+        condition.trust <= self.trust
+            && condition.knows.iter().all(|fact| {
+                self.case.knows(*fact)
+                    || condition
+                        .contradiction
+                        .is_some_and(|pair| pair.contains(fact))
+            })
     }
 }
 
@@ -139,7 +151,7 @@ impl<'a> FactMind<'a> {
     }
 
     /// Whether `holds` is true for every listener. False if there are no listeners.
-    fn all(self, holds: impl Fn(&PlotListener) -> bool) -> bool {
+    pub(super) fn all(self, holds: impl Fn(&PlotListener) -> bool) -> bool {
         !self.listeners.is_empty() && self.listeners.iter().all(holds)
     }
 

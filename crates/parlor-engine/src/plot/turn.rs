@@ -84,9 +84,9 @@ impl PlotTurn<'_> {
                 .iter()
                 .map(|one| one.in_prompt(Some(one.fact.id) == asked_id))
                 .collect(),
-            hides_more: witnessed
-                .iter()
-                .any(|fact| fact.is_secret() && mind.kind_of(fact).is_none()),
+            hides_more: witnessed.iter().any(|fact| {
+                fact.is_secret() && mind.kind_of(fact).is_none() && Some(fact.id) != asked_id
+            }),
             remark: remarked.as_ref().and_then(|fact| fact.gossip.clone()),
             scripted_words: words_of_rule
                 .map(str::to_owned)

@@ -15,6 +15,8 @@ pub struct MysteryShape {
     pub facts_min: usize,
     /// How many secrets there are to find.
     pub secrets: usize,
+    /// True if some secret needs two notes at once. Send their texts in one line, with a space between them.
+    pub has_contradictions: bool,
     /// The slugs of those who can be questioned but not accused.
     pub not_suspects: Vec<String>,
 }
@@ -25,6 +27,11 @@ impl MysteryShape {
             briefing: mystery.briefing.clone(),
             questions: mystery.questions.clone(),
             facts_min: mystery.facts_min,
+            has_contradictions: world
+                .plot
+                .facts
+                .all()
+                .any(|fact| fact.contradiction().is_some()),
             not_suspects: world
                 .public_cast()
                 .filter(|one| !world.plot.is_suspect(one))

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 /// The kinds of line that Parlor recognises in every world, each with its description for authors.
 #[rustfmt::skip] // a table
-pub const SHARED_QUESTIONS: [(&str, &str); 81] = [
+pub const SHARED_QUESTIONS: [(&str, &str); 83] = [
     ("hello", "A greeting."),
     ("how-are-you", "How are you? How was your day?"),
     ("doing", "What are you doing? Any plans?"),
@@ -90,6 +90,8 @@ pub const SHARED_QUESTIONS: [(&str, &str); 81] = [
     ("note-about-me", "In a mystery: the note names the suspect, who has not witnessed it."),
     ("note-news", "In a mystery: the suspect knows nothing about the note at first hand."),
     ("note-not-enough", "In a mystery: one of the suspect's secrets needs the note, and something else besides."),
+    ("notes-unrelated", "In a mystery: the player puts two notes to the suspect that open no secret together."),
+    ("notes-for-another", "In a mystery: the player puts a contradiction to the suspect that somebody else has to explain."),
     ("nothing-new", "In a mystery: the suspect has told all that they can on the subject."),
     ("accused", "In a mystery: a line accuses the suspect. The case is still open, so the answer must not confess."),
     ("other-accused", "In a mystery: a line accuses another suspect, who is #other#."),

@@ -1,10 +1,13 @@
 //! How suspects in a mystery answer a player.
 //!
-//! A player has moves that can't be misread: the exact text of a note, and that of an offered question. Any other line
-//! is matched by its words. Either way, the suspect tells a fact that is new to the player, or has a [`ReactionKind`], so
+//! A player has moves that can't be misread: the exact text of one or two notes, and that of an offered question.
+//! Any other line is matched by its words.
+//!
+//! Either way, the suspect tells a fact that is new to the player, or has a [`ReactionKind`], so
 //! nothing is told twice.
 
 mod accusation;
+mod contradiction;
 mod topics;
 mod wording;
 
@@ -66,6 +69,9 @@ impl<'a> Interview<'a, '_> {
         if let Some(note) = notes.find(|note| Quotations::is_quoted(&note.text, line)) {
             return Some(self.confronted(note, true));
         }
+        if let Some(answer) = self.to_quoted_pair(line) {
+            return Some(answer);
+        }
 
         let offered = self.offered(line);
         if let Some(known) = offered.iter().find(|known| self.is_news(known)) {
@@ -75,6 +81,11 @@ impl<'a> Interview<'a, '_> {
             });
         }
 
+        if self.mind.world.own_words(line) == line
+            && let Some(answer) = self.to_retold_pair(inquiry)
+        {
+            return Some(answer);
+        }
         if let Some(accusation) = LineAccusation::of(self.mind.world, line) {
             return Some(self.accused(accusation));
         }
@@ -203,12 +214,9 @@ impl<'a> Interview<'a, '_> {
     /// The note that a line refers to in the player's own words.
     fn alluded(self, inquiry: &Inquiry) -> Option<&'a Arc<Fact>> {
         let retold = inquiry.retold.as_ref();
-        retold.and_then(|note| self.mind.fact(note.id)).or_else(|| {
-            let shared = |note: &&Arc<Fact>| note.terms.count_in(&inquiry.subjects);
-            let notes = self.mind.known_to_asker();
-            let close = notes.filter(|note| shared(note) >= ALLUDING_WORDS_MIN);
-            close.max_by_key(shared)
-        })
+        retold
+            .and_then(|note| self.mind.fact(note.id))
+            .or_else(|| self.closest_note(&inquiry.subjects))
     }
 
     /// The fact as the suspect has it in mind, if they may tell it to these listeners.

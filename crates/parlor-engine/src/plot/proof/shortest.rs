@@ -63,6 +63,11 @@ impl CaseSolution {
             let mut words = match &step.made {
                 SleuthMove::Ask(question) => format!("Ask {suspect}: \"{question}\""),
                 SleuthMove::Compliment => format!("Pay {suspect} a compliment."),
+                SleuthMove::Contrast(one, other) => format!(
+                    "Confront {suspect} with {} and {}.",
+                    self.source_of(one),
+                    self.source_of(other)
+                ),
                 SleuthMove::Confront(note) => {
                     format!("Confront {suspect} with {}.", self.source_of(note))
                 }

@@ -19,6 +19,8 @@ pub enum SleuthMove {
     Compliment,
     /// Puts a note to the suspect.
     Confront(Arc<Fact>),
+    /// Puts two notes that contradict each other to the suspect.
+    Contrast(Arc<Fact>, Arc<Fact>),
 }
 
 /// A move, and the notes that it gets.
@@ -41,11 +43,12 @@ pub(super) struct Sleuth<'a> {
 
 impl SleuthMove {
     /// The line that the page sends for it.
-    pub fn line(&self) -> &str {
+    pub fn line(&self) -> String {
         match self {
-            Self::Ask(question) => question,
-            Self::Compliment => COMPLIMENTS[0],
-            Self::Confront(note) => &note.text,
+            Self::Ask(question) => question.clone(),
+            Self::Compliment => COMPLIMENTS[0].to_owned(),
+            Self::Confront(note) => note.text.clone(),
+            Self::Contrast(one, other) => format!("{} {}", one.text, other.text),
         }
     }
 }
@@ -191,14 +194,18 @@ impl<'a> Sleuth<'a> {
         let is_open = self.has_notes_for(fact) && trusted.win_trust(suspect, fact);
 
         let mut moves = Vec::new();
-        if is_open {
+        let pair = fact
+            .contradiction()
+            .map(|ids| ids.map(|id| self.world.plot.facts.get(id).cloned()));
+        if is_open && let Some([Some(one), Some(other)]) = pair {
+            moves.push(SleuthMove::Contrast(one, other));
+        } else if is_open {
             let notes = fact.needs().iter();
             let notes = notes.filter_map(|id| self.world.plot.facts.get(*id));
             moves.extend(notes.cloned().map(SleuthMove::Confront));
 
             let mut questions = trusted.questions(suspect);
-            questions
-                .sort_by_key(|question| fact.question.text.as_deref() != Some(question.line()));
+            questions.sort_by_key(|question| fact.question.text != Some(question.line()));
             moves.extend(questions);
         }
 
@@ -255,11 +262,11 @@ impl<'a> Sleuth<'a> {
 
     /// Makes a move. Returns true if it got a new note. A question or a note that got none counts as never said.
     fn make(&mut self, suspect: &Arc<Character>, made: &SleuthMove) -> bool {
-        let treatment = Treatment::of(made.line(), &suspect.name);
+        let treatment = Treatment::of(&made.line(), &suspect.name);
         let treatments = self.treatments_of(suspect).iter().copied();
         self.listeners[0].trust = bond_treated(treatments.chain([treatment])).or(Some(0.0));
 
-        let mut told = self.told_for(suspect, made.line());
+        let mut told = self.told_for(suspect, &made.line());
         told.retain(|fact| !self.knows(fact.id));
         let has_news = !told.is_empty();
         if !has_news && !matches!(made, SleuthMove::Compliment) {

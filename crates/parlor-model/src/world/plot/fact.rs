@@ -71,6 +71,8 @@ pub struct PersonCondition {
     /// The minimum bond that the character must have with them.
     pub trust: Option<f64>,
     pub knows: Vec<FactId>,
+    /// Two of the facts in `knows`, which they must put to the character in one line.
+    pub contradiction: Option<[FactId; 2]>,
 }
 
 impl Fact {
@@ -127,6 +129,14 @@ impl Fact {
     pub fn trust_needed(&self) -> Option<f64> {
         match &self.secrecy {
             FactSecrecy::Until(condition) => condition.trust,
+            FactSecrecy::None | FactSecrecy::Kept => None,
+        }
+    }
+
+    /// The two notes that open this secret when they are put to a suspect together.
+    pub fn contradiction(&self) -> Option<[FactId; 2]> {
+        match &self.secrecy {
+            FactSecrecy::Until(condition) => condition.contradiction,
             FactSecrecy::None | FactSecrecy::Kept => None,
         }
     }

@@ -16,6 +16,10 @@ pub enum ReactionKind {
     News,
     /// One of their secrets needs the note, and something else besides.
     NotEnough,
+    /// Two notes are put to them that open no secret together.
+    NoContradiction,
+    /// Two notes are put to them that another suspect has to explain.
+    ForAnother,
     /// They have told everything that they may tell on the subject.
     NothingNew,
     Accused,
@@ -35,6 +39,8 @@ impl ReactionKind {
             Self::AboutMe => "note-about-me",
             Self::News => "note-news",
             Self::NotEnough => "note-not-enough",
+            Self::NoContradiction => "notes-unrelated",
+            Self::ForAnother => "notes-for-another",
             Self::NothingNew => "nothing-new",
             Self::Accused => "accused",
             Self::OtherAccused => "other-accused",
@@ -81,6 +87,16 @@ impl ReactionKind {
                 "And what if it is so? That by itself won't make me talk.",
                 "You may be on to something, but that isn't enough.",
             ],
+            Self::NoContradiction => &[
+                "I see nothing in those two that I have to explain.",
+                "You may lay those side by side, but I don't see where it gets you.",
+                "And what is supposed to follow from those two?",
+            ],
+            Self::ForAnother => &[
+                "No, those two don't fit together. But I am not the one who can tell you why.",
+                "You have something there. Ask yourself who else has to explain it.",
+                "One of those must be wrong, I agree. Try them on somebody else.",
+            ],
             Self::NothingNew => &[
                 "I've told you all I know of that.",
                 "I have nothing to add to what is in your notes.",
@@ -124,6 +140,12 @@ impl ReactionKind {
             }
             Self::NotEnough => {
                 "This makes you uneasy. Say briefly that it proves nothing by itself, and make nothing up."
+            }
+            Self::NoContradiction => {
+                "They put two notes to you. Say briefly that you see nothing to explain, and make nothing up."
+            }
+            Self::ForAnother => {
+                "Agree briefly that their two notes don't fit together, and say that somebody else must explain it. Name nobody."
             }
             Self::NothingNew => {
                 "They have already heard all that you know of this. Say so briefly, and don't tell it again."

@@ -79,6 +79,10 @@ pub struct PersonConditionTable {
     /// The ids of facts that the person must already have been told, or been given by your game.
     #[schemars(length(max = 100))]
     pub knows: Vec<String>,
+    /// For a secret in a mystery: the ids of two facts that contradict each other. The player must put both notes to the
+    /// suspect in one line.
+    #[schemars(with = "Vec<String>", length(min = 2, max = 2))]
+    pub contradiction: Option<Vec<String>>,
 }
 
 /// Something that characters can do while they answer a person. Parlor reports it, and your program carries it out.
