@@ -57,8 +57,7 @@ uuid_id! {
     MessageId
 }
 uuid_id! {
-    /// A fact's id. For a fact in a world file it is derived, so it does not reveal the name that the author gave the
-    /// fact.
+    /// A fact's id. For a fact in a world file it is derived from the name that the author gave it.
     FactId
 }
 uuid_id! {

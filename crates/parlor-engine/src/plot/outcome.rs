@@ -193,6 +193,7 @@ impl TellingScene {
             .filter(|(_, one)| Some(&one.slug) != by.as_ref());
         Telling {
             fact: fact.id,
+            name: fact.name.clone(),
             before: others
                 .map(|(seat, one)| (*seat, one.slug.clone()))
                 .collect(),

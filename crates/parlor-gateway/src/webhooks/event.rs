@@ -131,8 +131,8 @@ impl NotifiedTalk {
     }
 }
 
-/// Adds a line's actions. The event for a new line has those that it was said with, and the event for a change has
-/// those that were added later.
+/// Adds a line's facts and actions. The event for a new line has the actions that it was said with, and the event for
+/// a change has those that were added later.
 fn add_plot(line: &RoomLine, delivery: &WebhookDelivery, data: &mut Value) {
     let is_change = delivery.kind == WebhookKind::LineChanged;
     let taken_here = line
@@ -149,6 +149,10 @@ fn add_plot(line: &RoomLine, delivery: &WebhookDelivery, data: &mut Value) {
     }
     if is_change && !withdrawn.is_empty() {
         data["withdrawn"] = json!(Vec::from_iter(withdrawn.iter().map(|action| action.id)));
+    }
+    let told = line.changes.plot.told_ids();
+    if !told.is_empty() {
+        data["told"] = json!(told);
     }
     if line.is_narration() {
         data["narration"] = json!(true);

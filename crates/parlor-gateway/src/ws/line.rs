@@ -62,6 +62,11 @@ macro_rules! line_shape {
             #[serde(skip_serializing_if = "Vec::is_empty")]
             #[schema(required = false)]
             withdrawn: Vec<Uuid>,
+            /// The facts that the character has told with it, and that were new to a listener: each by its `id` in the
+            /// world file, or else by its UUID.
+            #[serde(skip_serializing_if = "Vec::is_empty")]
+            #[schema(required = false)]
+            told: Vec<String>,
         }
 
         impl $name {
@@ -82,6 +87,7 @@ macro_rules! line_shape {
                     narration: changes.plot.is_narration(),
                     actions: ActionShape::standing(&changes.plot),
                     withdrawn: ActionShape::withdrawn(&changes.plot),
+                    told: changes.plot.told_ids(),
                 }
             }
         }

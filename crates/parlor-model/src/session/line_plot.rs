@@ -33,6 +33,9 @@ pub enum PlotMark {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Telling {
     pub fact: FactId,
+    /// The `id` that the fact had in the world file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
     /// The character who told it; `None` if a person did, in this line or in the one that it answers.
     pub by: Option<Slug>,
     /// The characters who were listening. Those whose seat is in the line's audience have heard it.
@@ -86,6 +89,7 @@ impl LinePlot {
     pub fn told_by_person(fact: FactId) -> Self {
         Self(vec![PlotMark::Telling(Telling {
             fact,
+            name: None,
             by: None,
             before: Vec::new(),
             gossip_to: None,
@@ -119,6 +123,21 @@ impl LinePlot {
             PlotMark::Telling(telling) => Some(telling),
             _ => None,
         })
+    }
+
+    /// The ids by which programs know the facts that the line's speaker has told.
+    pub fn told_ids(&self) -> Vec<String> {
+        let mut ids = Vec::new();
+        for telling in self.tellings().filter(|telling| telling.by.is_some()) {
+            let id = telling
+                .name
+                .clone()
+                .unwrap_or_else(|| telling.fact.to_string());
+            if !ids.contains(&id) {
+                ids.push(id);
+            }
+        }
+        ids
     }
 
     /// Removes the record of the characters who have heard its facts.

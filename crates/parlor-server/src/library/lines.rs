@@ -38,6 +38,8 @@ pub struct ParlorLine {
     pub actions: Vec<CharacterAction>,
     /// The ids of the actions of its earlier versions. If you have carried one out, undo it.
     pub withdrawn_actions: Vec<Uuid>,
+    /// The facts that it has told for the first time: each by its `id` in the world file, or else by its UUID.
+    pub told: Vec<String>,
     /// Where to get help, if the person has spoken of a danger such as suicide. Show it to them with this line.
     pub help: Option<String>,
 }
@@ -109,6 +111,7 @@ impl SeatView {
             is_fallback: line.fallback,
             is_truncated: line.changes.is_cut_off(),
             is_withheld: false,
+            told: line.changes.plot.told_ids(),
             actions: actions.collect(),
             withdrawn_actions: withdrawn.iter().map(|action| action.id.0).collect(),
             help: help.map(|help| help.text),

@@ -141,6 +141,11 @@ impl Fact {
         }
     }
 
+    /// The id by which programs know it: the one in the world file, or else its UUID.
+    pub fn public_id(&self) -> String {
+        self.name.clone().unwrap_or_else(|| self.id.to_string())
+    }
+
     /// How a message to its author refers to it: by its id, or else by its first words.
     pub fn label(&self) -> String {
         format!("'{}'", shorten(self.name.as_ref().unwrap_or(&self.text)))

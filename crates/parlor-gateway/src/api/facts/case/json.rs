@@ -64,6 +64,8 @@ struct TypedAccusation {
 /// A fact that you were told.
 #[derive(Debug, Serialize, ToSchema)]
 struct LearnedFact {
+    /// Its `id` in the world file, or else its UUID.
+    id: String,
     /// The words.
     text: String,
     /// It was a secret.
@@ -130,6 +132,7 @@ impl CaseShape {
             let fact = facts.get(id)?;
             let first = case.hearings(*id).first()?;
             Some(LearnedFact {
+                id: fact.public_id(),
                 text: fact.text.clone(),
                 secret: fact.is_secret(),
                 exposed: fact.covers.is_some_and(|secret| case.knows(secret)),
