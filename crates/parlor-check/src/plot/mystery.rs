@@ -3,7 +3,7 @@
 use super::PlotCheck;
 use parlor_model::Character;
 use parlor_model::world::plot::tables::MysteryTable;
-use parlor_model::world::plot::{CircleMember, Mystery};
+use parlor_model::world::plot::{CircleMember, EvidenceQuestion, Mystery};
 
 impl PlotCheck<'_> {
     pub(super) fn mystery(&self, table: &MysteryTable, cast: &[Character]) -> Option<Mystery> {
@@ -39,7 +39,17 @@ impl PlotCheck<'_> {
             );
         }
 
+        let evidence = table
+            .evidence
+            .iter()
+            .enumerate()
+            .map(|(index, table)| EvidenceQuestion {
+                question: table.question.trim().to_owned(),
+                notes: self.fact_ids(&table.notes, &format!("/mystery/evidence/{index}/notes")),
+            });
+
         Some(Mystery {
+            evidence: evidence.collect(),
             briefing: table.briefing.trim().to_owned(),
             questions: table.questions.clone(),
             culprit,

@@ -24,6 +24,7 @@ pub struct PlayerCase {
     learned: Vec<FactId>,
     hearings: HashMap<FactId, Vec<FactHearing>>,
     accused: Option<Slug>,
+    evidence: Vec<FactId>,
 }
 
 impl PlayerCase {
@@ -35,9 +36,10 @@ impl PlayerCase {
         let mut case = Self::default();
         let mut seen = HashSet::new();
         for CaseLine { talk, line, .. } in &lines {
-            case.accused = case
-                .accused
-                .or_else(|| line.changes.plot.accused().cloned());
+            if case.accused.is_none() {
+                case.accused = line.changes.plot.accused().cloned();
+                case.evidence = line.changes.plot.evidence().unwrap_or_default().to_vec();
+            }
             for telling in line.changes.plot.tellings() {
                 if !seen.insert((line.id, line.at, telling.fact)) {
                     continue;
@@ -124,6 +126,11 @@ impl PlayerCase {
         let mut hearings = self.hearings(fact).iter();
         hearings
             .find(|one| one.before.contains(character) || one.gossip_to.as_ref() == Some(character))
+    }
+
+    /// The notes that their first accusation has named.
+    pub fn evidence(&self) -> &[FactId] {
+        &self.evidence
     }
 
     /// Whom the person accused first.

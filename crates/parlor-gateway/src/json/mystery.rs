@@ -15,6 +15,8 @@ pub struct MysteryShape {
     pub facts_min: usize,
     /// How many secrets there are to find.
     pub secrets: usize,
+    /// The questions that an accusation must answer, each with a note.
+    pub evidence: Vec<String>,
     /// True if some secret needs two notes at once. Send their texts in one line, with a space between them.
     pub has_contradictions: bool,
     /// The slugs of those who can be questioned but not accused.
@@ -27,6 +29,11 @@ impl MysteryShape {
             briefing: mystery.briefing.clone(),
             questions: mystery.questions.clone(),
             facts_min: mystery.facts_min,
+            evidence: mystery
+                .evidence
+                .iter()
+                .map(|asked| asked.question.clone())
+                .collect(),
             has_contradictions: world
                 .plot
                 .facts

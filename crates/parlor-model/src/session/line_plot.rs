@@ -23,6 +23,8 @@ pub enum PlotMark {
     Narration,
     /// With this line the talk's owner has closed their case.
     Accusation(Slug),
+    /// The notes with which the accusation has answered the mystery's questions, in their order.
+    Evidence(Vec<FactId>),
     /// On a person's line, or on an event that a character reacts to: the only actions that its answers may take.
     Allowed(Vec<String>),
     Telling(Telling),
@@ -107,6 +109,13 @@ impl LinePlot {
     pub fn accused(&self) -> Option<&Slug> {
         self.0.iter().find_map(|mark| match mark {
             PlotMark::Accusation(accused) => Some(accused),
+            _ => None,
+        })
+    }
+
+    pub fn evidence(&self) -> Option<&[FactId]> {
+        self.0.iter().find_map(|mark| match mark {
+            PlotMark::Evidence(notes) => Some(&notes[..]),
             _ => None,
         })
     }

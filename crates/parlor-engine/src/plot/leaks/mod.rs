@@ -76,7 +76,10 @@ impl LeakSearch<'_> {
             self.look(
                 "one of the mystery's questions",
                 Anybody,
-                &mystery.questions,
+                mystery
+                    .questions
+                    .iter()
+                    .chain(mystery.evidence.iter().map(|it| &it.question)),
                 &[TRUTH],
             );
         }

@@ -52,6 +52,11 @@ pub(super) fn of_chain(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Vec<CaseFlaw> 
     let matters = |fact: &Fact| {
         needed.contains(&fact.id)
             || fact.is_secret()
+            || (fact.covers.is_none()
+                && mystery
+                    .evidence
+                    .iter()
+                    .any(|it| it.notes.contains(&fact.id)))
             || (fact.names_suspects() && fact.covers.is_none())
     };
 
@@ -71,8 +76,31 @@ pub(super) fn of_chain(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Vec<CaseFlaw> 
     }
     if flaws.is_empty() {
         flaws.extend(too_few_notes(sleuth, mystery));
+        flaws.extend(missing_evidence(sleuth, mystery));
     }
     flaws
+}
+
+/// The flaws of questions to which a player may never get an answer.
+fn missing_evidence(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Vec<CaseFlaw> {
+    let book = &sleuth.world.plot.facts;
+    mystery
+        .evidence
+        .iter()
+        .enumerate()
+        .filter(|(_, asked)| {
+            !sleuth
+                .notes()
+                .any(|note| asked.notes.contains(&note.id) && exposed_early(book, note).is_none())
+        })
+        .map(|(index, _)| {
+            CaseFlaw::new(
+                format!("/mystery/evidence/{index}/notes"),
+                "a player may never get any of these notes",
+                "add a true fact, since a lie isn't told once it is exposed",
+            )
+        })
+        .collect()
 }
 
 fn too_few_notes(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Option<CaseFlaw> {

@@ -79,8 +79,26 @@ impl CaseSolution {
             moves.push(words);
         }
 
-        moves.push(format!("Accuse {}.", self.culprit.name));
+        moves.push(self.accusation(world));
         moves
+    }
+
+    /// The last move, with a line for each piece of evidence.
+    fn accusation(&self, world: &World) -> String {
+        let mut words = format!("Accuse {}.", self.culprit.name);
+        for asked in world
+            .plot
+            .mystery
+            .iter()
+            .flat_map(|mystery| &mystery.evidence)
+        {
+            let found = world.plot.facts.all().filter(|fact| fact.is_found_by_game);
+            let mut notes = self.steps.iter().flat_map(|step| &step.told).chain(found);
+            if let Some(note) = notes.find(|note| asked.notes.contains(&note.id)) {
+                words += &format!("\n{} Name {}.", asked.question, self.source_of(note));
+            }
+        }
+        words
     }
 
     /// Refers to a note by where the player has got it.
@@ -115,7 +133,7 @@ fn bearing_of(fact: &Fact, world: &World) -> String {
 }
 
 /// What a solution must show, each as the facts of which any one shows it: that an innocent is cleared, that the culprit
-/// is accused, and that a false alibi of theirs is exposed.
+/// is accused, that a false alibi of theirs is exposed, and what the accusation asks for.
 fn goals(thorough: &Sleuth<'_>, culprit: &Character) -> Vec<Vec<FactId>> {
     let truths_that = |shows: &dyn Fn(&Fact) -> bool| {
         let showing = thorough.truths().filter(|fact| shows(fact));
@@ -133,6 +151,14 @@ fn goals(thorough: &Sleuth<'_>, culprit: &Character) -> Vec<Vec<FactId>> {
     let alibis = thorough.world.plot.facts.all();
     let alibis = alibis.filter(|fact| fact.clears.includes(culprit));
     goals.extend(alibis.map(|lie| Vec::from_iter(lie.covers)));
+
+    let evidence = thorough
+        .world
+        .plot
+        .mystery
+        .iter()
+        .flat_map(|mystery| &mystery.evidence);
+    goals.extend(evidence.map(|asked| asked.notes.clone()));
 
     goals.retain(|facts| !facts.is_empty());
     goals

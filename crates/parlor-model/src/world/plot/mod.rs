@@ -112,8 +112,16 @@ pub struct Mystery {
     pub not_suspects: CastCircle,
     pub truth: String,
     pub facts_min: usize,
+    pub evidence: Vec<EvidenceQuestion>,
     /// True if the file's owner wants to play it, and must not be shown the solution by accident.
     pub hides_solution: bool,
+}
+
+/// A question that an accusation must answer with one of these notes.
+#[derive(Debug, Clone)]
+pub struct EvidenceQuestion {
+    pub question: String,
+    pub notes: Vec<FactId>,
 }
 
 /// A line that tells a fact or makes an accusation, in a talk in which the player has or had

@@ -155,7 +155,24 @@ pub struct MysteryTable {
     pub truth: String,
     /// How many facts a player must have been told before they may accuse.
     pub facts_min: usize,
+    /// The questions that an accusation must answer, each with a note. The case is solved only if all answers hold.
+    /// Default: naming the culprit is enough.
+    #[schemars(length(max = 6))]
+    pub evidence: Vec<EvidenceTable>,
     /// Set this if you want to play the mystery yourself: `parlor check` then doesn't print the solution, and the
     /// editor asks before it shows the file.
     pub hide_solution: bool,
+}
+
+/// A question that an accusation must answer with a note.
+#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["question", "notes"]))]
+pub struct EvidenceTable {
+    /// Such as "Which note shows their motive?". Players can read it from the start, so it must fit any suspect.
+    #[schemars(length(min = 1, max = 200))]
+    pub question: String,
+    /// The ids of the facts that answer it. Any one of them is enough.
+    #[schemars(length(min = 1, max = 100))]
+    pub notes: Vec<String>,
 }

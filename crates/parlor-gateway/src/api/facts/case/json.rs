@@ -24,6 +24,9 @@ pub(crate) struct CaseQuery {
 pub(crate) struct Accusation {
     /// Slug or name.
     pub(super) character: String,
+    /// The `id` of one of your notes for each question in the mystery's `evidence`, in their order.
+    #[serde(default)]
+    pub(super) evidence: Vec<String>,
 }
 
 /// What you have found out in a world.
@@ -89,12 +92,28 @@ struct CaseVerdict {
     accused: String,
     /// Name of who did it.
     culprit: String,
-    /// They are the same.
+    /// They are the same, and all your evidence holds.
     solved: bool,
+    /// Empty unless the mystery asks for evidence.
+    evidence: Vec<JudgedEvidence>,
     /// What really happened.
     truth: String,
     /// All secrets of the world file.
     secrets: Vec<SecretTrail>,
+}
+
+/// Your answer to one question of the accusation.
+#[derive(Debug, Serialize, ToSchema)]
+struct JudgedEvidence {
+    /// The question.
+    question: String,
+    /// The words of the note that you named; null if it has been withdrawn.
+    #[schema(required = true)]
+    named: Option<String>,
+    /// True if that note answers it.
+    holds: bool,
+    /// The words of the notes that answer it.
+    answers: Vec<String>,
 }
 
 /// How a secret travelled in your case.
@@ -156,7 +175,7 @@ impl CaseShape {
         Self {
             facts: case.learned().iter().filter_map(learned).collect(),
             verdict: closed
-                .map(|(mystery, accused)| CaseVerdict::of(world, mystery, accused, case)),
+                .map(|(mystery, accused)| CaseVerdict::of(world, mystery, accused, case, facts)),
             topics: topics.collect(),
             accusing,
         }
@@ -164,7 +183,13 @@ impl CaseShape {
 }
 
 impl CaseVerdict {
-    fn of(world: &World, mystery: &Mystery, accused: &Slug, case: &PlayerCase) -> Self {
+    fn of(
+        world: &World,
+        mystery: &Mystery,
+        accused: &Slug,
+        case: &PlayerCase,
+        notes: &HashMap<FactId, Fact>,
+    ) -> Self {
         let telling = |hearing: &FactHearing| SecretTelling {
             by: hearing.by.as_ref().map(|slug| name_of(world, slug)),
             before: hearing
@@ -189,10 +214,28 @@ impl CaseVerdict {
                 }
             });
 
+        // A case that was closed before its author added a question is not judged by that question.
+        let evidence: Vec<_> = mystery
+            .evidence
+            .iter()
+            .zip(case.evidence())
+            .map(|(asked, named)| JudgedEvidence {
+                question: asked.question.clone(),
+                named: notes.get(named).map(|note| note.text.clone()),
+                holds: asked.notes.contains(named),
+                answers: asked
+                    .notes
+                    .iter()
+                    .filter_map(|id| Some(world.plot.facts.get(*id)?.text.clone()))
+                    .collect(),
+            })
+            .collect();
+
         Self {
             accused: name_of(world, accused),
             culprit: name_of(world, &mystery.culprit),
-            solved: *accused == mystery.culprit,
+            solved: *accused == mystery.culprit && evidence.iter().all(|one| one.holds),
+            evidence,
             truth: mystery.truth.clone(),
             secrets: secrets.collect(),
         }

@@ -12,9 +12,9 @@ use axum::Json;
 use axum::extract::State;
 use parlor_engine::plot::PlayerCase;
 use parlor_macros::operation;
-use parlor_model::plot::{CastCircle, Fact, PlotMark};
+use parlor_model::plot::{CastCircle, Fact, Mystery, PlotMark};
 use parlor_model::room::{MemberStanding, RoomLine};
-use parlor_model::{Character, ConversationId, MessageId, World};
+use parlor_model::{Character, ConversationId, FactId, MessageId, World};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_talks::StoredTalk;
 use std::collections::HashMap;
@@ -48,7 +48,7 @@ pub(crate) async fn read_case(
     responses(
         (status = 200, body = CaseShape, description = "Your case, with its verdict."),
         (status = 404, description = "`unknown_world`, `no_mystery`"),
-        (status = 422, description = "`unknown_character`, `too_early`"),
+        (status = 422, description = "`unknown_character`, `too_early`, `invalid_evidence`"),
     ))]
 pub(crate) async fn accuse(
     person: Person,
@@ -88,6 +88,7 @@ pub(crate) async fn accuse(
         .find_named(&world, &body.character)
         .filter(|one| world.plot.is_suspect(one))
         .ok_or_else(unknown)?;
+    let evidence = evidence_of(&world, mystery, &case, &body.evidence)?;
     let talk = talk_with(&app, &world, &case, accused, &person).await?;
 
     let text = format!("{} stands accused.", accused.name);
@@ -96,12 +97,51 @@ pub(crate) async fn accuse(
         .plot
         .0
         .push(PlotMark::Accusation(accused.slug.clone()));
+    if !evidence.is_empty() {
+        line.changes.plot.0.push(PlotMark::Evidence(evidence));
+    }
     line.account = Some(person.account.0);
     app.talks
         .narrate(&talk, line, &CastCircle::everybody())
         .await?;
 
     case_response(&app, &world, &person, None).await
+}
+
+/// The notes that an accusation names. A fact that the player lacks is refused like one that doesn't exist.
+fn evidence_of(
+    world: &World,
+    mystery: &Mystery,
+    case: &PlayerCase,
+    named: &[String],
+) -> Result<Vec<FactId>, Problem> {
+    if named.len() != mystery.evidence.len() {
+        let questions: Vec<_> = mystery
+            .evidence
+            .iter()
+            .map(|asked| asked.question.as_str())
+            .collect();
+        let detail = if questions.is_empty() {
+            "this mystery asks for no evidence: leave it out".to_owned()
+        } else {
+            format!(
+                "'evidence' must list the id of one note for each of these questions: {}",
+                questions.join(" ")
+            )
+        };
+        return Err(Problem::refused("invalid_evidence", detail).with("field", "evidence"));
+    }
+
+    let notes: Vec<_> = named
+        .iter()
+        .map(|id| world.plot.fact_id(&world.name, id))
+        .collect();
+    if !notes.iter().all(|note| case.knows(*note)) {
+        let detail =
+            "'evidence' names a note that you don't have: use the ids of the facts in your case";
+        return Err(Problem::refused("invalid_evidence", detail).with("field", "evidence"));
+    }
+    Ok(notes)
 }
 
 fn player_of(world: &World, person: &Person) -> WorldPlayer {
