@@ -86,6 +86,7 @@ impl PlotCheck<'_> {
                 None => FactSecrecy::None,
             },
             says: table.says.clone(),
+            starts_off: table.starts_off,
             is_found_by_game: table.found_by_game,
             asked_by: self.phrases(&table.asked_by, &at("asked_by")),
             covers: table

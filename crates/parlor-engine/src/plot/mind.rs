@@ -10,7 +10,7 @@
 
 use super::PlayerCase;
 use parlor_model::past_talks::RecallCue;
-use parlor_model::plot::{Fact, FactBook, FactSecrecy, PersonCondition};
+use parlor_model::plot::{Fact, FactBook, FactSecrecy, PersonCondition, Playthrough};
 use parlor_model::prompt::{PromptFact, PromptFactKind, PromptPlot};
 use parlor_model::{Character, FactId, Prompt, World};
 use std::collections::HashSet;
@@ -30,6 +30,7 @@ pub struct PlotListener {
     pub trust: Option<f64>,
     /// The facts that exist only in this person's playthrough.
     pub facts: FactBook,
+    pub playthrough: Arc<Playthrough>,
 }
 
 impl PlotListener {
@@ -120,11 +121,20 @@ impl<'a> FactMind<'a> {
         self.world.plot.mystery.is_some()
     }
 
+    /// False if the fact is switched off for anybody who listens.
+    fn is_on(self, fact: &Fact) -> bool {
+        match self.listeners {
+            [] => !fact.starts_off,
+            _ => self.all(|one| one.playthrough.is_on(fact)),
+        }
+    }
+
     /// `None` if the fact must not be in the prompt.
     pub(super) fn kind_of(self, fact: &Fact) -> Option<PromptFactKind> {
-        if fact
-            .covers
-            .is_some_and(|secret| self.is_known_to_all(secret))
+        if !self.is_on(fact)
+            || fact
+                .covers
+                .is_some_and(|secret| self.is_known_to_all(secret))
         {
             return None;
         }
@@ -198,6 +208,7 @@ impl<'a> FactMind<'a> {
         }
         facts.reverse();
         facts.extend(self.world.plot.facts.witnessed_by(self.me));
+        facts.retain(|fact| self.is_on(fact));
         facts
     }
 

@@ -104,8 +104,10 @@ impl PlotTurn<'_> {
         }));
 
         let is_own = |one: &KnownFact| {
-            mind.own_book()
-                .is_some_and(|own| own.get(one.fact.id).is_some())
+            one.fact.starts_off
+                || mind
+                    .own_book()
+                    .is_some_and(|own| own.get(one.fact.id).is_some())
         };
         PlotOutlook {
             has_own_facts: known.iter().any(is_own),

@@ -65,7 +65,8 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(facts::case::accuse))
         // Playthroughs
         .routes(routes!(facts::players::player_facts, facts::players::give_fact))
-        .routes(routes!(facts::players::withdraw_player_fact))
+        .routes(routes!(facts::players::switch_player_fact, facts::players::withdraw_player_fact))
+        .routes(routes!(facts::players::set_player_standing))
         .routes(routes!(facts::players::set_player_date))
         .routes(routes!(playthroughs::read_playthrough, playthroughs::start_over))
         .routes(routes!(playthroughs::save_playthrough, playthroughs::delete_save))

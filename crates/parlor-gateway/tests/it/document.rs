@@ -456,6 +456,8 @@ async fn every_route_of_the_api_is_documented() {
             "PUT /api/world-files/{world}",
             "PUT /api/worlds/{world}/own-life",
             "PUT /api/worlds/{world}/players/{player}/date",
+            "PUT /api/worlds/{world}/players/{player}/facts/{id}",
+            "PUT /api/worlds/{world}/players/{player}/standings/{character}",
             "PUT /me/check-ins/{id}",
             "PUT /me/memories/{id}",
             "PUT /me/password",

@@ -47,13 +47,16 @@ impl Talks {
         let mut listeners = [PlotListener {
             case: case.clone(),
             trust: None,
+            playthrough: playthrough.clone().into(),
             facts: playthrough.book(&world.crisis_phrases, &[&world.plot.facts]),
         }];
         let mut topics = Vec::new();
         for me in world.public_cast() {
             let treatments = recent.iter().find_map(|talk| talk.treatments_of(me));
             let treatments = treatments.unwrap_or_default();
-            listeners[0].trust = Some(OpenTopics::next_trust(&treatments));
+            listeners[0].trust = playthrough
+                .standing(&me.slug)
+                .or_else(|| Some(OpenTopics::next_trust(&treatments)));
             let mind = FactMind {
                 world,
                 posted: &FactBook::default(),

@@ -269,6 +269,11 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("PUT /api/world-files/{world}", Operator),
     ("PUT /api/worlds/{world}/own-life", Operator),
     ("PUT /api/worlds/{world}/players/{player}/date", Game),
+    ("PUT /api/worlds/{world}/players/{player}/facts/{id}", Game),
+    (
+        "PUT /api/worlds/{world}/players/{player}/standings/{character}",
+        Game,
+    ),
     ("PUT /me/check-ins/{id}", Owner),
     ("PUT /me/memories/{id}", Owner),
     ("PUT /me/password", SignedIn),

@@ -106,8 +106,10 @@ impl OpenTopics<'_> {
     /// Where any secret needs trust, a compliment is offered for every suspect alike, so it doesn't show who has one.
     fn compliment(self, lines_said: usize) -> Option<&'static str> {
         let needed = Self::trust_needed(self.mind.world)?;
-        let trust = self.mind.listeners.first()?.trust.unwrap_or_default();
-        (trust < needed).then_some(COMPLIMENTS[lines_said % COMPLIMENTS.len()])
+        let player = self.mind.listeners.first()?;
+        let can_be_won = player.playthrough.standing(&self.mind.me.slug).is_none();
+        (can_be_won && player.trust.unwrap_or_default() < needed)
+            .then_some(COMPLIMENTS[lines_said % COMPLIMENTS.len()])
     }
 }
 

@@ -60,7 +60,9 @@ impl CaseProof {
             return Some(proof);
         }
 
-        let supplied: Vec<_> = facts().filter(|fact| fact.is_found_by_game).collect();
+        let supplied: Vec<_> = facts()
+            .filter(|fact| fact.is_found_by_game || fact.starts_off)
+            .collect();
         if !supplied.is_empty() {
             proof.notes.push(format!(
                 "the proof relies on your game for {}",

@@ -54,7 +54,7 @@ impl SleuthMove {
 }
 
 impl<'a> Sleuth<'a> {
-    /// A new player, who has what the game gives.
+    /// A new player, for whom the game has given and switched on all that it can.
     pub(super) fn new(world: &'a World) -> Self {
         let mut sleuth = Self {
             world,
@@ -64,6 +64,10 @@ impl<'a> Sleuth<'a> {
         };
         let found = world.plot.facts.all().filter(|fact| fact.is_found_by_game);
         sleuth.assume(found.map(|fact| fact.id));
+
+        let later = world.plot.facts.all().filter(|fact| fact.starts_off);
+        Arc::make_mut(&mut sleuth.listeners[0].playthrough).switched =
+            later.map(|fact| (fact.id, true)).collect();
         sleuth
     }
 

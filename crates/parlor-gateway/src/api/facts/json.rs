@@ -2,9 +2,11 @@
 
 use crate::access::Viewer;
 use crate::described::ToSchema;
+use parlor_engine::plot::PlayerCase;
 use parlor_model::World;
-use parlor_model::plot::{CastCircle, CircleMember, PlaythroughFact, PostedFact};
+use parlor_model::plot::{CastCircle, CircleMember, Playthrough, PlaythroughFact, PostedFact};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// Something that happens.
@@ -119,7 +121,67 @@ impl PlayerFact {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct PlayerFactList {
     /// Oldest first.
-    pub(super) items: Vec<PlayerFact>,
+    items: Vec<PlayerFact>,
+    /// All facts that the player was told or given, in that order: each by its `id` in the world file, or else by its UUID.
+    known: Vec<String>,
+    /// The ids of the facts of the world file that are off for the player.
+    off: Vec<String>,
+    /// The trust that you have set, by the character's slug.
+    standings: BTreeMap<String, f64>,
+}
+
+impl PlayerFactList {
+    pub(super) fn of(world: &World, case: &PlayerCase, playthrough: Playthrough) -> Self {
+        let in_file = &world.plot.facts;
+        Self {
+            known: case
+                .learned()
+                .iter()
+                .map(|id| {
+                    in_file
+                        .get(*id)
+                        .map_or_else(|| id.to_string(), |fact| fact.public_id())
+                })
+                .collect(),
+            off: in_file
+                .all()
+                .filter(|fact| !playthrough.is_on(fact))
+                .map(|fact| fact.public_id())
+                .collect(),
+            standings: playthrough
+                .standings
+                .iter()
+                .filter_map(|(slug, trust)| {
+                    Some((world.character(slug)?.address().to_string(), trust.value()))
+                })
+                .collect(),
+            items: playthrough
+                .facts
+                .into_iter()
+                .map(|fact| PlayerFact::of(fact, world))
+                .collect(),
+        }
+    }
+}
+
+/// Whether a fact holds for a player.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(example = json!({"on": false}))]
+pub(crate) struct FactSwitch {
+    /// False if no character is to know it.
+    pub(super) on: bool,
+}
+
+/// How a character stands with a player.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(example = json!({"trust": 0.8}))]
+pub(crate) struct PlayerStanding {
+    /// From -1 (a grudge) to 1 (a friend). With null, it follows from the talk again.
+    #[serde(deserialize_with = "Option::deserialize")]
+    #[schema(required = true)]
+    pub(super) trust: Option<f64>,
 }
 
 /// The date in a story.

@@ -1,6 +1,6 @@
-//! Lets a game give facts to one of its players, and set the date of their playthrough.
+//! Lets a game change one player's playthrough: its facts, its date, and how characters stand with the player.
 
-use super::json::{FactGift, PlayerDate, PlayerFact, PlayerFactList};
+use super::json::{FactGift, FactSwitch, PlayerDate, PlayerFact, PlayerFactList, PlayerStanding};
 use crate::access::Viewer;
 use crate::extract::{JsonBody, Path};
 use crate::openapi::errors::WorldErrors;
@@ -10,7 +10,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use parlor_macros::operation;
-use parlor_model::plot::PlaythroughChange;
+use parlor_model::plot::{FixedTrust, PlaythroughChange};
 use parlor_model::story_date::{DateChange, StoryDate};
 use parlor_model::{AccountId, World};
 use parlor_ports::playthroughs::WorldPlayer;
@@ -105,14 +105,14 @@ pub(crate) async fn player_facts(
     headers: HeaderMap,
 ) -> Result<Json<PlayerFactList>, Problem> {
     let (world, player) = player_in_path(&app, viewer, &headers, &path).await?;
-    let facts = app.store.playthrough(&player).await?.facts.into_iter();
-    let items = facts.map(|fact| PlayerFact::of(fact, &world)).collect();
-    Ok(Json(PlayerFactList { items }))
+    let (case, playthrough) = app.talks.case(&player).await?;
+    Ok(Json(PlayerFactList::of(&world, &case, playthrough)))
 }
 
 /// Withdraw an event or a given fact from a playthrough
 ///
-/// The player still knows it if a character has told them too. Needs a backend's key or an administrator.
+/// The player still knows it if a character has told them too. A fact of the world file stays with its characters
+/// until you switch it off. Needs a backend's key or an administrator.
 #[operation(delete, path = "/api/worlds/{world}/players/{player}/facts/{id}", tag = "worlds", security(("bearer" = [])),
     params(
         ("world" = String, Path, description = "Slug of the world."),
@@ -169,5 +169,96 @@ pub(crate) async fn set_player_date(
     let at = app.clock.now();
     let change = PlaythroughChange::SetDate(DateChange { at, date });
     app.talks.change_playthrough(&player, change).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Switch a fact of the world file off or on for a player
+///
+/// While it is off, no character knows it in a talk with this player. A player who has heard it keeps their note. Needs
+/// a backend's key or an administrator.
+#[operation(put, path = "/api/worlds/{world}/players/{player}/facts/{id}", tag = "worlds", security(("bearer" = [])),
+    params(
+        ("world" = String, Path, description = "Slug of the world."),
+        ("player" = String, Path, description = "Your backend's id of the player, or the id of their account."),
+        ("id" = String, Path, description = "The `id` of the fact in the world file."),
+    ),
+    request_body(content = FactSwitch),
+    responses(
+        (status = 204, description = "It is switched."),
+        WorldErrors,
+        (status = 403, description = "`not_admin`, `not_a_backend`"),
+        (status = 404, description = "`unknown_world`, `unknown_player`, `unknown_fact`"),
+    ))]
+pub(crate) async fn switch_player_fact(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path((world, player, id)): Path<(String, String, String)>,
+    headers: HeaderMap,
+    JsonBody(body): JsonBody<FactSwitch>,
+) -> Result<StatusCode, Problem> {
+    let (world, player) = player_in_path(&app, viewer, &headers, &(world, player)).await?;
+    let fact = world.plot.fact_id(&world.name, &id);
+    if world.plot.facts.get(fact).is_none() {
+        let detail = "the world file has no fact with this id: a posted fact is withdrawn with DELETE instead";
+        return Err(Problem::not_found("unknown_fact", detail));
+    }
+
+    app.talks
+        .change_playthrough(
+            &player,
+            PlaythroughChange::Switch {
+                fact,
+                is_on: body.on,
+            },
+        )
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Set how a character stands with a player
+///
+/// It holds in all their talks, and neither compliments nor insults change it. Needs a backend's key or an administrator.
+#[operation(put, path = "/api/worlds/{world}/players/{player}/standings/{character}", tag = "worlds", security(("bearer" = [])),
+    params(
+        ("world" = String, Path, description = "Slug of the world."),
+        ("player" = String, Path, description = "Your backend's id of the player, or the id of their account."),
+        ("character" = String, Path, description = "Slug or name of the character."),
+    ),
+    request_body(content = PlayerStanding),
+    responses(
+        (status = 204, description = "It is set."),
+        WorldErrors,
+        (status = 403, description = "`not_admin`, `not_a_backend`"),
+        (status = 404, description = "`unknown_world`, `unknown_player`, `unknown_character`"),
+        (status = 422, description = "`invalid_trust`"),
+    ))]
+pub(crate) async fn set_player_standing(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path((world, player, character)): Path<(String, String, String)>,
+    headers: HeaderMap,
+    JsonBody(body): JsonBody<PlayerStanding>,
+) -> Result<StatusCode, Problem> {
+    let (world, player) = player_in_path(&app, viewer, &headers, &(world, player)).await?;
+    let Some(character) = world.find(&character).filter(|one| one.is_public()) else {
+        return Err(Problem::not_found(
+            "unknown_character",
+            "the world has no such character: use a slug or name from its cast",
+        ));
+    };
+    let trust = body.trust.and_then(FixedTrust::new);
+    if trust.is_none() && body.trust.is_some() {
+        return Err(
+            Problem::refused("invalid_trust", "'trust' must be between -1 and 1, or null")
+                .with("field", "trust"),
+        );
+    }
+
+    app.talks
+        .change_playthrough(
+            &player,
+            PlaythroughChange::SetStanding(character.slug.clone(), trust),
+        )
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }

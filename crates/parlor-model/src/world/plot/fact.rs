@@ -41,6 +41,8 @@ pub struct Fact {
     pub accuses: CastCircle,
     /// True if a game gives it to its players.
     pub is_found_by_game: bool,
+    /// True if it holds only for the players for whom a game has switched it on.
+    pub starts_off: bool,
     /// Caches the result of [`Self::language`].
     pub language: OnceLock<Option<String>>,
 }
@@ -94,6 +96,7 @@ impl Fact {
             clears: CastCircle::default(),
             accuses: CastCircle::default(),
             is_found_by_game: false,
+            starts_off: false,
             language: OnceLock::new(),
         }
     }

@@ -21,8 +21,8 @@ pub use self::fact::{
     PostedFact,
 };
 pub use self::playthrough::{
-    AbandonedSpan, PLAYTHROUGH_FACTS_MAX, Playthrough, PlaythroughChange, PlaythroughFact,
-    PlaythroughFull,
+    AbandonedSpan, FixedTrust, PLAYTHROUGH_FACTS_MAX, Playthrough, PlaythroughChange,
+    PlaythroughFact, PlaythroughFull,
 };
 pub use self::question::derived_question;
 pub use self::reaction::ReactionKind;

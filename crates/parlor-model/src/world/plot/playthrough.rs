@@ -4,9 +4,10 @@
 use super::{CastCircle, Fact, FactBook, FactSecrecy, PostedFact};
 use crate::past_talks::TermSet;
 use crate::story_date::DateChange;
-use crate::{CrisisHelp, FactId};
+use crate::{CrisisHelp, FactId, Slug};
 use chrono::{DateTime, TimeDelta, Utc};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The maximum number of events and given facts in one playthrough.
@@ -26,6 +27,29 @@ pub struct Playthrough {
     /// The times that the player has gone back on by loading a save, oldest first. Their own talks from these times are
     /// deleted. Rooms with other people can't be, so what was said there is ignored instead.
     pub abandoned: Vec<AbandonedSpan>,
+    /// The facts of the world file that the game has switched on or off.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub switched: BTreeMap<FactId, bool>,
+    /// The trust in the player that the game has set for characters.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub standings: BTreeMap<Slug, FixedTrust>,
+}
+
+/// A character's bond with a player as a game has set it, in millionths.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FixedTrust(i32);
+
+impl FixedTrust {
+    /// Returns `None` unless the value is between -1 and 1.
+    pub fn new(value: f64) -> Option<Self> {
+        (-1.0..=1.0)
+            .contains(&value)
+            .then(|| Self((value * 1e6).round() as i32))
+    }
+
+    pub fn value(self) -> f64 {
+        f64::from(self.0) / 1e6
+    }
 }
 
 /// An event that has happened only in one playthrough, or a fact that its player was given.
@@ -64,6 +88,12 @@ pub enum PlaythroughChange {
     Add(PlaythroughFact),
     Withdraw(FactId),
     SetDate(DateChange),
+    Switch {
+        fact: FactId,
+        is_on: bool,
+    },
+    /// With `None`, the character's trust follows from the talk again.
+    SetStanding(Slug, Option<FixedTrust>),
 }
 
 /// A playthrough has [`PLAYTHROUGH_FACTS_MAX`] facts already.
@@ -75,12 +105,34 @@ impl Playthrough {
         self.facts.iter().find(|fact| fact.id == id)
     }
 
+    /// False if no character knows this fact in this playthrough.
+    pub fn is_on(&self, fact: &Fact) -> bool {
+        self.switched
+            .get(&fact.id)
+            .copied()
+            .unwrap_or(!fact.starts_off)
+    }
+
+    /// The trust that the game has set for a character. It replaces the bond from the talk.
+    pub fn standing(&self, character: &Slug) -> Option<f64> {
+        self.standings.get(character).map(|trust| trust.value())
+    }
+
     /// Applies a change. Applying it again changes nothing.
     pub fn apply(&mut self, change: PlaythroughChange) -> Result<(), PlaythroughFull> {
         match change {
             PlaythroughChange::Add(fact) => return self.add(fact),
             PlaythroughChange::Withdraw(id) => self.facts.retain(|fact| fact.id != id),
             PlaythroughChange::SetDate(change) => self.set_date(change),
+            PlaythroughChange::Switch { fact, is_on } => {
+                self.switched.insert(fact, is_on);
+            }
+            PlaythroughChange::SetStanding(character, Some(trust)) => {
+                self.standings.insert(character, trust);
+            }
+            PlaythroughChange::SetStanding(character, None) => {
+                self.standings.remove(&character);
+            }
         }
         Ok(())
     }

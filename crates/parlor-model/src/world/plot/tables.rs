@@ -66,6 +66,8 @@ pub struct FactTable {
     /// Whether your game gives it to the player, as when they search a room. `parlor check` then counts it as found,
     /// and by default no character knows it.
     pub found_by_game: bool,
+    /// Whether no character knows it until your game switches it on for a player.
+    pub starts_off: bool,
 }
 
 /// A condition on a person. All of its parts must hold.

@@ -175,7 +175,8 @@ impl Answerer {
         let history = lines.history;
         let has_facts = !world.plot.facts.is_empty()
             || !posted.is_empty()
-            || !history.playthrough.facts.is_empty();
+            || !history.playthrough.facts.is_empty()
+            || !history.playthrough.standings.is_empty();
         if !has_facts && world.plot.actions.is_empty() && lines.narration.is_empty() {
             return Ok(None);
         }
@@ -194,7 +195,12 @@ impl Answerer {
                 }
                 false => PlotListener::default(),
             };
-            listener.trust = Some(lines.talk.bond_with(seat, &self.treatments));
+            let standing = listener.playthrough.standing(&context.me.slug);
+            if seat == context.turn.to && !prompt.is_gentle() {
+                prompt.bond = standing.or(prompt.bond);
+            }
+            listener.trust =
+                standing.or_else(|| Some(lines.talk.bond_with(seat, &self.treatments)));
             people.push(listener);
         }
 
@@ -301,6 +307,7 @@ impl Answerer {
             case: PlayerCase::in_playthrough(lines, &playthrough),
             trust: None,
             facts: playthrough.book(&world.crisis_phrases, &[&world.plot.facts, posted]),
+            playthrough,
         })
     }
 
