@@ -32,6 +32,7 @@ pub(super) fn check(
         return WorldPlot {
             date,
             is_date_chosen: file.world.date.is_some(),
+            reserves_save_data: file.world.reserve_save_data,
             ..WorldPlot::default()
         };
     }
@@ -63,6 +64,7 @@ pub(super) fn check(
             .and_then(|table| check.mystery(table, &cast.characters)),
         date,
         is_date_chosen: file.world.date.is_some(),
+        reserves_save_data: file.world.reserve_save_data,
     }
 }
 

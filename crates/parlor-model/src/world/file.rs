@@ -118,6 +118,8 @@ pub struct WorldTable {
     /// story's own ("the third day of Frost"), or "none". Default: "real", which is the server's date.
     #[schemars(with = "String")]
     pub date: Option<String>,
+    /// Whether only your game's backend may write and load the `data` of a save. Set it if players have their own tokens.
+    pub reserve_save_data: bool,
     /// Seed of the dice: the same seed gives the same conversations. Default: a new one each run,
     /// printed at start.
     #[schemars(with = "u64")]

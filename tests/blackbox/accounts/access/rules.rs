@@ -223,6 +223,10 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /api/worlds/{world}/moves", Look),
     ("POST /api/worlds/{world}/pause", Operate),
     ("POST /api/worlds/{world}/players/{player}/facts", Game),
+    (
+        "POST /api/worlds/{world}/players/{player}/saves/{name}/load",
+        Game,
+    ),
     ("POST /api/worlds/{world}/resume", Operate),
     ("POST /api/worlds/{world}/runs", Look),
     ("POST /guests", Public),
@@ -270,6 +274,10 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("PUT /api/worlds/{world}/own-life", Operator),
     ("PUT /api/worlds/{world}/players/{player}/date", Game),
     ("PUT /api/worlds/{world}/players/{player}/facts/{id}", Game),
+    (
+        "PUT /api/worlds/{world}/players/{player}/saves/{name}",
+        Game,
+    ),
     (
         "PUT /api/worlds/{world}/players/{player}/standings/{character}",
         Game,

@@ -39,7 +39,7 @@ pub(super) async fn player_named(
     })
 }
 
-async fn player_in_path(
+pub(crate) async fn player_in_path(
     app: &AppState,
     viewer: Viewer,
     headers: &HeaderMap,
@@ -222,7 +222,7 @@ pub(crate) async fn switch_player_fact(
     params(
         ("world" = String, Path, description = "Slug of the world."),
         ("player" = String, Path, description = "Your backend's id of the player, or the id of their account."),
-        ("character" = String, Path, description = "Slug or name of the character."),
+        ("character" = String, Path, description = "Slug or name of the character.", example = "rachel"),
     ),
     request_body(content = PlayerStanding),
     responses(

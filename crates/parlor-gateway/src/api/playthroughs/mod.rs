@@ -1,5 +1,6 @@
 //! A player's playthrough of a world: what it consists of, its saves, and starting over.
 
+pub(crate) mod backend;
 mod json;
 
 use self::json::{LoadedShape, PlaythroughShape, SaveRequest, SaveShape};
@@ -17,7 +18,7 @@ use parlor_ports::retention::UsedThing;
 use parlor_ports::rooms::ROOMS_LISTED_MAX;
 use std::sync::Arc;
 
-/// The person as a player of a world. Using their playthrough keeps it and its saves from expiring.
+/// The person as a player of a world.
 fn player_in(
     app: &AppState,
     person: &Person,
@@ -28,9 +29,36 @@ fn player_in(
         owner: person.account.0,
         world: world.name.clone(),
     };
-    app.auth
-        .record_use(player.owner, UsedThing::Notebook(world.name.clone()));
+    record_use(app, &player);
     Ok((world, player))
+}
+
+/// Using a playthrough keeps it and its saves from expiring.
+fn record_use(app: &AppState, player: &WorldPlayer) {
+    app.auth
+        .record_use(player.owner, UsedThing::Notebook(player.world.clone()));
+}
+
+/// Refuses a player's own request for a save whose `data` is reserved for the game's backend.
+async fn check_not_reserved(
+    app: &AppState,
+    world: &World,
+    player: &WorldPlayer,
+    name: &str,
+) -> Result<(), Problem> {
+    if !world.plot.reserves_save_data || name.contains('\0') {
+        return Ok(());
+    }
+    match app.store.save_content(player, name).await? {
+        Some(save) if !save.data.is_null() => Err(reserved()),
+        _ => Ok(()),
+    }
+}
+
+fn reserved() -> Problem {
+    let detail = "in this world, only the game's backend writes and loads a save that has 'data': send its key to \
+                  /api/worlds/WORLD/players/PLAYER/saves/NAME";
+    Problem::forbidden("data_reserved", detail)
 }
 
 /// Your playthrough of a world
@@ -92,6 +120,7 @@ pub(crate) async fn start_over(
     request_body(content = SaveRequest),
     responses(
         (status = 200, body = SaveShape, description = "It is saved."),
+        (status = 403, description = "`data_reserved`"),
         (status = 404, description = "`unknown_world`"),
         (status = 422, description = "`invalid_name`, `invalid_data`, `too_many_saves`, `save_too_large`"),
         (status = 429, description = "`too_fast`"),
@@ -102,7 +131,12 @@ pub(crate) async fn save_playthrough(
     Path((world, name)): Path<(String, String)>,
     JsonBody(body): JsonBody<SaveRequest>,
 ) -> Result<Json<SaveShape>, Problem> {
-    let (_, player) = player_in(&app, &person, &world)?;
+    let (world, player) = player_in(&app, &person, &world)?;
+    if world.plot.reserves_save_data && !body.data.is_null() {
+        return Err(reserved());
+    }
+    check_not_reserved(&app, &world, &player, &name).await?;
+
     let save = NewSave {
         name,
         data: body.data,
@@ -121,6 +155,7 @@ pub(crate) async fn save_playthrough(
     ),
     responses(
         (status = 200, body = LoadedShape, description = "It is loaded."),
+        (status = 403, description = "`data_reserved`"),
         (status = 404, description = "`unknown_world`, `unknown_save`"),
         (status = 429, description = "`too_fast`"),
     ))]
@@ -130,6 +165,7 @@ pub(crate) async fn load_save(
     Path((world, name)): Path<(String, String)>,
 ) -> Result<Json<LoadedShape>, Problem> {
     let (world, player) = player_in(&app, &person, &world)?;
+    check_not_reserved(&app, &world, &player, &name).await?;
     let loaded = app.talks.load_save(&player, Some(&name), app.clock.now());
     Ok(Json(LoadedShape::of(&world, loaded.await?)))
 }

@@ -44,6 +44,8 @@ pub struct WorldPlot {
     pub date: StoryDate,
     /// False if the world's file says nothing about the date.
     pub is_date_chosen: bool,
+    /// True if only a game's backend may write and load the `data` of a save.
+    pub reserves_save_data: bool,
 }
 
 /// The id of a fact without a `uid` that has this name in a world. A fact without an `id` in its file is named by its
