@@ -144,6 +144,9 @@ pub trait Playthroughs: Send + Sync {
     /// Returns false if there is no such save.
     async fn delete_save(&self, of: &WorldPlayer, name: &str) -> PortResult<bool>;
 
+    /// Up to `limit` of the playthroughs that are stored for a world, the most recently changed first.
+    async fn playthroughs_in(&self, world: &Slug, limit: u32) -> PortResult<Vec<Playthrough>>;
+
     /// A person's playthroughs that are stored, each with its world.
     async fn playthroughs_of(&self, owner: Uuid) -> PortResult<Vec<(Slug, Playthrough)>>;
 }

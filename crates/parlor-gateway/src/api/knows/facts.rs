@@ -3,16 +3,18 @@
 
 use chrono::DateTime;
 use parlor_engine::knowledge::{TalkKind, WitnessedLine};
-use parlor_model::plot::{Fact, LinePlot};
+use parlor_model::plot::{CircleMember, Fact, LinePlot};
 use parlor_model::room::NARRATOR;
-use parlor_model::{ConversationId, FactId, MessageId, World};
+use parlor_model::{ConversationId, FactId, MessageId, Name, Slug, World};
 use parlor_ports::PortResult;
-use parlor_ports::facts::FactStore;
+use parlor_ports::store::Store;
 use std::collections::HashSet;
 use uuid::Uuid;
 
 /// Maximum number of matching facts that are traced.
 const TRACED_FACTS_MAX: usize = 100;
+/// Maximum number of playthroughs whose events are searched.
+const PLAYTHROUGHS_MAX: u32 = 5_000;
 
 #[derive(Default)]
 pub(super) struct TracedFacts<'a> {
@@ -23,32 +25,52 @@ pub(super) struct TracedFacts<'a> {
 }
 
 impl<'a> TracedFacts<'a> {
+    /// Without the world's file, only posted facts are found. Events of single playthroughs count as secrets.
     pub(super) async fn find(
-        store: &dyn FactStore,
-        world: &'a World,
+        store: &dyn Store,
+        name: &Slug,
+        world: Option<&'a World>,
         has_words: impl Fn(&str) -> bool,
         with_secrets: bool,
     ) -> PortResult<Self> {
-        let changes = store.fact_changes(&world.name, 0, u32::MAX).await?;
+        let changes = store.fact_changes(name, 0, u32::MAX).await?;
+        let playthroughs = if with_secrets {
+            store.playthroughs_in(name, PLAYTHROUGHS_MAX).await?
+        } else {
+            Vec::new()
+        };
+
+        let of_file = world
+            .into_iter()
+            .flat_map(|world| world.plot.facts.all())
+            .filter(|fact| has_words(&fact.text))
+            .map(|fact| Fact::clone(fact));
         let posted = changes
             .into_iter()
             .filter_map(|change| change.fact)
-            .filter(|fact| has_words(&fact.text));
-        let of_file = world.plot.facts.all().filter(|fact| has_words(&fact.text));
-        let all = of_file
-            .map(|fact| Fact::clone(fact))
-            .chain(posted.map(Fact::from));
+            .filter(|fact| has_words(&fact.text))
+            .map(Fact::from);
+        let events = playthroughs
+            .iter()
+            .flat_map(|playthrough| &playthrough.facts)
+            .filter(|event| {
+                !event.known_by.0.is_empty() && event.text.as_deref().is_some_and(&has_words)
+            })
+            .filter_map(|event| event.as_fact(None));
 
         // In a mystery, even a fact that is not secret is a clue, so it is hidden too.
-        let mut shown =
-            all.filter(|fact| with_secrets || (!fact.is_secret() && world.plot.mystery.is_none()));
+        let is_mystery = world.is_some_and(|world| world.plot.mystery.is_some());
+        let mut shown = of_file
+            .chain(posted)
+            .chain(events)
+            .filter(|fact| with_secrets || !(fact.is_secret() || fact.starts_off || is_mystery));
         let facts: Vec<_> = shown.by_ref().take(TRACED_FACTS_MAX).collect();
 
         Ok(Self {
-            world: Some(world),
+            world,
             ids: facts.iter().map(|fact| fact.id).collect(),
             lines: facts.into_iter().map(|fact| as_line(world, fact)).collect(),
-            is_cut: shown.next().is_some(),
+            is_cut: shown.next().is_some() || playthroughs.len() == PLAYTHROUGHS_MAX as usize,
         })
     }
 
@@ -74,15 +96,36 @@ impl<'a> TracedFacts<'a> {
     }
 }
 
-fn as_line(world: &World, fact: Fact) -> WitnessedLine {
-    let witnesses = world.public_cast().filter(|me| fact.is_witnessed_by(me));
+/// The names of a fact's first witnesses. Without the world's file, they are named as they are stored.
+fn witnesses_of(world: Option<&World>, fact: &Fact) -> Vec<Name> {
+    if let Some(world) = world {
+        return world
+            .public_cast()
+            .filter(|me| fact.is_witnessed_by(me))
+            .map(|me| me.name.clone())
+            .collect();
+    }
+
+    fact.known_by
+        .0
+        .iter()
+        .map(|member| match member {
+            CircleMember::Everybody => "everybody",
+            CircleMember::Character(slug) | CircleMember::Place(slug) => slug.as_str(),
+            CircleMember::Group(group) => group.as_str(),
+        })
+        .map(Name::from)
+        .collect()
+}
+
+fn as_line(world: Option<&World>, fact: Fact) -> WitnessedLine {
     WitnessedLine {
         id: MessageId(fact.id.0),
         conversation: ConversationId(Uuid::nil()),
         talk: TalkKind::Fact,
         order: 0,
         from: NARRATOR.into(),
-        audience: witnesses.map(|me| me.name.clone()).collect(),
+        audience: witnesses_of(world, &fact),
         at: fact.at.unwrap_or(DateTime::UNIX_EPOCH),
         text: fact.text,
         passes_on: None,

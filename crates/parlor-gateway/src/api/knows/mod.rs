@@ -126,11 +126,9 @@ impl Knowledge {
 
         let mut search = LineSearch::new(store, world, &words);
         search.in_world(request.now).await?;
-        if let Some(file) = request.file {
-            search
-                .among_facts(file, request.administrator.is_some())
-                .await?;
-        }
+        search
+            .among_facts(request.file, request.administrator.is_some())
+            .await?;
 
         if let Some(searcher) = request.administrator
             && (has_companions || !store.private_talks(world, 1).await?.is_empty())

@@ -79,11 +79,17 @@ impl<'a> LineSearch<'a> {
     /// which told these facts are found too.
     pub(super) async fn among_facts(
         &mut self,
-        world: &'a World,
+        file: Option<&'a World>,
         with_secrets: bool,
     ) -> PortResult<()> {
-        self.facts =
-            TracedFacts::find(self.store, world, |text| self.has_words(text), with_secrets).await?;
+        self.facts = TracedFacts::find(
+            self.store,
+            self.world,
+            file,
+            |text| self.has_words(text),
+            with_secrets,
+        )
+        .await?;
         Ok(())
     }
 

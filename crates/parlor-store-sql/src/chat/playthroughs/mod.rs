@@ -40,6 +40,7 @@ statements! {
     ANY = "SELECT EXISTS (SELECT 1 FROM playthroughs WHERE world = $1)";
     STATE = "SELECT state FROM playthroughs WHERE owner = $1 AND world = $2";
     STATES = "SELECT world, state FROM playthroughs WHERE owner = $1 ORDER BY world";
+    STATES_IN_WORLD = "SELECT state FROM playthroughs WHERE world = $1 ORDER BY changed_at DESC LIMIT $2";
     KEEP_STATE = "INSERT INTO playthroughs (owner, world, changed_at, state) VALUES ($1, $2, now(), $3)
         ON CONFLICT (owner, world) DO UPDATE SET changed_at = excluded.changed_at, state = excluded.state";
     DELETE_STATE = "DELETE FROM playthroughs WHERE owner = $1 AND world = $2";
@@ -125,6 +126,14 @@ impl Playthroughs for dyn Database {
     async fn delete_save(&self, of: &WorldPlayer, name: &str) -> PortResult<bool> {
         let delete = query!(DELETE_SAVE, of.owner, of.world, name).erasing();
         self.changed("delete a save", delete).await
+    }
+
+    async fn playthroughs_in(&self, world: &Slug, limit: u32) -> PortResult<Vec<Playthrough>> {
+        self.rows(
+            "list a world's playthroughs",
+            query!(STATES_IN_WORLD, world, limit),
+        )
+        .await
     }
 
     async fn playthroughs_of(&self, owner: Uuid) -> PortResult<Vec<(Slug, Playthrough)>> {
