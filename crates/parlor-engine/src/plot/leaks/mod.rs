@@ -18,7 +18,7 @@ const TRUTH: FactId = FactId(Uuid::nil());
 /// A sentence for each place in the world that gives a secret away.
 pub fn leaked_secrets(world: &World) -> Vec<String> {
     let truth = (world.plot.mystery.as_ref())
-        .map(|it| Fact::new(TRUTH, it.truth.clone(), CastCircle::default()));
+        .map(|it| Fact::new(TRUTH, unknown_part(&it.truth, world), CastCircle::default()));
     let facts = world.plot.facts.all().map(|fact| &**fact);
     let secrets: Vec<_> = facts
         .filter(|fact| fact.is_secret())
@@ -48,6 +48,16 @@ pub fn leaked_secrets(world: &World) -> Vec<String> {
         warnings.push(format!("secrets are given away in {more} more places"));
     }
     warnings
+}
+
+/// The truth of a mystery without the open facts that it quotes, such as the culprit's motive.
+fn unknown_part(truth: &str, world: &World) -> String {
+    world
+        .plot
+        .facts
+        .all()
+        .filter(|fact| !fact.is_secret())
+        .fold(truth.to_owned(), |rest, fact| rest.replace(&fact.text, ""))
 }
 
 struct LeakSearch<'a> {
