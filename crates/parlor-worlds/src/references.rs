@@ -154,7 +154,9 @@ fn renaming(
 
     let mut slug = document.pointer(&format!("{entry}/slug")).cloned();
     if slug.is_none() {
-        let kept = saved_slug(saved, &entry, old).or_else(|| slug_in_use(document, old));
+        let kept = saved_slug(saved, &entry, old)
+            .or_else(|| slug_in_use(document, old))
+            .filter(|slug| !belongs_to_another(document, &entry, slug));
         let successor = || {
             let name = name
                 .as_str()
@@ -188,6 +190,21 @@ fn renaming(
     let references = references.filter(|(_, value)| *value == old);
     changes.extend(references.map(|(pointer, _)| FormChange::Set(pointer, reference.clone())));
     changes
+}
+
+/// True if the slug that an entry's name suggests is another entry's. New entries are appended, so among namesakes it is
+/// that of the first.
+fn belongs_to_another(document: &Value, entry: &str, slug: &str) -> bool {
+    let (list, _) = entry.rsplit_once('/').unwrap_or_default();
+    let name = document.pointer(&format!("{entry}/name"));
+    let entries = matching(document, &format!("{list}/*"));
+    let written = entries.iter().find(|(_, other)| other["slug"] == slug);
+    let owner = written.or_else(|| {
+        entries
+            .iter()
+            .find(|(_, other)| other.get("slug").is_none() && other.get("name") == name)
+    });
+    owner.is_some_and(|(pointer, _)| pointer != entry)
 }
 
 fn saved_slug(saved: &dyn Fn() -> Option<Arc<World>>, entry: &str, name: &str) -> Option<String> {
@@ -353,6 +370,10 @@ fn removal(
         .or_else(|| Some(Slug::of_name(name)?.to_string()))
         .unwrap_or_default();
 
+    if belongs_to_another(document, &pointer, &slug) {
+        return vec![FormChange::Remove(pointer)];
+    }
+
     DROPPING_KEYS
         .iter()
         .flat_map(|pattern| matching(document, pattern))
@@ -439,6 +460,19 @@ mod tests {
             (world.cast[3].slug.as_str(), world.cast[3].dialect.as_str()),
             ("dora", "b")
         );
+    }
+
+    #[test]
+    fn a_new_character_takes_nothing_from_a_saved_one_whose_name_it_had() {
+        for last in [
+            rename(3, "Bob"),
+            FormChange::Remove("/characters/3".to_owned()),
+        ] {
+            let new = FormChange::Append("/characters".to_owned(), json!({ "name": "New" }));
+            let world = changed(vec![new, rename(3, "Bo"), last]);
+            assert_eq!(world.cast[1].slug.as_str(), "bo");
+            assert_eq!(world.cast[0].friends[0], world.cast[1].slug);
+        }
     }
 
     #[test]
