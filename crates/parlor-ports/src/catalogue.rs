@@ -385,14 +385,26 @@ impl CatalogueSize {
             of(new_size) > of(old_size) && of(others) + of(new_size) > of(self)
         };
         let most = if is_over(|amount| amount.characters) {
-            format!("{} characters", self.characters)
+            format!("{} characters: delete one", self.characters)
         } else if is_over(|amount| amount.card_bytes) {
-            format!("{} MiB of cards", self.card_bytes >> 20)
+            format!(
+                "{} MiB of cards, {}: shorten or delete a card",
+                self.card_bytes >> 20,
+                shortage(others.card_bytes + new_size.card_bytes - self.card_bytes)
+            )
         } else if is_over(|amount| amount.picture_bytes) {
-            format!("{} MiB of pictures", self.picture_bytes >> 20)
+            format!(
+                "{} MiB of pictures, {}: remove a picture or use a smaller one",
+                self.picture_bytes >> 20,
+                shortage(others.picture_bytes + new_size.picture_bytes - self.picture_bytes)
+            )
         } else {
             return None;
         };
         Some(format!("{whose} has room for {most}"))
     }
+}
+
+fn shortage(bytes: u64) -> String {
+    format!("and this needs {} KiB more", bytes.div_ceil(1 << 10))
 }

@@ -215,8 +215,8 @@ pub(super) fn chat(first: &Members) -> Option<CardError> {
 /// The error for a lorebook given in place of a character, with advice on how to use it.
 pub(super) fn lorebook() -> CardError {
     CardError::NoCharacter(
-        "a lorebook: attach it in a character's editor, or add it with '--lorebook' of \
-         'parlor card import' or 'lorebooks' in a world file"
+        "a lorebook: attach it in a character's editor (without the page, use '--lorebook' of \
+         'parlor card import', or 'lorebooks' in a world file)"
             .to_owned(),
     )
 }

@@ -49,7 +49,15 @@ impl Members {
         extent: JsonExtent,
     ) -> Result<impl Iterator<Item = Self>, CardError> {
         extent.check(text.as_bytes())?;
-        let wrong = |error: serde_json::Error| CardError::Json(error.to_string());
+        let wrong = |error: serde_json::Error| {
+            CardError::Json(match error.is_eof() {
+                true => format!(
+                    "it breaks off in line {}, so the file may be incomplete",
+                    error.line()
+                ),
+                false => error.to_string(),
+            })
+        };
 
         let mut items: Vec<&RawValue> = Vec::new();
         if text.trim_start().starts_with('[') {

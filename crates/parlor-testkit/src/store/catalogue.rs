@@ -361,9 +361,13 @@ pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
         PutResult::Added
     );
     let full = put_over(&store, &more, ReplacePolicy::Nobody, 2).await;
-    assert_eq!(
-        full,
-        PutResult::Full("an account has room for 1 MiB of cards".to_owned())
+    let PutResult::Full(why) = full else {
+        panic!("{full:?}")
+    };
+    assert!(
+        why.starts_with("an account has room for 1 MiB of cards, and this needs ")
+            && why.ends_with("KiB more: shorten or delete a card"),
+        "{why}"
     );
 
     let exempt = store.put_character(

@@ -276,7 +276,7 @@ fn taken() -> Problem {
 
 fn full(why: &str) -> Problem {
     let why = format!(
-        "{why}: delete or shorten a character, or ask whoever runs the server for more room (the settings \
+        "{why}, or ask whoever runs the server for more room (the settings \
          characters_per_person, card_mib_per_person and picture_mib_per_person under [limits])"
     );
     Problem::conflict("catalogue_full", why)
