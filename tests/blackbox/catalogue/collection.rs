@@ -283,3 +283,29 @@ async fn a_guest_sees_only_the_face_of_a_private_character_and_only_at_their_tab
         .await
         .expect(404);
 }
+
+#[tokio::test]
+async fn a_card_that_was_downloaded_as_a_png_is_not_added_again() {
+    let chat = start(Setting::Embedded).await;
+    let api = &chat.api;
+    let ann = Guest::up(api, "Ann").await;
+    let orla = add(
+        api,
+        &ann,
+        json!({ "name": "Orla", "description": "A pilot." }),
+    )
+    .await;
+
+    let path = format!("/api/characters/id/{}/card?format=png", text(&orla["id"]));
+    let download = api
+        .request(Method::GET, &path)
+        .bearer_auth(&ann.0.token)
+        .send()
+        .await
+        .unwrap();
+    let upload = api
+        .request(Method::POST, ADD)
+        .bearer_auth(&ann.0.token)
+        .body(download.bytes().await.unwrap());
+    assert_eq!(Api::send(upload).await.expect(200)["is_new"], false);
+}

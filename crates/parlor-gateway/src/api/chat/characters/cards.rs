@@ -229,7 +229,13 @@ async fn find_twin<'a>(
                 .is_some_and(|theirs| theirs.has_content_of(card))
         {
             let picture = app.store.kept_picture(&world.name, &other.slug).await?;
-            if picture.as_deref() == card.picture().map(|picture| picture.bytes()) {
+            let uploaded = card.picture().map(|picture| picture.bytes());
+            // A card that was downloaded as a PNG comes back with its picture converted.
+            if picture.as_deref() == uploaded
+                || png_of(picture)
+                    .await
+                    .is_ok_and(|png| Some(png.bytes()) == uploaded)
+            {
                 return Ok(Some(other));
             }
         }
