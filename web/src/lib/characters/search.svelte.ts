@@ -18,10 +18,12 @@ const fetchPage = (query: Query): Promise<Found> => ask(client.GET('/api/charact
 export class CharacterSearch {
   readonly #first: Answer<Found>;
   #query: Query | null = null;
-  /** The pages after the first. */
-  #later = $state.raw<readonly Found[]>([]);
+  /** All pages. They are replaced together, so that a character who moves between them is never missing. */
+  #loaded = $state.raw<readonly Found[]>([]);
   #laterFailure = $state<string | null>(null);
   #isFetchingMore = false;
+  /** The positions that characters had before the list was fetched again. They keep them, although an edit would move them. */
+  #positions = new Map<string, number>();
   /** The latest request for a first page. The next one waits for it, and is dropped if the user has typed on meanwhile. */
   #running: Promise<unknown> = Promise.resolve();
 
@@ -45,7 +47,9 @@ export class CharacterSearch {
   get items(): CharacterSummary[] {
     // Pages overlap if a character was added between them.
     const all = this.#pages.flatMap(({ items }) => items);
-    return [...new Map(all.map((one) => [one.id, one])).values()];
+    const unique = [...new Map(all.map((one) => [one.id, one])).values()];
+    const known = unique.filter(({ id }) => this.#positions.has(id)).sort((a, b) => (this.#positions.get(a.id) ?? 0) - (this.#positions.get(b.id) ?? 0));
+    return unique.map((one) => (this.#positions.has(one.id) ? (known.shift() ?? one) : one));
   }
 
   get hasMore(): boolean {
@@ -57,7 +61,7 @@ export class CharacterSearch {
   }
 
   get #pages(): readonly Found[] {
-    return this.#first.value ? [this.#first.value, ...this.#later] : [];
+    return this.#first.value ? this.#loaded : [];
   }
 
   again = (): void => this.#first.again();
@@ -70,7 +74,7 @@ export class CharacterSearch {
     this.#isFetchingMore = true;
     try {
       const page = await fetchPage({ ...query, cursor: last.nextCursor });
-      if (last === this.#pages.at(-1)) this.#later = [...this.#later, page];
+      if (last === this.#pages.at(-1)) this.#loaded = [...this.#loaded, page];
       this.#laterFailure = null;
     } catch (error) {
       this.#laterFailure = describeError(error);
@@ -80,7 +84,9 @@ export class CharacterSearch {
 
   #begin(query: Query): Promise<Found> {
     // After an edit the list keeps its length, so that the user keeps their place in it.
-    const laterCount = JSON.stringify(query) === JSON.stringify(this.#query) ? this.#later.length : 0;
+    const isSame = JSON.stringify(query) === JSON.stringify(this.#query);
+    const laterCount = isSame ? this.#loaded.length - 1 : 0;
+    this.#positions = new Map(isSame && query.order === 'recent' ? this.items.map(({ id }, position) => [id, position]) : []);
     this.#query = query;
 
     const answer = this.#running.then(async () => {
@@ -90,7 +96,7 @@ export class CharacterSearch {
       for (let last = first; later.length < laterCount && last.nextCursor !== null; later.push(last)) {
         last = await fetchPage({ ...query, cursor: last.nextCursor });
       }
-      this.#later = later;
+      this.#loaded = [first, ...later];
       this.#laterFailure = null;
       return first;
     });

@@ -12,8 +12,9 @@
     isChosen: boolean | null;
     onchoose: () => void;
     onedit: () => void;
+    ontalk: () => void;
   }
-  let { character, isChosen, onchoose, onedit }: Props = $props();
+  let { character, isChosen, onchoose, onedit, ontalk }: Props = $props();
 
   const SHARED: Record<string, string> = { unlisted: 'Shared by link', public: 'Shared with everybody' };
 
@@ -24,6 +25,7 @@
   async function talk(event: MouseEvent): Promise<void> {
     if (event.metaKey || event.ctrlKey || event.shiftKey) return;
     event.preventDefault();
+    ontalk();
     router.go(await latestTalkWith(id).catch(() => to.chatWith(id)));
   }
 </script>
@@ -34,7 +36,7 @@
   </div>
   <div class="text">
     {#if isChosen === null}
-      <a class="name" href={to.chatWith(id)} onclick={talk}>{label}</a>
+      <a id="character-{id}" class="name" href={to.chatWith(id)} onclick={talk}>{label}</a>
     {:else}
       <label class="name"><input type="checkbox" checked={isChosen} onchange={onchoose} />{label}</label>
     {/if}
@@ -85,6 +87,7 @@
   .name {
     font-weight: 500;
     line-height: 1.25;
+    hyphens: auto;
     text-decoration: none;
     cursor: pointer;
   }

@@ -1,6 +1,7 @@
 <script lang="ts">
-  import type { Snippet } from 'svelte';
+  import { type Snippet, tick, untrack } from 'svelte';
   import { SvelteMap } from 'svelte/reactivity';
+  import { listPlace } from '../../lib/characters/place';
   import { CharacterSearch, type CharacterSummary } from '../../lib/characters/search.svelte';
   import { count, plural } from '../../lib/format';
   import { router } from '../../lib/router.svelte';
@@ -20,6 +21,7 @@
   let isByName = $state(router.query.get('order') === 'name');
   let isOfOthers = $state(router.query.get('of') === 'others');
   let showsAllTags = $state(false);
+  let chooser = $state<HTMLElement>();
   /** Null unless several characters are being chosen. */
   let chosen = $state.raw<SvelteMap<string, CharacterSummary> | null>(null);
 
@@ -27,12 +29,41 @@
   const isFiltered = $derived(typed.trim() !== '' || tags.length > 0);
   const otherTags = $derived(search.found?.tags.filter(({ tag }) => !tags.some((one) => one.localeCompare(tag, 'en', { sensitivity: 'base' }) === 0)) ?? []);
 
+  const query = $derived({ q: typed, tags: tags.join(), order: isByName ? 'name' : '', of: isOfOthers ? 'others' : '' });
+
   // The address keeps the search for the way back from a talk. Browsers limit how often it may change.
   $effect(() => {
-    const query = { q: typed, tags: tags.join(), order: isByName ? 'name' : '', of: isOfOthers ? 'others' : '' };
+    void query;
     const timer = setTimeout(() => router.route.view === 'cards' && router.ask(query), ADDRESS_AFTER_MS);
     return () => clearTimeout(timer);
   });
+
+  $effect(() => {
+    if (search.found) void untrack(returnToPlace);
+  });
+
+  function leaveFor(id: string): void {
+    router.ask(query);
+    listPlace().left = { address: location.pathname + location.search, length: search.items.length, scrolled: scrollY, chosen: id };
+  }
+
+  async function returnToPlace(): Promise<void> {
+    const { left } = listPlace();
+    listPlace().left = null;
+    if (left?.address !== location.pathname + location.search) return;
+
+    for (let loaded = PAGE; loaded < left.length; loaded += PAGE) await search.more();
+    await tick();
+    if (router.route.view !== 'cards') return;
+    scrollTo(0, left.scrolled);
+    document.getElementById(`character-${left.chosen}`)?.focus();
+  }
+
+  /** The buttons that had the focus are gone afterwards. */
+  function stopChoosing(): void {
+    chosen = null;
+    void tick().then(() => chooser?.focus({ preventScroll: true }));
+  }
 
   function toggleTag(tag: string): void {
     tags = tags.includes(tag) ? tags.filter((other) => other !== tag) : [...tags, tag];
@@ -81,16 +112,16 @@
 {:else if search.found}
   <div class="total">
     <p class="soft figure" role="status">{search.found.total === 0 && isFiltered ? 'Nobody matches that. Try fewer words or tags.' : plural(search.found.total, 'character')}</p>
-    <button type="button" class="button small" aria-pressed={chosen !== null} onclick={() => (chosen = chosen ? null : new SvelteMap())}>Choose several</button>
+    <button type="button" class="button small" aria-pressed={chosen !== null} bind:this={chooser} onclick={() => (chosen = chosen ? null : new SvelteMap())}>Choose several</button>
   </div>
   <ul class="tiles" aria-label="Characters">
     {#each search.items as character (character.id)}
-      <CharacterTile {character} isChosen={chosen?.has(character.id) ?? null} onchoose={() => choose(character)} onedit={() => onedit(character.id)} />
+      <CharacterTile {character} isChosen={chosen?.has(character.id) ?? null} onchoose={() => choose(character)} onedit={() => onedit(character.id)} ontalk={() => leaveFor(character.id)} />
     {/each}
   </ul>
   {#if search.hasMore}<button type="button" class="button more" onclick={search.more} {@attach loadWhenNear}>Show more</button>{/if}
 {/if}
-{#if chosen}<ChosenBar chosen={[...chosen.values()]} ondone={() => (chosen = null)} />{/if}
+{#if chosen}<ChosenBar chosen={[...chosen.values()]} ondone={stopChoosing} />{/if}
 
 <style>
   .tools,

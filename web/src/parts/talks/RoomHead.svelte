@@ -1,6 +1,7 @@
 <script lang="ts">
   import ArrowLeft from '@lucide/svelte/icons/arrow-left';
   import type { Snippet } from 'svelte';
+  import { listPlace } from '../../lib/characters/place';
   import { heading } from '../../lib/heading';
   import { to } from '../../lib/route';
   import { isStory, standing, type AnyTalk, type Company, charactersOf } from '../../lib/talks/company';
@@ -8,6 +9,11 @@
 
   /** `children` are the buttons for the whole talk. */
   let { talk, company, children }: { talk: AnyTalk; company: Company; children: Snippet } = $props();
+
+  const back = $derived.by(() => {
+    const { left } = listPlace();
+    return left && left.chosen === company.character?.id ? { address: left.address, label: 'Back to your characters' } : { address: to.talks(), label: 'Back to your talks' };
+  });
 
   /**
    * The URL of the character's page, if the talk has exactly one character and the page is public.
@@ -24,7 +30,7 @@
 </script>
 
 <div class="head">
-  <a class="icon-button" href={to.talks()} aria-label="Back to your talks" title="Back to your talks"><ArrowLeft size={20} aria-hidden="true" /></a>
+  <a class="icon-button" href={back.address} aria-label={back.label} title={back.label}><ArrowLeft size={20} aria-hidden="true" /></a>
   <svelte:element this={profile ? 'a' : 'span'} class="portrait" href={profile} aria-label={profile && `About ${company.name}`} title={profile && `About ${company.name}`}>
     <TalkFace of={company.faces} size="2.75rem" />
   </svelte:element>
@@ -101,6 +107,14 @@
   .skip:not(:focus) {
     clip-path: inset(50%);
     pointer-events: none;
+  }
+  @media (width <= 30rem) {
+    .head {
+      gap: 0;
+    }
+    .titles {
+      margin-left: var(--s2);
+    }
   }
   /*
    * With large text there is room for the name or the face, but not both. The icons don't scale, so
