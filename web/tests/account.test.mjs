@@ -85,7 +85,7 @@ test('the account page works on a phone and a desktop, and a changed name is use
     problems.push(...(await faultsOf(page, `account-${width}`)));
     await sheet.getByRole('button', { name: 'Delete your account' }).click();
     problems.push(...(await faultsOf(page, `account-delete-${width}`)));
-    await page.getByRole('button', { name: 'Keep it' }).click();
+    await page.getByRole('button', { name: 'Cancel' }).click();
   }
   await page.getByLabel('Dark').check();
   assert.equal(await page.evaluate(() => document.documentElement.dataset.scheme), 'dark');

@@ -22,6 +22,7 @@
 
   async function go(event: SubmitEvent): Promise<void> {
     event.preventDefault();
+    if (busy) return;
     busy = true;
     failure = null;
     try {
@@ -50,8 +51,8 @@
         {/if}
         {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
         <div class="buttons">
-          <AlertDialog.Cancel type="button" class="button {isHarmless ? '' : 'primary'}">{verb === 'Delete' ? 'Keep it' : 'Cancel'}</AlertDialog.Cancel>
-          <button type="submit" class="button {isHarmless ? 'primary' : 'failure'}" disabled={busy}>{busy ? 'One moment …' : verb}</button>
+          <AlertDialog.Cancel type="button" class="button {isHarmless ? '' : 'primary'}">Cancel</AlertDialog.Cancel>
+          <button type="submit" class="button {isHarmless ? 'primary' : 'failure'}" aria-disabled={busy}>{busy ? 'One moment …' : verb}</button>
         </div>
       </form>
     </AlertDialog.Content>

@@ -18,11 +18,13 @@
   import SignIn from '../parts/you/SignIn.svelte';
   import WhoIsHere from '../parts/you/WhoIsHere.svelte';
 
+  const NEWS_MS = 5_000;
   const loadSheet = () => import('../parts/characters/CharacterSheet.svelte');
 
   /** The character in the editor; without an id, a new one. */
   let edited = $state.raw<{ id?: string } | null>(null);
   let isDragging = $state(false);
+  let news = $state('');
   let failure = $state<string | null>(null);
 
   const hasAccount = $derived(me.account !== null && !me.isGuest);
@@ -32,6 +34,12 @@
   setPageTitle(() => ['Characters']);
   bundled.watch();
   watchClosedWorlds();
+
+  $effect(() => {
+    if (news === '') return;
+    const timer = setTimeout(() => (news = ''), NEWS_MS);
+    return () => clearTimeout(timer);
+  });
 
   /** Characters live in a world that is made for chat, so one is opened if there is none. */
   async function withWorld(work: () => unknown): Promise<void> {
@@ -105,6 +113,7 @@
           {/if}
         </div>
         {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+        <p class="news" role="status">{#if news}<span>{news}</span>{/if}</p>
         <ImportReport />
 
         {#each closed as world (world.name)}
@@ -121,7 +130,7 @@
           <p class="soft">None of the worlds that are open here takes characters of your own. Whoever runs this server can open one that does, such as Companions.</p>
         {/if}
       </div>
-      {#if edited}<Later load={loadSheet} props={{ ...edited, onclose: () => (edited = null) }} as="sheet" />{/if}
+      {#if edited}<Later load={loadSheet} props={{ ...edited, onclose: () => (edited = null), ondone: (words: string) => (news = words) }} as="sheet" />{/if}
     {/if}
   {/key}
 </WhoIsHere>
@@ -183,5 +192,21 @@
       padding-inline: var(--s1);
       font-size: var(--text-s);
     }
+  }
+  .news {
+    position: fixed;
+    inset: auto var(--s3) 5rem;
+    z-index: 20;
+    text-align: center;
+    pointer-events: none;
+  }
+  .news span {
+    display: inline-block;
+    padding: var(--s2) var(--s4);
+    border: 1px solid var(--line-strong);
+    border-radius: var(--round-m);
+    background: var(--panel);
+    box-shadow: 0 2px 8px var(--shade);
+    overflow-wrap: anywhere;
   }
 </style>

@@ -20,7 +20,7 @@
   import EarlierVersions from './EarlierVersions.svelte';
 
   /** With an `id`, edits that character; otherwise creates a new one. */
-  let props: { id?: string; onclose: () => void } = $props();
+  let props: { id?: string; onclose: () => void; ondone?: (news: string) => void } = $props();
 
   const NAME_CHARS_MAX = 60;
   const SEEN = [
@@ -29,7 +29,7 @@
     { visibility: 'public', name: 'Everybody', about: 'They are listed for everybody who signs in.' },
   ];
 
-  const { id, onclose } = untrack(() => ({ ...props }));
+  const { id, onclose, ondone } = untrack(() => ({ ...props }));
   const edit = new CharacterEdit(id);
   const download = `/api/characters/id/${id}/card?format=`;
 
@@ -45,12 +45,17 @@
     return () => edit.keep();
   });
 
+  function finish(news: string): void {
+    ondone?.(news);
+    onclose();
+  }
+
   /** Closes the sheet if the work resolves to true. */
   async function attempt(work: () => Promise<unknown>, subject = ''): Promise<void> {
     failure = null;
     isBusy = true;
     try {
-      if ((await work()) === true) onclose();
+      if ((await work()) === true) finish(`The card of ${edit.fields.name} is saved.`);
     } catch (error) {
       failure = subject + sentence(error);
     }
@@ -118,6 +123,7 @@
         </div>
         <div class="buttons">
           <a class="button small" href="{download}png" download>Download as PNG</a>
+          {#if character?.thumbnail}<a class="button small" href="/api/characters/id/{id}/card" download>Download with the original picture</a>{/if}
           <a class="button small" href="{download}json" download>Download as JSON</a>
           {#if edit.base.lore.length > 0}<a class="button small" href="{download}lorebook" download>Download the lorebook</a>{/if}
           <button type="button" class="button small delete" onclick={() => (isDeleting = true)}>Delete this character</button>
@@ -134,7 +140,7 @@
     <Confirm
       title="Delete {label}?"
       text="Nobody can talk with them any more, and their earlier versions are deleted too. People keep their past talks with them."
-      drop={() => gallery().delete([id]).then(onclose)}
+      drop={() => gallery().delete([id]).then(() => finish(`${edit.base.name} is deleted.`))}
       onclose={() => (isDeleting = false)}
     />
   {/if}

@@ -21,6 +21,7 @@
   let isByName = $state(router.query.get('order') === 'name');
   let isOfOthers = $state(router.query.get('of') === 'others');
   let showsAllTags = $state(false);
+  let edited: { id: string; position: number } | null = null;
   let chooser = $state<HTMLElement>();
   /** Null unless several characters are being chosen. */
   let chosen = $state.raw<SvelteMap<string, CharacterSummary> | null>(null);
@@ -41,6 +42,20 @@
   $effect(() => {
     if (search.found) void untrack(returnToPlace);
   });
+
+  // The button of a deleted character takes the focus with it, so its neighbour gets it.
+  $effect(() => {
+    const { items } = search;
+    if (edited === null || items.some(({ id }) => id === edited?.id)) return;
+    const neighbour = items[edited.position] ?? items.at(-1);
+    edited = null;
+    if (document.activeElement === document.body) document.getElementById(`character-${neighbour?.id}`)?.focus();
+  });
+
+  function edit(id: string, position: number): void {
+    edited = { id, position };
+    onedit(id);
+  }
 
   function leaveFor(id: string): void {
     router.ask(query);
@@ -115,8 +130,8 @@
     <button type="button" class="button small" aria-pressed={chosen !== null} bind:this={chooser} onclick={() => (chosen = chosen ? null : new SvelteMap())}>Choose several</button>
   </div>
   <ul class="tiles" aria-label="Characters">
-    {#each search.items as character (character.id)}
-      <CharacterTile {character} isChosen={chosen?.has(character.id) ?? null} onchoose={() => choose(character)} onedit={() => onedit(character.id)} ontalk={() => leaveFor(character.id)} />
+    {#each search.items as character, position (character.id)}
+      <CharacterTile {character} isChosen={chosen?.has(character.id) ?? null} onchoose={() => choose(character)} onedit={() => edit(character.id, position)} ontalk={() => leaveFor(character.id)} />
     {/each}
   </ul>
   {#if search.hasMore}<button type="button" class="button more" onclick={search.more} {@attach loadWhenNear}>Show more</button>{/if}

@@ -13,7 +13,7 @@
 
   function onsubmit(event: SubmitEvent): void {
     event.preventDefault();
-    onsave();
+    if (!isHeld) onsave();
   }
 </script>
 
@@ -21,7 +21,7 @@
   {@render children()}
   <div class="end">
     {#if failure}<p role="alert">{failure}</p>{/if}
-    <button type="submit" class="button primary" disabled={isHeld}>{verb}</button>
+    <button type="submit" class="button primary" aria-disabled={isHeld}>{verb}</button>
   </div>
 </form>
 

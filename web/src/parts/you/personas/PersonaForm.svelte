@@ -24,6 +24,7 @@
 
   async function save(event: SubmitEvent): Promise<void> {
     event.preventDefault();
+    if (isBusy) return;
     isBusy = true;
     failure = null;
     let isSaved = false;
@@ -49,7 +50,7 @@
   <PictureField label="A picture, which only you see" bind:picture bind:stored bind:isBusy />
   <label><input type="checkbox" bind:checked={isDefault} /> Make it the default: my new talks begin with it</label>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
-  <button type="submit" class="button primary" disabled={isBusy}>{isBusy ? 'One moment …' : before ? 'Save' : 'Create persona'}</button>
+  <button type="submit" class="button primary" aria-disabled={isBusy}>{isBusy ? 'One moment …' : before ? 'Save' : 'Create persona'}</button>
 </form>
 
 <style>
