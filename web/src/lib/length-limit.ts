@@ -12,6 +12,14 @@ export function lengthLimit(value: string, charsMax: number): Attachment<HTMLInp
   };
 }
 
+/** Like `lengthLimit`, for a list that is typed with commas. */
+export function listLimit(items: readonly string[], itemsMax: number, charsMax: number): Attachment<HTMLTextAreaElement> {
+  return (field) => {
+    const fits = items.length <= itemsMax && items.every((item) => [...item].length <= charsMax);
+    field.setCustomValidity(fits ? '' : `List up to ${itemsMax} things, each of at most ${charsMax} letters.`);
+  };
+}
+
 /** How many characters at the end of a text don't fit into this many bytes. */
 export function charsBeyond(text: string, bytesMax: number): number {
   if (text.length * 3 <= bytesMax) return 0;

@@ -2,7 +2,7 @@
   import { onMount, untrack } from 'svelte';
   import { CharacterEdit } from '../../lib/characters/edit.svelte';
   import { sentence } from '../../lib/editor/requests';
-  import { lengthLimit } from '../../lib/length-limit';
+  import { lengthLimit, listLimit } from '../../lib/length-limit';
   import { to } from '../../lib/route';
   import { gallery } from '../../lib/talks/gallery.svelte';
   import { speaker } from '../../lib/voice/speaker.svelte';
@@ -23,6 +23,8 @@
   let props: { id?: string; onclose: () => void; ondone?: (news: string) => void } = $props();
 
   const NAME_CHARS_MAX = 60;
+  const LIKES_MAX = 20;
+  const LIKE_CHARS_MAX = 80;
   const SEEN = [
     { visibility: 'private', name: 'Only me', about: 'Nobody else finds or meets them.' },
     { visibility: 'unlisted', name: 'Anyone with the link', about: 'They appear only in your own list.' },
@@ -97,7 +99,7 @@
       </div>
       <PictureField label="A picture of them" bind:isBusy bind:picture={edit.picture} bind:stored={() => (edit.removesPicture ? null : (character?.thumbnail ?? null)), () => (edit.removesPicture = true)} />
       <CardFields bind:text={edit.fields} needsDescription={!id && !edit.source} />
-      <ListField label="What they like to talk about" bind:items={edit.fields.likes} />
+      <ListField label="What they like to talk about" bind:items={edit.fields.likes} limit={listLimit(edit.fields.likes, LIKES_MAX, LIKE_CHARS_MAX)} />
       {#if id && speaker.voices.length > 0}
         <div>
           <VoiceChoice who={{ key: id, name: label }} />

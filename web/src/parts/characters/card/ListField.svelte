@@ -1,11 +1,18 @@
 <script lang="ts">
   import { untrack } from 'svelte';
+  import type { Attachment } from 'svelte/attachments';
   import { splitAtCommas } from '../../../lib/characters/lore';
   import { isSame } from '../../../lib/editor/document';
   import TextField from './TextField.svelte';
 
   // A list that is typed with commas. Its items are shown one by one, so that it is clear how it was split.
-  let { label, about, items = $bindable() }: { label: string; about?: string; items: string[] } = $props();
+  interface Props {
+    label: string;
+    about?: string;
+    items: string[];
+    limit?: Attachment<HTMLTextAreaElement>;
+  }
+  let { label, about, items = $bindable(), limit }: Props = $props();
 
   let known = untrack(() => [...items]);
   let typed = $state<string | null>(null);
@@ -21,7 +28,7 @@
 </script>
 
 <div>
-  <TextField label="{label}, separated by commas" {about} rows={1} bind:value={() => text, type} />
+  <TextField label="{label}, separated by commas" {about} {limit} rows={1} bind:value={() => text, type} />
   <p aria-hidden="true">{#each items as item}<bdi>{item}</bdi>{/each}</p>
 </div>
 

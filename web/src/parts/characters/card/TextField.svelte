@@ -1,4 +1,6 @@
 <script lang="ts">
+  import type { Attachment } from 'svelte/attachments';
+
   interface Props {
     label: string;
     /** It changes only when the user types, so an untouched text keeps its own line ends. */
@@ -7,15 +9,17 @@
     rows?: number;
     required?: boolean;
     placeholder?: string;
+    /** Keeps the form from being sent while the text is not acceptable. */
+    limit?: Attachment<HTMLTextAreaElement> | undefined;
   }
-  let { label, value = $bindable(), about, rows = 3, required = false, placeholder }: Props = $props();
+  let { label, value = $bindable(), about, rows = 3, required = false, placeholder, limit }: Props = $props();
 
   const id = $props.id();
 </script>
 
 <div>
   <label class="label" for={id}>{label}</label>
-  <textarea {id} class="field" dir="auto" {rows} style:--rows={rows} {required} {placeholder} aria-describedby={about && `${id}-about`} bind:value></textarea>
+  <textarea {id} class="field" dir="auto" {rows} style:--rows={rows} {required} {placeholder} aria-describedby={about && `${id}-about`} bind:value {@attach limit}></textarea>
   {#if about}<p id="{id}-about" class="soft">{about}</p>{/if}
 </div>
 

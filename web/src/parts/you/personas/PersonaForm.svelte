@@ -10,6 +10,7 @@
   let { persona, onsaved }: { persona?: Persona | undefined; onsaved: (id: string) => unknown } = $props();
 
   const NAME_CHARS_MAX = 100;
+  const DESCRIPTION_CHARS_MAX = 4_000;
 
   const before = untrack(() => persona);
   /** A new persona has one too once it is saved, even if its picture was then refused. */
@@ -46,7 +47,7 @@
     <label class="label" for="persona-name">Your name as this persona</label>
     <input id="persona-name" class="field" dir="auto" required {@attach lengthLimit(name, NAME_CHARS_MAX)} autocomplete="off" bind:value={name} />
   </div>
-  <TextField label="Who you are" about="A language model is told this in the talks where you choose this persona." rows={5} bind:value={description} />
+  <TextField label="Who you are" about="A language model is told this in the talks where you choose this persona." rows={5} limit={lengthLimit(description, DESCRIPTION_CHARS_MAX)} bind:value={description} />
   <PictureField label="A picture, which only you see" bind:picture bind:stored bind:isBusy />
   <label><input type="checkbox" bind:checked={isDefault} /> Make it the default: my new talks begin with it</label>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
