@@ -32,6 +32,7 @@
   import TableTools from './seats/TableTools.svelte';
   import WhoAnswers from './seats/WhoAnswers.svelte';
   import TalkTools from './TalkTools.svelte';
+  import WhoJoins from './WhoJoins.svelte';
 
   interface Props {
     talk: AnyTalk;
@@ -132,6 +133,7 @@
         <NoModelNote {talk} {company} />
         {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}
         {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
+        {#if table && !table.isOwner && !me.isGuest}<WhoJoins talk={table} />{/if}
         {#if table?.wasChat}<p class="soft widened" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the earlier lines.</p>{/if}
         {#if table}<TableTools talk={table} />{/if}
         <!-- In a mystery, the suspect is chosen beside the questions. -->
