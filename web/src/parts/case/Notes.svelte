@@ -12,21 +12,41 @@
   let { world, notes, onconfront }: Props = $props();
 
   const secrets = $derived(notes.filter(({ secret }) => secret).length);
+  let pairedId = $state<string | null>(null);
+  /** The first of two notes that are to be put to the suspect together. */
+  const paired = $derived(onconfront && notes.find(({ id }) => id === pairedId));
+
+  function confront(text: string): void {
+    const line = paired ? `${paired.text}\n${text}` : text;
+    pairedId = null;
+    onconfront?.(line);
+  }
 </script>
 
 <h2>Your notebook</h2>
 <p class="soft count" role="status">{plural(notes.length, 'note')}{world.mystery ? `, ${secrets} of ${plural(world.mystery.secrets, 'secret')}` : ''}</p>
+<div class="pairing" role="status">
+  {#if paired}
+    <p dir="auto"><b>Which note contradicts this one?</b> {paired.text} <button type="button" onclick={() => (pairedId = null)}>Cancel</button></p>
+  {/if}
+</div>
 <ol class="notes">
-  {#each notes.toReversed() as { text, from, talk, secret, exposed }, place (notes.length - place)}
+  {#each notes.toReversed() as { id, text, from, talk, secret, exposed } (id)}
     <li class:secret>
       <p class="speech" dir="auto">{#if exposed}<s>{text}</s>{:else}{text}{/if}</p>
       <p class="source">
         <span>{#if secret}<b>A secret</b> from{:else if exposed}<b>A lie</b> from{:else}From{/if} {from ?? (talk === null ? 'your own search' : 'another player')}</span>
-        {#if onconfront}<button type="button" aria-label="Confront with: {text}" onclick={() => onconfront(text)}>Confront</button>{/if}
+        {#if onconfront && paired?.id !== id}
+          {@const verb = paired ? 'Confront with both' : 'Confront'}
+          <button type="button" aria-label="{paired ? verb : 'Confront with'}: {text}" onclick={() => confront(text)}>{verb}</button>
+        {/if}
+        {#if onconfront && world.mystery?.has_contradictions && (!paired || paired.id === id)}
+          <button type="button" aria-label="Pair with another note: {text}" aria-pressed={paired?.id === id} onclick={() => (pairedId = paired ? null : id)}>Pair</button>
+        {/if}
       </p>
     </li>
   {:else}
-    <li><p class="speech">What you are told is written down here. When a note doesn’t fit somebody’s story, confront them with it.</p></li>
+    <li><p class="speech">What you are told is written down here. When a note doesn’t fit somebody’s story, confront them with it.{world.mystery?.has_contradictions ? ' When two notes contradict each other, pair them.' : ''}</p></li>
   {/each}
 </ol>
 
@@ -60,8 +80,7 @@
   .source {
     display: flex;
     align-items: center;
-    justify-content: space-between;
-    gap: var(--s2);
+    gap: var(--s3);
     font-size: var(--text-xs);
   }
   b,
@@ -73,5 +92,24 @@
     flex: none;
     min-height: 1.75rem;
     text-decoration: underline;
+  }
+  .source span {
+    flex: 1;
+  }
+  .pairing {
+    position: sticky;
+    top: 0;
+  }
+  .pairing p {
+    padding: var(--s2) var(--s3);
+    border: 2px solid #8a1a28;
+    border-radius: var(--round-s);
+    background: var(--paper);
+    color: var(--paper-ink);
+    font-size: var(--text-s);
+    overflow-wrap: anywhere;
+  }
+  .pairing b {
+    display: block;
   }
 </style>

@@ -27,9 +27,10 @@
       <Choice pointer="{at}/covers" label="It is a lie that hides" options={forms.facts} none="Nothing: it is true" hint="A person is told the lie until they have heard that secret." />
     </Fold>
     {#if forms.value('/mystery') !== undefined}
-      <Fold title="What it means for the case" pointers={['clears', 'accuses'].map((key) => `${at}/${key}`)}>
+      <Fold title="What it means for the case" pointers={['clears', 'accuses', 'found_by_game'].map((key) => `${at}/${key}`)}>
         <Names pointer="{at}/clears" label="It clears" options={forms.audiences} hint="The mystery can be solved when true facts clear everybody but the culprit." />
         <Names pointer="{at}/accuses" label="It points to" options={forms.audiences} hint="Rightly or not." />
+        <Switch pointer="{at}/found_by_game" label="Your game gives it to the player" hint="The check then counts it as found." />
       </Fold>
     {/if}
   {/snippet}
