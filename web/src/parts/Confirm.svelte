@@ -1,5 +1,6 @@
 <script lang="ts">
   import { AlertDialog } from 'bits-ui';
+  import type { Snippet } from 'svelte';
   import { describeError } from '../lib/api/plain';
   import { lengthLimit } from '../lib/length-limit';
 
@@ -14,8 +15,10 @@
     isHarmless?: boolean;
     drop: (password: string) => Promise<void>;
     onclose: () => void;
+    /** Further fields of its form. */
+    children?: Snippet;
   }
-  let { title, text, asks = false, verb = 'Delete', isHarmless = false, drop, onclose }: Props = $props();
+  let { title, text, asks = false, verb = 'Delete', isHarmless = false, drop, onclose, children }: Props = $props();
   let password = $state('');
   let busy = $state(false);
   let failure = $state<string | null>(null);
@@ -43,6 +46,7 @@
       <AlertDialog.Title level={2} class="confirm-title">{title}</AlertDialog.Title>
       <AlertDialog.Description class="soft">{text}</AlertDialog.Description>
       <form onsubmit={go}>
+        {@render children?.()}
         {#if asks}
           <div>
             <label class="label" for="confirm-password">Your password</label>
@@ -77,6 +81,8 @@
       grid-template-columns: minmax(0, 1fr);
       gap: var(--s3);
       width: min(26rem, calc(100vw - 2rem));
+      max-height: calc(100dvh - 2rem);
+      overflow-y: auto;
       padding: var(--s5);
       background: var(--panel);
       border: 1px solid var(--line);

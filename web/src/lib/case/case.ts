@@ -26,8 +26,8 @@ export function readCase(world: World, talk: string | null = null): Promise<Case
 /** How many more notes an accusation needs. */
 export const lackingNotes = (world: World, found: Case | null): number => Math.max(0, (world.mystery?.facts_min ?? 0) - (found?.facts.length ?? 0));
 
-export const accuse = (world: World, character: string): Promise<Case> =>
-  ask(client.POST('/me/cases/{world}/accusation', { ...inWorld(world), body: { character } }));
+export const accuse = (world: World, character: string, evidence: string[]): Promise<Case> =>
+  ask(client.POST('/me/cases/{world}/accusation', { ...inWorld(world), body: { character, evidence } }));
 
 const ownRooms = async (world: World) => (await rooms.list()).filter((room) => room.world === world.name && room.is_owner);
 

@@ -24,6 +24,7 @@
   let failure = $state<string | null>(null);
 
   const cast = $derived(casts.of(world.name) ?? []);
+  const accusable = $derived(cast.filter(({ slug }) => !world.mystery?.not_suspects.includes(slug)));
   const notes = $derived(found.value?.facts ?? []);
   const lacking = $derived(lackingNotes(world, found.value));
   const advice = $derived.by(() => {
@@ -44,8 +45,8 @@
     }
   }
 
-  async function close(slug: string): Promise<void> {
-    found.value = await accuse(world, slug);
+  async function close(slug: string, evidence: string[]): Promise<void> {
+    found.value = await accuse(world, slug, evidence);
     isAccusing = false;
   }
 
@@ -56,7 +57,7 @@
 </script>
 
 <StageAndColumn stageHeight="clamp(11rem, 28svh, 24rem)">
-  {#snippet stage()}<Suspects {cast} found={found.value} verb={isAccusing ? 'Accuse' : 'Question'} onchoose={choose} />{/snippet}
+  {#snippet stage()}<Suspects cast={isAccusing ? accusable : cast} found={found.value} verb={isAccusing ? 'Accuse' : 'Question'} onchoose={choose} />{/snippet}
   {#snippet column()}
     <section class="case" aria-label="Your case">
       {#if found.value?.verdict}
@@ -81,7 +82,7 @@
 
 {#if accused}
   {@const { name, slug } = accused}
-  <ConfirmAccusation {name} onaccuse={() => close(slug)} onclose={() => (accused = null)} />
+  <ConfirmAccusation {world} {name} {notes} onaccuse={(evidence) => close(slug, evidence)} onclose={() => (accused = null)} />
 {/if}
 
 <style>

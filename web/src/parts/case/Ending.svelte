@@ -4,10 +4,28 @@
   import Face from '../Face.svelte';
 
   let { verdict }: { verdict: Verdict } = $props();
+
+  const outcome = $derived.by(() => {
+    const { solved, accused, culprit } = verdict;
+    if (solved) return `You were right: it was ${culprit}`;
+    return accused === culprit ? `It was ${culprit}, but you could not prove it` : `It was not ${accused}. It was ${culprit}`;
+  });
 </script>
 
-<h2>{verdict.solved ? `You were right: it was ${verdict.culprit}` : `It was not ${verdict.accused}. It was ${verdict.culprit}`}</h2>
+<h2>{outcome}</h2>
 <p class="speech truth" dir="auto">{verdict.truth}</p>
+{#if verdict.evidence.length > 0}
+  <h3>The evidence</h3>
+  <ul class="evidence">
+    {#each verdict.evidence as { question, named, holds, answers }, place (place)}
+      <li>
+        <p class="soft" dir="auto">{question}</p>
+        <p dir="auto"><b>{holds ? 'Your note holds:' : 'Your note doesn’t show that:'}</b> {named}</p>
+        {#if !holds}<p dir="auto"><b>This one does:</b> {answers[0]}</p>{/if}
+      </li>
+    {/each}
+  </ul>
+{/if}
 <h3>How each secret travelled</h3>
 <ul class="secrets">
   {#each verdict.secrets as { text, known_by, told }, place (place)}
@@ -56,6 +74,12 @@
     margin-top: var(--s1);
     padding-left: var(--s2);
     border-left: 2px solid var(--velvet);
+    font-size: var(--text-s);
+  }
+  .evidence {
+    display: grid;
+    gap: var(--s3);
+    margin-block: var(--s2) var(--s4);
     font-size: var(--text-s);
   }
 </style>

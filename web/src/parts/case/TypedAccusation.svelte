@@ -19,8 +19,8 @@
   const isAnswered = $derived(place < talk.lines.length - 1);
   const lacking = $derived(lackingNotes(world, found));
 
-  async function close(character: string): Promise<void> {
-    await accuse(world, character);
+  async function close(character: string, evidence: string[]): Promise<void> {
+    await accuse(world, character, evidence);
     router.go(to.world(world.name));
   }
 </script>
@@ -34,7 +34,7 @@
     {/if}
   </div>
   {#if lacking === 0 && isAnswered && !settled.includes(line)}
-    <ConfirmAccusation {name} onaccuse={() => close(character)} onclose={() => (settled = [line])} />
+    <ConfirmAccusation {world} {name} notes={found?.facts ?? []} onaccuse={(evidence) => close(character, evidence)} onclose={() => (settled = [line])} />
   {/if}
 {/if}
 
