@@ -17,8 +17,9 @@ const PERSON_NAME_WORDS_MAX: usize = 5;
 const PHRASE_CHARS_MAX: usize = 70;
 const SENTENCE_CHARS_MAX: usize = 220;
 const MARKUP: [char; 12] = ['{', '}', '[', ']', '<', '>', '‹', '#', '\\', '|', '`', '@'];
+const REPORTING_WORDS: [&str; 6] = ["he", "she", "says", "said", "replies", "admits"];
 const DANGLING_MARKS: [char; 4] = [',', ';', ':', ' '];
-const QUOTES: [char; 9] = ['"', '“', '”', '„', '«', '»', '「', '」', '*'];
+const QUOTES: [char; 8] = ['"', '“', '”', '„', '«', '»', '「', '」'];
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum FieldKind {
@@ -132,12 +133,32 @@ impl FormField {
             return translation(phrase, text);
         }
 
-        let quoted = quotation_in(&text).filter(|_| self.kind == FieldKind::Speech);
-        let text = quoted.unwrap_or(&text).replace(QUOTES, "");
+        let text = self.unquoted(&text).replace('*', "");
         let value = self.shaped(text.trim(), book)?;
 
         let is_usable = is_prose(&value) && !is_refusal(&value) && !self.is_echo(&value, book);
         (is_usable && self.has_right_words(&value)).then_some(value)
+    }
+
+    /// Removes the quotation marks around a whole value, and the report around a speech. Quotations within it stay.
+    fn unquoted<'t>(&self, text: &'t str) -> &'t str {
+        let inner = text
+            .strip_prefix(QUOTES)
+            .and_then(|rest| rest.trim_end_matches('.').strip_suffix(QUOTES));
+        if let Some(inner) = inner.filter(|inner| !inner.contains(QUOTES)) {
+            return inner;
+        }
+        let Some(quoted) = quotation_in(text).filter(|_| self.kind == FieldKind::Speech) else {
+            return text;
+        };
+
+        // Nobody speaks of themselves by name, or as "she says".
+        let around = words::query(&text.replace(quoted, ""));
+        let is_reported = around.iter().any(|word| self.forbidden.contains(word))
+            || around
+                .iter()
+                .all(|word| REPORTING_WORDS.contains(&word.as_str()));
+        if is_reported { quoted } else { text }
     }
 
     /// True if the value only repeats the prompt.
@@ -166,7 +187,7 @@ impl FormField {
             let phrase = text
                 .trim_end_matches(SENTENCE_ENDS)
                 .trim_end_matches(DANGLING_MARKS);
-            Some(phrase).filter(|phrase| (2..=PHRASE_CHARS_MAX).contains(&phrase.chars().count()))
+            Some(phrase).filter(|phrase| has_length_of_words(phrase, PHRASE_CHARS_MAX))
         };
 
         match &self.kind {
@@ -231,14 +252,21 @@ fn quotation_in(text: &str) -> Option<&str> {
     })
 }
 
+/// A single letter is no word, except in scripts such as Japanese and Korean.
+fn has_length_of_words(text: &str, chars_max: usize) -> bool {
+    let is_syllable = text.starts_with(|c| is_dense(c) || ('가'..='힣').contains(&c));
+    (if is_syllable { 1 } else { 2 }..=chars_max).contains(&text.chars().count())
+}
+
 fn name(text: &str) -> Option<String> {
+    let text = text.replace(QUOTES, "");
     let name = text.trim().trim_end_matches('.');
     let is_allowed =
         |c: char| !c.is_numeric() && (!c.is_ascii() || c.is_alphabetic() || " .-'".contains(c));
     let is_name = name.starts_with(char::is_alphabetic)
         && name.chars().all(is_allowed)
         && !name.contains(['：', '，', '、'])
-        && (2..=DRAFTED_NAME_CHARS_MAX).contains(&name.chars().count())
+        && has_length_of_words(name, DRAFTED_NAME_CHARS_MAX)
         && name.split(' ').count() <= PERSON_NAME_WORDS_MAX;
     is_name.then(|| name.to_owned())
 }
@@ -256,7 +284,7 @@ fn sentence(text: &str) -> Option<String> {
         return None;
     }
 
-    let stop = match fitting.chars().last()? {
+    let stop = match fitting.trim_end_matches(QUOTES).chars().last()? {
         last if SENTENCE_ENDS.contains(&last) => "",
         last if is_dense(last) => "。",
         _ => ".",
@@ -311,6 +339,7 @@ mod tests {
 
     fn accepted(kind: FieldKind, words: &str) -> Option<String> {
         FormField::new("key", kind, "one short sentence about it")
+            .naming(Vec::new(), words::query("Tom"))
             .accept(words, Some(DraftPhrases::english()))
     }
 
@@ -361,6 +390,23 @@ mod tests {
                 "I call it 'the old girl', and it's mine.",
                 Some("I call it 'the old girl', and it's mine."),
             ),
+            (
+                FieldKind::Speech,
+                "Welcome aboard the \"Northern Star\", detective.",
+                Some("Welcome aboard the \"Northern Star\", detective."),
+            ),
+            (
+                FieldKind::Speech,
+                "My mother told me: “Never run.”",
+                Some("My mother told me: “Never run.”"),
+            ),
+            (
+                FieldKind::Speech,
+                "She says, \"Come in.\"",
+                Some("Come in."),
+            ),
+            (FieldKind::Thing, "櫛", Some("櫛")),
+            (FieldKind::Thing, "a", None),
             (FieldKind::Phrase, "ice,", Some("ice")),
             (FieldKind::Thing, "A brass key.", Some("a brass key")),
             (FieldKind::Name, "Dr. Zoë O'Hara", Some("Dr. Zoë O'Hara")),

@@ -94,7 +94,7 @@ impl FormWriter<'_> {
             let name = self.draft.name(number);
             let ask = format!("one short sentence: what {victim} had done to {name}");
             FormField::new(numbered("grudge", number), FieldKind::Sentence, ask)
-                .naming(self.name_words(number), self.name_words_of_others(number))
+                .naming(self.name_words(number), Vec::new())
                 .or(self.fallbacks("motive", number, &[("name", name), ("victim", victim)]))
         };
 
