@@ -115,6 +115,19 @@ impl Inquiry {
         facts.iter().any(|fact| fact.asked_by.contains(&self.run))
     }
 
+    /// True if the line has a phrase of several words for which the world has an answer under `[answers]`.
+    pub(super) fn has_own_answer(&self, mind: FactMind<'_>) -> bool {
+        let answers = &mind.world.visiting.answers;
+        self.retold.is_none()
+            && answers
+                .questions
+                .iter()
+                .filter(|(name, _)| answers.has(name, mind.me))
+                .flat_map(|(_, phrases)| phrases)
+                .filter(|phrase| phrase.contains(' '))
+                .any(|phrase| self.run.position(&TermRun::of(phrase)).is_some())
+    }
+
     pub(super) fn asks_for_any_news(&self) -> bool {
         self.run.longest_of(&ANY_NEWS).is_some()
     }

@@ -101,6 +101,12 @@ impl<'a> Interview<'a, '_> {
     fn by_words(self, line: &str, inquiry: &Inquiry) -> Option<SuspectAnswer<'a>> {
         let mut firsthand = inquiry.candidates(self.mind, self.witnessed, self.in_mind);
         firsthand.retain(|(_, known)| known.kind != PromptFactKind::Hearsay);
+
+        // A phrase of the world's own questions counts for more than words that an open fact happens to share.
+        let has_own_answer = !self.is_general_question(line) && inquiry.has_own_answer(self.mind);
+        if has_own_answer {
+            firsthand.retain(|(way, known)| *way >= AskingWay::Phrase || known.fact.is_secret());
+        }
         let best = firsthand.first();
         let note = self.alluded(inquiry);
         let shared = |fact: &Fact| fact.terms.count_in(&inquiry.subjects);
@@ -135,9 +141,12 @@ impl<'a> Interview<'a, '_> {
                 SuspectAnswer::Reacts(reaction) => reaction.reply.is_some(),
             };
             let is_used_up = best.is_some_and(|(_, known)| !self.is_news(known));
-            if has_more || !(is_question && is_used_up) {
+            if has_more || !(has_own_answer || is_question && is_used_up) {
                 return Some(answer);
             }
+        }
+        if has_own_answer {
+            return None;
         }
 
         let asked = firsthand.iter().map(|(_, known)| known);
