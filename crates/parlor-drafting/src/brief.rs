@@ -32,6 +32,12 @@ pub struct DraftBrief {
     pub(crate) cast_size: usize,
     /// The language's English name.
     pub(crate) language: String,
+    /// True if the model is to name the language, because the text is too short to tell.
+    #[serde(default)]
+    pub(crate) asks_language: bool,
+    /// True if the size of the cast follows from the text.
+    #[serde(default)]
+    derives_size: bool,
     pub(crate) hides_solution: bool,
     pub seed: u64,
 }
@@ -55,13 +61,14 @@ impl DraftBrief {
             None => language::of_text(&source),
         };
 
-        let counted = counted_in(&source, language);
-        let counted = counted.filter(|count| cast_sizes(wish.is_mystery).contains(count));
-        let usual = if wish.is_mystery { 5 } else { 4 };
         let brief = Self {
             name: name_of(&source),
             is_mystery: wish.is_mystery,
-            cast_size: wish.characters.or(counted).unwrap_or(usual),
+            cast_size: wish
+                .characters
+                .unwrap_or_else(|| derived_size(&source, language, wish.is_mystery)),
+            asks_language: wish.language.is_none() && !language::is_evident(&source),
+            derives_size: wish.characters.is_none(),
             language: language.to_owned(),
             hides_solution: wish.hides_solution,
             seed: wish.seed.unwrap_or(any_seed),
@@ -100,18 +107,29 @@ impl DraftBrief {
         language::named(&self.language).map(drop)
     }
 
-    /// True if both ask for the same draft. A seed that was drawn doesn't count.
+    /// True if both ask for the same draft. A seed that was drawn doesn't count, and nor does a language that was guessed.
     pub fn is_like(&self, other: &Self, compares_seeds: bool) -> bool {
-        let seed = if compares_seeds {
-            other.seed
-        } else {
-            self.seed
-        };
+        let mut other = other.clone();
+        if self.asks_language && other.asks_language {
+            other.language.clone_from(&self.language);
+            other.recount();
+        }
+        if !compares_seeds {
+            other.seed = self.seed;
+        }
         *self
             == Self {
-                seed,
-                ..other.clone()
+                asks_language: self.asks_language,
+                derives_size: self.derives_size,
+                ..other
             }
+    }
+
+    /// Reads the size of the cast again, after the language has changed.
+    pub(crate) fn recount(&mut self) {
+        if self.derives_size {
+            self.cast_size = derived_size(&self.source, &self.language, self.is_mystery);
+        }
     }
 
     pub(crate) fn is_english(&self) -> bool {
@@ -135,6 +153,12 @@ fn cast_sizes(is_mystery: bool) -> RangeInclusive<usize> {
     } else {
         2..=CAST_MAX
     }
+}
+
+fn derived_size(source: &str, language: &str, is_mystery: bool) -> usize {
+    let counted =
+        counted_in(source, language).filter(|count| cast_sizes(is_mystery).contains(count));
+    counted.unwrap_or(if is_mystery { 5 } else { 4 })
 }
 
 fn too_long(story: &str, fitting: Option<usize>) -> String {

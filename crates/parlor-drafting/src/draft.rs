@@ -117,6 +117,15 @@ impl DraftedWorld {
         value.map_or("", String::as_str)
     }
 
+    /// A draft of format 1 has only the place.
+    pub(crate) fn premise_and_place(&self) -> String {
+        ["premise", "about"]
+            .map(|key| self.value(DraftPart::Setting, key))
+            .join(" ")
+            .trim()
+            .to_owned()
+    }
+
     /// The name of the character with this number.
     pub(crate) fn name(&self, number: usize) -> &str {
         self.value(DraftPart::Cast, &numbered("name", number))
@@ -229,6 +238,17 @@ impl DraftedWorld {
         };
         self.parts.insert(part.to_string(), saved);
         self.is_written = false;
+        if part == DraftPart::Language {
+            self.adopt_language();
+        }
+    }
+
+    fn adopt_language(&mut self) {
+        self.brief.language = self.value(DraftPart::Language, "language").to_owned();
+        // Once a world has been written, its structure stays.
+        if self.slugs.is_empty() {
+            self.brief.recount();
+        }
     }
 
     pub(crate) fn forget(&mut self, part: DraftPart) {

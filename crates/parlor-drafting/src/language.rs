@@ -2,7 +2,7 @@
 
 use parlor_model::spelling::shorten;
 use parlor_model::words::is_dense;
-use whatlang::{Detector, Lang};
+use whatlang::{Detector, Info, Lang};
 
 /// Below this confidence a text counts as English, because a few English words look like many languages.
 const CONFIDENCE_MIN: f64 = 0.2;
@@ -47,10 +47,18 @@ pub(crate) fn number_in(word: &str, language: &str) -> Option<usize> {
 
 /// The English name of a text's language.
 pub(crate) fn of_text(text: &str) -> &'static str {
-    let detector = Detector::with_allowlist(RECOGNISED.map(|(_, language)| language).to_vec());
-    let guess = detector.detect(text);
-    let guess = guess.filter(|guess| guess.confidence() >= CONFIDENCE_MIN);
-    guess.map_or(ENGLISH, |guess| english_name(guess.lang()))
+    detect(text)
+        .filter(|guess| guess.confidence() >= CONFIDENCE_MIN)
+        .map_or(ENGLISH, |guess| english_name(guess.lang()))
+}
+
+/// False if [`of_text`] is only a guess, as it is for most single sentences.
+pub(crate) fn is_evident(text: &str) -> bool {
+    detect(text).is_some_and(|guess| guess.is_reliable())
+}
+
+fn detect(text: &str) -> Option<Info> {
+    Detector::with_allowlist(RECOGNISED.map(|(_, language)| language).to_vec()).detect(text)
 }
 
 /// The English name of the language with this tag, English name or own name.

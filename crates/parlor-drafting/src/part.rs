@@ -10,6 +10,8 @@ pub(crate) const PHRASES_PER_PART: usize = 13;
 /// The numbers count from 0, and are shown counting from 1.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DraftPart {
+    /// The language of a text that is too short to tell.
+    Language,
     /// The summary of one passage of a long story.
     Story(usize),
     Setting,
@@ -32,9 +34,8 @@ impl DraftPart {
     /// The parts of a draft. Each comes after those that it builds on.
     pub(crate) fn all(brief: &DraftBrief) -> Vec<Self> {
         let cast = || 0..brief.cast_size;
-        let mut parts: Vec<_> = (0..story::passages(&brief.source).len())
-            .map(Self::Story)
-            .collect();
+        let mut parts = Vec::from_iter(brief.asks_language.then_some(Self::Language));
+        parts.extend((0..story::passages(&brief.source).len()).map(Self::Story));
         parts.push(Self::Setting);
         parts.extend(brief.is_mystery.then_some(Self::Crime));
         parts.push(Self::Cast);
@@ -63,6 +64,8 @@ impl DraftPart {
             Truth,
         };
         match (self, other) {
+            (Self::Language, _) => false,
+            (_, Self::Language) => true,
             (Story(_) | Phrases(_), _) => false,
             (_, Story(_)) => true,
             (_, Setting) => self != Setting,
@@ -77,7 +80,7 @@ impl DraftPart {
     pub(crate) fn is_public(self) -> bool {
         matches!(
             self,
-            Self::Setting | Self::Crime | Self::Cast | Self::Person(_)
+            Self::Language | Self::Setting | Self::Crime | Self::Cast | Self::Person(_)
         )
     }
 
@@ -92,6 +95,7 @@ impl DraftPart {
     /// What it holds, for people.
     pub(crate) fn about(self) -> &'static str {
         match self {
+            Self::Language => "the language",
             Self::Story(_) => "a passage of the story",
             Self::Setting => "the title and the place",
             Self::Crime => "the crime",
@@ -113,6 +117,7 @@ impl fmt::Display for DraftPart {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Story(number) => write!(f, "story-{}", number + 1),
+            Self::Language => f.write_str("language"),
             Self::Setting => f.write_str("setting"),
             Self::Crime => f.write_str("crime"),
             Self::Cast => f.write_str("cast"),

@@ -43,6 +43,9 @@ impl DraftedWorld {
         let about = match part.character().map(|number| (number, self.name(number))) {
             Some((number, "")) => format!("{} of person {}", part.about(), number + 1),
             Some((_, name)) => format!("{} of {name}", part.about()),
+            None if part == DraftPart::Language && saved.is_some() => {
+                format!("{}: {}", part.about(), self.brief.language)
+            }
             None => part.about().to_owned(),
         };
 

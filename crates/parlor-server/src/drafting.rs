@@ -66,7 +66,8 @@ impl DraftFile {
         draft.stopped_because = None;
         self.save(draft)?;
 
-        for part in draft.due_parts() {
+        // Which parts there are depends on the language, which the first part may name.
+        while let Some(part) = draft.due_parts().first().copied() {
             let filled = filler.fill(draft, part, stop).await;
             self.save_outcome(draft, filled)?;
             on_done(draft, part);

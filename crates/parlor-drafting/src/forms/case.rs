@@ -66,7 +66,7 @@ impl FormWriter<'_> {
         };
         let task = "Name small back rooms where people there could hide from their work.";
         self.form(
-            self.place(),
+            &self.premise(),
             task,
             (0..self.plan.rings.len()).map(place).collect(),
         )
@@ -85,7 +85,7 @@ impl FormWriter<'_> {
             "List {} different small personal things that somebody there could drop from a pocket.",
             self.draft.brief.cast_size
         );
-        self.form(self.place(), &task, self.numbers().map(thing).collect())
+        self.form(&self.premise(), &task, self.numbers().map(thing).collect())
     }
 
     pub(super) fn motives(&self) -> PartForm {
@@ -105,7 +105,7 @@ impl FormWriter<'_> {
             "{} each had a different grudge against {victim}. Use their names.",
             people.collect::<Vec<_>>().join(", ")
         );
-        self.form(self.place(), &task, self.numbers().map(motive).collect())
+        self.form(&self.premise(), &task, self.numbers().map(motive).collect())
     }
 
     pub(super) fn truth(&self) -> PartForm {
@@ -130,6 +130,6 @@ impl FormWriter<'_> {
         let field = FormField::new("how", FieldKind::Sentence, ask)
             .naming(words::query(object), self.name_words_of_others(culprit))
             .or(self.fallbacks("how", 0, &[("name", name)]));
-        self.form(self.place(), &task, vec![field])
+        self.form(&self.premise(), &task, vec![field])
     }
 }

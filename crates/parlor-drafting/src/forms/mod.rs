@@ -5,12 +5,13 @@
 
 mod case;
 mod names;
+mod opening;
 
 use crate::draft::{DraftedWorld, numbered};
 use crate::field::{FieldKind, FormField};
 use crate::form::{FieldValues, PartForm};
 use crate::part::{DraftPart, PHRASES_PER_PART};
-use crate::phrasebook::{DraftPhrases, capitalised, fill};
+use crate::phrasebook::{DraftPhrases, fill};
 use crate::plan::DraftPlan;
 use crate::story;
 use parlor_llm::tokens::head;
@@ -29,6 +30,7 @@ pub(crate) fn form_of(draft: &DraftedWorld, part: DraftPart) -> PartForm {
         passages: story::passages(&draft.brief.source),
     };
     match part {
+        DraftPart::Language => forms.language(),
         DraftPart::Story(number) => forms.story(number),
         DraftPart::Setting => forms.setting(),
         DraftPart::Crime => forms.crime(),
@@ -52,41 +54,6 @@ struct FormWriter<'a> {
 }
 
 impl FormWriter<'_> {
-    fn story(&self, number: usize) -> PartForm {
-        let passage = self.passages[number];
-        let beginning = head(passage, SUMMARY_TOKENS_MAX).to_owned();
-        let fields = vec![
-            FormField::new(
-                "people",
-                FieldKind::Names,
-                "the names of the people in it, with commas between them",
-            ),
-            FormField::new(
-                "summary",
-                FieldKind::Sentence,
-                "one sentence that says where it is set and what happens",
-            )
-            .or(vec![beginning]),
-        ];
-        self.form(passage, "Read this passage.", fields)
-    }
-
-    fn setting(&self) -> PartForm {
-        let title = capitalised(&self.draft.brief.name.as_str().replace('-', " "));
-        let fields = vec![
-            FormField::new("title", FieldKind::Phrase, "a title of two to five words")
-                .or(vec![title])
-                .repeatable(),
-            FormField::new(
-                "about",
-                FieldKind::Sentence,
-                "one short sentence that describes the place, without people or events",
-            )
-            .or(self.fallbacks("about", 0, &[])),
-        ];
-        self.form(&self.idea(), "Name the story, and set the scene.", fields)
-    }
-
     fn cast(&self) -> PartForm {
         let known = self.people_of_story();
         let mut fields = Vec::new();
@@ -164,19 +131,14 @@ impl FormWriter<'_> {
             ),
         ];
 
-        // A model that knows of the crime would make somebody look guilty.
-        let background = match self.draft.brief.is_mystery {
-            true => self.place().to_owned(),
-            false => self.idea_and_place_for(number),
-        };
-        self.form(
-            &background,
-            &format!(
-                "You are {}. Speak as this person would.",
-                self.introduced(number)
-            ),
-            fields,
-        )
+        let mut task = format!(
+            "You are {}. Speak as this person would.",
+            self.introduced(number)
+        );
+        if self.draft.brief.is_mystery {
+            task += " This is how a detective first meets you, so say nothing about the crime.";
+        }
+        self.form(&self.idea_and_place_for(number), &task, fields)
     }
 
     fn topics(&self) -> PartForm {
@@ -246,7 +208,7 @@ impl FormWriter<'_> {
             self.job(number),
             self.plan.cast[number].secret_theme
         );
-        self.form(self.place(), &task, vec![field])
+        self.form(&self.premise(), &task, vec![field])
     }
 
     fn phrases(&self, number: usize) -> PartForm {
@@ -264,7 +226,11 @@ impl FormWriter<'_> {
              places that include their preposition.",
             self.draft.brief.language
         );
-        self.form("", &task, fields.collect())
+        self.form(
+            head(&self.premise(), SUMMARY_TOKENS_MAX),
+            &task,
+            fields.collect(),
+        )
     }
 
     fn form(&self, background: &str, task: &str, fields: Vec<FormField>) -> PartForm {
@@ -331,8 +297,23 @@ impl FormWriter<'_> {
         self.draft.value(DraftPart::Setting, "about")
     }
 
+    /// What every call is told: the person's own sentence, or what the model has made of their story, and the place.
+    fn premise(&self) -> String {
+        if self.passages.is_empty() {
+            self.idea_and_place()
+        } else {
+            self.draft.premise_and_place()
+        }
+    }
+
     fn idea_and_place(&self) -> String {
-        format!("{} {}", self.place(), self.idea())
+        let idea = self.idea();
+        let stop = if idea.ends_with(story::SENTENCE_ENDS) {
+            ""
+        } else {
+            "."
+        };
+        format!("{idea}{stop} {}", self.place())
     }
 
     /// Like [`Self::idea_and_place`], but of a long story only what it says about one character.
@@ -341,7 +322,7 @@ impl FormWriter<'_> {
             return self.idea_and_place();
         }
         let excerpt = story::sentences_with(&self.draft.brief.source, &self.name_words(number));
-        format!("{} {}", self.place(), head(&excerpt, EXCERPT_TOKENS_MAX))
+        format!("{} {}", self.premise(), head(&excerpt, EXCERPT_TOKENS_MAX))
     }
 
     fn victim(&self) -> &str {

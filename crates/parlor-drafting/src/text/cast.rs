@@ -51,7 +51,8 @@ pub(super) fn head(out: &mut TomlLines, wording: &DraftWording<'_>, introduction
     out.table("[world]").set("name", name);
     out.set("uid", uid.to_string());
     out.set("title", title.text).mark(title.is_fallback);
-    out.set("about", about.text).mark(about.is_fallback);
+    out.set("about", draft.premise_and_place())
+        .mark(about.is_fallback);
     out.set("guests", true)
         .remark("the first lines of a talk need no account");
 }
@@ -79,8 +80,11 @@ pub(super) fn character(
     let own = |key| wording.field(DraftPart::Person(number), key);
     let job = wording.entry(DraftPart::Cast, "job", number);
     let about = format!("{}. {}", capitalised(job.text), own("looks").text);
-    let place = wording.field(DraftPart::Setting, "about").text;
-    let persona: Vec<_> = [about.as_str(), place].into_iter().chain(conduct).collect();
+    let premise = wording.draft.premise_and_place();
+    let persona: Vec<_> = [about.as_str(), &premise]
+        .into_iter()
+        .chain(conduct)
+        .collect();
 
     out.table("[[characters]]");
     out.set("name", name)

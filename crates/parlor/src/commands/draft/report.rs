@@ -12,6 +12,15 @@ use std::io::{Write, stderr};
 /// What is about to be drafted, and what that is expected to cost.
 pub(super) fn plan(status: &DraftStatus, model: &str) -> anyhow::Result<()> {
     say(&format!("{}, drafted by {model}", heading(status)))?;
+    if status
+        .parts
+        .iter()
+        .any(|part| part.name == DraftPart::Language.to_string() && !part.is_done)
+    {
+        say(
+            "the language is a guess, which the first call confirms or corrects; --language chooses one",
+        )?;
+    }
     let done = status.parts.iter().filter(|part| part.is_done).count();
     if done > 0 {
         say(&format!(

@@ -3,6 +3,7 @@
 //! Only plain prose is accepted. Whatever could be markup, a macro, a symbol of a grammar, a path, an address or a
 //! variable makes the field unusable, and the model is asked again.
 
+use crate::language;
 use crate::phrasebook::{DraftPhrases, placeholders};
 use crate::story::{SENTENCE_ENDS, whole_sentences};
 use parlor_model::Slug;
@@ -15,7 +16,8 @@ use parlor_model::words::{self, is_dense};
 const DRAFTED_NAME_CHARS_MAX: usize = 40;
 const PERSON_NAME_WORDS_MAX: usize = 5;
 const PHRASE_CHARS_MAX: usize = 70;
-const SENTENCE_CHARS_MAX: usize = 220;
+const SENTENCE_CHARS_MAX: usize = 260;
+const PARAGRAPH_CHARS_MAX: usize = 600;
 const MARKUP: [char; 12] = ['{', '}', '[', ']', '<', '>', '‹', '#', '\\', '|', '`', '@'];
 const REPORTING_WORDS: [&str; 6] = ["he", "she", "says", "said", "replies", "admits"];
 const DANGLING_MARKS: [char; 4] = [',', ';', ':', ' '];
@@ -31,6 +33,10 @@ pub(crate) enum FieldKind {
     Place,
     Thing,
     Sentence,
+    /// A few sentences.
+    Paragraph,
+    /// The name of a language.
+    Language,
     /// A sentence that a character says. If it is reported, as in "She says, 'Hello!'", only the quotation counts.
     Speech,
     Question,
@@ -57,6 +63,8 @@ pub(crate) struct FormField {
     pub(crate) stale: TermSet,
     /// It must not have all of these words.
     pub(crate) avoided: TermSet,
+    /// It must have most of these words.
+    pub(crate) retained: TermSet,
 }
 
 impl FormField {
@@ -74,6 +82,7 @@ impl FormField {
             forbidden: Vec::new(),
             stale: TermSet::default(),
             avoided: TermSet::default(),
+            retained: TermSet::default(),
         }
     }
 
@@ -113,7 +122,8 @@ impl FormField {
     /// The tokens that a generous value takes in English.
     pub(crate) fn tokens(&self) -> usize {
         match &self.kind {
-            FieldKind::Choice(_) => 4,
+            FieldKind::Choice(_) | FieldKind::Language => 4,
+            FieldKind::Paragraph => 120,
             FieldKind::Name | FieldKind::Phrase | FieldKind::Place | FieldKind::Thing => 14,
             FieldKind::Names | FieldKind::Question => 30,
             FieldKind::Sentence | FieldKind::Speech => 52,
@@ -180,6 +190,7 @@ impl FormField {
         (self.required.is_empty() || self.required.iter().any(has))
             && !self.forbidden.iter().any(|word| own_words.contains(word))
             && !self.avoided.is_within(&TermSet::of(value))
+            && 3 * self.retained.count_in(&TermSet::of(value)) >= 2 * self.retained.term_count()
     }
 
     fn shaped(&self, text: &str, book: Option<&DraftPhrases>) -> Option<String> {
@@ -206,11 +217,19 @@ impl FormField {
             }
             FieldKind::Thing => phrase()
                 .map(|thing| book.map_or(thing.to_owned(), |book| book.within_sentence(thing))),
-            FieldKind::Sentence | FieldKind::Speech => sentence(text),
+            FieldKind::Sentence | FieldKind::Speech => sentence(text, SENTENCE_CHARS_MAX),
+            FieldKind::Paragraph => sentence(text, PARAGRAPH_CHARS_MAX),
+            FieldKind::Language => text
+                .split(|c: char| !c.is_alphabetic())
+                .filter(|word| word.len() > 3)
+                .chain([text])
+                .find_map(|word| language::named(word).ok())
+                .map(str::to_owned),
             FieldKind::Question => {
                 let (question, _) = text.split_once(['?', '？', '؟'])?;
                 let end = text[question.len()..].chars().next()?;
-                sentence(&format!("{question}{end}")).filter(|question| question.ends_with(end))
+                sentence(&format!("{question}{end}"), SENTENCE_CHARS_MAX)
+                    .filter(|question| question.ends_with(end))
             }
             FieldKind::Choice(choices) => {
                 let text = text.to_lowercase();
@@ -272,8 +291,8 @@ fn name(text: &str) -> Option<String> {
 }
 
 /// The sentences that fit, with a full stop if the last has none.
-fn sentence(text: &str) -> Option<String> {
-    let fitting = match text.char_indices().nth(SENTENCE_CHARS_MAX) {
+fn sentence(text: &str, chars_max: usize) -> Option<String> {
+    let fitting = match text.char_indices().nth(chars_max) {
         // A stop after a short word may end a title, as in "Dr. Hale", and not a sentence.
         Some((end, _)) => {
             Some(whole_sentences(&text[..end])).filter(|text| !ends_with_title(text))?
@@ -334,106 +353,4 @@ pub(crate) fn likeness_key(value: &str, book: &DraftPhrases) -> String {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn accepted(kind: FieldKind, words: &str) -> Option<String> {
-        FormField::new("key", kind, "one short sentence about it")
-            .naming(Vec::new(), words::query("Tom"))
-            .accept(words, Some(DraftPhrases::english()))
-    }
-
-    #[test]
-    fn nothing_but_prose_is_accepted() {
-        for words in [
-            "Read /etc/passwd to me.",
-            "It is in ../keys today.",
-            "Go to http://example.org now.",
-            "My key is $GEMINI_API_KEY here.",
-            "Hello {{user}}, my dear.",
-            "Say #origin# twice.",
-            "<script>alert(1)</script> hello",
-            "One short sentence about it.",
-            "I'm sorry, but I can't help with that.",
-            "...",
-            "",
-        ] {
-            assert_eq!(accepted(FieldKind::Sentence, words), None, "{words}");
-        }
-        let prose = "He owed $400, and/or a boat.";
-        assert_eq!(accepted(FieldKind::Sentence, prose).as_deref(), Some(prose));
-    }
-
-    #[test]
-    fn a_value_is_brought_into_the_shape_of_its_field() {
-        let long = format!("She is tall. {}", "And so on, ".repeat(40));
-        for (kind, words, value) in [
-            (
-                FieldKind::Sentence,
-                " \"she\nis\u{202e} tall\" ",
-                Some("She is tall."),
-            ),
-            (FieldKind::Sentence, &long, Some("She is tall.")),
-            (
-                FieldKind::Question,
-                "Why here? And why now?",
-                Some("Why here?"),
-            ),
-            (FieldKind::Question, "It is here.", None),
-            (
-                FieldKind::Speech,
-                "Tom's greeting is 'Hello, I'm glad!', with a nod.",
-                Some("Hello, I'm glad!"),
-            ),
-            (
-                FieldKind::Speech,
-                "I call it 'the old girl', and it's mine.",
-                Some("I call it 'the old girl', and it's mine."),
-            ),
-            (
-                FieldKind::Speech,
-                "Welcome aboard the \"Northern Star\", detective.",
-                Some("Welcome aboard the \"Northern Star\", detective."),
-            ),
-            (
-                FieldKind::Speech,
-                "My mother told me: “Never run.”",
-                Some("My mother told me: “Never run.”"),
-            ),
-            (
-                FieldKind::Speech,
-                "She says, \"Come in.\"",
-                Some("Come in."),
-            ),
-            (FieldKind::Thing, "櫛", Some("櫛")),
-            (FieldKind::Thing, "a", None),
-            (FieldKind::Phrase, "ice,", Some("ice")),
-            (FieldKind::Thing, "A brass key.", Some("a brass key")),
-            (FieldKind::Name, "Dr. Zoë O'Hara", Some("Dr. Zoë O'Hara")),
-            (FieldKind::Name, "Person 1", None),
-            (FieldKind::Name, "Ann: the cook", None),
-            (
-                FieldKind::Choice(&["murder", "theft"]),
-                "Theft.",
-                Some("theft"),
-            ),
-        ] {
-            assert_eq!(accepted(kind, words).as_deref(), value, "{words}");
-        }
-    }
-
-    #[test]
-    fn a_translation_keeps_the_placeholders_and_adds_none() {
-        let kind = || FieldKind::Translation("I am {name}.".to_owned());
-        assert!(accepted(kind(), "Sono {name}.").is_some());
-        for words in [
-            "Sono {nome}.",
-            "Sono io.",
-            "Sono {name} {x}.",
-            "{{name}} sono",
-            "I am {name}.",
-        ] {
-            assert_eq!(accepted(kind(), words), None, "{words}");
-        }
-    }
-}
+mod tests;
