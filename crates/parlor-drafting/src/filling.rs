@@ -16,7 +16,11 @@ use tokio_util::sync::CancellationToken;
 /// The most tokens of a call, with its reply but without the room for reasoning.
 pub const CONTEXT_TOKENS_MAX: usize = 2_048;
 /// A part is not asked for a second time if the draft would then take more calls than this.
-const CALLS_MAX: usize = 40;
+const CALLS_MAX: usize = 50;
+/// Nor is it if the draft is then expected to take more tokens than this.
+const TOKENS_MAX: u64 = 40_000;
+/// What a part takes if its reply is as long as it may be, on average.
+const PART_TOKENS: u64 = 1_100;
 /// When the model is asked again, it is told the values of the fields that are no longer than this.
 const LISTED_TOKENS_MAX: usize = 14;
 /// How much of its limit a reply usually takes, in percent.
@@ -45,7 +49,12 @@ impl DraftFiller {
         let form = form_of(draft, part);
         // A passage costs too much to be sent twice, and a model that can't translate at the first try won't at the second.
         let is_worth_it = !matches!(part, DraftPart::Story(_) | DraftPart::Phrases(_));
-        let tries = if is_worth_it && draft.parts().len() + draft.second_tries < CALLS_MAX {
+        let tokens = draft.spent.tokens.saturating_sub(draft.tokens_before_redo)
+            + (draft.due_parts().len() as u64 + 1) * PART_TOKENS;
+        let tries = if is_worth_it
+            && tokens <= TOKENS_MAX
+            && draft.parts().len() + draft.second_tries < CALLS_MAX
+        {
             2
         } else {
             1

@@ -13,6 +13,8 @@
 //! file or an address, or break the case. The model is not told the culprit until the last part.
 
 mod brief;
+mod casting;
+mod device;
 mod draft;
 mod field;
 mod filling;

@@ -1,11 +1,10 @@
 //! The parts of a draft. Each is filled in by one call, and can be redone or locked.
 
 use crate::brief::DraftBrief;
-use crate::phrasebook::DraftPhrases;
+use crate::device::GuiltElement;
+use crate::phrasebook::DraftPattern;
 use crate::story;
 use std::fmt;
-
-pub(crate) const PHRASES_PER_PART: usize = 13;
 
 /// The numbers count from 0, and are shown counting from 1.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,6 +20,12 @@ pub enum DraftPart {
     /// What the characters of an ordinary world ask each other, and its news.
     Topics,
     Talk(usize),
+    /// What everybody knows about the victim, the scene and the means.
+    Scene,
+    /// What a suspect says when they are questioned.
+    Suspect(usize),
+    /// What the devices need, for motive, means or opportunity.
+    Clues(usize),
     Places,
     Things,
     Motives,
@@ -32,7 +37,7 @@ pub enum DraftPart {
 
 impl DraftPart {
     /// The parts of a draft. Each comes after those that it builds on.
-    pub(crate) fn all(brief: &DraftBrief) -> Vec<Self> {
+    pub(crate) fn all(brief: &DraftBrief, pattern: DraftPattern, translations: usize) -> Vec<Self> {
         let cast = || 0..brief.cast_size;
         let mut parts = Vec::from_iter(brief.asks_language.then_some(Self::Language));
         parts.extend((0..story::passages(&brief.source).len()).map(Self::Story));
@@ -41,19 +46,24 @@ impl DraftPart {
         parts.push(Self::Cast);
         parts.extend(cast().map(Self::Person));
 
-        if brief.is_mystery {
-            parts.extend([Self::Places, Self::Things, Self::Motives]);
-        } else {
-            parts.push(Self::Topics);
-            parts.extend(cast().map(Self::Talk));
+        match pattern {
+            DraftPattern::World => {
+                parts.push(Self::Topics);
+                parts.extend(cast().map(Self::Talk).chain(cast().map(Self::Secret)));
+            }
+            DraftPattern::Devices => {
+                parts.extend([Self::Scene, Self::Places, Self::Motives]);
+                parts.extend(cast().map(Self::Suspect));
+                parts.extend((0..GuiltElement::ALL.len()).map(Self::Clues));
+            }
+            DraftPattern::Rings => {
+                parts.extend([Self::Places, Self::Things, Self::Motives]);
+                parts.extend(cast().map(Self::Secret));
+            }
         }
-        parts.extend(cast().map(Self::Secret));
         parts.extend(brief.is_mystery.then_some(Self::Truth));
 
-        if brief.needs_translation() {
-            let phrases = DraftPhrases::english().phrases(brief.is_mystery).count();
-            parts.extend((0..phrases.div_ceil(PHRASES_PER_PART)).map(Self::Phrases));
-        }
+        parts.extend((0..translations).map(Self::Phrases));
         parts
     }
 
@@ -71,6 +81,7 @@ impl DraftPart {
             (_, Setting) => self != Setting,
             (_, Crime) => !matches!(self, Setting | Crime | Things),
             (Person(_) | Talk(_) | Motives | Secret(_) | Truth, Cast) => true,
+            (Self::Suspect(_), Cast | Motives) | (Self::Clues(_), Cast | Self::Scene) => true,
             (Talk(_), Topics) | (Truth, Motives) => true,
             _ => false,
         }
@@ -87,7 +98,10 @@ impl DraftPart {
     /// The number of the character that it is about.
     pub(crate) fn character(self) -> Option<usize> {
         match self {
-            Self::Person(number) | Self::Talk(number) | Self::Secret(number) => Some(number),
+            Self::Person(number)
+            | Self::Talk(number)
+            | Self::Secret(number)
+            | Self::Suspect(number) => Some(number),
             _ => None,
         }
     }
@@ -103,7 +117,12 @@ impl DraftPart {
             Self::Person(_) => "the character",
             Self::Topics => "the news and the small talk",
             Self::Talk(_) => "the lines",
-            Self::Places => "the hiding places",
+            Self::Scene => "the victim and the scene",
+            Self::Suspect(_) => "the answers",
+            Self::Clues(0) => "the clues about motives",
+            Self::Clues(1) => "the clues about the means",
+            Self::Clues(_) => "the clues about alibis",
+            Self::Places => "the places",
             Self::Things => "the clues",
             Self::Motives => "the motives",
             Self::Secret(_) => "the secret",
@@ -124,6 +143,9 @@ impl fmt::Display for DraftPart {
             Self::Person(number) => write!(f, "person-{}", number + 1),
             Self::Topics => f.write_str("topics"),
             Self::Talk(number) => write!(f, "talk-{}", number + 1),
+            Self::Scene => f.write_str("scene"),
+            Self::Suspect(number) => write!(f, "suspect-{}", number + 1),
+            Self::Clues(number) => write!(f, "clues-{}", number + 1),
             Self::Places => f.write_str("places"),
             Self::Things => f.write_str("things"),
             Self::Motives => f.write_str("motives"),

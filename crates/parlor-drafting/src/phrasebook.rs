@@ -19,6 +19,15 @@ static BOOKS: LazyLock<[(&str, DraftPhrases); 4]> = LazyLock::new(|| {
     })
 });
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum DraftPattern {
+    World,
+    /// A mystery that is built from devices.
+    Devices,
+    /// A mystery that was begun in format 1. It keeps its rings of alibis when it is resumed or redone.
+    Rings,
+}
+
 type PhraseTable = BTreeMap<String, Vec<String>>;
 
 #[derive(Debug, Deserialize)]
@@ -30,6 +39,8 @@ pub(crate) struct DraftPhrases {
     common: PhraseTable,
     world: PhraseTable,
     mystery: PhraseTable,
+    devices: PhraseTable,
+    rings: PhraseTable,
     fallbacks: PhraseTable,
 }
 
@@ -44,15 +55,15 @@ impl DraftPhrases {
         &BOOKS[0].1
     }
 
-    /// The phrases of a mystery or of an ordinary world, each with its variants.
+    /// The phrases that a kind of draft uses, each with its variants. Saved translations rely on their order.
     pub(crate) fn phrases(
         &self,
-        is_mystery: bool,
+        pattern: DraftPattern,
     ) -> impl Iterator<Item = (&String, &Vec<String>)> {
-        let own = if is_mystery {
-            &self.mystery
-        } else {
-            &self.world
+        let own: BTreeMap<_, _> = match pattern {
+            DraftPattern::World => self.world.iter().collect(),
+            DraftPattern::Devices => self.mystery.iter().chain(&self.devices).collect(),
+            DraftPattern::Rings => self.mystery.iter().chain(&self.rings).collect(),
         };
         self.common.iter().chain(own)
     }
@@ -129,7 +140,14 @@ mod tests {
     #[test]
     fn every_language_has_the_same_phrases_with_the_same_placeholders() {
         let shape = |book: &'static DraftPhrases| {
-            let tables = [&book.common, &book.world, &book.mystery, &book.fallbacks];
+            let tables = [
+                &book.common,
+                &book.world,
+                &book.mystery,
+                &book.devices,
+                &book.rings,
+                &book.fallbacks,
+            ];
             let phrases = tables.into_iter().flatten();
             let variants =
                 phrases.flat_map(|(key, all)| all.iter().map(move |one| (key, placeholders(one))));

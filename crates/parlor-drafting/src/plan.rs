@@ -1,4 +1,4 @@
-//! The structure of a draft, which follows from its seed alone: temperaments, bonds, the culprit and the chain of clues.
+//! The structure of a draft, which follows from its seed alone: temperaments, bonds and the culprit.
 
 use crate::brief::DraftBrief;
 use parlor_model::Dice;
@@ -54,7 +54,7 @@ pub(crate) struct DraftPlan {
     pub(crate) cast: Vec<CharacterPlan>,
     /// The culprit of a mystery, or the liar of an ordinary world.
     pub(crate) culprit: usize,
-    /// Empty in an ordinary world.
+    /// Only a mystery of format 1 uses them.
     pub(crate) rings: Vec<AlibiRing>,
     /// For each character, the one who tells of their motive.
     pub(crate) informers: Vec<usize>,
@@ -160,7 +160,7 @@ fn rings(innocents: &[usize], brief: &DraftBrief, roll: &mut Roll) -> Vec<AlibiR
 }
 
 /// The numbers below `count`, in a random order.
-fn shuffled(count: usize, roll: &mut Roll) -> Vec<usize> {
+pub(crate) fn shuffled(count: usize, roll: &mut Roll) -> Vec<usize> {
     let mut numbers: Vec<_> = (0..count).collect();
     for last in (1..count).rev() {
         numbers.swap(last, roll.below(last + 1));

@@ -70,8 +70,17 @@ impl DraftedWorld {
             kept_by: self.keeper_of(part).map(|keeper| keeper.to_string()),
             is_hidden,
             fields,
-            kept: saved.map_or_else(Vec::new, |saved| saved.kept.clone()),
-            fallbacks: saved.map_or_else(Vec::new, |saved| saved.fallbacks.clone()),
+            kept: saved.map_or_else(Vec::new, |saved| listed(&saved.kept, is_hidden)),
+            fallbacks: saved.map_or_else(Vec::new, |saved| listed(&saved.fallbacks, is_hidden)),
         }
+    }
+}
+
+/// Even the key of a field can hint at the solution.
+fn listed(keys: &[String], is_hidden: bool) -> Vec<String> {
+    if is_hidden && !keys.is_empty() {
+        vec!["some fields".to_owned()]
+    } else {
+        keys.to_vec()
     }
 }

@@ -28,7 +28,7 @@ impl FormWriter<'_> {
                 "object",
                 FieldKind::Thing,
                 self.example(
-                    "the hand-held weapon, or the thing that was stolen or wrecked",
+                    "the weapon or poison, or the thing that was stolen or wrecked",
                     "a",
                 ),
             )
@@ -102,7 +102,7 @@ impl FormWriter<'_> {
             .numbers()
             .map(|number| format!("{} ({})", self.draft.name(number), self.job(number)));
         let task = format!(
-            "{} each had a different grudge against {victim}. Use their names.",
+            "{} each had a different grudge against {victim}. Use their names. The detective hears these as motives, so each must be serious, some months old, and known to others.",
             people.collect::<Vec<_>>().join(", ")
         );
         self.form(&self.premise(), &task, self.numbers().map(motive).collect())
@@ -113,7 +113,7 @@ impl FormWriter<'_> {
         let name = self.draft.name(culprit);
         let crime = |key| self.draft.value(DraftPart::Crime, key);
         let task = format!(
-            "{} So last night {name} committed a {} {}. The victim was {}, and it involved {}.",
+            "{} So last night {name} committed a {} {}. The victim was {}, and it involved {}. Players read your sentence when the case is closed.",
             self.draft
                 .value(DraftPart::Motives, &numbered("grudge", culprit)),
             crime("crime"),

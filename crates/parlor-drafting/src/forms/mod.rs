@@ -4,14 +4,17 @@
 //! across calls but not within one.
 
 mod case;
+mod clues;
 mod names;
 mod opening;
+
+pub(crate) use self::clues::ODDITIES;
 
 use crate::draft::{DraftedWorld, numbered};
 use crate::field::{FieldKind, FormField};
 use crate::form::{FieldValues, PartForm};
-use crate::part::{DraftPart, PHRASES_PER_PART};
-use crate::phrasebook::{DraftPhrases, fill};
+use crate::part::DraftPart;
+use crate::phrasebook::{DraftPattern, fill};
 use crate::plan::DraftPlan;
 use crate::story;
 use parlor_llm::tokens::head;
@@ -38,7 +41,11 @@ pub(crate) fn form_of(draft: &DraftedWorld, part: DraftPart) -> PartForm {
         DraftPart::Person(number) => forms.person(number),
         DraftPart::Topics => forms.topics(),
         DraftPart::Talk(number) => forms.talk(number),
-        DraftPart::Places => forms.places(),
+        DraftPart::Scene => forms.scene(),
+        DraftPart::Suspect(number) => forms.suspect(number),
+        DraftPart::Clues(number) => forms.clues(number),
+        DraftPart::Places if draft.pattern() == DraftPattern::Rings => forms.places(),
+        DraftPart::Places => forms.haunts(),
         DraftPart::Things => forms.things(),
         DraftPart::Motives => forms.motives(),
         DraftPart::Secret(number) => forms.secret(number),
@@ -212,14 +219,15 @@ impl FormWriter<'_> {
     }
 
     fn phrases(&self, number: usize) -> PartForm {
-        let phrases = DraftPhrases::english().phrases(self.draft.brief.is_mystery);
-        let phrases = phrases
-            .skip(number * PHRASES_PER_PART)
-            .take(PHRASES_PER_PART);
-        let fields = phrases.map(|(key, variants)| {
-            let phrase = &variants[0];
-            FormField::new(key, FieldKind::Translation(phrase.clone()), phrase)
-                .or(vec![phrase.clone()])
+        let phrases = self
+            .draft
+            .untranslated()
+            .into_iter()
+            .nth(number)
+            .unwrap_or_default();
+        let fields = phrases.into_iter().map(|(key, phrase)| {
+            FormField::new(key, FieldKind::Translation(phrase.to_owned()), phrase)
+                .or(vec![phrase.to_owned()])
         });
         let task = format!(
             "Translate each field into {}. Keep the words in braces as they are. They stand for names, things, and \

@@ -3,6 +3,7 @@
 mod cast;
 mod lines;
 mod mystery;
+mod rings;
 mod wording;
 mod world;
 
@@ -10,6 +11,7 @@ use crate::draft::DraftedWorld;
 use crate::form::FieldValues;
 use crate::forms::form_of;
 use crate::part::DraftPart;
+use crate::phrasebook::DraftPattern;
 use parlor_engine::plot::{CaseProof, leaked_secrets};
 use parlor_model::world::vocabulary::Vocabulary;
 use wording::DraftWording;
@@ -54,7 +56,7 @@ impl DraftedWorld {
     /// draft with fallbacks for more and more parts.
     fn plainer_versions(&self) -> impl Iterator<Item = Self> {
         let mut free = self.parts();
-        free.retain(|part| self.keeper_of(*part).is_none());
+        free.retain(|part| *part != DraftPart::Language && self.keeper_of(*part).is_none());
         let names: Vec<_> = free.iter().rev().map(DraftPart::to_string).collect();
 
         let singles = names.clone().into_iter().map(|name| vec![name]);
@@ -71,10 +73,10 @@ impl DraftedWorld {
 
     fn checked_text(&self, vocabulary: &Vocabulary) -> Result<String, String> {
         let wording = DraftWording::of(self);
-        let text = if self.brief.is_mystery {
-            mystery::text(&wording)
-        } else {
-            world::text(&wording)
+        let text = match self.pattern() {
+            DraftPattern::World => world::text(&wording),
+            DraftPattern::Devices => mystery::text(&wording),
+            DraftPattern::Rings => rings::text(&wording),
         };
 
         let no_files = |_: &str| Err("a draft has no files".to_owned());

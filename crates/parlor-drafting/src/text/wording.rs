@@ -1,6 +1,7 @@
 //! The words from which a draft's file is written: the model's fields, and the phrases around them.
 
 use super::lines::TomlLines;
+use crate::casting::CastDevice;
 use crate::draft::{DraftedWorld, numbered};
 use crate::part::DraftPart;
 use crate::phrasebook::fill;
@@ -16,7 +17,7 @@ pub(super) struct DraftWording<'a> {
     pub(super) plan: DraftPlan,
     /// The characters' slugs, by their numbers.
     pub(super) slugs: Vec<String>,
-    phrases: BTreeMap<&'a str, Vec<&'a str>>,
+    phrases: BTreeMap<String, Vec<&'a str>>,
 }
 
 /// A field's value.
@@ -29,10 +30,15 @@ pub(super) struct FieldText<'a> {
 impl<'a> DraftWording<'a> {
     pub(super) fn of(draft: &'a DraftedWorld) -> Self {
         let brief = &draft.brief;
-        let own = brief.phrasebook().phrases(brief.is_mystery);
+        let own = brief.phrasebook().phrases(draft.pattern());
         let mut phrases: BTreeMap<_, _> = own
-            .map(|(key, variants)| (key.as_str(), variants.iter().map(String::as_str).collect()))
+            .map(|(key, variants)| (key.clone(), variants.iter().map(String::as_str).collect()))
             .collect();
+        phrases.extend(
+            draft
+                .device_phrases()
+                .map(|(key, phrase)| (key, vec![phrase])),
+        );
         let translations = draft
             .parts()
             .into_iter()
@@ -40,7 +46,7 @@ impl<'a> DraftWording<'a> {
         let translated = translations
             .filter_map(|part| draft.done(part))
             .flat_map(|saved| &saved.fields);
-        phrases.extend(translated.map(|(key, phrase)| (key.as_str(), vec![phrase.as_str()])));
+        phrases.extend(translated.map(|(key, phrase)| (key.clone(), vec![phrase.as_str()])));
 
         Self {
             draft,
@@ -96,6 +102,20 @@ impl<'a> DraftWording<'a> {
 
     pub(super) fn phrase(&self, key: &str, values: &[(&str, &str)]) -> String {
         self.variant(key, 0, values)
+    }
+
+    /// A phrase of a device with its names and fields, and whether any of those fields has a plain fallback.
+    pub(super) fn of_device(&self, cast: &CastDevice, id: &str) -> (String, bool) {
+        let mut phrase = self.phrase(&cast.key_of(id), &self.draft.names_in(cast));
+        let mut has_fallback = false;
+        for name in cast.device().fields.keys() {
+            let (part, key) = self.draft.field_of(cast, name);
+            let field = self.field(part, &key);
+            let filled = fill(&phrase, &[(name, field.text)]);
+            has_fallback |= field.is_fallback && filled != phrase;
+            phrase = filled;
+        }
+        (phrase, has_fallback)
     }
 
     /// The words with which people ask for something.

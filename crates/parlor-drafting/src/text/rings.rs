@@ -1,12 +1,12 @@
-//! The file of a mystery.
+//! The file of a mystery that was begun in format 1, before there were devices.
 //!
 //! Everybody has a motive, and lies about where they were. Something that an innocent has dropped makes them admit where
 //! they really were, and who else was there, which clears that one. Two things lay at the scene: the
 //! culprit's, and one that an innocent had lost.
 
-use super::cast;
 use super::lines::{TomlLines, inline};
 use super::wording::{DraftWording, FieldText};
+use super::{cast, mystery};
 use crate::part::DraftPart;
 use crate::plan::{AlibiRing, RingOpening};
 use parlor_model::words::{self, is_filler};
@@ -14,11 +14,6 @@ use toml_edit::{Array, Value};
 
 /// The bond at which a suspect tells what they have found. One compliment is enough.
 const TRUST: f64 = 0.2;
-/// The answers for which Parlor has English ones of its own.
-#[rustfmt::skip] // one word a line would hide the list
-const REACTIONS: [&str; 8] = [
-    "note-own", "note-exposed", "note-witnessed", "note-about-me", "note-news", "nothing-new", "accused", "other-accused",
-];
 /// Shorter words of a place or a thing are mostly articles and prepositions, and don't ask for it.
 const SUBJECT_BYTES_MIN: usize = 4;
 /// The id of the fact that says what lay at the scene.
@@ -30,7 +25,7 @@ pub(super) fn text(wording: &DraftWording<'_>) -> String {
         wording,
         time: wording.phrase("time", &[]),
     };
-    case.setting();
+    mystery::setting(&mut case.out, wording);
     case.suspects();
 
     case.plain_facts();
@@ -67,31 +62,6 @@ struct CaseWriter<'a> {
 }
 
 impl<'a> CaseWriter<'a> {
-    fn setting(&mut self) {
-        let wording = self.wording;
-        let name = &wording.draft.brief.name;
-        let introduction = format!(
-            "A drafted mystery. THIS FILE GIVES THE SOLUTION AWAY, so play first: parlor up {name}.toml"
-        );
-        let out = &mut self.out;
-        cast::head(out, wording, &introduction);
-        out.set("access", "session")
-            .remark("each player has a case of their own");
-        out.set("date", "none");
-
-        out.table("[mechanics.rooms]");
-        out.set("lines_max", wording.slugs.len() as i64)
-            .remark("all of them can answer one question");
-        out.set("pause", "1s");
-        out.table("[mechanics.exchange_limit]")
-            .set("max", 4)
-            .remark("only where they talk to each other");
-
-        cast::dialects(out);
-        out.list("open", wording.variants("lounge-open", &[]));
-        out.list("reply", wording.variants("lounge-reply", &[]));
-    }
-
     fn suspects(&mut self) {
         let wording = self.wording;
         let out = &mut self.out;
@@ -104,11 +74,7 @@ impl<'a> CaseWriter<'a> {
         cast::questions(out, wording);
         out.list("guilty", wording.asking_words("guilty"));
         cast::answers(out, wording);
-        if !wording.draft.brief.is_english() {
-            for key in REACTIONS {
-                out.list(key, wording.variants(key, &[]));
-            }
-        }
+        mystery::reactions(out, wording);
     }
 
     fn plain_facts(&mut self) {

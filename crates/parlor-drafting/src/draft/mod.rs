@@ -1,6 +1,9 @@
 //! A draft as it is saved: its brief, and the fields of the parts that are done.
 
+mod devices;
+
 use crate::brief::DraftBrief;
+use crate::casting::{CastDevice, devices_for};
 use crate::field::{FormField, likeness_key};
 use crate::form::{FieldValues, PartForm};
 use crate::part::DraftPart;
@@ -14,7 +17,8 @@ use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, HashSet};
 
 /// The version of the saved form. A plan follows from the seed, so a change to how it does needs a new version too.
-const FORMAT: u32 = 1;
+const FORMAT: u32 = 2;
+
 /// How many of the texts that a draft has produced are recognised later.
 const TEXTS_MAX: usize = 20;
 
@@ -22,6 +26,8 @@ const TEXTS_MAX: usize = 20;
 pub struct DraftedWorld {
     format: u32,
     pub brief: DraftBrief,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) devices: Vec<CastDevice>,
     /// By the parts' names.
     parts: BTreeMap<String, SavedPart>,
     /// The characters' slugs, by their numbers, once a text has them. They stay when the names are redone, because
@@ -31,6 +37,9 @@ pub struct DraftedWorld {
     pub spent: DraftCost,
     /// How many parts were asked for a second time since the draft began, or since parts were last redone.
     pub(crate) second_tries: usize,
+    /// What had been spent when parts were last redone.
+    #[serde(default)]
+    pub(crate) tokens_before_redo: u64,
     /// The hashes of the texts that it has produced.
     texts: Vec<String>,
     /// True if the world's file has the latest of them.
@@ -55,11 +64,13 @@ impl DraftedWorld {
     pub fn new(brief: DraftBrief) -> Self {
         Self {
             format: FORMAT,
+            devices: devices_for(&brief),
             brief,
             parts: BTreeMap::new(),
             slugs: Vec::new(),
             spent: DraftCost::default(),
             second_tries: 0,
+            tokens_before_redo: 0,
             texts: Vec::new(),
             is_written: false,
             stopped_because: None,
@@ -71,7 +82,12 @@ impl DraftedWorld {
     pub fn from_json(json: &str) -> Result<Self, String> {
         let mut draft: Self =
             serde_json::from_str(json).map_err(|error| format!("it is not a draft: {error}"))?;
-        if draft.format != FORMAT {
+        if draft.format > FORMAT
+            || !draft
+                .devices
+                .iter()
+                .all(|one| one.is_valid(draft.brief.cast_size))
+        {
             return Err(
                 "it was begun by a newer version of Parlor: continue it with that one".to_owned(),
             );
@@ -90,7 +106,7 @@ impl DraftedWorld {
     }
 
     pub fn parts(&self) -> Vec<DraftPart> {
-        DraftPart::all(&self.brief)
+        DraftPart::all(&self.brief, self.pattern(), self.untranslated().len())
     }
 
     /// The parts that have yet to be filled in, in order.
@@ -248,6 +264,7 @@ impl DraftedWorld {
         // Once a world has been written, its structure stays.
         if self.slugs.is_empty() {
             self.brief.recount();
+            self.devices = devices_for(&self.brief);
         }
     }
 
@@ -292,6 +309,7 @@ impl DraftedWorld {
         }
         if !marked.is_empty() {
             self.second_tries = 0;
+            self.tokens_before_redo = self.spent.tokens;
         }
         Ok(marked)
     }

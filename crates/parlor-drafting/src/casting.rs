@@ -1,0 +1,136 @@
+//! Chooses the devices of a mystery, and gives their roles to the suspects. It knows no device by name.
+//!
+//! Motive, means and opportunity each get a device, and two or three of those have a twist. One twist shields the culprit,
+//! and the others shield innocents, so being caught in a lie proves nothing. Plain devices clear whoever is left.
+
+use crate::brief::DraftBrief;
+use crate::device::{CaseDevice, DEVICES, DeviceRole, GuiltElement};
+use crate::plan::{DraftPlan, shuffled};
+use parlor_model::{Dice, Roll};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use uuid::Uuid;
+
+/// How often the roles are dealt before other devices are chosen. Not every choice fits a small cast.
+const DEALS_MAX: usize = 2_000;
+const THIRD_TWIST_CHANCE: f64 = 0.75;
+
+/// A device with the suspects who play its roles. It is saved, so a draft keeps its case when devices are added.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct CastDevice {
+    pub(crate) name: String,
+    pub(crate) roles: BTreeMap<DeviceRole, usize>,
+}
+
+impl CastDevice {
+    pub(crate) fn device(&self) -> &'static CaseDevice {
+        &DEVICES[self.name.as_str()]
+    }
+
+    /// False if a saved draft names a device, a role or a suspect that doesn't exist.
+    pub(crate) fn is_valid(&self, cast_size: usize) -> bool {
+        DEVICES
+            .get(self.name.as_str())
+            .is_some_and(|device| device.roles().iter().eq(self.roles.keys()))
+            && self.roles.values().all(|number| *number < cast_size)
+    }
+
+    /// The key under which a draft has one of the device's phrases.
+    pub(crate) fn key_of(&self, phrase: &str) -> String {
+        format!("{}-{phrase}", self.name)
+    }
+}
+
+/// The devices of a draft, beginning with the one that shields the culprit. An ordinary world has none.
+pub(crate) fn devices_for(brief: &DraftBrief) -> Vec<CastDevice> {
+    if !brief.is_mystery {
+        return Vec::new();
+    }
+
+    let culprit = DraftPlan::of(brief).culprit;
+    let mut roll = Dice::new(brief.seed, Uuid::nil()).roll("devices");
+    loop {
+        let mut devices = choose(brief.cast_size, &mut roll);
+        for _ in 0..DEALS_MAX {
+            deal(&mut devices, brief.cast_size, &mut roll);
+            if leaves_only(culprit, &devices, brief.cast_size) {
+                return devices;
+            }
+        }
+    }
+}
+
+fn choose(cast_size: usize, roll: &mut Roll) -> Vec<CastDevice> {
+    let all: Vec<_> = DEVICES.iter().collect();
+    let mut unused: Vec<_> = shuffled(all.len(), roll)
+        .into_iter()
+        .map(|index| {
+            let (name, device) = all[index];
+            CastDevice {
+                name: (*name).to_owned(),
+                roles: device.roles().into_iter().map(|role| (role, 0)).collect(),
+            }
+        })
+        .collect();
+
+    let mut chosen = Vec::new();
+    let twists = [true, true, roll.chance(THIRD_TWIST_CHANCE)];
+    for (element, has_twist) in shuffled(GuiltElement::ALL.len(), roll)
+        .into_iter()
+        .zip(twists)
+    {
+        let position = unused.iter().map(CastDevice::device).position(|device| {
+            device.rules_out == GuiltElement::ALL[element] && device.twist().is_some() == has_twist
+        });
+        chosen.extend(position.map(|position| unused.remove(position)));
+    }
+
+    for plain in unused
+        .into_iter()
+        .filter(|one| one.device().twist().is_none())
+    {
+        let cleared = chosen
+            .iter()
+            .flat_map(|one| one.device().cleared_roles())
+            .count();
+        let busy: usize = chosen
+            .iter()
+            .filter(|one| one.device().rules_out == plain.device().rules_out)
+            .map(|one| one.roles.len())
+            .sum();
+        if cleared < cast_size - 1 && busy + plain.roles.len() <= cast_size {
+            chosen.push(plain);
+        }
+    }
+    chosen
+}
+
+/// Nobody gets two roles for one element, or they would have been in two places at once.
+fn deal(devices: &mut [CastDevice], cast_size: usize, roll: &mut Roll) {
+    for element in GuiltElement::ALL {
+        let roles = devices
+            .iter_mut()
+            .filter(|one| one.device().rules_out == element)
+            .flat_map(|one| one.roles.values_mut());
+        for (role, suspect) in roles.zip(shuffled(cast_size, roll)) {
+            *role = suspect;
+        }
+    }
+}
+
+/// True if everybody but the culprit is cleared, the first device shields the culprit, and nobody is shielded twice.
+fn leaves_only(culprit: usize, devices: &[CastDevice], cast_size: usize) -> bool {
+    let shielded: Vec<_> = devices
+        .iter()
+        .filter_map(|one| one.roles.get(&DeviceRole::Shielded).copied())
+        .collect();
+    if shielded.first() != Some(&culprit) || BTreeSet::from_iter(&shielded).len() < shielded.len() {
+        return false;
+    }
+
+    let cleared: BTreeSet<_> = devices
+        .iter()
+        .flat_map(|one| one.device().cleared_roles().map(|role| one.roles[&role]))
+        .collect();
+    cleared.len() == cast_size - 1 && !cleared.contains(&culprit)
+}

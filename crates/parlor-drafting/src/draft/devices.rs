@@ -1,0 +1,79 @@
+//! Where a draft keeps the fields and phrases of its devices.
+
+use super::{DraftedWorld, numbered};
+use crate::casting::CastDevice;
+use crate::device::GuiltElement;
+use crate::part::DraftPart;
+use crate::phrasebook::{DraftPattern, DraftPhrases};
+
+/// How many phrases a call translates. Those of devices are longer.
+const PHRASES_PER_PART: usize = 13;
+const DEVICE_PHRASES_PER_PART: usize = 7;
+
+impl DraftedWorld {
+    pub(crate) fn pattern(&self) -> DraftPattern {
+        match self.brief.is_mystery {
+            false => DraftPattern::World,
+            true if self.devices.is_empty() => DraftPattern::Rings,
+            true => DraftPattern::Devices,
+        }
+    }
+
+    /// The phrases of its devices with their keys, in its language or else in English.
+    pub(crate) fn device_phrases(&self) -> impl Iterator<Item = (String, &'static str)> {
+        self.devices.iter().flat_map(|one| {
+            one.device()
+                .phrases(&self.brief.language)
+                .iter()
+                .map(|(id, phrase)| (one.key_of(id), phrase.as_str()))
+        })
+    }
+
+    /// The English phrases that the model has to translate, with their keys, in a list for each call.
+    pub(crate) fn untranslated(&self) -> Vec<Vec<(String, &'static str)>> {
+        if !self.brief.needs_translation() {
+            return Vec::new();
+        }
+
+        let stock: Vec<_> = DraftPhrases::english()
+            .phrases(self.pattern())
+            .map(|(key, variants)| (key.clone(), variants[0].as_str()))
+            .collect();
+        let of_devices: Vec<_> = self.device_phrases().collect();
+        stock
+            .chunks(PHRASES_PER_PART)
+            .chain(of_devices.chunks(DEVICE_PHRASES_PER_PART))
+            .map(<[_]>::to_vec)
+            .collect()
+    }
+
+    pub(crate) fn devices_of(&self, element: GuiltElement) -> impl Iterator<Item = &CastDevice> {
+        self.devices
+            .iter()
+            .filter(move |one| one.device().rules_out == element)
+    }
+
+    /// The part that has a field of a device, and the field's key there.
+    pub(crate) fn field_of(&self, cast: &CastDevice, name: &str) -> (DraftPart, String) {
+        let element = cast.device().rules_out;
+        let position = self.devices_of(element).position(|one| one == cast);
+        (
+            DraftPart::Clues(element as usize),
+            numbered(name, position.unwrap_or_default()),
+        )
+    }
+
+    /// The values of the placeholders that a device may use besides its own fields.
+    pub(crate) fn names_in(&self, cast: &CastDevice) -> Vec<(&'static str, &str)> {
+        let roles = cast
+            .roles
+            .iter()
+            .map(|(role, number)| (role.placeholder(), self.name(*number)));
+        roles
+            .chain([
+                ("victim", self.value(DraftPart::Crime, "victim")),
+                ("store", self.value(DraftPart::Scene, "store")),
+            ])
+            .collect()
+    }
+}

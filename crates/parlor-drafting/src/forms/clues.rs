@@ -1,0 +1,217 @@
+//! The forms of a mystery that is built from devices.
+
+use super::FormWriter;
+use crate::device::{DeviceFieldKind, GuiltElement};
+use crate::draft::numbered;
+use crate::field::{FieldKind, FormField};
+use crate::form::PartForm;
+use crate::part::DraftPart;
+use crate::phrasebook::fill;
+use parlor_model::words;
+
+/// How many observations have nothing to do with the crime.
+pub(crate) const ODDITIES: usize = 2;
+
+impl FormWriter<'_> {
+    pub(super) fn scene(&self) -> PartForm {
+        let victim = self.victim();
+        let object = self.draft.value(DraftPart::Crime, "object");
+        let mut fields = vec![
+self.stock_field("portrait", FieldKind::Sentence, 0, format!("one sentence for the briefing, with the name {victim}: their position there, and what they were like")).naming(words::query(victim), Vec::new()),
+self.stock_field("sight", FieldKind::Sentence, 0, "one short sentence in the past tense: how the scene looked this morning, without clocks, keys or traces of the culprit"),
+];
+
+        let is_murder = self.draft.value(DraftPart::Crime, "crime") == "murder";
+        if !is_murder {
+            fields.push(self.stock_field(
+                "tool",
+                FieldKind::Thing,
+                0,
+                self.example("the tool that the culprit needed", "a"),
+            ));
+        }
+        let tool = if is_murder { object } else { "that tool" };
+        fields.push(
+            self.place_field(
+                "store".to_owned(),
+                &format!("the locked storeroom, away from the scene, in which {tool} was kept"),
+            )
+            .or(self.fallbacks("store", 0, &[])),
+        );
+
+        fields.extend((0..ODDITIES).map(|number| {
+let ask = "one short sentence without names: an odd but harmless thing that was noticed there this week, to distract the detective";
+FormField::new(numbered("oddity", number), FieldKind::Sentence, ask).or(self.fallbacks("oddity", number, &[])) }));
+        self.form(&self.premise(), &self.case_summary(), fields)
+    }
+
+    /// Where those who have no alibi say that they were.
+    pub(super) fn haunts(&self) -> PartForm {
+        let fields = self.numbers().map(|number| {
+            self.place_field(numbered("room", number), "the name of a room or spot")
+                .or(self.fallbacks("haunt", 0, &[]))
+        });
+        let task = format!(
+            "Suspects will say where they spent the evening alone. Name different places there. {}",
+            self.taken_places()
+        );
+        self.form(&self.premise(), &task, fields.collect())
+    }
+
+    /// Every suspect is asked alike, so the culprit doesn't sound guiltier than the others.
+    pub(super) fn suspect(&self, number: usize) -> PartForm {
+        let name = self.draft.name(number);
+        let victim = self.victim();
+        let speeches = [
+("memory", format!("your answer to \"What was {victim} like?\", in one short sentence")),
+("hurt", "your answer when the detective brings up your grudge: say how it felt at the time, and not how things stand now".to_owned()),
+("denial", "your indignant answer to \"Did you do it?\", without an alibi".to_owned()),
+("cornered", "the three to six words that you exclaim before you own up to something embarrassing".to_owned()),
+];
+        let mut fields = Vec::from(speeches.map(|(key, ask)| {
+            self.stock_field(key, FieldKind::Speech, number, ask)
+                .naming(Vec::new(), self.name_words(number))
+                .repeatable()
+        }));
+
+        let ask = format!(
+            "one short sentence of gossip about a harmless habit of {name}, beginning with \"{name}\""
+        );
+        fields.push(
+            FormField::new("quirk", FieldKind::Sentence, ask)
+                .naming(self.name_words(number), Vec::new())
+                .or(self.fallbacks("looks", number, &[("name", name)])),
+        );
+
+        let task = format!(
+            "{} You are {}. Your grudge: {} A detective is questioning you. Speak as this person would.",
+            self.case_summary(),
+            self.introduced(number),
+            self.draft
+                .value(DraftPart::Motives, &numbered("grudge", number))
+        );
+        self.form(&self.premise(), &task, fields)
+    }
+
+    /// The fields of the devices for one of motive, means and opportunity.
+    pub(super) fn clues(&self, element: usize) -> PartForm {
+        let mut fields = Vec::new();
+        for (position, cast) in self
+            .draft
+            .devices_of(GuiltElement::ALL[element])
+            .enumerate()
+        {
+            let names = self.draft.names_in(cast);
+            for (name, wanted) in &cast.device().fields {
+                let key = numbered(name, position);
+                let ask = fill(&wanted.ask, &names);
+                let (field, stock) = match wanted.kind {
+                    DeviceFieldKind::Place => (self.place_field(key, &ask), "place"),
+                    DeviceFieldKind::Thing => (
+                        FormField::new(
+                            key,
+                            FieldKind::Thing,
+                            self.example(&format!("{ask}; two to five words"), "a"),
+                        ),
+                        "thing",
+                    ),
+                    DeviceFieldKind::Speech => (
+                        FormField::new(
+                            key,
+                            FieldKind::Speech,
+                            self.example(&format!("{ask}; one short sentence"), "I"),
+                        )
+                        .naming(Vec::new(), self.speaker_of(&ask)),
+                        "confession",
+                    ),
+                };
+                let own = cast.device().fallback(&self.draft.brief.language, name);
+                fields.push(field.or(own.map_or_else(
+                    || self.fallbacks(stock, position, &[]),
+                    |own| vec![own.clone()],
+                )));
+            }
+        }
+
+        // A sentence may be about a place, so the model writes the places first.
+        fields.sort_by_key(|field| field.kind == FieldKind::Speech);
+        let people: Vec<_> = self
+            .numbers()
+            .map(|number| format!("{} ({})", self.draft.name(number), self.job(number)))
+            .collect();
+        let task = format!(
+            "{} The suspects are {}. Invent details for their statements that belong to this very place and time. {}",
+            self.case_summary(),
+            people.join(", "),
+            self.taken_places()
+        );
+        self.form(&self.premise(), &task, fields)
+    }
+
+    /// The words of the name with which the request for a speech begins.
+    fn speaker_of(&self, ask: &str) -> Vec<String> {
+        self.numbers()
+            .find(|number| ask.starts_with(self.draft.name(*number)))
+            .map_or_else(Vec::new, |number| self.name_words(number))
+    }
+
+    fn case_summary(&self) -> String {
+        let [crime, scene, object] =
+            ["crime", "scene", "object"].map(|key| self.draft.value(DraftPart::Crime, key));
+        format!(
+            "Last night's crime was {crime} {scene}. The victim was {}, and it involved {object}.",
+            self.victim()
+        )
+    }
+
+    /// Two statements about one place could contradict each other by accident.
+    fn taken_places(&self) -> String {
+        let mut places = vec![
+            self.draft.value(DraftPart::Crime, "scene"),
+            self.draft.value(DraftPart::Scene, "store"),
+        ];
+        places.extend(self.numbers().map(|number| {
+            self.draft
+                .value(DraftPart::Places, &numbered("room", number))
+        }));
+        for cast in &self.draft.devices {
+            let fields = cast
+                .device()
+                .fields
+                .iter()
+                .filter(|(_, field)| matches!(field.kind, DeviceFieldKind::Place));
+            places.extend(fields.map(|(name, _)| {
+                let (part, key) = self.draft.field_of(cast, name);
+                self.draft.value(part, &key)
+            }));
+        }
+        places.retain(|place| !place.is_empty());
+        format!("These places are taken: {}.", places.join("; "))
+    }
+
+    /// A place other than the scene.
+    fn place_field(&self, key: String, ask: &str) -> FormField {
+        let scene = self
+            .draft
+            .brief
+            .phrasebook()
+            .bare(self.draft.value(DraftPart::Crime, "scene"));
+        FormField::new(
+            key,
+            FieldKind::Place,
+            self.example(&format!("{ask}; three to six words"), "in the"),
+        )
+        .unlike(scene)
+    }
+
+    /// A field whose fallbacks are in the phrasebook under its key.
+    fn stock_field(
+        &self,
+        key: &str,
+        kind: FieldKind,
+        number: usize,
+        ask: impl Into<String>,
+    ) -> FormField {
+        FormField::new(key, kind, ask).or(self.fallbacks(key, number, &[("victim", self.victim())]))
+    }
+}

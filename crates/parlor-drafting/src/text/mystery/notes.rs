@@ -1,0 +1,347 @@
+//! The facts of a mystery: those of its devices, and around them what every case has.
+
+use crate::casting::CastDevice;
+use crate::device::{DeviceNote, DeviceRole, NoteTopic};
+use crate::draft::numbered;
+use crate::forms::ODDITIES;
+use crate::part::DraftPart;
+use crate::plan::shuffled;
+use crate::text::lines::{TomlLines, inline};
+use crate::text::wording::DraftWording;
+use parlor_model::{Dice, Roll};
+use toml_edit::Array;
+use uuid::Uuid;
+
+/// A fact before it is written. Suspects are given by their numbers, and other notes by their keys.
+#[derive(Default)]
+struct CaseNote {
+    key: String,
+    text: String,
+    says: Option<String>,
+    is_fallback: bool,
+    /// `None` if everybody knows it.
+    teller: Option<usize>,
+    topic: Option<NoteTopic>,
+    after: Option<String>,
+    covers: Option<String>,
+    opened_by: Vec<String>,
+    clears: Vec<usize>,
+    accuses: Option<usize>,
+    /// What the accused says to it.
+    reply: Option<String>,
+}
+
+pub(super) struct CaseNotes<'a> {
+    wording: &'a DraftWording<'a>,
+    roll: Roll,
+    notes: Vec<CaseNote>,
+    /// The number in each note's id. Programs see the ids, so these must not say what a note is for.
+    numbers: Vec<usize>,
+}
+
+impl<'a> CaseNotes<'a> {
+    pub(super) fn of(wording: &'a DraftWording<'a>) -> Self {
+        let roll = Dice::new(wording.draft.brief.seed, Uuid::nil()).roll("notes");
+        let mut case = Self {
+            wording,
+            roll,
+            notes: Vec::new(),
+            numbers: Vec::new(),
+        };
+
+        // Topics are offered in the order of the file, so the culprit's device must not always come first.
+        let mut devices: Vec<_> = wording.draft.devices.iter().collect();
+        devices.sort_by_key(|cast| &cast.name);
+        for cast in devices {
+            for note in &cast.device().notes {
+                case.add_from_device(cast, note);
+            }
+        }
+        case.add_scene();
+        for number in wording.numbers() {
+            case.add_motive(number);
+            case.add_background(number);
+        }
+
+        case.notes.sort_by_key(|note| {
+            !matches!(
+                note.topic,
+                Some(NoteTopic::When | NoteTopic::Found | NoteTopic::Means)
+            )
+        });
+        case.numbers = shuffled(case.notes.len(), &mut case.roll);
+        case
+    }
+
+    pub(super) fn text_on(&self, topic: NoteTopic) -> Option<&str> {
+        self.notes
+            .iter()
+            .find(|note| note.topic == Some(topic))
+            .map(|note| note.text.as_str())
+    }
+
+    pub(super) fn motive_of(&self, suspect: usize) -> String {
+        self.id_of(&numbered("motive", suspect))
+    }
+
+    /// The ids of the secrets of the device that shields the culprit.
+    pub(super) fn against_culprit(&self) -> Vec<String> {
+        let cast = &self.wording.draft.devices[0];
+        cast.device()
+            .notes
+            .iter()
+            .filter(|note| !note.opened_by.is_empty())
+            .map(|note| self.id_of(&cast.key_of(&note.id)))
+            .collect()
+    }
+
+    fn add_from_device(&mut self, cast: &CastDevice, note: &DeviceNote) {
+        let wording = self.wording;
+        let teller = match note.teller {
+            Some(role) => cast.roles[&role],
+            None => self.bystander(&Vec::from_iter(cast.roles.values().copied())),
+        };
+        let twist = cast.device().twist();
+        let (words, is_fallback) = wording.of_device(cast, &note.id);
+
+        // The halves of a contradiction name nobody, not even their teller.
+        let is_impersonal =
+            note.teller.is_none() || twist.is_some_and(|twist| twist.opened_by.contains(&note.id));
+        let is_twist = twist.is_some_and(|twist| twist.id == note.id);
+        let mut worded = if is_impersonal {
+            CaseNote {
+                text: words,
+                ..CaseNote::default()
+            }
+        } else if note.opened_by.is_empty() {
+            self.quoted("statement", teller, words)
+        } else {
+            self.quoted("admission", teller, words)
+        };
+        if is_twist {
+            let cornered = wording.field(DraftPart::Suspect(teller), "cornered").text;
+            worded.says = worded.says.map(|says| format!("{cornered} {says}"));
+            worded.accuses = cast.roles.get(&DeviceRole::Shielded).copied();
+        }
+
+        self.notes.push(CaseNote {
+            key: cast.key_of(&note.id),
+            is_fallback,
+            teller: Some(teller),
+            topic: note.topic,
+            after: note.after.as_ref().map(|id| cast.key_of(id)),
+            covers: note.covers.as_ref().map(|id| cast.key_of(id)),
+            opened_by: note.opened_by.iter().map(|id| cast.key_of(id)).collect(),
+            clears: note.clears.iter().map(|role| cast.roles[role]).collect(),
+            ..worded
+        });
+    }
+
+    /// The time, the means, the discovery, and some observations that lead nowhere.
+    fn add_scene(&mut self) {
+        let wording = self.wording;
+        if self.text_on(NoteTopic::When).is_none() {
+            self.add(
+                "time".to_owned(),
+                NoteTopic::When,
+                wording.phrase("when-note", &[]),
+            );
+        }
+
+        let [tool, store, sight] =
+            ["tool", "store", "sight"].map(|key| wording.field(DraftPart::Scene, key));
+        let tool = if tool.text.is_empty() {
+            wording.field(DraftPart::Crime, "object")
+        } else {
+            tool
+        };
+        let means = wording.phrase("means-note", &[("thing", tool.text), ("place", store.text)]);
+        self.add("means".to_owned(), NoteTopic::Means, means)
+            .is_fallback = tool.is_fallback || store.is_fallback;
+
+        let finder = wording.plan.scene_finder;
+        let values = [
+            ("name", wording.name(finder)),
+            ("place", wording.field(DraftPart::Crime, "scene").text),
+            ("sight", sight.text),
+        ];
+        let found = self.add(
+            "discovery".to_owned(),
+            NoteTopic::Found,
+            wording.phrase("found-note", &values),
+        );
+        found.says = Some(wording.phrase("found-says", &values));
+        found.teller = Some(finder);
+        found.is_fallback = sight.is_fallback;
+
+        for number in 0..ODDITIES {
+            let oddity = wording.entry(DraftPart::Scene, "oddity", number);
+            let teller = self.bystander(&[]);
+            let note = self.add(
+                numbered("oddity", number),
+                NoteTopic::Odd,
+                oddity.text.to_owned(),
+            );
+            note.teller = Some(teller);
+            note.is_fallback = oddity.is_fallback;
+        }
+    }
+
+    fn add_motive(&mut self, suspect: usize) {
+        let wording = self.wording;
+        let motive = wording.entry(DraftPart::Motives, "grudge", suspect);
+        let note = self.add(
+            numbered("motive", suspect),
+            NoteTopic::Suspect,
+            motive.text.to_owned(),
+        );
+        note.says = Some(wording.variant("motive-says", suspect, &[("motive", motive.text)]));
+        note.is_fallback = motive.is_fallback;
+        note.teller = Some(wording.plan.informers[suspect]);
+        note.accuses = Some(suspect);
+        note.reply = Some(
+            wording
+                .field(DraftPart::Suspect(suspect), "hurt")
+                .text
+                .to_owned(),
+        );
+    }
+
+    /// Gives a suspect whereabouts and a habit unless a device has, so that having them gives nothing away.
+    fn add_background(&mut self, suspect: usize) {
+        let wording = self.wording;
+        if !self
+            .notes
+            .iter()
+            .any(|note| note.teller == Some(suspect) && note.topic == Some(NoteTopic::Where))
+        {
+            let place = wording.entry(DraftPart::Places, "room", suspect);
+            let words = wording.variant("no-alibi", suspect, &[("place", place.text)]);
+            self.notes.push(CaseNote {
+                key: numbered("whereabouts", suspect),
+                is_fallback: place.is_fallback,
+                teller: Some(suspect),
+                topic: Some(NoteTopic::Where),
+                ..self.quoted("statement", suspect, words)
+            });
+        }
+
+        let has_habit = wording.draft.devices.iter().any(|cast| {
+            cast.roles.get(&DeviceRole::Cleared) == Some(&suspect)
+                && cast
+                    .device()
+                    .notes
+                    .iter()
+                    .any(|note| note.topic == Some(NoteTopic::Others))
+        });
+        if !has_habit {
+            let quirk = wording.field(DraftPart::Suspect(suspect), "quirk");
+            let teller = self.bystander(&[suspect]);
+            let note = self.add(
+                numbered("quirk", suspect),
+                NoteTopic::Others,
+                quirk.text.to_owned(),
+            );
+            note.teller = Some(teller);
+            note.is_fallback = quirk.is_fallback;
+        }
+    }
+
+    fn add(&mut self, key: String, topic: NoteTopic, text: String) -> &mut CaseNote {
+        self.notes.push(CaseNote {
+            key,
+            text,
+            topic: Some(topic),
+            ..CaseNote::default()
+        });
+        self.notes.last_mut().expect("it was just added")
+    }
+
+    /// A note that quotes what a suspect says in the first person.
+    fn quoted(&self, phrase: &str, teller: usize, words: String) -> CaseNote {
+        CaseNote {
+            text: self.wording.phrase(
+                phrase,
+                &[("name", self.wording.name(teller)), ("words", &words)],
+            ),
+            says: Some(words),
+            ..CaseNote::default()
+        }
+    }
+
+    /// The suspect with the least to tell who is not involved. If all are, it is the last of those.
+    fn bystander(&mut self, involved: &[usize]) -> usize {
+        let others = shuffled(self.wording.slugs.len(), &mut self.roll)
+            .into_iter()
+            .filter(|one| !involved.contains(one));
+        let quietest = others.min_by_key(|one| {
+            self.notes
+                .iter()
+                .filter(|note| note.teller == Some(*one) && note.topic.is_some())
+                .count()
+        });
+        quietest.or(involved.last().copied()).unwrap_or_default()
+    }
+
+    fn id_of(&self, key: &str) -> String {
+        let position = self.notes.iter().position(|note| note.key == key);
+        position.map_or_else(
+            || key.to_owned(),
+            |position| numbered("note-", self.numbers[position]),
+        )
+    }
+
+    pub(super) fn write(&self, out: &mut TomlLines) {
+        out.comment("The notes. Their ids are shuffled, because a player's program can read them.");
+        for note in &self.notes {
+            self.write_note(out.comment(&note.key), note);
+        }
+    }
+
+    fn write_note(&self, out: &mut TomlLines, note: &CaseNote) {
+        let wording = self.wording;
+        let slugs = &wording.slugs;
+        wording
+            .begin_fact(out, &self.id_of(&note.key))
+            .set("text", &note.text)
+            .mark(note.is_fallback);
+        if let Some(teller) = note.teller {
+            out.list("known_by", [&slugs[teller]]);
+        }
+        if let Some(says) = &note.says {
+            out.set("says", says);
+        }
+
+        if let Some((question, words)) = note.topic.map(NoteTopic::phrases) {
+            let victim = wording.field(DraftPart::Crime, "victim").text;
+            out.set("question", wording.phrase(question, &[("victim", victim)]))
+                .list("asked_by", wording.asking_words(words));
+        }
+        if let Some(after) = &note.after {
+            out.list("question_after", [self.id_of(after)]);
+        }
+        if let Some(secret) = &note.covers {
+            out.set("covers", self.id_of(secret));
+        }
+        if !note.opened_by.is_empty() {
+            let kind = if note.opened_by.len() == 2 {
+                "contradiction"
+            } else {
+                "knows"
+            };
+            let ids: Array = note.opened_by.iter().map(|key| self.id_of(key)).collect();
+            out.set("secret", true)
+                .set("tell_if", inline([(kind, ids)]));
+        }
+
+        if !note.clears.is_empty() {
+            out.list("clears", note.clears.iter().map(|one| &slugs[*one]));
+        }
+        if let Some(accused) = note.accuses {
+            out.list("accuses", [&slugs[accused]]);
+            if let Some(reply) = &note.reply {
+                out.set("replies", inline([(&slugs[accused], reply)]));
+            }
+        }
+    }
+}
