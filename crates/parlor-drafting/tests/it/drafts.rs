@@ -2,6 +2,7 @@
 
 use crate::stand_in::Reply::{CutOff, Empty, Endless, Good, Hostile, Unreachable};
 use crate::stand_in::{Reply, StandIn, prompt_tokens};
+use crate::tally::{CaseTally, devices_of};
 use parlor_check::load;
 use parlor_drafting::{CONTEXT_TOKENS_MAX, DraftBrief, DraftFiller, DraftedWorld};
 use parlor_engine::plot::{CaseProof, leaked_secrets};
@@ -23,23 +24,24 @@ fn vocabulary() -> Vocabulary {
     }
 }
 
-fn mystery(seed: u64) -> DraftWish {
+pub(crate) fn mystery(seed: u64) -> DraftWish {
     DraftWish {
         source: "a death at a mountain observatory".to_owned(),
         is_mystery: true,
         seed: Some(seed),
+        language: Some("en".to_owned()),
         ..DraftWish::default()
     }
 }
 
-struct Session {
-    draft: DraftedWorld,
-    model: Arc<StandIn>,
+pub(crate) struct Session {
+    pub(crate) draft: DraftedWorld,
+    pub(crate) model: Arc<StandIn>,
     filler: DraftFiller,
 }
 
 impl Session {
-    fn new(wish: &DraftWish, replies: &[Reply]) -> Self {
+    pub(crate) fn new(wish: &DraftWish, replies: &[Reply]) -> Self {
         let brief = DraftBrief::new(wish, 0).unwrap();
         let model = Arc::new(StandIn::new(brief.seed, replies));
         Self {
@@ -59,7 +61,7 @@ impl Session {
             .await
     }
 
-    async fn text(&mut self) -> String {
+    pub(crate) async fn text(&mut self) -> String {
         while !self.draft.due_parts().is_empty() {
             self.fill_next().await.unwrap();
         }
@@ -84,7 +86,7 @@ impl Session {
 }
 
 /// The world of a text that passes all of `parlor check`.
-fn checked(text: &str) -> World {
+pub(crate) fn checked(text: &str) -> World {
     let world = load(text, "drafted.toml", &vocabulary(), &|file| {
         panic!("it reads {file}")
     })
@@ -106,6 +108,7 @@ fn checked(text: &str) -> World {
 #[tokio::test]
 async fn a_hundred_seeds_with_good_cut_off_empty_and_hostile_replies_all_give_a_solvable_mystery() {
     let mut culprits = BTreeSet::new();
+    let mut tally = CaseTally::default();
     for seed in 0..100 {
         let mut session = Session::new(&mystery(seed), &MIXED);
         let text = session.text().await;
@@ -118,14 +121,16 @@ async fn a_hundred_seeds_with_good_cut_off_empty_and_hostile_replies_all_give_a_
 
         let spent = session.draft.spent;
         assert!(
-            spent.calls <= 40 && spent.tokens <= 30_000,
+            spent.calls <= 50 && spent.tokens <= 40_000,
             "seed {seed}: {spent:?}"
         );
         session.assert_contexts_fit();
+        tally.add(&session.draft, &world);
         let culprit = &world.plot.mystery.as_ref().unwrap().culprit;
         culprits.insert(world.cast.iter().position(|one| one.slug == *culprit));
     }
     assert_eq!(culprits.len(), 5);
+    tally.assert_varied_and_unguessable();
 }
 
 #[tokio::test]
@@ -173,7 +178,7 @@ async fn a_model_that_gives_nothing_usable_leaves_marked_fallbacks_within_the_bu
 
             let spent = session.draft.spent;
             assert!(
-                characters > 5 || spent.calls <= 40 && spent.tokens <= 30_000,
+                characters > 5 || spent.calls <= 50 && spent.tokens <= 40_000,
                 "{language}: {spent:?}"
             );
         }
@@ -224,7 +229,7 @@ async fn a_draft_that_has_stopped_resumes_from_its_saved_form_and_asks_for_nothi
     checked(&session.text().await);
     assert_eq!(session.fallbacks(), [""; 0]);
     let spent = session.draft.spent;
-    assert_eq!(spent.calls, 17 + 2);
+    assert_eq!(spent.calls, 20 + 2);
     assert!((spent.money.unwrap() - spent.tokens as f64 * 2e-6).abs() < 1e-9);
 }
 
@@ -232,7 +237,18 @@ async fn a_draft_that_has_stopped_resumes_from_its_saved_form_and_asks_for_nothi
 async fn a_redo_includes_dependent_parts_and_a_lock_protects_the_parts_it_depends_on() {
     let mut session = Session::new(&mystery(3), &[Good]);
     let before = checked(&session.text().await);
-    assert_eq!(session.redo("motives").unwrap(), ["motives", "truth"]);
+    assert_eq!(
+        session.redo("motives").unwrap(),
+        [
+            "motives",
+            "suspect-1",
+            "suspect-2",
+            "suspect-3",
+            "suspect-4",
+            "suspect-5",
+            "truth"
+        ]
+    );
     assert!(
         session
             .draft
@@ -253,12 +269,12 @@ async fn a_redo_includes_dependent_parts_and_a_lock_protects_the_parts_it_depend
             .unwrap_err()
             .contains("did you mean 'person-1'")
     );
-    assert_eq!(session.redo("all").unwrap().len(), 17 - 4);
+    assert_eq!(session.redo("all").unwrap().len(), 20 - 4);
 
     let after = checked(&session.text().await);
     for (number, (old, new)) in before.cast.iter().zip(&after.cast).enumerate() {
         assert_eq!(
-            (old.name == new.name, old.persona == new.persona),
+            (old.name == new.name, old.about == new.about),
             (true, number == 1)
         );
     }
@@ -274,12 +290,12 @@ async fn a_redo_that_gives_nothing_usable_keeps_the_earlier_words() {
     assert_eq!(session.text().await, before);
     assert_eq!(
         session.draft.status(false, None).parts[0].kept,
-        ["title", "about"]
+        ["title", "about", "premise"]
     );
 }
 
 #[tokio::test]
-async fn the_longest_story_in_a_language_without_phrases_takes_forty_calls_at_most() {
+async fn the_longest_story_in_a_language_without_phrases_takes_fifty_calls_at_most() {
     let wish = DraftWish {
         source: "Liesel trimmed the wick, and Old Marten watched the sea. ".repeat(900),
         language: Some("Finnish".to_owned()),
@@ -287,10 +303,8 @@ async fn the_longest_story_in_a_language_without_phrases_takes_forty_calls_at_mo
     };
     let mut session = Session::new(&wish, &[Empty]);
     checked(&session.text().await);
-    assert_eq!(
-        (session.draft.parts().len(), session.draft.spent.calls),
-        (34, 40)
-    );
+    let spent = session.draft.spent;
+    assert!(spent.calls <= 50 && spent.tokens <= 40_000, "{spent:?}");
 }
 
 #[tokio::test]
@@ -336,7 +350,13 @@ async fn the_status_of_a_draft_with_a_hidden_solution_shows_only_its_public_part
 
 #[tokio::test]
 async fn a_secret_that_stands_in_a_greeting_too_is_replaced_and_nothing_else_is() {
-    let mut session = Session::new(&mystery(6), &[Good]);
+    let mut session = Session::new(
+        &DraftWish {
+            is_mystery: false,
+            ..mystery(6)
+        },
+        &[Good],
+    );
     session.text().await;
     let mut saved: serde_json::Value = serde_json::from_str(&session.draft.to_json()).unwrap();
     saved["parts"]["person-3"]["fields"]["greeting"] =
@@ -396,5 +416,43 @@ async fn redoing_everything_keeps_who_is_who_also_in_a_draft_of_an_earlier_relea
         let after = checked(&session.text().await);
         assert_ne!(before.cast[0].name, after.cast[0].name);
         assert_eq!(identities(&before), identities(&after));
+    }
+}
+
+#[tokio::test]
+async fn a_mystery_of_format_1_is_resumed_with_its_own_parts_and_facts() {
+    let mut session = Session::new(&mystery(3), &[Good]);
+    let saved = r#"{"format": 1, "parts": {}, "second_tries": 0, "texts": [], "is_written": false,
+        "spent": {"calls": 0, "tokens": 0}, "brief": {"name": "old", "source": "a death", "is_mystery": true,
+        "cast_size": 5, "language": "Finnish", "hides_solution": false, "seed": 3}}"#;
+    session.draft = DraftedWorld::from_json(saved).unwrap();
+
+    let world = checked(&session.text().await);
+    assert_eq!(
+        (session.draft.parts().len(), world.plot.facts.all().count()),
+        (22, 25)
+    );
+    assert!(world.plot.mystery.as_ref().unwrap().evidence.is_empty());
+}
+
+#[tokio::test]
+async fn every_device_gives_a_solvable_case_from_fallbacks_alone_in_each_language() {
+    for language in &LANGUAGES[..4] {
+        let mut tried = BTreeSet::new();
+        for seed in 0..60 {
+            let wish = DraftWish {
+                characters: Some(8 - seed as usize % 6),
+                language: Some((*language).to_owned()),
+                ..mystery(seed)
+            };
+            let mut session = Session::new(&wish, &[Empty]);
+            let before = tried.len();
+            tried.extend(devices_of(&session.draft));
+            if tried.len() > before {
+                let world = checked(&session.text().await);
+                assert!(world.plot.facts.all().all(|fact| !fact.text.contains('{')));
+            }
+        }
+        assert!(tried.len() >= 16, "{tried:?}");
     }
 }

@@ -79,10 +79,18 @@ fn good_value(key: &str, request: &ModelRequest, roll: &mut Roll) -> String {
         .unwrap();
     let [one, two] = [word(roll), word(roll)];
     match key.trim_end_matches(char::is_numeric) {
-        _ if prompt.starts_with("Translate") => format!("{one} {ask}"),
+        _ if prompt.contains("\nTranslate each") => format!("{one} {ask}"),
         "crime" => ["murder", "theft", "sabotage"][roll.below(3)].to_owned(),
         "people" => "Old Marten, Liesel, Nobody Atall".to_owned(),
         "name" | "victim" => format!("A{one} B{two}"),
+        "language" => if prompt.contains("suore") {
+            "Italian"
+        } else {
+            "English"
+        }
+        .to_owned(),
+        "premise" => format!("It is {}", prompt.split('"').nth(1).unwrap()),
+        "portrait" | "quirk" => format!("The {one} is {ask}"),
         "room" | "scene" => format!("in the {one}"),
         "thing" | "object" => format!("a {one} {two}"),
         "question" => format!("Is the {one} {two}?"),

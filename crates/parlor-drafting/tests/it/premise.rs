@@ -1,0 +1,64 @@
+//! What the person has written reaches every call and the world, in its language.
+
+use crate::drafts::{Session, checked, mystery};
+use crate::stand_in::Reply::{Empty, Good};
+use parlor_ports::world_drafter::DraftWish;
+
+#[tokio::test]
+async fn the_premise_is_in_every_call_the_briefing_and_the_personas_even_if_the_model_drops_it() {
+    for reply in [Good, Empty] {
+        let wish = DraftWish {
+            source: "the director of an observatory is poisoned in 1957".to_owned(),
+            ..mystery(1)
+        };
+        let mut session = Session::new(&wish, &[reply]);
+        let world = checked(&session.text().await);
+
+        let requests = session.model.requests.lock();
+        let prompts = requests.iter().map(|request| &request.turns[0].text);
+        let personas = world.cast.iter().map(|one| &one.persona);
+        for text in prompts
+            .chain(personas)
+            .chain([&world.plot.mystery.as_ref().unwrap().briefing])
+        {
+            assert!(
+                text.contains("director of an observatory is poisoned in 1957"),
+                "{text}"
+            );
+        }
+    }
+}
+
+#[tokio::test]
+async fn each_suspect_knows_their_own_motive_and_has_a_reply_to_it() {
+    let world = checked(&Session::new(&mystery(2), &[Good]).text().await);
+    for one in &world.cast {
+        let motive = world
+            .plot
+            .facts
+            .all()
+            .find(|fact| fact.replies.contains_key(&one.slug))
+            .unwrap();
+        assert!(motive.accuses.includes(one) && one.persona.contains(&motive.text));
+    }
+}
+
+#[tokio::test]
+async fn the_first_call_names_the_language_of_a_short_text_and_the_draft_can_still_be_resumed() {
+    for (source, language, size) in [
+        ("Murder at a Las Vegas casino", "English", 5),
+        ("Tre suore a Roma", "Italian", 3),
+    ] {
+        let wish = DraftWish {
+            source: source.to_owned(),
+            language: None,
+            ..mystery(3)
+        };
+        let mut session = Session::new(&wish, &[Good]);
+        let wished = session.draft.brief.clone();
+
+        assert_eq!(checked(&session.text().await).cast.len(), size);
+        assert!(session.model.requests.lock()[1].system.contains(language));
+        assert!(session.draft.brief.is_like(&wished, true));
+    }
+}
