@@ -5,6 +5,8 @@ mod backend;
 mod facts;
 mod mystery;
 mod saves;
+pub(crate) mod solutions;
+mod steering;
 
 use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Answer, Api, Setting, Signed};

@@ -1,6 +1,8 @@
 //! A model drafts a world on the command line and through the routes, and `parlor check` proves a mystery.
 
-use parlor_blackbox::{Answer, Api, Ended, SOON, Server, Signed, command, ended, until, within};
+use crate::plot::solutions::follow;
+
+use parlor_blackbox::{Answer, Api, Ended, SOON, Server, command, ended, until, within};
 use parlor_llm::Provider;
 use parlor_llm::testkit::{FAKE_KEY, FakeProvider, Fault};
 use reqwest::Method;
@@ -12,7 +14,7 @@ use tempfile::TempDir;
 const KEEPERS: &str = "three lighthouse keepers, one of whom is lying";
 const NAME: &str = "three-lighthouse-keepers";
 /// The parts of a mystery with three suspects.
-const PARTS: u64 = 13;
+const PARTS: u64 = 16;
 
 /// A directory to work in, and a model that fills every field with words of its own.
 struct Studio {
@@ -45,6 +47,14 @@ impl Studio {
                     .collect();
                 let value = match key.trim_end_matches(char::is_numeric) {
                     "crime" => "theft".to_owned(),
+                    "language" => if asked.user.contains("Nonnen") {
+                        "German"
+                    } else {
+                        "English"
+                    }
+                    .to_owned(),
+                    "premise" => asked.user.split('"').nth(1).unwrap().to_owned(),
+                    "portrait" | "quirk" => format!("Z{word} is {ask}"),
                     "question" => format!("Is it {word}?"),
                     "grudge" | "how" => {
                         format!("It was {word}, {}", ask.rsplit_once(": ").unwrap().1)
@@ -136,98 +146,6 @@ async fn draft_when(api: &Api, state: &str) -> Value {
     .await
 }
 
-/// Makes the moves that `parlor check` has printed, as a new player on a server without a model, and returns the verdict.
-async fn follow(api: &Api, world: &str, printed: &str) -> Value {
-    let player = Signed::up(api, "ann").await;
-    let post = async |path: &str, body: Value| {
-        Api::send(
-            api.request(Method::POST, path)
-                .bearer_auth(&player.token)
-                .json(&body),
-        )
-        .await
-    };
-    let case = async || {
-        player
-            .get(api, &format!("/me/cases/{world}"))
-            .await
-            .expect(200)
-    };
-
-    let cast = player
-        .get(api, &format!("/api/worlds/{world}/characters"))
-        .await
-        .expect(200);
-    let slug_of = |name: &str| {
-        let mut cast = cast["items"].as_array().unwrap().iter();
-        cast.find(|one| one["name"] == name).unwrap()["slug"].clone()
-    };
-
-    let mut talks = std::collections::HashMap::new();
-    let mut notes: Vec<Option<String>> = Vec::new();
-    let mut moves = printed
-        .lines()
-        .filter_map(|line| line.trim_start().split_once(". "));
-    let accused = loop {
-        let (_, made) = moves
-            .find(|(number, _)| number.parse::<usize>().is_ok())
-            .unwrap();
-        let (verb, rest) = made.trim_end_matches('.').split_once(' ').unwrap();
-        let (suspect, line) = match verb {
-            "Ask" => rest
-                .split_once(": ")
-                .map(|(who, line)| (who, line.trim_matches('"').to_owned()))
-                .unwrap(),
-            "Pay" => (
-                rest.trim_end_matches(" a compliment"),
-                "You are very kind.".to_owned(),
-            ),
-            "Confront" => {
-                let (who, number) = rest.split_once(" with the note from move ").unwrap();
-                (
-                    who,
-                    notes[number.parse::<usize>().unwrap() - 1].clone().unwrap(),
-                )
-            }
-            _ => break rest,
-        };
-
-        if !talks.contains_key(suspect) {
-            let talk = post(
-                "/me/sessions",
-                json!({ "world": world, "character": slug_of(suspect) }),
-            )
-            .await
-            .expect(201);
-            talks.insert(
-                suspect,
-                format!("/me/sessions/{}/messages", talk["id"].as_str().unwrap()),
-            );
-        }
-        post(&talks[suspect], json!({ "content": line }))
-            .await
-            .expect(200);
-
-        let facts = case().await["facts"].take();
-        let note = facts
-            .get(notes.iter().flatten().count())
-            .map(|fact| fact["text"].as_str().unwrap().to_owned());
-        assert_eq!(note.is_some(), verb != "Pay", "{made}");
-        assert!(
-            note.iter().all(|note| printed.contains(note)),
-            "{made}: {note:?}"
-        );
-        notes.push(note);
-    };
-
-    let accusation = post(
-        &format!("/me/cases/{world}/accusation"),
-        json!({ "character": accused }),
-    )
-    .await;
-    accusation.expect(200)["verdict"].take()
-}
-
 #[tokio::test]
 async fn the_solution_that_check_prints_for_low_water_solves_it_on_a_server() {
     let studio = Studio::new().await;
@@ -303,12 +221,12 @@ async fn a_mystery_is_drafted_across_a_kill_without_its_solution_and_can_be_play
     first.kill();
 
     let second = studio.parlor(&new).await;
-    assert!(second.err.contains("13 of 13  truth"), "{}", second.err);
+    assert!(second.err.contains("16 of 16  truth"), "{}", second.err);
     let said = second.well();
     for words in [
-        "5 of its 13 parts stay",
-        "expected: about 8 calls",
-        "spent: 8 calls",
+        "5 of its 16 parts stay",
+        "expected: about 11 calls",
+        "spent: 11 calls",
         "can be solved",
     ] {
         assert!(said.contains(words), "{said}");
@@ -331,7 +249,7 @@ async fn a_mystery_is_drafted_across_a_kill_without_its_solution_and_can_be_play
             .parlor(&["draft", "show", NAME])
             .await
             .well()
-            .contains("confession")
+            .contains("grudge")
     );
 
     let solution = studio.parlor(&["check", &file, "--solution"]).await.well();
@@ -432,7 +350,7 @@ async fn a_draft_that_cannot_begin_says_why_and_leaves_no_file() {
     let estimate = studio
         .parlor(&["new", "--from", KEEPERS, "--mystery", "--estimate", &llm])
         .await;
-    assert!(estimate.well().contains("expected: about 13 calls"));
+    assert!(estimate.well().contains("expected: about 16 calls"));
 
     assert_eq!(fs::read_dir(studio.dir.path()).unwrap().count(), 0);
     assert_eq!(studio.provider.count(), 0);

@@ -383,3 +383,63 @@ fn check_reports_a_reply_or_a_question_that_names_nothing() {
         assert!(problems.contains(says), "{problems}");
     }
 }
+
+/// A player with the notes about the glove, the key and the debt. Vera has to explain the first two.
+fn before_contradiction() -> Player {
+    let mut ann = Player::new(
+        r#"}, { text = "Vera Ashby has a duplicate.", known_by = ["vera"], secret = true, tell_if = { contradiction = ["glove", "key"] }"#,
+    );
+    ann.say("ben", "What about the glove?");
+    ann.say("ray", "Is the terrace key missing?");
+    ann.say("ray", "Who owed money in the village?");
+    ann.say("vera", GLOVE);
+    ann
+}
+
+#[test]
+fn a_contradiction_stays_out_of_the_prompt_until_both_notes_are_put_to_its_keeper() {
+    let mut ann = before_contradiction();
+    for (who, line, kind) in [
+        ("vera", KEY.to_owned(), ReactionKind::NotEnough),
+        (
+            "vera",
+            format!("{KEY} {DEBT}"),
+            ReactionKind::NoContradiction,
+        ),
+        ("ben", format!("{KEY} {GLOVE}"), ReactionKind::ForAnother),
+    ] {
+        let plot = ann.say(who, &line);
+        assert!(!format!("{plot:?}").contains("duplicate"), "{line}");
+        assert_eq!(plot.reaction.unwrap().kind, kind, "{line}");
+    }
+}
+
+#[test]
+fn a_contradiction_is_put_in_either_order_or_in_ones_own_words_and_explained_once() {
+    for line in [
+        format!("{GLOVE} {KEY}"),
+        format!("Vera Ashby: {KEY}\n{GLOVE}"),
+        "How did your glove get onto the terrace if the key is missing?".to_owned(),
+    ] {
+        let mut ann = before_contradiction();
+        assert_eq!(
+            ann.say("vera", &line).scripted_words.as_deref(),
+            Some("Vera Ashby has a duplicate."),
+            "{line}"
+        );
+        assert_eq!(
+            ann.reaction("vera", &format!("{KEY} {GLOVE}")),
+            Some(ReactionKind::NothingNew)
+        );
+    }
+}
+
+#[test]
+fn two_notes_in_a_row_are_not_the_players_own_words() {
+    assert_eq!(
+        manor_with("")
+            .unwrap()
+            .own_words(&format!("Vera: {KEY} {GRIEF}")),
+        "Vera"
+    );
+}

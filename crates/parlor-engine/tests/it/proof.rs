@@ -252,3 +252,57 @@ fn a_secret_is_found_wherever_its_words_can_be_read_before_it_is_earned() {
         );
     }
 }
+
+fn moves(changes: &[(&str, &str)]) -> Vec<String> {
+    proof(changes)
+        .solution
+        .unwrap()
+        .in_words(&try_manor(changes).unwrap())
+}
+
+#[test]
+fn a_solution_talks_with_the_accused_even_if_it_needs_no_note_from_them() {
+    let moves = moves(&[(
+        r#"testament.", known_by = ["ray"]"#,
+        r#"testament.", known_by = ["ben"]"#,
+    )]);
+    assert_eq!(moves[moves.len() - 2], "Ask Ray Lomax: \"Did you do it?\"");
+}
+
+#[test]
+fn a_fact_that_the_game_gives_counts_as_found() {
+    let moves = moves(&[(
+        r#"known_by = ["ben"], question"#,
+        "found_by_game = true, question",
+    )]);
+    assert!(
+        moves[0].starts_with("Confront Ben Stubbs with the game's note 'ticket'."),
+        "{moves:#?}"
+    );
+}
+
+#[test]
+fn somebody_who_is_no_suspect_need_not_be_cleared_and_cannot_be_the_culprit() {
+    let changes = [
+        (r#", clears = ["ben"]"#, ""),
+        ("culprit =", "not_suspects = ['ben']\nculprit ="),
+    ];
+    assert_eq!(notes_of_solution(&changes), ["cab", "forgery", "ticket"]);
+
+    let refusal = try_manor(&[("culprit =", "not_suspects = ['ray']\nculprit =")]).unwrap_err();
+    assert!(
+        refusal
+            .to_string()
+            .contains("nobody could accuse the culprit")
+    );
+}
+
+#[test]
+fn a_solution_collects_its_evidence_and_a_lie_that_can_be_missed_is_none() {
+    let usher = "evidence = [{ question = 'Why?', notes = ['usher'] }]\nculprit =";
+    assert!(notes_of_solution(&[("culprit =", usher)]).contains(&"usher".to_owned()));
+    assert!(
+        flaws(&[("culprit =", &usher.replace("usher", "alibi"))])[0]
+            .starts_with("/mystery/evidence/0/notes")
+    );
+}
