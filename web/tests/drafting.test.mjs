@@ -22,6 +22,9 @@ function wordsFor(key, prompt) {
   const word = [...count.toString(26)].map((digit) => String.fromCharCode(97 + parseInt(digit, 26))).join('');
   const ask = prompt.split(`- ${key}: `)[1].split('\n')[0];
   if (key === 'like') return '';
+  if (key === 'language') return prompt.includes('Bäcker') ? 'German' : 'English';
+  if (key === 'premise') return prompt.split('"')[1];
+  if (key === 'portrait' || key === 'quirk') return `Zo${word}x is ${ask}`;
   if (key === 'crime') return 'theft';
   if (key === 'title') return `Lamp ${word}`;
   if (key.startsWith('question')) return `Is it ${word}?`;
@@ -74,12 +77,12 @@ test('a mystery is drafted with its cost in view, is stopped and continued, and 
   await page.getByLabel('What is it about?').fill('three lighthouse keepers, one of whom is lying');
   await page.getByLabel('Make it a mystery').check();
   await page.reload();
-  await page.getByText(/A mystery with 3 characters, in English\. Expect about 13 calls/).waitFor();
+  await page.getByText(/A mystery with 3 characters, in English\. Expect about 16 calls/).waitFor();
   await checkSizes(page, 'draft-wish');
 
   stalledField = 'room1';
   await press(page, 'Draft the world');
-  await page.getByText('6 of 13 parts are done.').waitFor();
+  await page.getByText('7 of 16 parts are done.').waitFor();
   await checkSizes(page, 'draft-running');
   await press(page, 'Stop');
   await page.getByText('it was interrupted.').waitFor();
@@ -88,7 +91,7 @@ test('a mystery is drafted with its cost in view, is stopped and continued, and 
   await follow(page, /^The draft of Lamp/);
   await press(page, 'Continue');
 
-  await page.getByText(/Drafted with 1[67] calls .* plain fallbacks in 3 parts/).waitFor();
+  await page.getByText(/Drafted with (19|20) calls .* plain fallbacks in 3 parts/).waitFor();
   await press(page, 'The mystery can be solved: see how');
   await page.getByRole('list', { name: 'Moves' }).getByText(/^Accuse Zo/).waitFor();
   await checkSizes(page, 'draft-solution');
@@ -98,9 +101,9 @@ test('a mystery is drafted with its cost in view, is stopped and continued, and 
   await press(page, 'Lock the motives');
   await page.getByRole('button', { name: 'Unlock the motives' }).waitFor();
   assert.ok(await page.getByRole('button', { name: 'Redo the names and jobs' }).isDisabled());
-  const clues = page.getByRole('listitem').filter({ hasText: 'The clues' }).getByRole('definition').first();
+  const clues = page.getByRole('listitem').filter({ hasText: 'The clues about alibis' }).getByRole('definition').first();
   const old = await clues.innerText();
-  await press(page, 'Redo the clues');
+  await press(page, 'Redo the clues about alibis');
   await clues.filter({ hasNotText: old }).waitFor();
   await page.getByText('It is done, and the mystery is proved').waitFor();
   assert.ok((await server.get('/api/world-files/three-lighthouse-keepers')).text.includes(await clues.innerText()));
@@ -116,7 +119,7 @@ test('a mystery from a story file keeps its solution hidden until the operator a
   await press(page, 'Draft the world');
 
   await page.getByRole('link', { name: 'Play it' }).waitFor();
-  assert.equal(await page.getByText('Hidden, so that you can play.').count(), 7);
+  assert.equal(await page.getByText('Hidden, so that you can play.').count(), 10);
   await follow(page, 'Play it');
   await page.getByText(/Es gibt 3 Verdächtige/).waitFor();
 

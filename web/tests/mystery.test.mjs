@@ -1,5 +1,8 @@
 // The mystery, played on the page.
 import assert from 'node:assert/strict';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { answered, lines, newcomer, press, say, UNHURRIED } from './guest.mjs';
 import { drawn, faultsOf, openBrowser, QUIET, Server, visit } from './support.mjs';
@@ -130,5 +133,36 @@ test('a guest on the same machine finds every secret by clicks, saves, types an 
   await press(page, 'Cora Harrow Question');
   await ask('anything odd');
   await page.getByText('1 note,').waitFor();
+  assert.deepEqual(page.faults, []);
+});
+
+test('a player pairs two notes on a phone, and names the evidence for an accusation', async (t) => {
+  const manual = await readFile(new URL('../../docs/mysteries.md', import.meta.url), 'utf8');
+  const folder = await mkdtemp(join(tmpdir(), 'parlor-manor-'));
+  t.after(() => rm(folder, { recursive: true }));
+  await writeFile(join(folder, 'manor.toml'), [...manual.matchAll(/```toml\n(.*?)```/gs)].map(([, block]) => block).join('\n'));
+  const server = await Server.start([join(folder, 'manor.toml')], ['--no-start'], { ...QUIET, ...UNHURRIED });
+  t.after(() => server.end());
+  const browser = await openBrowser();
+  t.after(() => browser.close());
+  const page = await visit(browser, server.url, { viewport: { width: 390, height: 844 }, colorScheme: 'dark', reducedMotion: 'reduce' });
+
+  await press(page, 'Vera Ashby Question');
+  for (const [index, question] of ['Where were you last night?', 'What else can you tell me?', 'What else can you tell me?'].entries()) {
+    await press(page, question);
+    await answered(page, index + 1);
+  }
+
+  await page.goto(server.url);
+  for (const name of ['Dr Lomax Question', 'Notes', /^Pair.*poured/]) await press(page, name);
+  assert.deepEqual(await faultsOf(page, 'case-pairing'), []);
+  await press(page, /^Confront with both.*dry/);
+  await page.getByText('only just dropped').first().waitFor();
+
+  await say(page, 'You killed him.');
+  await page.getByRole('radio', { name: /poured/ }).check();
+  assert.deepEqual(await faultsOf(page, 'case-evidence'), []);
+  await press(page, 'Accuse');
+  await page.getByRole('heading', { name: 'It was Dr Lomax, but you could not prove it' }).waitFor();
   assert.deepEqual(page.faults, []);
 });
