@@ -138,3 +138,24 @@ test('a world is cast from the collection, and its editor shows and changes the 
   await press(page, 'Save');
   await until('the edited card', async () => (await server.get('/api/worlds/hangar/characters')).items[0].persona === 'A mechanic.');
 });
+
+test('the list keeps its order and the focus after a save, and its place after a talk', async (t) => {
+  const page = await collector(t, { viewport: { width: 390, height: 844 } });
+  const more = Array.from({ length: 26 }, (_, number) => ({ name: `${number}.json`, mimeType: 'application/json', buffer: Buffer.from(JSON.stringify({ name: `Bo ${number}`, description: 'A clerk.' })) }));
+  await page.getByLabel('Import cards').setInputFiles(more);
+  await page.getByText('28 characters', { exact: true }).waitFor();
+  await page.keyboard.press('End');
+  const focused = page.locator(':focus');
+
+  await page.getByRole('link', { name: 'Amy (2)' }).click();
+  await page.getByRole('link', { name: 'Back to your characters' }).click();
+  await focused.and(page.getByRole('link', { name: 'Amy (2)' })).waitFor();
+  assert.ok(await page.evaluate(() => scrollY > 1_000));
+
+  await press(page, 'Edit Amy (2)');
+  await description(page).fill('A retired pilot.');
+  await finish(page, 'Save');
+  await page.getByText('The card of Amy is saved.').waitFor();
+  await tiles(page).nth(26).getByText('A retired pilot.').waitFor();
+  assert.equal(await focused.getAttribute('aria-label'), 'Edit Amy (2)');
+});
