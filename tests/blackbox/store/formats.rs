@@ -23,6 +23,7 @@
 //! From format 21 on zelda's companions remember the lines that they said, and Hogwarts is in the middle of a match.
 //! From format 22 on abel has a chat with Odda in a world `inn`, whose outline has a uid and a character who has left.
 //! From format 23 on berta has a default persona and two characters called Orla, one with an earlier version and a thumbnail.
+//! From format 24 on cleo has solved `lodge.toml` with evidence, and a game has switched a fact and set a standing for her.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -451,4 +452,38 @@ pub(crate) async fn marla_goes_on(api: &Api, format: &str) {
     let mut socket = Socket::connect(&api.base, &path).await;
     socket.say("And now?").await.unwrap();
     assert_eq!(socket.until("ai_response").await["order"], 4);
+}
+
+#[tokio::test]
+async fn a_stored_case_keeps_its_evidence_and_what_the_game_has_set() {
+    let dir = unpacked("format-24");
+    fs::copy(stored("lodge.toml"), dir.path().join("lodge.toml")).unwrap();
+    let key = ended(parlor(&dir, "key create --people --name reader"))
+        .await
+        .well();
+    let mut server = Server::start(
+        "format-24",
+        parlor(&dir, "up lodge.toml --quiet --listen=127.0.0.1:0"),
+    );
+    let api = &server.ready().await.api().await;
+
+    let cleo = signed_in(api, "cleo").await;
+    let case = cleo.get(api, "/me/cases/lodge").await.expect(200);
+    assert_eq!(case["verdict"]["evidence"][0]["holds"], true);
+    let lines = format!("/me/sessions/{}/messages", text(&case["facts"][0]["talk"]));
+    assert_eq!(
+        cleo.get(api, &lines).await.expect(200)["items"][1]["told"],
+        json!(["glove"])
+    );
+
+    let account = text(&cleo.get(api, "/me").await.expect(200)["id"]);
+    let request = api.request(
+        Method::GET,
+        &format!("/api/worlds/lodge/players/{account}/facts"),
+    );
+    let state = Api::send(request.bearer_auth(key.trim())).await.expect(200);
+    assert_eq!(
+        (&state["off"], &state["standings"]),
+        (&json!(["glove"]), &json!({"bo": 0.8}))
+    );
 }
