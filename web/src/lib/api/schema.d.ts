@@ -2304,13 +2304,79 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        put?: never;
+        /**
+         * Switch a fact of the world file off or on for a player
+         * @description While it is off, no character knows it in a talk with this player. A player who has heard it keeps their note. Needs
+         *     a backend's key or an administrator.
+         */
+        put: operations["switch_player_fact"];
         post?: never;
         /**
          * Withdraw an event or a given fact from a playthrough
-         * @description The player still knows it if a character has told them too. Needs a backend's key or an administrator.
+         * @description The player still knows it if a character has told them too. A fact of the world file stays with its characters
+         *     until you switch it off. Needs a backend's key or an administrator.
          */
         delete: operations["withdraw_player_fact"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/worlds/{world}/players/{player}/saves/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Save a player's playthrough
+         * @description In a world with `reserve_save_data`, this is the only way to write `data`. Needs a backend's key or an administrator.
+         */
+        put: operations["save_for_player"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/worlds/{world}/players/{player}/saves/{name}/load": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Load a player's save
+         * @description Their playthrough is replaced by the save, and the talks get new ids. Needs a backend's key or an administrator.
+         */
+        post: operations["load_for_player"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/worlds/{world}/players/{player}/standings/{character}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Set how a character stands with a player
+         * @description It holds in all their talks, and neither compliments nor insults change it. Needs a backend's key or an administrator.
+         */
+        put: operations["set_player_standing"];
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -3917,6 +3983,8 @@ export interface components {
         Accusation: {
             /** @description Slug or name. */
             character: string;
+            /** @description The `id` of one of your notes for each question in the mystery's `evidence`, in their order. */
+            evidence?: string[];
         };
         /** @description Something that a character does. Parlor carries out nothing. */
         ActionShape: {
@@ -4463,9 +4531,11 @@ export interface components {
             accused: string;
             /** @description Name of who did it. */
             culprit: string;
+            /** @description Empty unless the mystery asks for evidence. */
+            evidence: components["schemas"]["JudgedEvidence"][];
             /** @description All secrets of the world file. */
             secrets: components["schemas"]["SecretTrail"][];
-            /** @description They are the same. */
+            /** @description They are the same, and all your evidence holds. */
             solved: boolean;
             /** @description What really happened. */
             truth: string;
@@ -5464,6 +5534,11 @@ export interface components {
              * @example ai
              */
             role: string;
+            /**
+             * @description The facts that the character has told with it, and that were new to a listener: each by its `id` in the
+             *     world file, or else by its UUID.
+             */
+            told?: string[];
             /** @description True if `content` was cut off, at the length limit or by the provider. It can be continued. */
             truncated?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
@@ -5648,6 +5723,16 @@ export interface components {
             secret: boolean;
             /** @description The words. */
             text: string;
+        };
+        /**
+         * @description Whether a fact holds for a player.
+         * @example {
+         *       "on": false
+         *     }
+         */
+        FactSwitch: {
+            /** @description False if no character is to know it. */
+            on: boolean;
         };
         /**
          * @description The settings of a fault; all are optional.
@@ -6129,6 +6214,17 @@ export interface components {
             /** @description True while they are on the way there. */
             travelling: boolean;
         };
+        /** @description Your answer to one question of the accusation. */
+        JudgedEvidence: {
+            /** @description The words of the notes that answer it. */
+            answers: string[];
+            /** @description True if that note answers it. */
+            holds: boolean;
+            /** @description The words of the note that you named; null if it has been withdrawn. */
+            named: string | null;
+            /** @description The question. */
+            question: string;
+        };
         /** @description Who knows something. */
         Knowledge: {
             /** @description False if a limit was reached, or the latest lines can't be searched yet: add more words, or ask again. */
@@ -6197,6 +6293,8 @@ export interface components {
             exposed: boolean;
             /** @description Name of the character who told you; null for a person or the game. */
             from: string | null;
+            /** @description Its `id` in the world file, or else its UUID. */
+            id: string;
             /** @description It was a secret. */
             secret: boolean;
             /**
@@ -6339,6 +6437,11 @@ export interface components {
              * @description When it was said.
              */
             timestamp: string;
+            /**
+             * @description The facts that the character has told with it, and that were new to a listener: each by its `id` in the
+             *     world file, or else by its UUID.
+             */
+            told?: string[];
             /** @description True if `content` was cut off, at the length limit or by the provider. It can be continued. */
             truncated?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
@@ -7515,8 +7618,14 @@ export interface components {
         MysteryShape: {
             /** @description What a player knows at the start. */
             briefing: string;
+            /** @description The questions that an accusation must answer, each with a note. */
+            evidence: string[];
             /** @description How many facts a player must have been told before they may accuse. */
             facts_min: number;
+            /** @description True if some secret needs two notes at once. Send their texts in one line, with a space between them. */
+            has_contradictions: boolean;
+            /** @description The slugs of those who can be questioned but not accused. */
+            not_suspects: string[];
             /** @description Questions to begin with. */
             questions: string[];
             /** @description How many secrets there are to find. */
@@ -7946,6 +8055,27 @@ export interface components {
         PlayerFactList: {
             /** @description Oldest first. */
             items: components["schemas"]["PlayerFact"][];
+            /** @description All facts that the player was told or given, in that order: each by its `id` in the world file, or else by its UUID. */
+            known: string[];
+            /** @description The ids of the facts of the world file that are off for the player. */
+            off: string[];
+            /** @description The trust that you have set, by the character's slug. */
+            standings: {
+                [key: string]: number;
+            };
+        };
+        /**
+         * @description How a character stands with a player.
+         * @example {
+         *       "trust": 0.8
+         *     }
+         */
+        PlayerStanding: {
+            /**
+             * Format: double
+             * @description From -1 (a grudge) to 1 (a friend). With null, it follows from the talk again.
+             */
+            trust: number | null;
         };
         /** @description One player's state in one world. */
         PlaythroughShape: {
@@ -8388,6 +8518,11 @@ export interface components {
             timestamp: string;
             /** @description Who is addressed. */
             to: string[];
+            /**
+             * @description The facts that the character has told with it, and that were new to a listener: each by its `id` in the
+             *     world file, or else by its UUID.
+             */
+            told?: string[];
             /** @description True if `content` was cut off, at the length limit or by the provider. It can be continued. */
             truncated?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
@@ -22168,6 +22303,116 @@ export interface operations {
             };
         };
     };
+    switch_player_fact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /** @description Your backend's id of the player, or the id of their account. */
+                player: string;
+                /** @description The `id` of the fact in the world file. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["FactSwitch"];
+            };
+        };
+        responses: {
+            /** @description It is switched. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin`, `not_a_backend`, `cross_site`, `csrf`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_player`, `unknown_fact`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     withdraw_player_fact: {
         parameters: {
             query?: never;
@@ -22220,6 +22465,354 @@ export interface operations {
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    save_for_player: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /** @description Your backend's id of the player, or the id of their account. */
+                player: string;
+                /**
+                 * @description A name of your choice, of up to 80 characters.
+                 * @example before-the-gate
+                 */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["SaveRequest"];
+            };
+        };
+        responses: {
+            /** @description It is saved. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SaveShape"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin`, `not_a_backend`, `cross_site`, `csrf`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_player`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_name`, `invalid_data`, `too_many_saves`, `save_too_large` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    load_for_player: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /** @description Your backend's id of the player, or the id of their account. */
+                player: string;
+                /**
+                 * @description Name of the save.
+                 * @example before-the-gate
+                 */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is loaded. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LoadedShape"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin`, `not_a_backend`, `cross_site`, `csrf`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_player`, `unknown_save`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    set_player_standing: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /** @description Your backend's id of the player, or the id of their account. */
+                player: string;
+                /**
+                 * @description Slug or name of the character.
+                 * @example rachel
+                 */
+                character: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["PlayerStanding"];
+            };
+        };
+        responses: {
+            /** @description It is set. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin`, `not_a_backend`, `cross_site`, `csrf`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_player`, `unknown_character`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_trust` */
+            422: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -23352,7 +23945,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character`, `too_early` */
+            /** @description `unknown_character`, `too_early`, `invalid_evidence` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -25630,7 +26223,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf` */
+            /** @description `data_reserved`, `cross_site`, `csrf` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -25828,7 +26421,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf` */
+            /** @description `data_reserved`, `cross_site`, `csrf` */
             403: {
                 headers: {
                     [name: string]: unknown;
