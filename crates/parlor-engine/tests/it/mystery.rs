@@ -420,6 +420,7 @@ fn a_contradiction_is_put_in_either_order_or_in_ones_own_words_and_explained_onc
         format!("{GLOVE} {KEY}"),
         format!("Vera Ashby: {KEY}\n{GLOVE}"),
         "How did your glove get onto the terrace if the key is missing?".to_owned(),
+        "A glove, and no key?".to_owned(),
     ] {
         let mut ann = before_contradiction();
         assert_eq!(
@@ -441,5 +442,24 @@ fn two_notes_in_a_row_are_not_the_players_own_words() {
             .unwrap()
             .own_words(&format!("Vera: {KEY} {GRIEF}")),
         "Vera"
+    );
+}
+
+#[test]
+fn another_lie_about_the_same_secret_can_be_quoted_once_both_notes_are_known() {
+    let mut ann = Player::new(concat!(
+        r#"}, { id = "walk", text = "Ben went for a walk.", known_by = ["ben"], secret = true, tell_if = { contradiction = ["glove", "bolt"] }"#,
+        r#"}, { text = "Nobody went out.", known_by = ["ben"], covers = "walk", question = "Who went out?""#,
+        r#"}, { id = "bolt", text = "The door stayed bolted.", known_by = ["ben"], covers = "walk", question = "Sure?""#
+    ));
+    ann.say("ben", "What about the glove?");
+    ann.say("ben", "Who went out?");
+    let line = format!("Nobody went out. {GLOVE}");
+    assert_eq!(ann.reaction("ben", &line), Some(ReactionKind::NotEnough));
+
+    ann.say("ben", "Sure?");
+    assert_eq!(
+        ann.say("ben", &line).scripted_words.as_deref(),
+        Some("Ben went for a walk.")
     );
 }

@@ -3,10 +3,14 @@
 use super::{ALLUDING_WORDS_MIN, Interview, SuspectAnswer};
 use crate::plot::asking::Inquiry;
 use crate::plot::mind::KnownFact;
+use parlor_model::FactId;
 use parlor_model::past_talks::TermSet;
 use parlor_model::plot::{Fact, FactSecrecy, Quotations, ReactionKind};
 use parlor_model::prompt::PromptFactKind;
 use std::sync::Arc;
+
+/// If more notes than this fit the rest of a line equally well, it means none of them.
+const TIED_NOTES_MAX: usize = 4;
 
 type NotePair<'a> = [&'a Arc<Fact>; 2];
 
@@ -35,23 +39,34 @@ impl<'a> Interview<'a, '_> {
     /// The secret that a line opens by pointing out a contradiction in the player's own words. Only the two notes that
     /// are closest to the line count, so reciting the whole notebook doesn't try every pair.
     pub(super) fn to_retold_pair(self, inquiry: &Inquiry) -> Option<SuspectAnswer<'a>> {
-        let first = self.closest_note(&inquiry.subjects)?;
-        let rest = inquiry.subjects.without(&first.terms);
-        let (_, second) = self
+        let mut touched: Vec<_> = self
             .mind
             .known_to_asker()
-            .map(|note| {
-                (
-                    (
-                        note.terms.count_in(&rest),
-                        note.terms.count_in(&inquiry.subjects),
-                    ),
-                    note,
-                )
-            })
-            .filter(|((own, shared), _)| *own > 0 && *shared >= ALLUDING_WORDS_MIN)
-            .max_by_key(|(closeness, _)| *closeness)?;
-        self.explanation_of([first, second])
+            .filter(|note| note.terms.count_in(&inquiry.subjects) > 0)
+            .collect();
+        if let [one, other] = touched[..] {
+            let has_both = [(one, other), (other, one)].iter().all(|(note, beside)| {
+                note.terms
+                    .count_in(&inquiry.subjects.without(&beside.terms))
+                    > 0
+            });
+            return self.explanation_of([one, other]).filter(|_| has_both);
+        }
+
+        let first = self.closest_note(&inquiry.subjects)?;
+        let rest = inquiry.subjects.without(&first.terms);
+        let most = touched
+            .iter()
+            .map(|note| note.terms.count_in(&rest))
+            .max()
+            .filter(|most| *most > 0)?;
+        touched.retain(|note| note.terms.count_in(&rest) == most);
+        if touched.len() > TIED_NOTES_MAX {
+            return None;
+        }
+        touched
+            .into_iter()
+            .find_map(|second| self.explanation_of([first, second]))
     }
 
     /// The note that has most of these words, if it has enough of them.
@@ -86,7 +101,7 @@ impl<'a> Interview<'a, '_> {
             ReactionKind::NotEnough
         } else if facts.all().any(|secret| self.waits_for(secret, pair)) {
             ReactionKind::ForAnother
-        } else if facts.all().any(|secret| is_opened_by(secret, pair)) {
+        } else if facts.all().any(|secret| self.is_opened_by(secret, pair)) {
             ReactionKind::NothingNew
         } else {
             ReactionKind::NoContradiction
@@ -94,19 +109,36 @@ impl<'a> Interview<'a, '_> {
     }
 
     fn waits_for(self, secret: &Fact, pair: NotePair<'_>) -> bool {
-        is_opened_by(secret, pair) && !self.mind.is_known_to_all(secret.id)
+        self.is_opened_by(secret, pair) && !self.mind.is_known_to_all(secret.id)
     }
 
     fn is_otherwise_earned(self, secret: &Fact) -> bool {
         let FactSecrecy::Until(condition) = &secret.secrecy else {
             return false;
         };
-        self.mind.all(|one| one.meets_rest_of(condition))
+        let has_notes = secret
+            .needs()
+            .iter()
+            .all(|id| self.mind.known_to_asker().any(|note| note.id == *id));
+        has_notes && self.mind.all(|one| one.meets_rest_of(condition))
     }
-}
 
-fn is_opened_by(secret: &Fact, [one, other]: NotePair<'_>) -> bool {
-    secret
-        .contradiction()
-        .is_some_and(|ids| ids == [one.id, other.id] || ids == [other.id, one.id])
+    fn is_opened_by(self, secret: &Fact, [one, other]: NotePair<'_>) -> bool {
+        secret.contradiction().is_some_and(|[first, second]| {
+            [(one, other), (other, one)].iter().any(|(a, b)| {
+                a.id == first && self.stands_for(b, second, secret)
+                    || a.id == second && self.stands_for(b, first, secret)
+            })
+        }) && one.id != other.id
+    }
+
+    /// Lies that cover the same secret are one story, so a player may quote any of them.
+    fn stands_for(self, note: &Fact, half: FactId, secret: &Fact) -> bool {
+        note.id == half
+            || note.covers == Some(secret.id)
+                && self
+                    .mind
+                    .fact(half)
+                    .is_some_and(|half| half.covers == note.covers)
+    }
 }
