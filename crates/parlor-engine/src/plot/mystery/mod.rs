@@ -102,6 +102,13 @@ impl<'a> Interview<'a, '_> {
         let mut firsthand = inquiry.candidates(self.mind, self.witnessed, self.in_mind);
         firsthand.retain(|(_, known)| known.kind != PromptFactKind::Hearsay);
 
+        // A general question doesn't get a fact for which the author has written another one, unless a phrase asks for it.
+        if self.is_general_question(line) {
+            firsthand.retain(|(way, known)| {
+                *way >= AskingWay::Phrase || !known.fact.question.is_authored
+            });
+        }
+
         // A phrase of the world's own questions counts for more than words that an open fact happens to share.
         let has_own_answer = !self.is_general_question(line) && inquiry.has_own_answer(self.mind);
         if has_own_answer {
