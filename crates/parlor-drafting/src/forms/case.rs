@@ -112,7 +112,7 @@ impl FormWriter<'_> {
         let culprit = self.plan.culprit;
         let name = self.draft.name(culprit);
         let crime = |key| self.draft.value(DraftPart::Crime, key);
-        let task = format!(
+        let mut task = format!(
             "{} So last night {name} committed a {} {}. The victim was {}, and it involved {}. Players read your sentence when the case is closed.",
             self.draft
                 .value(DraftPart::Motives, &numbered("grudge", culprit)),
@@ -122,6 +122,10 @@ impl FormWriter<'_> {
             crime("object")
         );
 
+        let tool = self.draft.value(DraftPart::Scene, "tool");
+        if !tool.is_empty() {
+            task += &format!(" The tool was {tool}.");
+        }
         let object = self.draft.brief.phrasebook().bare(crime("object"));
         let ask = format!(
             "one short sentence in the past tense: what {name} did with {}",

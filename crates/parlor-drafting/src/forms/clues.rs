@@ -1,6 +1,7 @@
 //! The forms of a mystery that is built from devices.
 
 use super::FormWriter;
+use crate::casting::CastDevice;
 use crate::device::{DeviceFieldKind, GuiltElement};
 use crate::draft::numbered;
 use crate::field::{FieldKind, FormField};
@@ -18,7 +19,7 @@ impl FormWriter<'_> {
         let object = self.draft.value(DraftPart::Crime, "object");
         let mut fields = vec![
 self.stock_field("portrait", FieldKind::Sentence, 0, format!("one sentence for the briefing, with the name {victim}: their position there, and what they were like")).naming(words::query(victim), Vec::new()),
-self.stock_field("sight", FieldKind::Sentence, 0, "one short sentence in the past tense: how the scene looked this morning, without clocks, keys or traces of the culprit"),
+self.stock_field("sight", FieldKind::Sentence, 0, "one short sentence in the past tense: how the room looked this morning, without people, clocks or keys"),
 ];
 
         let is_murder = self.draft.value(DraftPart::Crime, "crime") == "murder";
@@ -116,12 +117,7 @@ FormField::new(numbered("oddity", number), FieldKind::Sentence, ask).or(self.fal
                         "thing",
                     ),
                     DeviceFieldKind::Speech => (
-                        FormField::new(
-                            key,
-                            FieldKind::Speech,
-                            self.example(&format!("{ask}; one short sentence"), "I"),
-                        )
-                        .naming(Vec::new(), self.speaker_of(&ask)),
+                        self.speech_field(key, &ask, &self.words_before(cast, name)),
                         "confession",
                     ),
                 };
@@ -146,6 +142,33 @@ FormField::new(numbered("oddity", number), FieldKind::Sentence, ask).or(self.fal
             self.taken_places()
         );
         self.form(&self.premise(), &task, fields)
+    }
+
+    /// A sentence within a suspect's statement, which must add something to the words `before` it.
+    fn speech_field(&self, key: String, ask: &str, before: &str) -> FormField {
+        let full_ask = self.example(
+            &format!("{ask}. They have just said \"{before}\" Write their next short sentence"),
+            "I",
+        );
+        FormField::new(key, FieldKind::Speech, full_ask)
+            .naming(Vec::new(), self.speaker_of(ask))
+            .not_only_from(before)
+    }
+
+    /// What precedes a field in the phrase of a device that uses it.
+    fn words_before(&self, cast: &CastDevice, field: &str) -> String {
+        let mut phrases = cast.device().phrases(&self.draft.brief.language).values();
+        let (before, _) = phrases
+            .find_map(|phrase| phrase.split_once(&format!("{{{field}}}")))
+            .unwrap_or_default();
+        let mut values = self.draft.names_in(cast);
+        values.extend(
+            cast.device()
+                .fields
+                .keys()
+                .map(|other| (other.as_str(), "…")),
+        );
+        fill(before.trim(), &values)
     }
 
     /// The words of the name with which the request for a speech begins.

@@ -128,9 +128,13 @@ fn mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_
     let draft = wording.draft;
     let culprit = wording.plan.culprit;
     let portrait = wording.field(DraftPart::Scene, "portrait");
+    let opening = ["premise", "about"]
+        .map(|key| draft.value(DraftPart::Setting, key))
+        .into_iter()
+        .find(|text| !text.is_empty());
     let briefing = format!(
         "{}\n\n{} {}\n\n{} {}",
-        draft.premise_and_place(),
+        opening.unwrap_or_default(),
         portrait.text,
         crime(wording),
         wording.phrase("task", &[("count", &wording.slugs.len().to_string())]),

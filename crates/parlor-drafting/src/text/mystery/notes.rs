@@ -127,7 +127,7 @@ impl<'a> CaseNotes<'a> {
         self.notes.push(CaseNote {
             key: cast.key_of(&note.id),
             is_fallback,
-            teller: Some(teller),
+            teller: Some(teller).filter(|_| note.topic != Some(NoteTopic::When)),
             topic: note.topic,
             after: note.after.as_ref().map(|id| cast.key_of(id)),
             covers: note.covers.as_ref().map(|id| cast.key_of(id)),
