@@ -1,6 +1,7 @@
-//! Where a draft keeps the fields and phrases of its devices.
+//! The devices of a draft, and where it keeps their fields and phrases.
 
 use super::{DraftedWorld, numbered};
+use crate::brief::DraftBrief;
 use crate::casting::CastDevice;
 use crate::device::GuiltElement;
 use crate::part::DraftPart;
@@ -10,7 +11,33 @@ use crate::phrasebook::{DraftPattern, DraftPhrases};
 const PHRASES_PER_PART: usize = 13;
 const DEVICE_PHRASES_PER_PART: usize = 7;
 
+/// How many seeds are compared for a mystery that is to differ from earlier ones.
+const SEEDS_COMPARED: u64 = 60;
+
 impl DraftedWorld {
+    /// A new draft whose seed was left to chance. It takes the nearby seed that repeats the fewest twists of `earlier` ones.
+    pub fn unlike(brief: &DraftBrief, earlier: &[Self]) -> Self {
+        let mut best = Self::new(brief.clone());
+        for step in 1..SEEDS_COMPARED {
+            if best.repeats_of(earlier) == 0 {
+                break;
+            }
+            let mut other = brief.clone();
+            other.seed ^= step;
+            best = std::cmp::min_by_key(best, Self::new(other), |draft| draft.repeats_of(earlier));
+        }
+        best
+    }
+
+    fn repeats_of(&self, earlier: &[Self]) -> usize {
+        let met = earlier
+            .iter()
+            .flat_map(|draft| &draft.devices)
+            .filter(|one| one.device().twist().is_some());
+        met.filter(|one| self.devices.iter().any(|own| own.name == one.name))
+            .count()
+    }
+
     pub(crate) fn pattern(&self) -> DraftPattern {
         match self.brief.is_mystery {
             false => DraftPattern::World,

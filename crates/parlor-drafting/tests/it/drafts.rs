@@ -456,3 +456,21 @@ async fn every_device_gives_a_solvable_case_from_fallbacks_alone_in_each_languag
         assert!(tried.len() >= 16, "{tried:?}");
     }
 }
+
+#[tokio::test]
+async fn a_second_mystery_without_a_chosen_seed_has_none_of_the_first_ones_contradictions() {
+    let mut session = Session::new(&mystery(11), &[Empty]);
+    let first = checked(&session.text().await);
+    session.draft =
+        DraftedWorld::unlike(&session.draft.brief, std::slice::from_ref(&session.draft));
+    let second = session.text().await;
+
+    let facts = &first.plot.facts;
+    for half in facts
+        .all()
+        .filter_map(|fact| fact.contradiction())
+        .flatten()
+    {
+        assert!(!second.contains(&facts.get(half).unwrap().text));
+    }
+}

@@ -155,7 +155,16 @@ impl EditorState {
             let mut brief = DraftBrief::new(&wish, random_seed()).map_err(EditorError::Unusable)?;
             brief.name = state.free_name(None, brief.name.as_str())?;
             state.filler(&brief.name)?;
-            Ok(DraftedWorld::new(brief))
+            if wish.seed.is_some() || !wish.is_mystery {
+                return Ok(DraftedWorld::new(brief));
+            }
+
+            let names = state.own.draft_names();
+            let earlier: Vec<_> = names
+                .iter()
+                .filter_map(|name| DraftFile(state.own.draft_of(name)).read().ok())
+                .collect();
+            Ok(DraftedWorld::unlike(&brief, &earlier))
         })
         .await
     }

@@ -75,3 +75,16 @@ impl DraftFiles {
         )
     }
 }
+
+/// The drafts in the current directory that can be read.
+pub(super) fn drafts_here() -> Vec<DraftedWorld> {
+    let paths = fs::read_dir(".")
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|entry| entry.path());
+    paths
+        .filter(|path| path.to_string_lossy().ends_with(DRAFT_ENDING) && path.is_file())
+        .filter_map(|path| DraftFile(path).read().ok())
+        .collect()
+}

@@ -120,6 +120,7 @@ pub(crate) async fn begin(
              it with --force",
             brief.name
         ),
+        _ if wish.seed.is_none() => DraftedWorld::unlike(&brief, &files::drafts_here()),
         _ => DraftedWorld::new(brief),
     };
     running::run(config, &files, draft, flags).await
