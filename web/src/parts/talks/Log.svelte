@@ -75,7 +75,9 @@
 
   function toEnd(): void {
     if (!list || !follows) return;
-    list.scrollTop = list.scrollHeight;
+    // A greeting is read from its beginning.
+    const hasBegun = talk.lines.length + talk.unsent.length > 0 || isTyping || talk.draft !== '';
+    if (hasBegun) list.scrollTop = list.scrollHeight;
     heights = [list.clientHeight, list.scrollHeight];
   }
 
