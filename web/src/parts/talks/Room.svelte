@@ -59,6 +59,7 @@
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const characterId = $derived(company.character?.id ?? null);
   const acquaintance = $derived(characterId === null ? null : new Acquaintance(characterId));
+  const listeners = $derived(table?.members.filter((one) => one.role === 'user' && one.present && one !== table.you).map(({ name }) => name) ?? []);
   const whisperedTo = $derived(table?.members.filter(({ seat }) => talk.whisper?.includes(seat)) ?? []);
   const label = $derived.by(() => {
     if (talk.whisper === null) return table?.isAway ? 'Say something, and you are back' : `Say something to ${table?.memberAt(table.answerer)?.name ?? company.name}`;
@@ -135,6 +136,7 @@
         {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
         {#if table && !table.isOwner && !me.isGuest}<WhoJoins talk={table} />{/if}
         {#if table?.wasChat}<p class="soft widened" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the earlier lines.</p>{/if}
+        {#if table && !hasSeatsBeside}<p class="soft widened" class:hidden-text={listeners.length === 0} role="status">{listeners.length > 0 ? `People here with you: ${names(listeners)}` : ''}</p>{/if}
         {#if table}<TableTools talk={table} />{/if}
         <!-- In a mystery, the suspect is chosen beside the questions. -->
         {#if table && !caseWorld}<WhoAnswers talk={table} />{/if}
