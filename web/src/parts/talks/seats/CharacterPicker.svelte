@@ -23,11 +23,12 @@
   }
   let { world, legend, seated = [], isSingle = false, chosen = $bindable() }: Props = $props();
 
-  /** In a larger cast, the rest are found by name. */
+  /** How many are shown at first, and how many more with each click. */
   const SHOWN_MAX = 12;
 
   const id = $props.id();
   let typed = $state('');
+  let shownCount = $state(SHOWN_MAX);
   let hasTyped = $state(false);
   /** Chosen characters stay visible, whatever the next search is. */
   let touched = $state.raw<readonly Candidate[]>([]);
@@ -39,8 +40,13 @@
 
   const all = $derived(isSearched ? search.found && search.items.map(candidateOf) : (cast.value?.filter(({ name }) => holds(name, typed)) ?? null));
   const found = $derived(all?.filter((one) => !seated.some((member) => isSame(member, one))) ?? []);
-  const shown = $derived(new Map([...found.slice(0, SHOWN_MAX), ...touched.filter(({ key }) => chosen.includes(key))].map((one) => [one.key, one])));
+  const shown = $derived(new Map([...found.slice(0, shownCount), ...touched.filter(({ key }) => chosen.includes(key))].map((one) => [one.key, one])));
   const others = $derived(found.filter(({ key }) => !shown.has(key)).length + (search.found?.total ?? 0) - search.items.length);
+
+  function showMore(): void {
+    shownCount += SHOWN_MAX;
+    if (shownCount > found.length) void search.more();
+  }
 
   function toggle(who: Candidate): void {
     touched = [...touched, who];
@@ -74,7 +80,8 @@
         </label>
       {/each}
     </div>
-    <p class="soft more" role="status">{found.length === 0 ? 'Nobody has that name.' : others > 0 ? `And ${plural(others, 'other')}: find them by name.` : ''}</p>
+    <p class="soft more" role="status">{found.length === 0 ? 'Nobody has that name.' : others > 0 ? `And ${plural(others, 'other')}.` : ''}</p>
+    {#if others > 0}<button type="button" class="button small" onclick={showMore}>Show more</button>{/if}
   {/if}
 </fieldset>
 
