@@ -131,12 +131,12 @@ test('a world is cast from the collection, and its editor shows and changes the 
   await finish(page, 'Use these changes');
   await press(page, 'Replace the description');
   await page.getByLabel('Description in this world').fill('One sentence.');
-  assert.equal(await page.getByLabel('(replaced, so not used)').inputValue(), 'A mechanic.');
+  assert.equal(await page.getByLabel('(replaced, so not used)').inputValue(), 'A mechanic.\n\ndry');
   assert.deepEqual(await faultsOf(page, 'editor-override'), []);
 
   await press(page, 'Use the card’s description again');
   await press(page, 'Save');
-  await until('the edited card', async () => (await server.get('/api/worlds/hangar/characters')).items[0].persona === 'A mechanic.');
+  await until('the edited card', async () => (await server.get('/api/worlds/hangar/characters')).items[0].persona === 'A mechanic.\n\ndry');
 });
 
 test('the list keeps its order and the focus after a save, and its place after a talk', async (t) => {

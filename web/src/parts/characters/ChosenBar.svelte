@@ -18,6 +18,8 @@
   let isConfirming = $state(false);
 
   const ids = $derived(chosen.map(({ id }) => id));
+  /** A new world numbers namesakes in this order. */
+  const byName = $derived(chosen.toSorted((a, b) => a.label.localeCompare(b.label, 'en', { numeric: true })));
   const listed = $derived(names(chosen.map(({ label }) => label)));
   const areOwn = $derived(chosen.length > 0 && chosen.every(({ own }) => own));
 
@@ -38,7 +40,7 @@
   <p class="who" role="status">{chosen.length > 0 ? listed : 'Choose the characters.'}</p>
   <button type="button" class="button small primary" disabled={chosen.length === 0 || isBusy} onclick={sitDown}>Sit down together</button>
   {#if worlds.isOperator}
-    <button type="button" class="button small" disabled={!areOwn} onclick={() => router.go(withQuery(newWorldPath(), { characters: ids.join() }))}>Make a world</button>
+    <button type="button" class="button small" disabled={!areOwn} onclick={() => router.go(withQuery(newWorldPath(), { characters: byName.map(({ id }) => id).join() }))}>Make a world</button>
   {/if}
   <button type="button" class="button small" disabled={!areOwn} onclick={() => (isConfirming = true)}>Delete</button>
   <button type="button" class="button small" onclick={ondone}>Cancel</button>
