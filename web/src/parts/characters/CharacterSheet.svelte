@@ -123,9 +123,10 @@
           {#if edit.earlier.length > 0}<EarlierVersions {id} {edit} onrestore={(version) => attempt(() => edit.restore(version))} />{/if}
           <Fold title="Replace from a file">{@render fromFile()}</Fold>
         </div>
+        {#if edit.isChanged}<p class="soft small">A download has the saved card. Save first to include your changes.</p>{/if}
         <div class="buttons">
           <a class="button small" href="{download}png" download>Download as PNG</a>
-          {#if character?.thumbnail}<a class="button small" href="/api/characters/id/{id}/card" download>Download with the original picture</a>{/if}
+          {#if character?.thumbnail}<a class="button small" href="/api/characters/id/{id}/card" download>Download unconverted (CHARX or PNG)</a>{/if}
           <a class="button small" href="{download}json" download>Download as JSON</a>
           {#if edit.base.lore.length > 0}<a class="button small" href="{download}lorebook" download>Download the lorebook</a>{/if}
           <button type="button" class="button small delete" onclick={() => (isDeleting = true)}>Delete this character</button>
