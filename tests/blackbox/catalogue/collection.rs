@@ -88,6 +88,9 @@ async fn a_namesake_keeps_its_number_at_a_table_and_a_repeated_card_is_skipped()
     let pilot = json!({ "name": "Orla", "description": "{{char}} is a pilot." });
     let second = add(api, &ann, pilot.clone()).await;
 
+    let mut pilot = pilot;
+    pilot["assets"] =
+        json!([{ "type": "icon", "name": "main", "ext": "png", "uri": "ccdefault:" }]);
     let again = ann.ask(api, Method::POST, ADD, pilot).await.expect(200);
     assert_eq!(
         (&again["is_new"], &again["character"]["id"]),

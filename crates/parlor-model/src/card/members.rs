@@ -27,6 +27,21 @@ impl Members {
         self.0.iter().map(|(key, raw)| (key.as_str(), raw.get()))
     }
 
+    /// True if both have the same values under all keys but one, however those are spaced or escaped.
+    pub(super) fn is_like(&self, other: &Self, ignored: &str) -> bool {
+        let [own, theirs] = [self, other].map(|members| {
+            members
+                .written()
+                .filter(|(key, _)| *key != ignored)
+                .collect::<Vec<_>>()
+        });
+        own.len() == theirs.len()
+            && own
+                .iter()
+                .zip(&theirs)
+                .all(|(one, other)| one.0 == other.0 && is_same_json(one.1, other.1))
+    }
+
     /// The outer object of a card, without its `data` yet.
     pub(super) fn envelope(spec: &str, version: &str) -> Self {
         let mut outer = Self::default();
@@ -272,6 +287,11 @@ impl<'de> Visitor<'de> for EnvelopeVisitor {
         }
         Ok((outer, data.ok_or_else(|| A::Error::missing_field("data"))?))
     }
+}
+
+fn is_same_json(one: &str, other: &str) -> bool {
+    one == other
+        || matches!([one, other].map(serde_json::from_str::<serde_json::Value>), [Ok(one), Ok(other)] if one == other)
 }
 
 fn raw_json(value: &impl Serialize) -> Box<RawValue> {

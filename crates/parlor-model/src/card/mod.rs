@@ -234,7 +234,8 @@ impl Card {
     /// True if both describe their character in the same words. The envelope, where programs note the time of an export, and
     /// the picture are not compared.
     pub fn has_content_of(&self, other: &Self) -> bool {
-        self.data == other.data
+        // A CHARX lists its picture among the assets.
+        self.data.is_like(&other.data, "assets")
     }
 
     pub fn version(&self) -> Version {
