@@ -102,7 +102,9 @@ impl FormWriter<'_> {
             .numbers()
             .map(|number| format!("{} ({})", self.draft.name(number), self.job(number)));
         let task = format!(
-            "{} each had a different grudge against {victim}. Use their names. The detective hears these as motives, so each must be serious, some months old, and known to others.",
+            "{} each had a different grudge against {victim}. Use their names. \
+                 The detective hears these as motives, so each must be serious, some \
+                 months old, and known to others.",
             people.collect::<Vec<_>>().join(", ")
         );
         self.form(&self.premise(), &task, self.numbers().map(motive).collect())
@@ -113,7 +115,8 @@ impl FormWriter<'_> {
         let name = self.draft.name(culprit);
         let crime = |key| self.draft.value(DraftPart::Crime, key);
         let mut task = format!(
-            "{} So last night {name} committed a {} {}. The victim was {}, and it involved {}. Players read your sentence when the case is closed.",
+            "{} So last night {name} committed a {} {}. The victim was {}, and \
+                 it involved {}. Players read your sentence when the case is closed.",
             self.draft
                 .value(DraftPart::Motives, &numbered("grudge", culprit)),
             crime("crime"),
@@ -134,6 +137,20 @@ impl FormWriter<'_> {
         let field = FormField::new("how", FieldKind::Sentence, ask)
             .naming(words::query(object), self.name_words_of_others(culprit))
             .or(self.fallbacks("how", 0, &[("name", name)]));
-        self.form(&self.premise(), &task, vec![field])
+        let mut fields = vec![field];
+        if !self.draft.devices.is_empty() {
+            let ask = self.example(
+                &format!(
+                    "what {name} says on being unmasked: why last night, in two short sentences"
+                ),
+                "I",
+            );
+            fields.push(
+                FormField::new("confession", FieldKind::Speech, ask)
+                    .naming(Vec::new(), self.name_words(culprit))
+                    .or(self.fallbacks("last-words", 0, &[])),
+            );
+        }
+        self.form(&self.premise(), &task, fields)
     }
 }

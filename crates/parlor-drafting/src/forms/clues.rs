@@ -18,9 +18,24 @@ impl FormWriter<'_> {
         let victim = self.victim();
         let object = self.draft.value(DraftPart::Crime, "object");
         let mut fields = vec![
-self.stock_field("portrait", FieldKind::Sentence, 0, format!("one sentence for the briefing, with the name {victim}: their position there, and what they were like")).naming(words::query(victim), Vec::new()),
-self.stock_field("sight", FieldKind::Sentence, 0, "one short sentence in the past tense: how the room looked this morning, without people, clocks or keys"),
-];
+            self.stock_field(
+                "portrait",
+                FieldKind::Sentence,
+                0,
+                format!(
+                    "one sentence for the briefing, with the name {victim}: their \
+                 position there, and what they were like"
+                ),
+            )
+            .naming(words::query(victim), Vec::new()),
+            self.stock_field(
+                "sight",
+                FieldKind::Sentence,
+                0,
+                "one short sentence in the past tense: how the room looked this \
+                 morning, without people, clocks or keys",
+            ),
+        ];
 
         let is_murder = self.draft.value(DraftPart::Crime, "crime") == "murder";
         if !is_murder {
@@ -41,8 +56,14 @@ self.stock_field("sight", FieldKind::Sentence, 0, "one short sentence in the pas
         );
 
         fields.extend((0..ODDITIES).map(|number| {
-let ask = "one short sentence without names: an odd but harmless thing that was noticed there this week, to distract the detective";
-FormField::new(numbered("oddity", number), FieldKind::Sentence, ask).or(self.fallbacks("oddity", number, &[])) }));
+            let ask = "one short sentence without names: an odd but harmless thing that \
+                 was noticed there this week, to distract the detective";
+            FormField::new(numbered("oddity", number), FieldKind::Sentence, ask).or(self.fallbacks(
+                "oddity",
+                number,
+                &[],
+            ))
+        }));
         self.form(&self.premise(), &self.case_summary(), fields)
     }
 
@@ -64,11 +85,27 @@ FormField::new(numbered("oddity", number), FieldKind::Sentence, ask).or(self.fal
         let name = self.draft.name(number);
         let victim = self.victim();
         let speeches = [
-("memory", format!("your answer to \"What was {victim} like?\", in one short sentence")),
-("hurt", "your answer when the detective brings up your grudge: say how it felt at the time, and not how things stand now".to_owned()),
-("denial", "your indignant answer to \"Did you do it?\", without an alibi".to_owned()),
-("cornered", "the three to six words that you exclaim before you own up to something embarrassing".to_owned()),
-];
+            (
+                "memory",
+                format!("your answer to \"What was {victim} like?\", in one short sentence"),
+            ),
+            (
+                "hurt",
+                "your answer when the detective brings up your grudge: say how it \
+                 felt at the time, and not how things stand now"
+                    .to_owned(),
+            ),
+            (
+                "denial",
+                "your indignant answer to \"Did you do it?\", without an alibi".to_owned(),
+            ),
+            (
+                "cornered",
+                "the three to six words that you exclaim before you own up \
+                 to something embarrassing"
+                    .to_owned(),
+            ),
+        ];
         let mut fields = Vec::from(speeches.map(|(key, ask)| {
             self.stock_field(key, FieldKind::Speech, number, ask)
                 .naming(Vec::new(), self.name_words(number))
@@ -129,8 +166,13 @@ FormField::new(numbered("oddity", number), FieldKind::Sentence, ask).or(self.fal
             }
         }
 
-        // A sentence may be about a place, so the model writes the places first.
-        fields.sort_by_key(|field| field.kind == FieldKind::Speech);
+        // A thing or a sentence may refer to a place, so the model writes the places first.
+        fields.sort_by_key(|field| {
+            (
+                field.kind != FieldKind::Place,
+                field.kind == FieldKind::Speech,
+            )
+        });
         let people: Vec<_> = self
             .numbers()
             .map(|number| format!("{} ({})", self.draft.name(number), self.job(number)))

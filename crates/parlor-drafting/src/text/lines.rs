@@ -7,6 +7,7 @@ use toml_edit::{Array, Key, Value};
 const FALLBACK_MARK: &str = "plain fallback";
 /// A longer list gets a line for each entry.
 const LINE_CHARS_MAX: usize = 120;
+const WORDS_PER_LINE: usize = 9;
 
 #[derive(Default)]
 pub(super) struct TomlLines(String);
@@ -47,8 +48,16 @@ impl TomlLines {
         if list.len() > 1
             && key.len() + list.to_string().chars().count() + " = ".len() > LINE_CHARS_MAX
         {
-            list.iter_mut()
-                .for_each(|item| item.decor_mut().set_prefix("\n  "));
+            // Single words share their lines.
+            let are_words = list
+                .iter()
+                .all(|item| item.as_str().is_some_and(|text| !text.contains(' ')));
+            for item in list
+                .iter_mut()
+                .step_by(if are_words { WORDS_PER_LINE } else { 1 })
+            {
+                item.decor_mut().set_prefix("\n  ");
+            }
             list.set_trailing_comma(true);
             list.set_trailing("\n");
         }

@@ -80,6 +80,13 @@ impl<'a> DraftWording<'a> {
         }
     }
 
+    /// What the culprit needed. In a murder, that is the weapon.
+    pub(super) fn tool(&self) -> FieldText<'a> {
+        Some(self.field(DraftPart::Scene, "tool"))
+            .filter(|tool| !tool.text.is_empty())
+            .unwrap_or(self.field(DraftPart::Crime, "object"))
+    }
+
     /// The entry with this number in a part that is a list.
     pub(super) fn entry(&self, part: DraftPart, key: &str, number: usize) -> FieldText<'a> {
         self.field(part, &numbered(key, number))

@@ -1,5 +1,6 @@
 //! The file of a mystery: its suspects, its notes, and what an accusation needs.
 
+mod cues;
 mod notes;
 
 use self::notes::CaseNotes;
@@ -7,6 +8,7 @@ use super::cast;
 use super::lines::TomlLines;
 use super::wording::DraftWording;
 use crate::device::NoteTopic;
+use crate::draft::numbered;
 use crate::part::DraftPart;
 use crate::phrasebook::fill;
 
@@ -26,7 +28,7 @@ pub(super) fn text(wording: &DraftWording<'_>) -> String {
     for number in wording.numbers() {
         suspect(&mut out, wording, number);
     }
-    questions(&mut out, wording);
+    questions(&mut out, wording, &notes);
     answers(&mut out, wording, &notes);
     notes.write(&mut out);
     mystery(&mut out, wording, &notes);
@@ -67,7 +69,9 @@ fn suspect(out: &mut TomlLines, wording: &DraftWording<'_>, number: usize) {
     );
     cast::character(out, wording, number, Some(&background));
 
+    let own_grudge = numbered("grudge", number);
     for (question, key) in [
+        (own_grudge.as_str(), "hurt"),
         ("victim", "memory"),
         ("terms", "hurt"),
         ("guilty", "denial"),
@@ -77,12 +81,16 @@ fn suspect(out: &mut TomlLines, wording: &DraftWording<'_>, number: usize) {
     }
 }
 
-fn questions(out: &mut TomlLines, wording: &DraftWording<'_>) {
+fn questions(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_>) {
     cast::questions(out, wording);
-    for key in [
-        "guilty", "terms", "what", "when", "found", "means", "access",
-    ] {
+    for key in ["guilty", "terms", "what", "when", "last", "access"] {
         out.list(key, wording.asking_words(key));
+    }
+    for topic in [NoteTopic::Found, NoteTopic::Means] {
+        out.list(topic.phrases().1, cues::of_topic(wording, topic));
+    }
+    for number in wording.numbers() {
+        out.list(&numbered("grudge", number), notes.cues_of_motive(number));
     }
 
     let victim = wording.field(DraftPart::Crime, "victim").text;
@@ -92,18 +100,25 @@ fn questions(out: &mut TomlLines, wording: &DraftWording<'_>) {
         .filter(|word| word.len() > "Mrs".len())
         .chain([victim, &nameless])
         .collect();
-    let mut phrases: Vec<_> = wording
-        .asking_words("victim")
-        .iter()
-        .flat_map(|phrase| names.iter().map(|name| fill(phrase, &[("victim", name)])))
-        .collect();
-    phrases.dedup();
-    out.list("victim", phrases);
+    for key in ["victim", "position"] {
+        let mut phrases: Vec<_> = wording
+            .asking_words(key)
+            .iter()
+            .flat_map(|phrase| names.iter().map(|name| fill(phrase, &[("victim", name)])))
+            .collect();
+        phrases.dedup();
+        out.list(key, phrases);
+    }
 }
 
 /// Anybody answers the obvious questions, also after they have become notes.
 fn answers(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_>) {
     cast::answers(out, wording);
+    out.list("last", wording.variants("last-seen", &[]));
+    out.list(
+        "position",
+        [wording.field(DraftPart::Scene, "portrait").text],
+    );
     out.list("what", [crime(wording)]);
     out.list("access", wording.variants("own-key", &[]));
     for topic in [NoteTopic::When, NoteTopic::Found, NoteTopic::Means] {
@@ -114,6 +129,7 @@ fn answers(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_
 
 pub(super) fn reactions(out: &mut TomlLines, wording: &DraftWording<'_>) {
     if wording.draft.brief.is_english() {
+        out.list("nothing-new", wording.variants("nothing-new", &[]));
         return;
     }
     for key in REACTIONS {
@@ -167,7 +183,11 @@ fn mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_
         ),
         ("how", how.text),
     ];
-    let mut truth = vec![wording.phrase("verdict", &values)];
+    let confession = wording.field(DraftPart::Truth, "confession");
+    let mut truth = vec![
+        wording.phrase("verdict", &values),
+        wording.phrase("admission", &[values[0], ("words", confession.text)]),
+    ];
     truth.extend(
         draft
             .devices
@@ -175,7 +195,8 @@ fn mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_
             .map(|cast| wording.of_device(cast, "solution").0),
     );
     out.set("culprit", &wording.slugs[culprit]);
-    out.set("truth", truth.join("\n\n")).mark(how.is_fallback);
+    out.set("truth", truth.join("\n\n"))
+        .mark(how.is_fallback || confession.is_fallback);
 
     let victim = [("victim", draft.value(DraftPart::Crime, "victim"))];
     for (question, ids) in [

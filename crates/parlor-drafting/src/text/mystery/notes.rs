@@ -1,5 +1,6 @@
 //! The facts of a mystery: those of its devices, and around them what every case has.
 
+use super::cues;
 use crate::casting::CastDevice;
 use crate::device::{DeviceNote, DeviceRole, NoteTopic};
 use crate::draft::numbered;
@@ -22,6 +23,11 @@ struct CaseNote {
     /// `None` if everybody knows it.
     teller: Option<usize>,
     topic: Option<NoteTopic>,
+
+    /// Replaces the topic's usual question.
+    question: Option<String>,
+    /// The name of the device that it belongs to.
+    device: Option<String>,
     after: Option<String>,
     covers: Option<String>,
     opened_by: Vec<String>,
@@ -84,6 +90,15 @@ impl<'a> CaseNotes<'a> {
         self.id_of(&numbered("motive", suspect))
     }
 
+    /// The words with which a suspect is asked about their grudge. There is always at least one phrase.
+    pub(super) fn cues_of_motive(&self, suspect: usize) -> Vec<String> {
+        let mut cues = self.cues_of(|note| note.key == numbered("motive", suspect));
+        if cues.is_empty() {
+            cues = self.wording.asking_words("terms");
+        }
+        cues
+    }
+
     /// The ids of the secrets of the device that shields the culprit.
     pub(super) fn against_culprit(&self) -> Vec<String> {
         let cast = &self.wording.draft.devices[0];
@@ -129,6 +144,9 @@ impl<'a> CaseNotes<'a> {
             is_fallback,
             teller: Some(teller).filter(|_| note.topic != Some(NoteTopic::When)),
             topic: note.topic,
+            device: Some(cast.name.clone()),
+            question: Some(wording.of_device(cast, "question").0)
+                .filter(|question| note.topic == Some(NoteTopic::More) && !question.is_empty()),
             after: note.after.as_ref().map(|id| cast.key_of(id)),
             covers: note.covers.as_ref().map(|id| cast.key_of(id)),
             opened_by: note.opened_by.iter().map(|id| cast.key_of(id)).collect(),
@@ -148,13 +166,8 @@ impl<'a> CaseNotes<'a> {
             );
         }
 
-        let [tool, store, sight] =
-            ["tool", "store", "sight"].map(|key| wording.field(DraftPart::Scene, key));
-        let tool = if tool.text.is_empty() {
-            wording.field(DraftPart::Crime, "object")
-        } else {
-            tool
-        };
+        let [store, sight] = ["store", "sight"].map(|key| wording.field(DraftPart::Scene, key));
+        let tool = wording.tool();
         let means = wording.phrase("means-note", &[("thing", tool.text), ("place", store.text)]);
         self.add("means".to_owned(), NoteTopic::Means, means)
             .is_fallback = tool.is_fallback || store.is_fallback;
@@ -283,6 +296,31 @@ impl<'a> CaseNotes<'a> {
         quietest.or(involved.last().copied()).unwrap_or_default()
     }
 
+    fn question_of(&self, note: &CaseNote, topic: NoteTopic) -> String {
+        let victim = self.wording.field(DraftPart::Crime, "victim").text;
+        note.question.clone().unwrap_or_else(|| {
+            self.wording
+                .phrase(topic.phrases().0, &[("victim", victim)])
+        })
+    }
+
+    /// The words that only these notes have, apart from names and the words of general questions.
+    fn cues_of(&self, is_own: impl Fn(&CaseNote) -> bool) -> Vec<String> {
+        let mut own = Vec::new();
+        let mut rest = vec![self.wording.draft.premise_and_place()];
+        for note in &self.notes {
+            if is_own(note) {
+                own.push(note.text.as_str());
+            } else {
+                rest.push(note.text.clone());
+            }
+            if let Some(topic) = note.topic.filter(|_| note.question.is_none()) {
+                rest.push(self.question_of(note, topic));
+            }
+        }
+        cues::peculiar_to(&own.join(" "), &rest.join(" "))
+    }
+
     fn id_of(&self, key: &str) -> String {
         let position = self.notes.iter().position(|note| note.key == key);
         position.map_or_else(
@@ -312,10 +350,15 @@ impl<'a> CaseNotes<'a> {
             out.set("says", says);
         }
 
-        if let Some((question, words)) = note.topic.map(NoteTopic::phrases) {
-            let victim = wording.field(DraftPart::Crime, "victim").text;
-            out.set("question", wording.phrase(question, &[("victim", victim)]))
-                .list("asked_by", wording.asking_words(words));
+        if let Some(topic) = note.topic {
+            out.set("question", self.question_of(note, topic))
+                .list("asked_by", cues::of_topic(wording, topic));
+        } else if note.opened_by.len() == 1 {
+            // Whoever has the note that opens it can also name anything from that part of the story.
+            out.list(
+                "asked_by",
+                self.cues_of(|other| other.device == note.device),
+            );
         }
         if let Some(after) = &note.after {
             out.list("question_after", [self.id_of(after)]);
