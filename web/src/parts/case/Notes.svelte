@@ -2,6 +2,7 @@
   import type { World } from '../../lib/api/client';
   import type { Note } from '../../lib/case/case';
   import { plural } from '../../lib/format';
+  import { holds } from '../../lib/holds';
 
   interface Props {
     world: World;
@@ -11,6 +12,12 @@
   }
   let { world, notes, onconfront }: Props = $props();
 
+  /** From this many notes on, the notebook can be searched. */
+  const SEARCHED_MIN = 10;
+
+  let typed = $state('');
+  const isSearched = $derived(notes.length >= SEARCHED_MIN);
+  const shown = $derived(notes.filter(({ text, from }) => !isSearched || holds(`${text} ${from ?? ''}`, typed)).reverse());
   const secrets = $derived(notes.filter(({ secret }) => secret).length);
   let pairedId = $state<string | null>(null);
   /** The first of two notes that are to be put to the suspect together. */
@@ -19,19 +26,21 @@
   function confront(text: string): void {
     const line = paired ? `${paired.text}\n${text}` : text;
     pairedId = null;
+    typed = '';
     onconfront?.(line);
   }
 </script>
 
 <h2>Your notebook</h2>
 <p class="soft count" role="status">{plural(notes.length, 'note')}{world.mystery ? `, ${secrets} of ${plural(world.mystery.secrets, 'secret')}` : ''}</p>
+{#if isSearched}<input class="field" type="search" aria-label="Find notes by a name or word" placeholder="Find notes by a name or word" bind:value={typed} />{/if}
 <div class="pairing" role="status">
   {#if paired}
     <p dir="auto"><b>Which note contradicts this one?</b> {paired.text} <button type="button" onclick={() => (pairedId = null)}>Cancel</button></p>
   {/if}
 </div>
 <ol class="notes">
-  {#each notes.toReversed() as { id, text, from, talk, secret, exposed } (id)}
+  {#each shown as { id, text, from, talk, secret, exposed } (id)}
     <li class:secret>
       <p class="speech" dir="auto">{#if exposed}<s>{text}</s>{:else}{text}{/if}</p>
       <p class="source">
@@ -46,7 +55,11 @@
       </p>
     </li>
   {:else}
-    <li><p class="speech">What you are told is written down here. When a note doesn’t fit somebody’s story, confront them with it.{world.mystery?.has_contradictions ? ' When two notes contradict each other, pair them.' : ''}</p></li>
+    {#if isSearched}
+      <li><p class="speech">No note has that.</p></li>
+    {:else}
+      <li><p class="speech">What you are told is written down here. When a note doesn’t fit somebody’s story, confront them with it.{world.mystery?.has_contradictions ? ' When two notes contradict each other, pair them.' : ''}</p></li>
+    {/if}
   {/each}
 </ol>
 
@@ -92,6 +105,9 @@
     flex: none;
     min-height: 1.75rem;
     text-decoration: underline;
+  }
+  input {
+    margin-bottom: var(--s2);
   }
   .source span {
     flex: 1;
