@@ -65,6 +65,8 @@ pub(crate) struct FormField {
     pub(crate) avoided: TermSet,
     /// It must have most of these words.
     pub(crate) retained: TermSet,
+    /// A limit below that of its kind. A longer value is refused, and not shortened.
+    pub(crate) chars_max: usize,
 }
 
 impl FormField {
@@ -83,6 +85,7 @@ impl FormField {
             stale: TermSet::default(),
             avoided: TermSet::default(),
             retained: TermSet::default(),
+            chars_max: usize::MAX,
         }
     }
 
@@ -146,7 +149,10 @@ impl FormField {
         let text = self.unquoted(&text).replace('*', "");
         let value = self.shaped(text.trim(), book)?;
 
-        let is_usable = is_prose(&value) && !is_refusal(&value) && !self.is_echo(&value, book);
+        let is_usable = is_prose(&value)
+            && value.chars().count() <= self.chars_max
+            && !is_refusal(&value)
+            && !self.is_echo(&value, book);
         (is_usable && self.has_right_words(&value)).then_some(value)
     }
 

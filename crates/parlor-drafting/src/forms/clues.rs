@@ -12,6 +12,8 @@ use parlor_model::words;
 
 /// How many observations have nothing to do with the crime.
 pub(crate) const ODDITIES: usize = 2;
+/// Anything longer tends to be a confession of its own.
+const EXCLAMATION_CHARS_MAX: usize = 60;
 
 impl FormWriter<'_> {
     pub(super) fn scene(&self) -> PartForm {
@@ -106,11 +108,13 @@ impl FormWriter<'_> {
                     .to_owned(),
             ),
         ];
-        let mut fields = Vec::from(speeches.map(|(key, ask)| {
+        let [memory, hurt, denial, mut cornered] = speeches.map(|(key, ask)| {
             self.stock_field(key, FieldKind::Speech, number, ask)
                 .naming(Vec::new(), self.name_words(number))
                 .repeatable()
-        }));
+        });
+        cornered.chars_max = EXCLAMATION_CHARS_MAX;
+        let mut fields = vec![memory, hurt, denial, cornered];
 
         let ask = format!(
             "one short sentence of gossip about a harmless habit of {name}, beginning with \"{name}\""
@@ -267,6 +271,7 @@ impl FormWriter<'_> {
             self.example(&format!("{ask}; three to six words"), "in the"),
         )
         .unlike(scene)
+        .not_only_from(scene)
     }
 
     /// A field whose fallbacks are in the phrasebook under its key.
