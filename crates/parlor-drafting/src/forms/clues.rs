@@ -108,6 +108,7 @@ impl FormWriter<'_> {
                     .to_owned(),
             ),
         ];
+
         let [memory, hurt, denial, mut cornered] = speeches.map(|(key, ask)| {
             self.stock_field(key, FieldKind::Speech, number, ask)
                 .naming(Vec::new(), self.name_words(number))
@@ -137,37 +138,11 @@ impl FormWriter<'_> {
 
     /// The fields of the devices for one of motive, means and opportunity.
     pub(super) fn clues(&self, element: usize) -> PartForm {
+        let devices = self.draft.devices_of(GuiltElement::ALL[element]);
         let mut fields = Vec::new();
-        for (position, cast) in self
-            .draft
-            .devices_of(GuiltElement::ALL[element])
-            .enumerate()
-        {
-            let names = self.draft.names_in(cast);
-            for (name, wanted) in &cast.device().fields {
-                let key = numbered(name, position);
-                let ask = fill(&wanted.ask, &names);
-                let (field, stock) = match wanted.kind {
-                    DeviceFieldKind::Place => (self.place_field(key, &ask), "place"),
-                    DeviceFieldKind::Thing => (
-                        FormField::new(
-                            key,
-                            FieldKind::Thing,
-                            self.example(&format!("{ask}; two to five words"), "a"),
-                        ),
-                        "thing",
-                    ),
-                    DeviceFieldKind::Speech => (
-                        self.speech_field(key, &ask, &self.words_before(cast, name)),
-                        "confession",
-                    ),
-                };
-                let own = cast.device().fallback(&self.draft.brief.language, name);
-                fields.push(field.or(own.map_or_else(
-                    || self.fallbacks(stock, position, &[]),
-                    |own| vec![own.clone()],
-                )));
-            }
+        for (position, cast) in devices.enumerate() {
+            let names = cast.device().fields.keys();
+            fields.extend(names.map(|name| self.device_field(cast, position, name)));
         }
 
         // A thing or a sentence may refer to a place, so the model writes the places first.
@@ -177,6 +152,7 @@ impl FormWriter<'_> {
                 field.kind == FieldKind::Speech,
             )
         });
+
         let people: Vec<_> = self
             .numbers()
             .map(|number| format!("{} ({})", self.draft.name(number), self.job(number)))
@@ -188,6 +164,36 @@ impl FormWriter<'_> {
             self.taken_places()
         );
         self.form(&self.premise(), &task, fields)
+    }
+
+    /// One field of a device. `position` is that of the device among those of its part.
+    fn device_field(&self, cast: &CastDevice, position: usize, name: &str) -> FormField {
+        let wanted = &cast.device().fields[name];
+        let key = numbered(name, position);
+        let ask = fill(&wanted.ask, &self.draft.names_in(cast));
+
+        let (field, stock) = match wanted.kind {
+            DeviceFieldKind::Place => (self.place_field(key, &ask), "place"),
+            DeviceFieldKind::Thing => (
+                FormField::new(
+                    key,
+                    FieldKind::Thing,
+                    self.example(&format!("{ask}; two to five words"), "a"),
+                ),
+                "thing",
+            ),
+            DeviceFieldKind::Speech => (
+                self.speech_field(key, &ask, &self.words_before(cast, name)),
+                "confession",
+            ),
+        };
+
+        field.or(
+            match cast.device().fallback(&self.draft.brief.language, name) {
+                Some(own) => vec![own.clone()],
+                None => self.fallbacks(stock, position, &[]),
+            },
+        )
     }
 
     /// A sentence within a suspect's statement, which must add something to the words `before` it.
