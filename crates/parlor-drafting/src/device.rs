@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn every_file_is_bundled() {
+    fn every_file_in_the_folder_of_devices_is_bundled() {
         let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/devices")).unwrap();
         let devices = files.filter(|file| file.as_ref().unwrap().file_name() != "README.md");
         assert_eq!(devices.count(), DEVICES.len());

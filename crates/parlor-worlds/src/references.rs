@@ -463,7 +463,7 @@ mod tests {
     }
 
     #[test]
-    fn a_new_character_takes_nothing_from_a_saved_one_whose_name_it_had() {
+    fn a_saved_character_keeps_its_slug_and_friends_when_a_new_namesake_is_renamed_or_removed() {
         for last in [
             rename(3, "Bob"),
             FormChange::Remove("/characters/3".to_owned()),
