@@ -311,6 +311,7 @@ async fn with_owners(
             coins: 0,
             created_at: now,
             last_login_at: Some(now),
+            suspended_at: None,
             gossip: true,
         };
         store

@@ -115,6 +115,8 @@ pub struct Account {
     pub coins: u64,
     pub created_at: DateTime<Utc>,
     pub last_login_at: Option<DateTime<Utc>>,
+    /// Since when an operator has kept them from signing in.
+    pub suspended_at: Option<DateTime<Utc>>,
     /// False if nothing that they say may be passed on as gossip.
     pub gossip: bool,
 }
@@ -213,6 +215,7 @@ mod tests {
                 coins: 0,
                 created_at: DateTime::UNIX_EPOCH,
                 last_login_at: None,
+                suspended_at: None,
                 gossip: true,
             };
             account.called()

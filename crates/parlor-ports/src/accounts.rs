@@ -189,6 +189,10 @@ pub trait AccountStore: Send + Sync {
         keep: Option<Uuid>,
     ) -> PortResult<bool>;
 
+    /// Suspends an account and ends all its grants, or lifts its suspension if `since` is `None`. Returns false if there
+    /// is no such account.
+    async fn set_suspended(&self, id: AccountId, since: Option<DateTime<Utc>>) -> PortResult<bool>;
+
     /// Deletes an account and everything that belongs to it in any port, in one transaction: the lines of its
     /// sessions, its companions and what they said. Returns false if there was no such account.
     async fn delete_account(&self, id: AccountId) -> PortResult<bool>;
@@ -210,7 +214,7 @@ pub trait AccountStore: Send + Sync {
     async fn payments(&self, id: AccountId, limit: u32) -> PortResult<Vec<Payment>>;
 
     /// Stores a grant, and deletes the account's expired grants and the oldest ones over the limit. Returns false
-    /// and changes nothing if there is no such account.
+    /// and changes nothing if there is no such account, or if it is suspended.
     async fn grant(
         &self,
         grant: &Grant,

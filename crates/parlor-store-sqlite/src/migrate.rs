@@ -57,6 +57,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0055_stories"),
     migration!("0056_outlines"),
     migration!("0057_collections"),
+    migration!("0058_suspensions"),
 ];
 
 /// In a new database nobody has deleted anything yet.

@@ -91,7 +91,11 @@ impl CheckInWatch {
         let of = &due.of;
         let me = world.character(&of.character);
         let me = me.filter(|me| me.is_for(Some(of.owner)));
-        let (Some(me), Some(account)) = (me, store.account(AccountId(of.owner)).await?) else {
+        let account = store
+            .account(AccountId(of.owner))
+            .await?
+            .filter(|account| account.suspended_at.is_none());
+        let (Some(me), Some(account)) = (me, account) else {
             return Ok(false);
         };
 

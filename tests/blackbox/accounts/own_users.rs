@@ -282,3 +282,52 @@ async fn a_backend_signs_its_users_in_and_each_has_a_budget() {
         "{table}"
     );
 }
+
+#[tokio::test]
+async fn neither_an_issuer_nor_a_backend_signs_in_a_suspended_person() {
+    let keys = Arc::new(Mutex::new(Value::Null));
+    let shown = keys.clone();
+    let issuer =
+        Receiver::start(move |_, _| (200, json!({"keys": *shown.lock()}).to_string())).await;
+    let url = &issuer.url;
+    let settings = format!("[issuer]\nurl = '{url}'\njwks_url = '{url}'\naudience = 'game'");
+    let chat = ModelChat::start(Setting::Embedded, &settings, |world| world).await;
+
+    let claims = json!([{"aud": "game", "sid": "1"}, {"aud": "game", "sid": "2"}]);
+    let issued = python(&chat.scratch.dir(), RENEW, &[url, &claims.to_string()]).await;
+    let issued: Value = serde_json::from_str(&issued).unwrap();
+    *keys.lock() = issued["keys"].clone();
+    let [first, second] = [0, 1].map(|n| text(&issued["tokens"][n]));
+    let key = chat
+        .scratch
+        .parlor(&["key", "create", "--people", "--name=game"])
+        .await
+        .well();
+    let ben = json!({"user": "ben"});
+
+    let of_issuer = chat
+        .ask(&first, Method::GET, "/me", Value::Null)
+        .await
+        .expect(200);
+    let of_backend = chat
+        .ask(key.trim(), Method::POST, "/api/tokens", ben.clone())
+        .await
+        .expect(200);
+    for account in [&of_issuer, &of_backend["account"]] {
+        let _ = chat
+            .scratch
+            .parlor(&["account", "suspend", &text(&account["username"])])
+            .await
+            .well();
+    }
+
+    chat.ask(&first, Method::GET, "/me", Value::Null)
+        .await
+        .expect(401);
+    for refusal in [
+        chat.ask(&second, Method::GET, "/me", Value::Null).await,
+        chat.ask(key.trim(), Method::POST, "/api/tokens", ben).await,
+    ] {
+        assert_eq!(refusal.expect(403)["code"], "account_suspended");
+    }
+}

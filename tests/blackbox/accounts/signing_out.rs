@@ -116,6 +116,27 @@ async fn signed_out_is_out(scratch: &Scratch, here: &Api, there: &Api, door: &st
     open.ends("the end of the account").await;
 
     let ben = Signed::up(here, "ben").await;
+    let open = Open::at(door, there, ben.clone()).await;
+    operator(scratch, &["suspend", "ben"], "");
+    open.ends("a suspension").await;
+    for path in ["/login", "/session"] {
+        for (password, status, code) in [
+            (PASSWORD, 403, "account_suspended"),
+            ("a guess", 401, "wrong_credentials"),
+        ] {
+            let request = there
+                .request(Method::POST, path)
+                .json(&json!({"username": "ben", "password": password}));
+            assert_eq!(
+                Api::send(request).await.expect(status)["code"],
+                code,
+                "{path}"
+            );
+        }
+    }
+
+    operator(scratch, &["suspend", "ben", "--undo"], "");
+    let ben = again(here, &ben, PASSWORD).await;
     let open = Open::at(door, there, ben).await;
     operator(scratch, &["remove", "ben", "--yes"], "");
     open.ends("an operator who removes the account").await;

@@ -616,6 +616,7 @@ async fn an_expired_token_is_refused() {
         coins: 0,
         created_at: SystemClock.now(),
         last_login_at: None,
+        suspended_at: None,
         gossip: true,
     };
     let sign = |minutes: i64| {

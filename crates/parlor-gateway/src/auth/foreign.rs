@@ -6,7 +6,7 @@
 use super::issuer::IssuedClaims;
 use super::secret::GrantToken;
 use super::token::VerifiedToken;
-use super::{Auth, GRANT_LIFE, Person, new_account, signed_out};
+use super::{Auth, GRANT_LIFE, Person, new_account, refuse_if_suspended, signed_out};
 use crate::problem::Problem;
 use chrono::{DateTime, NaiveTime, TimeDelta, Utc};
 use parlor_model::AccountId;
@@ -86,6 +86,7 @@ impl Auth {
             Some(account) => account,
             None => self.create_foreign(source, subject, name).await?,
         };
+        refuse_if_suspended(&account)?;
 
         let id = account.id;
         if let Some(name) = name.filter(|name| *name != account.name)

@@ -214,8 +214,20 @@ fn new_account(id: AccountId, username: Username, name: String, at: DateTime<Utc
         coins: 0,
         created_at: at,
         last_login_at: None,
+        suspended_at: None,
         gossip: true,
     }
+}
+
+/// Tells a suspended person why they can't sign in. Call it only after they have proved who they are.
+fn refuse_if_suspended(account: &Account) -> Result<(), Problem> {
+    if account.suspended_at.is_none() {
+        return Ok(());
+    }
+    Err(Problem::forbidden(
+        "account_suspended",
+        "this account is suspended: ask the person who runs this server",
+    ))
 }
 
 /// The error for a token whose sign-in has ended.

@@ -10,7 +10,9 @@ use super::secret::GrantToken;
 use super::submitted::Proxies;
 use super::throttle::{SignInAttempt, Throttle};
 use super::token::Signer;
-use super::{Auth, Person, SignUp, device, invalid_token, new_account, signed_out};
+use super::{
+    Auth, Person, SignUp, device, invalid_token, new_account, refuse_if_suspended, signed_out,
+};
 use crate::ids::Ids;
 use crate::limits::ROLES_MAX;
 use crate::problem::Problem;
@@ -205,6 +207,7 @@ impl AuthService {
     ) -> Result<(Account, GrantToken), Problem> {
         let address = credentials.address;
         let (mut account, hash) = self.verify(credentials).await?;
+        refuse_if_suspended(&account)?;
 
         let store = &self.auth.store;
         let now = self.auth.clock.now();
@@ -332,7 +335,7 @@ impl AuthService {
         if self.auth.store.grant(&grant, &token.digest(), now).await? {
             Ok(token)
         } else {
-            // The account was just deleted.
+            // The account was just deleted or suspended.
             Err(invalid_token(false))
         }
     }

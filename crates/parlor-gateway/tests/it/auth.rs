@@ -45,6 +45,7 @@ async fn fixture(role: AccountRole) -> Fixture {
         coins: 0,
         created_at: noon(),
         last_login_at: None,
+        suspended_at: None,
         gossip: true,
     };
     let hash = PasswordHash("$".to_owned());

@@ -204,6 +204,7 @@ async fn connect(chat: &Arc<FakeChat>, limits: ChatLimits) -> Socket {
         coins: 0,
         created_at: noon(),
         last_login_at: None,
+        suspended_at: None,
         gossip: true,
     };
     let hash = PasswordHash("$".to_owned());

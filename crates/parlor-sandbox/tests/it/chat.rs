@@ -95,6 +95,7 @@ impl Place {
                 coins: 0,
                 created_at: clock.now(),
                 last_login_at: None,
+                suspended_at: None,
                 gossip: true,
             };
             // From the second start on it is there.

@@ -18,19 +18,19 @@ use parlor_ports::accounts::{
 use parlor_ports::keys::KeyDigest;
 use uuid::Uuid;
 
-const ACCOUNT: &str =
-    "accounts.id, username, name, admin, coins, accounts.created_at, last_login_at, gossip";
+const ACCOUNT: &str = "accounts.id, username, name, admin, coins, accounts.created_at, last_login_at, gossip, suspended_at";
 const GRANT: &str = "g.id, g.account, g.cookie, g.created_at, g.expires_at, g.device";
 
 decode_fields! {
-    Account: id, username, name, role, coins, created_at, last_login_at, gossip;
+    Account: id, username, name, role, coins, created_at, last_login_at, gossip, suspended_at;
     Grant: id, account, kind, created_at, expires_at, device;
     Payment: key, coins, made_at;
 }
 
 statements! {
-    CREATE = "INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at, last_login_at, gossip)
-        VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) ON CONFLICT (folded) DO NOTHING";
+    CREATE = "INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at, last_login_at, gossip,
+            suspended_at)
+        VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11) ON CONFLICT (folded) DO NOTHING";
     NAMED = "SELECT", ACCOUNT, ", password FROM accounts WHERE folded = $1";
     FIND = "SELECT", ACCOUNT, "FROM accounts WHERE id = $1";
     LIST = "SELECT", ACCOUNT, "FROM accounts WHERE folded > $1 ORDER BY folded LIMIT $2";
@@ -38,6 +38,7 @@ statements! {
     SUGGEST_NAME = "UPDATE accounts SET name = $2 WHERE id = $1 AND NOT name_is_chosen";
     SET_GOSSIP = "UPDATE accounts SET gossip = $2 WHERE id = $1";
     SET_ROLE = "UPDATE accounts SET admin = $2 WHERE id = $1";
+    SET_SUSPENDED = "UPDATE accounts SET suspended_at = $2 WHERE id = $1";
     SET_PASSWORD = "UPDATE accounts SET password = $2 WHERE id = $1";
 
     SIGNED_IN = "UPDATE accounts SET last_login_at = greatest(coalesce(last_login_at, $2), $2) WHERE id = $1";
@@ -55,9 +56,9 @@ statements! {
     SET_COINS = "UPDATE accounts SET coins = $2 WHERE id = $1";
     PAYMENTS = "SELECT key, coins, made_at FROM payments WHERE account = $1 ORDER BY made_at DESC, key LIMIT $2";
 
-    /// The lock keeps the account from being deleted before the grant is inserted.
+    /// The lock keeps the account from being deleted or suspended before the grant is inserted.
     ADD_GRANT = "INSERT INTO grants (id, account, cookie, digest, created_at, expires_at, device)
-        SELECT $1, id, $3, $4, $5, $6, $7 FROM accounts WHERE id = $2 FOR KEY SHARE";
+        SELECT $1, id, $3, $4, $5, $6, $7 FROM accounts WHERE id = $2 AND suspended_at IS NULL FOR KEY SHARE";
     PRUNE_GRANTS = "DELETE FROM grants WHERE account = $1 AND (expires_at <= $2 OR id IN
         (SELECT id FROM grants WHERE account = $1 ORDER BY created_at DESC, id LIMIT ALL OFFSET $3))";
     /// Uses the same clock as the trigger that writes these rows. Skips rows that others are deleting.
@@ -105,7 +106,8 @@ impl AccountStore for dyn Database {
             password,
             account.created_at,
             account.last_login_at,
-            account.gossip
+            account.gossip,
+            account.suspended_at
         );
         let is_new = self.changed("create an account", create).await?;
         Ok(CreateResult::created_if(is_new))
@@ -179,6 +181,19 @@ impl AccountStore for dyn Database {
         self.transaction("set a password", move |tx| async move {
             let exists = tx.run(set).await > 0;
             tx.run(query!(END_OTHERS, id, keep)).await;
+            Ok(exists)
+        })
+        .await
+    }
+
+    async fn set_suspended(&self, id: AccountId, since: Option<DateTime<Utc>>) -> PortResult<bool> {
+        self.transaction("suspend an account", move |tx| async move {
+            // The update alone would not wait for a sign-in that is under way.
+            let exists = tx.run(query!(LOCK_COINS, id)).await > 0;
+            tx.run(query!(SET_SUSPENDED, id, since)).await;
+            if since.is_some() {
+                tx.run(query!(END_OTHERS, id, None::<Uuid>)).await;
+            }
             Ok(exists)
         })
         .await

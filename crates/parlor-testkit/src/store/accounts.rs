@@ -34,6 +34,7 @@ pub(super) fn account(n: u128, name: &str) -> Account {
         coins: 5,
         created_at: at(0) + TimeDelta::microseconds(7),
         last_login_at: None,
+        suspended_at: None,
         gossip: true,
     }
 }

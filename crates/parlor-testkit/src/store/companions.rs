@@ -881,6 +881,7 @@ pub async fn companions_are_welcomed_once(store: Arc<dyn Store>) {
         coins: 0,
         created_at: at(0),
         last_login_at: None,
+        suspended_at: None,
         gossip: true,
     };
     let made = store

@@ -262,3 +262,37 @@ pub async fn a_grant_can_be_extended(store: Arc<dyn Store>) {
         at(20_000)
     );
 }
+
+/// A suspension ends an account's grants, also those that are being made, and allows no new ones until it is lifted.
+pub async fn a_suspended_account_has_no_grants(store: Arc<dyn Store>) {
+    let tom = made(&store, 1, "tom").await;
+    made(&store, 2, "ann").await;
+    granted(&store, &grant(1, 1, GrantKind::Cookie), 7).await;
+    granted(&store, &grant(2, 2, GrantKind::Cookie), 7).await;
+
+    let signing_in = (3..20).map(async |n| {
+        store
+            .grant(&grant(n, 1, GrantKind::Refresh), &secret(7), at(0))
+            .await
+    });
+    let (suspended, _) = tokio::join!(
+        store.set_suspended(id(1), Some(at(5))),
+        join_all(signing_in)
+    );
+    assert_eq!(suspended, Ok(true));
+    assert_eq!(store.grants(id(1)).await, Ok(Vec::new()));
+    assert!(is_there(&store, 2).await);
+
+    let late = grant(20, 1, GrantKind::Refresh);
+    assert_eq!(store.grant(&late, &secret(7), at(0)).await, Ok(false));
+    let account = store.account(id(1)).await.expect("it is read");
+    assert_eq!(
+        account.and_then(|account| account.suspended_at),
+        Some(at(5))
+    );
+
+    assert_eq!(store.set_suspended(id(1), None).await, Ok(true));
+    assert_eq!(store.account(id(1)).await, Ok(Some(tom)));
+    granted(&store, &late, 7).await;
+    assert_eq!(store.set_suspended(id(3), None).await, Ok(false));
+}

@@ -437,6 +437,7 @@ macro_rules! store_passing_conformance {
             a_payment_is_made_once
             coins_are_never_overdrawn_by_many_at_once
             a_grant_holds_until_it_expires
+            a_suspended_account_has_no_grants
             an_old_secret_ends_its_grant
             a_cookie_is_no_refresh_token
             a_secret_is_changed_once_by_many_at_once

@@ -66,6 +66,14 @@ pub(crate) enum AccountCommand {
         /// The account's username
         username: String,
     },
+    /// Sign somebody out everywhere and keep them from signing in, without deleting their data
+    Suspend {
+        /// The account's username
+        username: String,
+        /// Let them sign in again
+        #[arg(long)]
+        undo: bool,
+    },
     /// Give people their accounts back after the address of your identity provider has changed
     #[command(
         after_help = "Example:\n  parlor account relink --from https://old.example/realms/game"
@@ -110,6 +118,7 @@ pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Res
         AccountCommand::Invite { count, expires } => invite(&*store, count, expires).await,
         AccountCommand::Promote { username, undo } => promote(&*store, &username, undo).await,
         AccountCommand::Password { username } => password(&*store, &username).await,
+        AccountCommand::Suspend { username, undo } => suspend(&*store, &username, undo).await,
         AccountCommand::Relink(args) => relink::run(config, &*store, args).await,
         AccountCommand::Remove { username, .. } => {
             remove(config, &store.store, &*cache, &username).await
@@ -140,6 +149,7 @@ async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()
         coins: 0,
         created_at: SystemClock.now(),
         last_login_at: None,
+        suspended_at: None,
         gossip: true,
     };
 
@@ -250,6 +260,26 @@ async fn password(store: &dyn Store, username: &str) -> anyhow::Result<()> {
     ))
 }
 
+async fn suspend(store: &dyn Store, username: &str, undo: bool) -> anyhow::Result<()> {
+    let Account {
+        id,
+        username,
+        suspended_at,
+        ..
+    } = find(store, username).await?;
+    let since = (!undo).then(|| suspended_at.unwrap_or_else(|| SystemClock.now()));
+    store.set_suspended(id, since).await?;
+
+    say(&match (undo, suspended_at) {
+        (true, Some(_)) => format!("{username} can sign in again"),
+        (true, None) => format!("{username} was not suspended"),
+        (false, _) => format!(
+            "{username} is suspended and signed out everywhere. Their data is kept. \
+             To lift this, run 'parlor account suspend {username} --undo'"
+        ),
+    })
+}
+
 async fn remove(
     config: &Config,
     store: &Arc<dyn Store>,
@@ -287,8 +317,13 @@ fn line(account: &Account, terminal: Terminal) -> String {
         || "never came".to_owned(),
         |at| format!("came {}", minute(at)),
     );
+    let suspension = account
+        .suspended_at
+        .map(|at| format!("suspended {}  ", minute(at)))
+        .unwrap_or_default();
+
     format!(
-        "{}  {}  {} coins  made {}  {last_login}  {}",
+        "{}  {}  {suspension}{} coins  made {}  {last_login}  {}",
         terminal.bold(account.username.as_str()),
         account.role.as_str(),
         account.coins,
@@ -329,6 +364,7 @@ fn to_json(account: &Account) -> Value {
         "coins": account.coins,
         "createdAt": timestamp(account.created_at),
         "lastLoginAt": account.last_login_at.map(timestamp),
+        "suspendedAt": account.suspended_at.map(timestamp),
     })
 }
 
@@ -347,6 +383,7 @@ mod tests {
             coins: 3,
             created_at: DateTime::UNIX_EPOCH,
             last_login_at: None,
+            suspended_at: None,
             gossip: true,
         };
         let shown = line(&account, Terminal { colours: false });
@@ -365,6 +402,7 @@ mod tests {
             coins: 0,
             created_at: DateTime::UNIX_EPOCH,
             last_login_at: None,
+            suspended_at: None,
             gossip: true,
         };
         let shown = line(&account, Terminal { colours: false });

@@ -72,7 +72,7 @@ struct UserTokens {
     responses(
         (status = 200, body = UserTokens, description = "They are signed in."),
         (status = 401, description = "`invalid_api_key`"),
-        (status = 403, description = "`not_a_backend`"),
+        (status = 403, description = "`not_a_backend`, `account_suspended`"),
         (status = 422, description = "`invalid_user`, `invalid_name`"),
         FormErrors,
     ))]

@@ -135,6 +135,7 @@ pub(crate) struct Tokens {
         (status = 200, body = Tokens, description = "They are signed in."),
         (status = 400, description = "`unsupported_grant_type`"),
         (status = 401, description = "`wrong_credentials`, `invalid_refresh_token`"),
+        (status = 403, description = "`account_suspended`"),
         (status = 429, description = "`too_many_tries`"),
         FormErrors,
     ))]
@@ -318,6 +319,7 @@ pub(crate) struct SignedIn {
     responses(
         (status = 200, body = SignedIn, description = "They are signed in."),
         (status = 401, description = "`wrong_credentials`"),
+        (status = 403, description = "`account_suspended`"),
         (status = 429, description = "`too_many_tries`"),
         FormErrors,
     ))]

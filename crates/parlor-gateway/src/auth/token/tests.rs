@@ -27,6 +27,7 @@ fn account() -> Account {
         coins: 0,
         created_at: now(),
         last_login_at: None,
+        suspended_at: None,
         gossip: true,
     }
 }

@@ -47,6 +47,7 @@ impl<'a> SimulatedPeople<'a> {
                 coins: 0,
                 created_at: now,
                 last_login_at: Some(now),
+                suspended_at: None,
                 gossip: true,
             };
             // Nobody can sign in as one of them.
