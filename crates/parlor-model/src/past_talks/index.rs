@@ -237,9 +237,9 @@ impl LineIndex {
         }
         if traits.has_change && !traits.is_request {
             self.changes.push(slot);
-            let subjects = self.changes_of.iter_mut().enumerate();
-            let changed = subjects.filter(|(bit, _)| traits.changes & 1 << bit != 0);
-            changed.for_each(|(_, slots)| slots.push(slot));
+            for subject in traits.subjects() {
+                self.changes_of[subject].push(slot);
+            }
         }
 
         let length = u16::try_from(terms.len()).unwrap_or(u16::MAX);

@@ -1,6 +1,8 @@
 //! Adds to a recalled line what its speaker later said on the same subject, so that an outdated
 //! fact is not mistaken for the current one.
 
+use std::cmp::Reverse;
+
 use super::index::Slot;
 use super::past::{FoundLine, Past};
 use super::ranking::closest;
@@ -19,6 +21,8 @@ const LINK_LINES: usize = 8;
 const LINK_SHARE: usize = 100;
 /// How many of the latest lines with a given word, subject or change are examined.
 const LOOKED_AT_MAX: usize = 200;
+/// How many possible changes to its subjects a top-ranked line brings along, besides the latest one.
+const PLAIN_CHANGES_MAX: usize = 3;
 /// The weight of a link to a line that signals a change.
 const CHANGE_WEIGHT: f32 = 3.0;
 
@@ -42,6 +46,7 @@ impl<'a> Past<'a> {
                     // A request states nothing that could change.
                 } else if rank < CLOSELY_FOLLOWED {
                     group.extend(self.later_on_subject(found));
+                    group.extend(self.plainest_changes(found));
                     group.extend(self.later_by_words(found, false));
                     group.extend(self.later_by_meaning(found));
                 } else {
@@ -91,21 +96,57 @@ impl<'a> Past<'a> {
         later.filter_map(move |other| self.recallable(source, other.slot))
     }
 
-    /// Returns, for each subject of `found`, the latest line that may report a change to it.
-    fn later_on_subject(&self, found: FoundLine<'a>) -> Vec<FoundLine<'a>> {
-        let traits = found.indexed.traits;
-        let subjects =
-            (0..u8::BITS as usize).filter(|bit| (traits.about | traits.changes) & 1 << bit != 0);
+    /// Returns the later lines of one index that may report a change to a subject, newest first.
+    fn later_changes(
+        &self,
+        found: FoundLine<'a>,
+        source: usize,
+        subject: usize,
+    ) -> impl Iterator<Item = FoundLine<'a>> + use<'a, '_> {
+        self.later(
+            found,
+            source,
+            self.indexes[source].changes_of[subject].iter().copied(),
+        )
+    }
 
-        let latest = subjects.filter_map(|subject| {
-            let sources = self.indexes.iter().enumerate();
-            let latest = sources.filter_map(|(source, index)| {
-                self.later(found, source, index.changes_of[subject].iter().copied())
-                    .next()
-            });
-            latest.max_by_key(|later| later.indexed.line.at)
+    /// Returns, for each subject of `found`, the latest line that has a phrase for a change to it.
+    fn later_on_subject(&self, found: FoundLine<'a>) -> Vec<FoundLine<'a>> {
+        found
+            .indexed
+            .traits
+            .subjects()
+            .filter_map(|subject| {
+                (0..self.indexes.len())
+                    .filter_map(|source| {
+                        self.later_changes(found, source, subject)
+                            .find(|later| later.indexed.traits.changes & 1 << subject != 0)
+                    })
+                    .max_by_key(|later| later.indexed.line.at)
+            })
+            .collect()
+    }
+
+    /// Returns the shortest later lines that may report a change to a subject of `found`. The latest one is often about
+    /// something else ("her speech moved me"), and the less else a line says, the likelier it is that the change is its point.
+    fn plainest_changes(&self, found: FoundLine<'a>) -> Vec<FoundLine<'a>> {
+        let mut changes = Vec::new();
+        for subject in found.indexed.traits.subjects() {
+            for source in 0..self.indexes.len() {
+                changes.extend(self.later_changes(found, source, subject));
+            }
+        }
+
+        changes.sort_by_key(|later| {
+            let length = self.indexes[later.source].lengths[later.slot as usize];
+            (length, Reverse(later.indexed.line.at))
         });
-        latest.collect()
+        let mut texts = HashSet::default();
+        changes
+            .into_iter()
+            .filter(|later| texts.insert(&later.indexed.line.text))
+            .take(PLAIN_CHANGES_MAX)
+            .collect()
     }
 
     /// Returns the later line that shares the rarest words with `found`.

@@ -89,6 +89,11 @@ fn pattern(phrase: &str) -> String {
 }
 
 impl LineTraits {
+    /// The positions in [`SUBJECTS`] of all that the line is about or may change.
+    pub(super) fn subjects(self) -> impl Iterator<Item = usize> {
+        (0..SUBJECTS.len()).filter(move |bit| (self.about | self.changes) & 1 << bit != 0)
+    }
+
     /// `words` are the folded words of `text`.
     pub(super) fn of(text: &str, words: &[String]) -> Self {
         let has_one_sentence = !text

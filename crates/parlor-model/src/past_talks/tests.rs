@@ -138,6 +138,20 @@ fn only_the_matching_part_of_a_long_post_is_quoted() {
 }
 
 #[test]
+fn an_update_is_recalled_although_a_later_line_also_sounds_like_one() {
+    for update in ["We moved to Glasgow.", "Home is Glasgow these days."] {
+        let index = told(&[
+            "I live in Bristol.",
+            update,
+            "The choir sang so well that everybody was moved.",
+        ]);
+        let found = asked(&index, "Where do I live?");
+        let mut before_the_fact = found.iter().take_while(|line| !line.contains("Bristol"));
+        assert!(before_the_fact.any(|line| line == update), "{found:?}");
+    }
+}
+
+#[test]
 fn an_outdated_fact_is_listed_after_the_line_that_updates_it() {
     for (earlier, later, question) in [
         (
