@@ -206,7 +206,7 @@ async fn on_rabbitmq(setting: &Setting, report: &mut Report) -> anyhow::Result<(
         spread(shared),
     ));
     let ratio = Figure::new(format!("{name_shared} ÷ bare client"), "", spread(ratios));
-    report.add(ratio.target(Target::AtLeast(0.6)));
+    report.add(ratio.target(Target::AtLeast(0.6)).share_of_bare_rate());
     let name = format!("{name}, a queue each");
     report.add(Figure::new(name, "messages/s", spread(own)));
     Ok(())

@@ -246,7 +246,7 @@ impl Rounds {
         let name = format!("lines answered, {EAGER} people who wait for nothing else");
         report.add(Figure::new(name.clone(), "lines/s", spread(&self.lines)));
         let share = Figure::new(format!("{name} ÷ bare broker"), "", spread(&self.share));
-        report.add(share.target(Target::AtLeast(0.6)));
+        report.add(share.target(Target::AtLeast(0.6)).share_of_bare_rate());
     }
 }
 

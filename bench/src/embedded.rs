@@ -56,11 +56,9 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
     let name = format!("embedded, {CONVERSATIONS} conversations, gossip and asides off");
     let figure = Figure::new(name.clone(), "messages/s", spread(exact.0));
     report.add(figure.target(Target::AtLeast(20_000.0)));
-    report.add(Figure::new(
-        format!("{name} ÷ bare SQLite"),
-        "",
-        spread(exact.1),
-    ));
+    report.add(
+        Figure::new(format!("{name} ÷ bare SQLite"), "", spread(exact.1)).share_of_bare_rate(),
+    );
     let name = format!("embedded, {CONVERSATIONS} conversations, gossip and asides on");
     report.add(Figure::new(name, "messages/s", spread(chatty)));
     Ok(())

@@ -100,7 +100,11 @@ pub(crate) async fn measure(
     let figure = Figure::new(format!("{name}, PostgreSQL"), "s", spread(runs));
     report.add(figure.target(Target::AtMost(most)));
     let figure = Figure::new(format!("{name} ÷ bare COPY"), "", spread(ratios));
-    report.add(figure.target(Target::AtMost(RATIO_MAX)));
+    report.add(
+        figure
+            .target(Target::AtMost(RATIO_MAX))
+            .multiple_of_bare_time(),
+    );
     let figure = Figure::new(format!("{name}: peak memory"), "MiB", spread(peaks));
     report.add(figure.target(Target::AtMost(500e6 / MIB)));
     let figure = Figure::new(format!("{name}, SQLite"), "s", spread(sqlite));

@@ -7,7 +7,7 @@
 //! elapsed, but never before its commit, so a commit that takes longer than the pace adds to the
 //! figure.
 
-use crate::raw::kafka::{BATCH_MAX, RawKafka};
+use crate::raw::kafka::{Passing, RawKafka};
 use crate::report::{Figure, Report, Target};
 use crate::setting::{Kafka, Servers, Setting, Stageplay, up_args};
 use anyhow::{Context, ensure};
@@ -38,6 +38,8 @@ const PACE_MS: u32 = 39;
 /// The number of records for the bare round trips, and their rate per second.
 const TRIPS: usize = 5_000;
 const TRIPS_PER_S: u32 = 500;
+/// The number of records that warm up the broker.
+const WARM_UP: usize = 20_000;
 /// The assumed size of a move, until the first run has measured it.
 const BODY_BYTES: usize = 700;
 /// How long a run may take.
@@ -94,19 +96,25 @@ pub(crate) async fn measure(
     let mut rounds = Rounds::default();
     let mut body_bytes = BODY_BYTES;
 
+    // A new broker is slow until its code has been compiled, and the baseline would bear that alone.
+    RawKafka::open(brokers, &setting.name("warm-up"))
+        .await?
+        .loop_per_s(WARM_UP, SCHOOL.groups as usize, Passing::Singly, body_bytes)
+        .await?;
+
     for round in 0..setting.rounds {
         let mut hops = None;
-        let raw = RawKafka::open(brokers, &setting.name(&format!("j{round}"))).await?;
-        let trips = raw.latencies(TRIPS, TRIPS_PER_S, body_bytes).await?;
-        raw.close().await?;
 
         for (crowd, loops) in [SCHOOL, CROWD].into_iter().zip(&mut rounds.loops) {
             let tokens = usize::try_from(crowd.groups)?;
-            for (batch_max, rates) in [(1, &mut loops.single), (BATCH_MAX, &mut loops.bare)] {
-                let name = setting.name(&format!("j{round}-{tokens}-{batch_max}"));
+            for (passing, rates) in [
+                (Passing::Singly, &mut loops.single),
+                (Passing::InBatches, &mut loops.bare),
+            ] {
+                let name = setting.name(&format!("j{round}-{tokens}-{passing:?}"));
                 let raw = RawKafka::open(brokers, &name).await?;
                 let n = usize::try_from(moves)?;
-                rates.push(raw.loop_per_s(n, (tokens, batch_max), body_bytes).await?);
+                rates.push(raw.loop_per_s(n, tokens, passing, body_bytes).await?);
             }
 
             let part = format!("journeys{round}-{tokens}");
@@ -124,6 +132,10 @@ pub(crate) async fn measure(
             house.down().await?;
             crate::raw::kafka::remove(brokers, play.world.name.as_str()).await?;
         }
+
+        let raw = RawKafka::open(brokers, &setting.name(&format!("j{round}"))).await?;
+        let trips = raw.latencies(TRIPS, TRIPS_PER_S, body_bytes).await?;
+        raw.close().await?;
         if let Some(steady) = hops {
             rounds.add(trips, &steady);
         }
@@ -180,22 +192,26 @@ impl Rounds {
             let groups = crowd.groups;
             let bare =
                 format!("bare Kafka: consume, produce, commit, {groups} records going round");
-            let ways = [
-                (
-                    "one after the other",
-                    &loops.single,
-                    Some(Target::AtLeast(0.5)),
-                ),
-                ("in batches", &loops.bare, None),
-            ];
-            for (way, rates, _) in &ways {
-                add(&format!("{bare}, {way}"), "moves/s", rates, None);
-            }
             let name = format!("journeys on Kafka + PostgreSQL, {groups} groups");
-            add(&name, "moves/s", &loops.moves, None);
-            for (way, rates, target) in ways {
+            report.add(Figure::new(&name, "moves/s", spread(&loops.moves)));
+
+            for (way, rates, is_floor) in [
+                ("one after the other", &loops.single, false),
+                ("in batches", &loops.bare, true),
+            ] {
+                report.add(Figure::new(
+                    format!("{bare}, {way}"),
+                    "moves/s",
+                    spread(rates),
+                ));
                 let shares: Vec<_> = loops.moves.iter().zip(rates).map(|(m, b)| m / b).collect();
-                add(&format!("{name} ÷ bare Kafka, {way}"), "", &shares, target);
+                let share = Figure::new(format!("{name} ÷ bare Kafka, {way}"), "", spread(&shares))
+                    .target(Target::AtLeast(0.5));
+                report.add(if is_floor {
+                    share.share_of_bare_rate()
+                } else {
+                    share
+                });
             }
         }
     }

@@ -34,12 +34,16 @@ mod throughput;
 mod witness;
 mod year;
 
-use anyhow::{Context, ensure};
+use anyhow::{Context, bail, ensure};
 use clap::{Parser, Subcommand, ValueEnum};
 use released::Released;
 use report::Report;
 use setting::Setting;
 use std::path::{Path, PathBuf};
+
+/// The baselines allocate memory as Parlor does.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// What can be measured.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -153,7 +157,11 @@ enum Part {
     Echo,
     /// A bare relay to the language model at this URL
     #[command(hide = true)]
-    Relay { model: String },
+    Relay {
+        model: String,
+        #[arg(long)]
+        gather: bool,
+    },
     /// Keeps a processor busy until standard input is closed
     #[command(hide = true)]
     Busy,
@@ -166,7 +174,7 @@ async fn main() -> anyhow::Result<()> {
     match options.part {
         Some(Part::Stub(options)) => return stub::run(options).await,
         Some(Part::Echo) => return raw::echo::run().await,
-        Some(Part::Relay { model }) => return raw::relay::run(&model).await,
+        Some(Part::Relay { model, gather }) => return raw::relay::run(&model, gather).await,
         Some(Part::Busy) => return processors::keep_busy(),
         None => {}
     }
@@ -185,6 +193,17 @@ async fn main() -> anyhow::Result<()> {
 
     report.write(&options.out)?;
     println!("\n{}", report.markdown());
+
+    if let Some(figure) = report
+        .figures
+        .iter()
+        .find(|figure| figure.has_faulty_baseline())
+    {
+        bail!(
+            "Parlor beats the bare baseline of '{}': find what the baseline does worse",
+            figure.name
+        );
+    }
 
     let worse = released.worse(&report.figures, &report.machine);
     if options.release {

@@ -57,6 +57,9 @@ pub(crate) struct Figure {
     pub(crate) target: Option<Target>,
     /// True when the median meets the target.
     pub(crate) met: Option<bool>,
+    /// For a ratio to a bare baseline, the side of 1 on which it has to lie.
+    #[serde(skip)]
+    bound: Option<Target>,
 }
 
 /// The median, minimum and maximum of some rounds.
@@ -77,6 +80,7 @@ impl Figure {
             runs: runs.into(),
             target: None,
             met: None,
+            bound: None,
         }
     }
 
@@ -85,6 +89,28 @@ impl Figure {
             Target::AtLeast(least) => format!("≥ {}", with_unit(least, self.unit)),
             Target::AtMost(most) => format!("≤ {}", with_unit(most, self.unit)),
         })
+    }
+
+    /// Marks the figure as Parlor's rate divided by that of a bare baseline.
+    pub(crate) fn share_of_bare_rate(self) -> Self {
+        Self {
+            bound: Some(Target::AtMost(1.0)),
+            ..self
+        }
+    }
+
+    /// Marks the figure as Parlor's time divided by that of a bare baseline.
+    pub(crate) fn multiple_of_bare_time(self) -> Self {
+        Self {
+            bound: Some(Target::AtLeast(1.0)),
+            ..self
+        }
+    }
+
+    /// True if Parlor seems to be faster than a client that does only a part of its work.
+    pub(crate) fn has_faulty_baseline(&self) -> bool {
+        self.bound
+            .is_some_and(|bound| !bound.is_met(self.runs.median))
     }
 
     /// Sets the target for the median.
@@ -158,6 +184,7 @@ fn row(figure: &Figure) -> String {
         ..
     } = figure;
     let met = match met {
+        _ if figure.has_faulty_baseline() => "FAULTY BASELINE",
         None => "",
         Some(true) => "met",
         Some(false) => "MISSED",
@@ -217,6 +244,15 @@ mod tests {
         assert_eq!(short(1_234_567.0), "1,234,567");
         assert_eq!(short(12.345), "12.3");
         assert_eq!(short(0.5), "0.50");
+    }
+
+    #[test]
+    fn a_baseline_that_parlor_beats_is_reported_as_faulty() {
+        let [below, above] = [0.9, 1.5].map(|ratio| Figure::new("x", "", spread(&[ratio])));
+        assert!(!above.has_faulty_baseline());
+        assert!(!below.clone().share_of_bare_rate().has_faulty_baseline());
+        assert!(below.multiple_of_bare_time().has_faulty_baseline());
+        assert!(row(&above.share_of_bare_rate()).contains("FAULTY BASELINE"));
     }
 
     #[test]

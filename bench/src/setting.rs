@@ -100,10 +100,15 @@ impl House {
         }
     }
 
+    pub(crate) fn has_chains(self) -> bool {
+        matches!(self, Self::SplitWithChains | Self::WorkersWithChains)
+    }
+
     fn variables(self) -> &'static [(&'static str, &'static str)] {
-        match self {
-            Self::OneProcess | Self::Split => &[],
-            Self::SplitWithChains | Self::WorkersWithChains => &[("PARLOR_TUNING__CHAIN", "32")],
+        if self.has_chains() {
+            &[("PARLOR_TUNING__CHAIN", "32")]
+        } else {
+            &[]
         }
     }
 }

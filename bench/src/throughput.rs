@@ -92,7 +92,15 @@ pub(crate) async fn measure(
             #[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
             variant.stored.push(counts.messages() as f64);
             variant.messages_per_s.push(per_s);
-            variant.ratios.push(per_s / baseline);
+            // With chains only a conversation's opening needs the broker, so the bare client may skip the rest too.
+            let messages_per_publish = if variant.house.has_chains() {
+                counts.messages() as f64 / n as f64
+            } else {
+                1.0
+            };
+            variant
+                .ratios
+                .push(per_s / (baseline * messages_per_publish));
             bare.push(baseline);
         }
     }
@@ -147,7 +155,7 @@ fn add_to_report(
         ));
         let ratio = Figure::new(format!("{name} ÷ bare client"), "", spread(ratios));
         let least = if house == House::Split { 0.9 } else { 0.5 };
-        report.add(ratio.target(Target::AtLeast(least)));
+        report.add(ratio.target(Target::AtLeast(least)).share_of_bare_rate());
     }
 }
 

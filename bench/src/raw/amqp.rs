@@ -1,9 +1,11 @@
 //! A bare RabbitMQ client. Like Parlor, it uses durable queues, persistent messages and confirms,
-//! with the same headers, body size and prefetch. It acknowledges each message individually.
+//! with the same headers, body size and prefetch. It also publishes in batches on several
+//! channels, and acknowledges each batch of deliveries with one frame.
 
 use crate::setting::{Servers, short};
 use anyhow::{Context, bail};
-use futures::stream::{StreamExt, select_all};
+use futures::future::{try_join, try_join_all, try_join3};
+use futures::stream::{self, StreamExt, TryStreamExt};
 use lapin::options::{
     BasicAckOptions, BasicConsumeOptions, BasicPublishOptions, BasicQosOptions,
     ConfirmSelectOptions, QueueDeclareOptions, QueueDeleteOptions,
@@ -11,25 +13,34 @@ use lapin::options::{
 use lapin::types::{AMQPValue, FieldTable, ShortString};
 use lapin::{BasicProperties, Channel, Connection, Consumer, PublisherConfirm};
 use parlor_workers::worker::character::Concurrency;
-use std::collections::VecDeque;
+
 use std::time::{Duration, Instant};
 
 /// The number of queues, the same as in Friends.
 const QUEUES: usize = 4;
-/// The maximum number of unconfirmed messages.
-const IN_FLIGHT_MAX: usize = 1_024;
+/// The most messages that are published or acknowledged at once.
+const BATCH_MAX: usize = 256;
+/// The most batches of one queue that wait for their confirms.
+const UNCONFIRMED_BATCHES_MAX: usize = 2;
 /// How long a loop may take.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// What the bare client needs.
 pub(crate) struct RawBroker {
-    publishing: Channel,
-    consuming: Channel,
-    queues: Vec<ShortString>,
-    properties: BasicProperties,
-    body: Vec<u8>,
+    queues: Vec<RawQueue>,
     /// Two connections, because Parlor's publisher and consumer are usually separate processes.
     connections: [Connection; 2],
+}
+
+/// A queue with its own channels, on which one frame can acknowledge all deliveries so far.
+struct RawQueue {
+    name: ShortString,
+    publishing: Channel,
+    consumer: Consumer,
+    /// Dropping it would end the consumer.
+    _consuming: Channel,
+    properties: BasicProperties,
+    body: Vec<u8>,
 }
 
 impl RawBroker {
@@ -39,48 +50,36 @@ impl RawBroker {
         name: &str,
         body_bytes: usize,
     ) -> anyhow::Result<Self> {
-        let (publisher, publishing) = servers.channel().await?;
-        publishing
-            .confirm_select(ConfirmSelectOptions::default())
-            .await?;
-
-        let (consumer, consuming) = servers.channel().await?;
-        consuming
-            .basic_qos(
-                Concurrency::default().prefetch,
-                BasicQosOptions { global: true },
-            )
-            .await?;
-
+        let connections = [servers.channel().await?.0, servers.channel().await?.0];
         let mut queues = Vec::with_capacity(QUEUES);
         for n in 0..QUEUES {
-            let queue = short(&format!("{name}-raw-{n}"))?;
-            let durable = QueueDeclareOptions::durable();
-            publishing
-                .queue_declare(queue.clone(), durable, FieldTable::default())
-                .await?;
-            queues.push(queue);
+            queues.push(
+                RawQueue::open(&connections, short(&format!("{name}-raw-{n}"))?, body_bytes)
+                    .await?,
+            );
         }
-        Ok(Self {
-            publishing,
-            consuming,
+
+        let broker = Self {
             queues,
-            properties: properties()?,
-            body: vec![b'x'; body_bytes],
-            connections: [publisher, consumer],
-        })
+            connections,
+        };
+        // Parlor is warmed up too.
+        broker.messages_per_s(QUEUES * BATCH_MAX).await?;
+        Ok(broker)
     }
 
     /// Publishes, consumes and acknowledges `n` messages; returns messages per second.
     pub(crate) async fn messages_per_s(&self, n: usize) -> anyhow::Result<f64> {
+        let each = n.div_ceil(QUEUES);
         let started = Instant::now();
-        let publish = self.publish(&self.queues, n);
-        let consume = self.consume(&self.queues, n);
-        let both = futures::future::try_join(publish, consume);
-        tokio::time::timeout(TIMEOUT, both)
+        let all = self
+            .queues
+            .iter()
+            .map(|queue| try_join(queue.publish(each), queue.consume(each, None)));
+        tokio::time::timeout(TIMEOUT, try_join_all(all))
             .await
             .context("the bare loop takes too long")??;
-        Ok(per_s(n, started))
+        Ok(per_s(each * QUEUES, started))
     }
 
     /// Like [`RawBroker::messages_per_s`], but each message is republished from one queue to a
@@ -90,10 +89,10 @@ impl RawBroker {
             bail!("two hops need two queues");
         };
         let started = Instant::now();
-        let all = futures::future::try_join3(
-            self.publish(std::slice::from_ref(first), n),
-            self.pass_on(first, second, n),
-            self.consume(std::slice::from_ref(second), n),
+        let all = try_join3(
+            first.publish(n),
+            first.consume(n, Some(second)),
+            second.consume(n, None),
         );
         tokio::time::timeout(TIMEOUT, all)
             .await
@@ -101,26 +100,14 @@ impl RawBroker {
         Ok(per_s(n, started))
     }
 
-    async fn pass_on(&self, from: &ShortString, to: &ShortString, n: usize) -> anyhow::Result<()> {
-        let deliveries = self.consumer(from, "raw-pass-on").await?;
-        let passing = deliveries.take(n).map(|delivery| async move {
-            let delivery = delivery?;
-            confirmed(self.send(to).await?).await?;
-            Ok(delivery.ack(BasicAckOptions::default()).await?)
-        });
-        let passed: Vec<anyhow::Result<bool>> = passing.buffered(IN_FLIGHT_MAX).collect().await;
-        passed.into_iter().collect::<anyhow::Result<Vec<_>>>()?;
-        self.cancel("raw-pass-on").await
-    }
-
     /// Publishes one message after the other; returns how long each took to reach its consumer.
     pub(crate) async fn round_trips(&self, n: usize) -> anyhow::Result<Vec<Duration>> {
         let queue = self.queues.first().context("there are queues")?;
-        let mut consumer = self.consumer(queue, "raw-round-trip").await?;
+        let mut consumer = queue.consumer.clone();
         let mut times = Vec::with_capacity(n);
         for _ in 0..n {
             let started = Instant::now();
-            let confirm = self.send(queue).await?;
+            let confirm = queue.send().await?;
             let delivery = consumer
                 .next()
                 .await
@@ -129,15 +116,15 @@ impl RawBroker {
             delivery.ack(BasicAckOptions::default()).await?;
             confirmed(confirm).await?;
         }
-        self.cancel("raw-round-trip").await?;
         Ok(times)
     }
 
     /// Deletes its queues and closes.
     pub(crate) async fn close(self) -> anyhow::Result<()> {
         for queue in &self.queues {
-            self.publishing
-                .queue_delete(queue.clone(), QueueDeleteOptions::default())
+            queue
+                .publishing
+                .queue_delete(queue.name.clone(), QueueDeleteOptions::default())
                 .await?;
         }
         for connection in self.connections {
@@ -145,65 +132,100 @@ impl RawBroker {
         }
         Ok(())
     }
+}
 
-    async fn publish(&self, queues: &[ShortString], n: usize) -> anyhow::Result<()> {
-        let mut waiting = VecDeque::with_capacity(IN_FLIGHT_MAX);
-        for queue in queues.iter().cycle().take(n) {
-            if waiting.len() == IN_FLIGHT_MAX {
-                confirmed(waiting.pop_front().context("it is not empty")?).await?;
-            }
-            waiting.push_back(self.send(queue).await?);
-        }
-        for confirm in waiting {
+impl RawQueue {
+    async fn open(
+        [publisher, receiver]: &[Connection; 2],
+        name: ShortString,
+        body_bytes: usize,
+    ) -> anyhow::Result<Self> {
+        let publishing = publisher.create_channel().await?;
+        publishing
+            .confirm_select(ConfirmSelectOptions::default())
+            .await?;
+        publishing
+            .queue_declare(
+                name.clone(),
+                QueueDeclareOptions::durable(),
+                FieldTable::default(),
+            )
+            .await?;
+
+        let consuming = receiver.create_channel().await?;
+        consuming
+            .basic_qos(Concurrency::default().prefetch, BasicQosOptions::default())
+            .await?;
+        let consumer = consuming
+            .basic_consume(
+                name.clone(),
+                short("raw")?,
+                BasicConsumeOptions::default(),
+                FieldTable::default(),
+            )
+            .await?;
+
+        Ok(Self {
+            name,
+            publishing,
+            consumer,
+            _consuming: consuming,
+            properties: properties()?,
+            body: vec![b'x'; body_bytes],
+        })
+    }
+
+    async fn publish(&self, n: usize) -> anyhow::Result<()> {
+        stream::iter((0..n).step_by(BATCH_MAX))
+            .map(|sent| self.publish_batch(BATCH_MAX.min(n - sent)))
+            .buffered(UNCONFIRMED_BATCHES_MAX)
+            .try_collect()
+            .await
+    }
+
+    /// Hands all the messages to the client library before it waits for any of them.
+    async fn publish_batch(&self, n: usize) -> anyhow::Result<()> {
+        for confirm in try_join_all((0..n).map(|_| self.send())).await? {
             confirmed(confirm).await?;
         }
         Ok(())
     }
 
-    async fn send(&self, queue: &ShortString) -> anyhow::Result<PublisherConfirm> {
+    async fn send(&self) -> lapin::Result<PublisherConfirm> {
         let options = BasicPublishOptions {
             mandatory: true,
             immediate: false,
         };
-        let exchange = ShortString::default();
-        let properties = self.properties.clone();
-        let sending =
-            self.publishing
-                .basic_publish(exchange, queue.clone(), options, &self.body, properties);
-        Ok(sending.await?)
+        self.publishing
+            .basic_publish(
+                ShortString::default(),
+                self.name.clone(),
+                options,
+                &self.body,
+                self.properties.clone(),
+            )
+            .await
     }
 
-    async fn consume(&self, queues: &[ShortString], n: usize) -> anyhow::Result<()> {
-        let mut consumers = Vec::with_capacity(queues.len());
-        for queue in queues {
-            consumers.push(self.consumer(queue, queue.as_str()).await?);
-        }
-        let mut deliveries = select_all(consumers);
-        for _ in 0..n {
-            let delivery = deliveries
-                .next()
-                .await
-                .context("the broker ended the consumer")??;
-            delivery.ack(BasicAckOptions::default()).await?;
-        }
-        for queue in queues {
-            self.cancel(queue.as_str()).await?;
+    /// Consumes `n` messages, and passes each batch on to `next` before acknowledging it.
+    async fn consume(&self, n: usize, next: Option<&Self>) -> anyhow::Result<()> {
+        let mut handled = self
+            .consumer
+            .clone()
+            .take(n)
+            .ready_chunks(BATCH_MAX)
+            .map(async |mut batch| {
+                if let Some(next) = next {
+                    next.publish_batch(batch.len()).await?;
+                }
+                anyhow::Ok(batch.pop().context("a batch is not empty")??)
+            })
+            .buffered(UNCONFIRMED_BATCHES_MAX);
+
+        while let Some(last) = handled.try_next().await? {
+            last.ack(BasicAckOptions { multiple: true }).await?;
         }
         Ok(())
-    }
-
-    async fn consumer(&self, queue: &ShortString, tag: &str) -> anyhow::Result<Consumer> {
-        let options = BasicConsumeOptions::default();
-        let arguments = FieldTable::default();
-        let consumer = self
-            .consuming
-            .basic_consume(queue.clone(), short(tag)?, options, arguments);
-        Ok(consumer.await?)
-    }
-
-    async fn cancel(&self, tag: &str) -> anyhow::Result<()> {
-        let options = lapin::options::BasicCancelOptions::default();
-        Ok(self.consuming.basic_cancel(short(tag)?, options).await?)
     }
 }
 

@@ -19,13 +19,24 @@ use tokio::task::JoinSet;
 /// The number of topics: one per place in Hogwarts.
 const TOPICS: usize = 7;
 /// The most records that a batching consumer takes at once, the same as for a place.
-pub(crate) const BATCH_MAX: usize = 128;
+const BATCH_MAX: usize = 128;
+/// How often a batching consumer commits its offsets, the same as for a place.
+const COMMIT_EVERY: Duration = Duration::from_millis(20);
 /// Warm-up records.
 const WARM_UP: usize = 700;
 /// How long a loop may take.
 const TIMEOUT: Duration = Duration::from_secs(120);
 /// How long the brokers may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
+
+/// How the client passes records on.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Passing {
+    /// It consumes, produces and commits each record before it takes the next. This is a simple client, not a floor.
+    Singly,
+    /// Like a place, it takes all records that have arrived, and commits only now and then.
+    InBatches,
+}
 
 /// What the bare client needs.
 pub(crate) struct RawKafka {
@@ -125,12 +136,13 @@ impl RawKafka {
         Ok(times)
     }
 
-    /// Circulates `tokens` records among the topics: consume up to `batch_max`, produce to the next,
+    /// Circulates `tokens` records among the topics: consume, produce to the next,
     /// commit. Returns records per second over `n` of them. Closes the client.
     pub(crate) async fn loop_per_s(
         mut self,
         n: usize,
-        (tokens, batch_max): (usize, usize),
+        tokens: usize,
+        passing: Passing,
         body_bytes: usize,
     ) -> anyhow::Result<f64> {
         let body = vec![b'x'; body_bytes];
@@ -143,7 +155,7 @@ impl RawKafka {
         for (at, place) in std::mem::take(&mut self.places).into_iter().enumerate() {
             let topics = self.topics.clone();
             let tell = tell.clone();
-            tasks.spawn(async move { place.pass_on((at, batch_max), &topics, &tell).await });
+            tasks.spawn(async move { place.pass_on(at, passing, &topics, &tell).await });
         }
         drop(tell);
 
@@ -237,11 +249,18 @@ impl RawPlace {
     /// Consumes, produces and commits in a loop, until `moved` is closed.
     async fn pass_on(
         &self,
-        (at, batch_max): (usize, usize),
+        at: usize,
+        passing: Passing,
         topics: &[String],
         moved: &mpsc::Sender<usize>,
     ) -> anyhow::Result<()> {
+        let (batch_max, commit_every) = match passing {
+            Passing::Singly => (1, Duration::ZERO),
+            Passing::InBatches => (BATCH_MAX, COMMIT_EVERY),
+        };
+        let mut committed_at = Instant::now();
         let mut to = at;
+
         loop {
             let bodies = self.take(batch_max).await?;
             let mut confirms = Vec::with_capacity(bodies.len());
@@ -252,7 +271,11 @@ impl RawPlace {
             for confirm in confirms {
                 confirm.await?.map_err(|(error, _)| error)?;
             }
-            self.consumer.commit_consumer_state(CommitMode::Async)?;
+
+            if committed_at.elapsed() >= commit_every {
+                self.consumer.commit_consumer_state(CommitMode::Async)?;
+                committed_at = Instant::now();
+            }
             if moved.send(bodies.len()).await.is_err() {
                 return Ok(());
             }

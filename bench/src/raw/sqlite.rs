@@ -1,10 +1,9 @@
 //! A bare SQLite client. It writes rows of the same size as Parlor's in batches, with one index
-//! besides the primary key.
+//! besides the primary key. Like Parlor, it refers to a conversation by a number, and doesn't stop for checkpoints.
 
 use rusqlite::{Connection, params};
 use std::path::Path;
 use std::time::Instant;
-use uuid::Uuid;
 
 /// Rows per transaction: the most that one step may carry.
 const BATCH: usize = 256;
@@ -19,11 +18,12 @@ pub(crate) fn rows_per_s(path: &Path, rows: usize, body_bytes: usize) -> anyhow:
         "PRAGMA journal_mode = WAL;
          PRAGMA synchronous = NORMAL;
          PRAGMA cache_size = -65536;
+         PRAGMA wal_autocheckpoint = 65536;
          CREATE TABLE lines (
-             id INTEGER PRIMARY KEY, conversation BLOB NOT NULL, n INTEGER NOT NULL,
+             id INTEGER PRIMARY KEY, conversation INTEGER NOT NULL, n INTEGER NOT NULL,
              created_at INTEGER NOT NULL, body TEXT NOT NULL
          ) STRICT;
-         CREATE UNIQUE INDEX lines_by_conversation ON lines (conversation, n);",
+         CREATE INDEX lines_by_conversation ON lines (conversation);",
     )?;
 
     let body = "x".repeat(body_bytes);
@@ -37,13 +37,11 @@ pub(crate) fn rows_per_s(path: &Path, rows: usize, body_bytes: usize) -> anyhow:
             let mut insert = transaction.prepare_cached(sql)?;
             let end = rows.min(written + BATCH);
             for row in written..end {
-                // All conversations take turns, as they do in Parlor; ids are spread evenly.
-                let line = row / conversations;
-                let n = row % conversations;
-                let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, &n.to_le_bytes());
-                let line = i64::try_from(line)?;
+                // All conversations take turns, as they do in Parlor.
+                let line = i64::try_from(row / conversations)?;
+                let conversation = i64::try_from(row % conversations)?;
                 let at = i64::try_from(row)?;
-                insert.execute(params![id.as_bytes(), line, at, body])?;
+                insert.execute(params![conversation, line, at, body])?;
             }
             written = end;
         }

@@ -1,7 +1,7 @@
 //! Streams answers to many people at once, at a model's pace, and measures how far their text lags
 //! behind the model.
 
-use super::door::{Asker, Door, SeenAnswer};
+use super::door::{Asker, Door, DoorKind, SeenAnswer};
 use crate::processors::{ProcessTime, Ticks};
 use crate::report::{Figure, Report, Target, spread};
 use crate::stub::Stub;
@@ -169,7 +169,11 @@ impl AudienceResult {
             "behind the model, p99",
             "ms",
             self.p99_ms(),
-            Some(Target::AtMost(250.0)),
+            Some(Target::AtMost(if self.door.kind == DoorKind::V1 {
+                100.0
+            } else {
+                250.0
+            })),
         );
         add(
             "behind the model, most",

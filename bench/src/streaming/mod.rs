@@ -22,6 +22,7 @@ use std::time::Duration;
 const LENGTHS: [usize; 3] = [1_000, 4_000, 40_000];
 const PIECE_CHARS: usize = 7;
 const BARE_RELAY: &str = "bare relay";
+const GATHERING_RELAY: &str = "gathering relay";
 /// One person gets this many answers in a row, or fewer if the server has used this much processor
 /// time.
 const ANSWERS_MAX: u32 = 20;
@@ -42,6 +43,7 @@ pub(crate) async fn measure(
     let stub = Stub::start(Duration::ZERO, Duration::ZERO).await?;
     let parlor = ParlorServer::start(setting, &stub, people).await?;
     let relay = relay::start(&stub.url).await?;
+    let gathering = relay::start_gathering(&stub.url).await?;
 
     let door = |name, kind, address, pid| Door {
         name,
@@ -58,6 +60,12 @@ pub(crate) async fn measure(
             DoorKind::Peer("none"),
             relay.address,
             relay.pid()?,
+        ),
+        door(
+            GATHERING_RELAY,
+            DoorKind::Peer("none"),
+            gathering.address,
+            gathering.pid()?,
         ),
     ];
 
@@ -152,10 +160,11 @@ fn report_costs(report: &mut Report, doors: &[Door], costs: &[AnswerCosts]) {
             for (other, theirs) in all().filter(|(other, _)| !other.is_parlor()) {
                 let name = format!("{} ÷ {}", title(door), other.name);
                 let figure = ratio(name, &ours[length], &theirs[length]);
-                let has_target =
-                    chars == LENGTHS[1] && door.kind == DoorKind::Chat && other.name == BARE_RELAY;
+                let has_target = chars == LENGTHS[1]
+                    && door.kind == DoorKind::Chat
+                    && [BARE_RELAY, GATHERING_RELAY].contains(&other.name);
                 report.add(match has_target {
-                    true => figure.target(Target::AtMost(3.0)),
+                    true => figure.target(Target::AtMost(3.0)).multiple_of_bare_time(),
                     false => figure,
                 });
             }
