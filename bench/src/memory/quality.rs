@@ -10,10 +10,15 @@ use crate::report::{Figure, Report, Target, spread};
 use crate::setting::Setting;
 use parlor_llm::tokens::estimate;
 
-/// One row of the table: the pasts that are asked about, and what counts as success.
+/// The pasts that are asked about, and the rows of the table that come from the answers.
 struct Trial {
-    name: &'static str,
     pasts: Vec<PastTalks>,
+    rows: Vec<TrialRow>,
+}
+
+/// What counts as success for one row.
+struct TrialRow {
+    name: &'static str,
     /// Decides success from which evidence lines were found. Returns `None` if the question doesn't
     /// count.
     is_success: fn(&[bool]) -> Option<bool>,
@@ -37,22 +42,35 @@ pub(super) async fn measure(
     let has_any = |found: &[bool]| Some(found.contains(&true));
     let trials = [
         Trial {
-            name: "LoCoMo: a line that answers is there",
             pasts: pasts.to_vec(),
-            is_success: has_any,
-            targets: [Some(80.0), Some(90.0)],
+            rows: vec![
+                TrialRow {
+                    name: "LoCoMo: any line of the evidence is there",
+                    is_success: has_any,
+                    targets: [Some(80.0), Some(90.0)],
+                },
+                TrialRow {
+                    name: "LoCoMo: all lines of the evidence are there",
+                    is_success: |found| Some(!found.contains(&false)),
+                    targets: [None; 2],
+                },
+            ],
         },
         Trial {
-            name: "asked in other words: the line is there",
             pasts: pasts.iter().map(|past| facts.told_once_in(past)).collect(),
-            is_success: has_any,
-            targets: [None, Some(85.0)],
+            rows: vec![TrialRow {
+                name: "asked in other words: the line is there",
+                is_success: has_any,
+                targets: [None, Some(85.0)],
+            }],
         },
         Trial {
-            name: "a fact changed: the later line is there if the earlier is",
             pasts: pasts.iter().map(|past| facts.changed_in(past)).collect(),
-            is_success: |found| found[0].then_some(found[1]),
-            targets: [Some(80.0); 2],
+            rows: vec![TrialRow {
+                name: "a fact changed: the later line is there if the earlier is",
+                is_success: |found| found[0].then_some(found[1]),
+                targets: [Some(90.0); 2],
+            }],
         },
     ];
 
@@ -73,7 +91,9 @@ pub(super) async fn measure(
             for (past, person) in trial.pasts.iter().zip(&mut people) {
                 findings.extend(ask_all(&open, person, past).await?);
             }
-            trial.add_to_report(report, way, trial.targets[place], &findings);
+            for row in &trial.rows {
+                row.add_to_report(report, way, row.targets[place], &findings);
+            }
         }
         open.server.stop().await?;
     }
@@ -102,7 +122,7 @@ async fn ask_all(
     Ok(findings)
 }
 
-impl Trial {
+impl TrialRow {
     fn add_to_report(
         &self,
         report: &mut Report,
@@ -110,30 +130,41 @@ impl Trial {
         target: Option<f64>,
         findings: &[Findings],
     ) {
-        let figure = |who: String, found: fn(&Findings) -> &[bool]| {
-            let counted: Vec<_> = findings
-                .iter()
-                .filter_map(|one| (self.is_success)(found(one)))
-                .collect();
-            let successes = counted.iter().filter(|is_success| **is_success).count();
-            let share = 100.0 * successes as f64 / counted.len().max(1) as f64;
-            Figure::new(
-                format!("{}, {who} ({successes} of {})", self.name, counted.len()),
-                "%",
-                spread(&[share]),
-            )
-        };
-
-        let parlor = figure(way.to_owned(), |one| &one.by_parlor);
+        let name = format!("{}, {way}", self.name);
+        let (share, counted) = self.share(findings.iter().map(|one| &one.by_parlor));
+        let parlor = Figure::new(&name, "%", spread(&[share]));
         report.add(match target {
             Some(target) => parlor.target(Target::AtLeast(target)),
             None => parlor,
         });
+        report.add(Figure::new(
+            format!("{name}: out of"),
+            "questions",
+            spread(&[counted]),
+        ));
+
         let tokens =
             findings.iter().map(|one| one.memory_tokens).sum::<usize>() / findings.len().max(1);
-        report.add(figure(
-            format!("plain BM25 in the same {tokens} tokens"),
-            |one| &one.by_plain_search,
+        let (share, _) = self.share(findings.iter().map(|one| &one.by_plain_search));
+        report.add(Figure::new(
+            format!("{name}: memories"),
+            "tokens",
+            spread(&[tokens as f64]),
         ));
+        report.add(Figure::new(
+            format!("{name}: plain BM25 in as many tokens"),
+            "%",
+            spread(&[share]),
+        ));
+    }
+
+    /// Returns the percentage of successes, and the number of questions that count.
+    fn share<'a>(&self, found: impl Iterator<Item = &'a Vec<bool>>) -> (f64, f64) {
+        let counted: Vec<_> = found.filter_map(|found| (self.is_success)(found)).collect();
+        let successes = counted.iter().filter(|is_success| **is_success).count();
+        (
+            100.0 * successes as f64 / counted.len().max(1) as f64,
+            counted.len() as f64,
+        )
     }
 }
