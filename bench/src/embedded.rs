@@ -113,8 +113,14 @@ impl Embedded {
             data: play.dir.path().join("data"),
         };
         std::fs::create_dir_all(&house.data)?;
+        setting
+            .migrate(&format!(
+                "sqlite:{}",
+                house.data.join("parlor.db").display()
+            ))
+            .await?;
+
         let store = house.store(setting).await?;
-        store.migrate().await?;
         let world: Arc<World> = play.world.clone();
         let engine = Engine::new(world, scenario::SEED, pace)?;
         let clock: &dyn Clock = &*setting.clock;

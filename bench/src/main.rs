@@ -31,6 +31,7 @@ mod start;
 mod streaming;
 mod stub;
 mod throughput;
+mod turns;
 mod witness;
 mod year;
 
@@ -139,9 +140,15 @@ struct Options {
     /// The figures of the last release; one that got worse fails the run
     #[arg(long, default_value = "bench/released.json", value_name = "FILE")]
     released: PathBuf,
-    /// Make this run's figures those of the last release
-    #[arg(long)]
+    /// An earlier build of the program, to measure in turns with this one
+    #[arg(long, value_name = "FILE")]
+    against: Option<PathBuf>,
+    /// Make this run's figures those of the last release, whose program must be given with --against
+    #[arg(long, requires = "against")]
     release: bool,
+    /// Record them even if some are worse; say why in the changelog
+    #[arg(long, requires = "release")]
+    accept_worse: bool,
     #[command(subcommand)]
     part: Option<Part>,
 }
@@ -179,20 +186,28 @@ async fn main() -> anyhow::Result<()> {
         None => {}
     }
 
-    let program = options.parlor.canonicalize().with_context(|| {
-        format!(
-            "there is no '{}': cargo build --release --package parlor",
-            options.parlor.display()
-        )
-    })?;
-    warn_of_quick_build(&program)?;
-    let released = Released::read(&options.released)?;
+    let program = find_program(&options.parlor)?;
+    let earlier = options.against.as_deref().map(find_program).transpose()?;
+    let mut released = Released::read(&options.released)?;
     let setting = Setting::new(program, options.rounds)?;
     let mut report = Report::new(&*setting.clock);
-    measure(&options, &setting, &mut report).await?;
 
-    report.write(&options.out)?;
+    for item in options.items() {
+        // These two run this build's libraries, and not a program.
+        let has_program = !matches!(item, Item::Year | Item::Dialects);
+        match earlier.as_ref().filter(|_| has_program) {
+            Some(earlier) => {
+                turns::compare(item, &options, [&setting.program, earlier], &mut report).await?
+            }
+            None => measure(item, &options, &setting, &mut report).await?,
+        }
+        report.write(&options.out)?;
+    }
+
     println!("\n{}", report.markdown());
+    if earlier.is_some() {
+        println!("{}", turns::table(&report.figures));
+    }
 
     if let Some(figure) = report
         .figures
@@ -206,21 +221,27 @@ async fn main() -> anyhow::Result<()> {
     }
 
     let worse = released.worse(&report.figures, &report.machine);
-    if options.release {
-        for figure in &worse {
-            eprintln!(
-                "warning: recording a figure that is worse than in the last release: {figure}"
-            );
-        }
-        return released.replace(&report, &options.released);
-    }
-
     ensure!(
-        worse.is_empty(),
+        worse.is_empty() || options.accept_worse,
         "worse than in the last release (if the machine was busy, run them again):\n  {}",
         worse.join("\n  ")
     );
+    if options.release {
+        released.record(&report.figures, &report.machine);
+        released.write(&options.released)?;
+    }
     Ok(())
+}
+
+fn find_program(path: &Path) -> anyhow::Result<PathBuf> {
+    let program = path.canonicalize().with_context(|| {
+        format!(
+            "there is no '{}': cargo build --profile dist --package parlor",
+            path.display()
+        )
+    })?;
+    warn_of_quick_build(&program)?;
+    Ok(program)
 }
 
 /// `make up` leaves its quick build where an optimised one is expected.
@@ -238,78 +259,56 @@ fn warn_of_quick_build(program: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Measures the items that the options select, and adds their figures to the report.
-async fn measure(options: &Options, setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
-    let wanted = |item| options.only.is_empty() || options.only.contains(&item);
+impl Options {
+    /// The items to measure.
+    fn items(&self) -> Vec<Item> {
+        let mut items = Item::value_variants().to_vec();
+        items.retain(|item| match item {
+            _ if !self.only.is_empty() => self.only.contains(item),
+            Item::GenerationLarge | Item::GenerationReads => false,
+            Item::Memory => self.memory.has_talks(),
+            _ => true,
+        });
 
-    // This runs first, because it measures the memory of this process.
-    if wanted(Item::Year) {
-        year::measure(setting, report, options.year_every.into()).await?;
+        // The year runs first, because it measures the memory of this process.
+        items.sort_by_key(|item| *item != Item::Year);
+        items
     }
-    if wanted(Item::Dialects) {
-        dialects::measure(setting, report)?;
+}
+
+/// Measures one item, and adds its figures to the report.
+async fn measure(
+    item: Item,
+    options: &Options,
+    setting: &Setting,
+    report: &mut Report,
+) -> anyhow::Result<()> {
+    match item {
+        Item::Year => year::measure(setting, report, options.year_every.into()).await,
+        Item::Dialects => dialects::measure(setting, report),
+        Item::Start => start::measure(setting, report).await,
+        Item::Embedded => embedded::measure(setting, report).await,
+        Item::Llm => llm::measure(setting, report).await,
+        Item::Streaming => streaming::measure(setting, report, options.streams.into()).await,
+        Item::Hop => hop::measure(setting, report).await,
+        Item::Throughput => throughput::measure(setting, report, options.conversations).await,
+        Item::Journeys => journeys::measure(setting, report, options.moves).await,
+        Item::Companions => companions::measure(setting, report, options.sessions).await,
+        Item::Rooms => rooms::measure(setting, report).await,
+        Item::Witness => witness::measure(setting, report).await,
+        Item::Playthroughs => playthroughs::measure(setting, report).await,
+        Item::Memory => memory::measure(setting, report, &options.memory).await,
+        Item::Crowd => crowd::measure(setting, report, options.crowd).await,
+        Item::Generation => generation::measure(setting, report, options.people).await,
+        Item::Bots => bots::measure(setting, report).await,
+        Item::Day => day::measure(setting, report).await,
+        Item::Scale => scale::measure(setting, report).await,
+        Item::Peers => peers::measure(setting, report).await,
+        Item::GenerationLarge => {
+            generation::measure_large(setting, report, options.people * 10).await
+        }
+        Item::GenerationReads => {
+            generation::measure_reads(setting, report, options.people, options.stored).await
+        }
     }
-    if wanted(Item::Start) {
-        start::measure(setting, report).await?;
-    }
-    if wanted(Item::Embedded) {
-        embedded::measure(setting, report).await?;
-    }
-    if wanted(Item::Llm) {
-        llm::measure(setting, report).await?;
-    }
-    if wanted(Item::Streaming) {
-        streaming::measure(setting, report, options.streams.into()).await?;
-    }
-    if wanted(Item::Hop) {
-        hop::measure(setting, report).await?;
-    }
-    if wanted(Item::Throughput) {
-        throughput::measure(setting, report, options.conversations).await?;
-    }
-    if wanted(Item::Journeys) {
-        journeys::measure(setting, report, options.moves).await?;
-    }
-    if wanted(Item::Companions) {
-        companions::measure(setting, report, options.sessions).await?;
-    }
-    if wanted(Item::Rooms) {
-        rooms::measure(setting, report).await?;
-    }
-    if wanted(Item::Witness) {
-        witness::measure(setting, report).await?;
-    }
-    if wanted(Item::Playthroughs) {
-        playthroughs::measure(setting, report).await?;
-    }
-    if options.only.contains(&Item::Memory) || wanted(Item::Memory) && options.memory.has_talks() {
-        memory::measure(setting, report, &options.memory).await?;
-    }
-    if wanted(Item::Crowd) {
-        crowd::measure(setting, report, options.crowd).await?;
-    }
-    if wanted(Item::Generation) {
-        generation::measure(setting, report, options.people).await?;
-    }
-    if wanted(Item::Bots) {
-        bots::measure(setting, report).await?;
-    }
-    if wanted(Item::Day) {
-        day::measure(setting, report).await?;
-    }
-    if wanted(Item::Scale) {
-        scale::measure(setting, report).await?;
-    }
-    if wanted(Item::Peers) {
-        peers::measure(setting, report).await?;
-    }
-    if options.only.contains(&Item::GenerationLarge) {
-        generation::measure_large(setting, report, options.people * 10).await?;
-    }
-    if options.only.contains(&Item::GenerationReads) {
-        let people = options.people;
-        let stored = options.stored;
-        generation::measure_reads(setting, report, people, stored).await?;
-    }
-    Ok(())
 }

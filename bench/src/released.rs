@@ -1,6 +1,7 @@
 //! Stores the figures of the last release, and finds those that have regressed in a run.
 
-use crate::report::{Figure, Report, Runs, Target};
+use crate::report::{Figure, Runs, Target};
+use crate::turns;
 use anyhow::Context;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -23,6 +24,9 @@ struct ReleasedFigure {
     machine: String,
     #[serde(flatten)]
     runs: Runs,
+    /// The figure of the earlier build that ran in turns with this one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    earlier: Option<Runs>,
 }
 
 impl Released {
@@ -31,22 +35,38 @@ impl Released {
         read().with_context(|| format!("'{}' can't be read", path.display()))
     }
 
-    /// Updates the figures that this run measured, keeps the others, and writes them all.
-    pub(crate) fn replace(mut self, report: &Report, path: &Path) -> anyhow::Result<()> {
-        for figure in report.figures.iter().filter(|f| f.target.is_some()) {
-            let machine = report.machine.clone();
-            let runs = figure.runs;
-            self.0
-                .insert(figure.name.clone(), ReleasedFigure { machine, runs });
+    /// Records the figures that are new, or that were measured in turns with an earlier build. The others stay as they are.
+    pub(crate) fn record(&mut self, figures: &[Figure], machine: &str) {
+        for figure in figures.iter().filter(|figure| figure.target.is_some()) {
+            if figure.earlier.is_none() && self.0.contains_key(&figure.name) {
+                eprintln!(
+                    "warning: '{}' was not compared, so it is not replaced",
+                    figure.name
+                );
+                continue;
+            }
+            let recorded = ReleasedFigure {
+                machine: machine.to_owned(),
+                runs: figure.runs,
+                earlier: figure.earlier,
+            };
+            self.0.insert(figure.name.clone(), recorded);
         }
+    }
+
+    pub(crate) fn write(&self, path: &Path) -> anyhow::Result<()> {
         let json = serde_json::to_string_pretty(&self)? + "\n";
         std::fs::write(path, json).with_context(|| format!("'{}' can't be written", path.display()))
     }
 
-    /// Returns a line for each figure that has regressed. Times and rates are compared only on the
-    /// same kind of machine.
+    /// Returns a line for each figure that has regressed. An earlier build that ran in turns is the best measure of
+    /// that. Recorded times and rates are compared only on the same kind of machine.
     pub(crate) fn worse(&self, figures: &[Figure], machine: &str) -> Vec<String> {
         let compare = |figure: &Figure| {
+            if figure.earlier.is_some() {
+                return turns::regression(figure);
+            }
+
             let then = self.0.get(&figure.name)?;
             let is_comparable = then.machine == machine || PORTABLE.contains(&figure.unit);
             let noise = if figure.name.contains("p99") {
@@ -88,6 +108,19 @@ mod tests {
         assert!(!worse("lines/s", rate, &[500.0], "here"));
         assert!(worse("s", time, &[160.0], "here"));
         assert!(!worse("s", time, &[10.0], "here"));
+    }
+
+    #[test]
+    fn a_recorded_figure_is_replaced_only_by_one_that_was_measured_in_turns() {
+        let [first, mut second] = [1.0, 2.0]
+            .map(|time| Figure::new("x", "s", spread(&[time])).target(Target::AtMost(5.0)));
+        let mut released = Released::default();
+        released.record(&[first.clone(), second.clone()], "here");
+        assert_eq!(released.0["x"].runs.median, 1.0);
+
+        second.earlier = Some(first.runs);
+        released.record(&[second], "here");
+        assert_eq!(released.0["x"].runs.median, 2.0);
     }
 
     #[test]

@@ -53,6 +53,9 @@ pub(crate) struct Figure {
     pub(crate) unit: &'static str,
     /// The measurements.
     pub(crate) runs: Runs,
+    /// The measurements of an earlier build that ran in turns with this one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) earlier: Option<Runs>,
     /// What the median must reach, if anything.
     pub(crate) target: Option<Target>,
     /// True when the median meets the target.
@@ -78,6 +81,7 @@ impl Figure {
             name: name.into(),
             unit,
             runs: runs.into(),
+            earlier: None,
             target: None,
             met: None,
             bound: None,
@@ -198,7 +202,7 @@ fn row(figure: &Figure) -> String {
     )
 }
 
-fn with_unit(value: f64, unit: &str) -> String {
+pub(crate) fn with_unit(value: f64, unit: &str) -> String {
     format!("{} {unit}", short(value)).trim_end().to_owned()
 }
 

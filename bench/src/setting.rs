@@ -1,7 +1,7 @@
 //! What all measurements share: the program under test, the servers, and names that are unique to a
 //! run.
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use lapin::options::{ExchangeDeleteOptions, QueueDeleteOptions};
 use lapin::types::ShortString;
 use lapin::{Channel, Connection, ConnectionProperties};
@@ -9,7 +9,7 @@ use parlor_bus::{AmqpBus, KafkaBus};
 use parlor_model::world::Topology;
 use parlor_model::{Clock, SystemClock, World};
 use parlor_ports::bus::Bus;
-use parlor_ports::store::{Store, StoreAdmin};
+use parlor_ports::store::Store;
 use parlor_sandbox::process::{RunningServer, address_in};
 use parlor_sandbox::{Scenario, ServerProcess, load, scenario};
 use parlor_store_postgres::{PostgresOptions, PostgresStore};
@@ -160,12 +160,12 @@ impl Setting {
             .rsplit_once('/')
             .context("the PostgreSQL URL has no path")?;
         let postgres_url = format!("{server}/{database}");
+        self.migrate(&postgres_url).await?;
         let options = PostgresOptions {
             connections_max: 2,
             ..PostgresOptions::default()
         };
         let store = PostgresStore::connect(&postgres_url, options, self.clock.clone()).await?;
-        store.migrate().await?;
 
         Ok(Servers {
             amqp_url,
@@ -175,6 +175,23 @@ impl Setting {
             admin_url,
             database,
         })
+    }
+
+    /// Has the measured program create the tables, because an earlier build refuses those of a later one.
+    pub(crate) async fn migrate(&self, store: &str) -> anyhow::Result<()> {
+        let dir = tempfile::tempdir()?;
+        let ended = Command::new(&self.program)
+            .args(["migrate", "--store", store, "--data-dir", "."])
+            .env_clear()
+            .current_dir(dir.path())
+            .output()
+            .await?;
+        ensure!(
+            ended.status.success(),
+            "'parlor migrate' failed: {}",
+            String::from_utf8_lossy(&ended.stderr)
+        );
+        Ok(())
     }
 
     /// Starts `parlor up` on these servers and waits until it is up.
