@@ -47,10 +47,10 @@ impl SessionAppends for PostgresStore {
                 .await;
         }
 
-        let mut connection = self.warm_connection(WHAT).await?;
+        let mut connection = self.connection(WHAT).await?;
         let appended = append(&mut connection, &lines).await;
         let appended = appended.map_err(|error| self.failed(WHAT, &error))?;
-        self.keep_warm(connection);
+        self.keep_warm(*connection);
         Ok(appended)
     }
 }

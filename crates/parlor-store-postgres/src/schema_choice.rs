@@ -53,7 +53,7 @@ impl PostgresStore {
             );
             return Ok(store);
         }
-        store.pool.close().await;
+        store.close_connections().await;
         let schema = Some(schema.to_owned());
         Self::connect_plainly(&url, PostgresOptions { schema, ..options }, clock).await
     }

@@ -30,6 +30,7 @@ impl Database for PostgresStore {
             for query in &queries {
                 last = run(&mut connection, query).await?;
             }
+            self.keep_warm(*connection);
             Ok(last)
         })
         .await

@@ -69,7 +69,9 @@ impl PostgresStore {
     /// Not generic, so that it is compiled once.
     async fn raw_rows(&self, what: &str, statement: Query<'_>) -> PortResult<Vec<PgRow>> {
         self.with_connection(what, |mut connection| async move {
-            statement.fetch_all(&mut *connection).await
+            let rows = statement.fetch_all(&mut *connection).await?;
+            self.keep_warm(*connection);
+            Ok(rows)
         })
         .await
     }
@@ -77,7 +79,9 @@ impl PostgresStore {
     /// How many rows a statement has changed.
     pub(crate) async fn count_changed(&self, what: &str, statement: Query<'_>) -> PortResult<u64> {
         self.with_connection(what, |mut connection| async move {
-            connection.run(statement).await
+            let count = connection.run(statement).await?;
+            self.keep_warm(*connection);
+            Ok(count)
         })
         .await
     }

@@ -5,7 +5,7 @@ use crate::connection::{PING_MAX, TimedConnection, Transaction, within};
 use crate::error::{is_disconnect, port_error};
 use crate::pooler::{self, Connector};
 use crate::recent::Recent;
-use crate::spare::SpareConnection;
+use crate::spare::SpareConnections;
 use parking_lot::Mutex;
 use parlor_model::text::percent_decoded;
 use parlor_model::{Clock, encoding};
@@ -66,7 +66,7 @@ impl Default for PostgresOptions {
 /// A store in PostgreSQL (13 or later). Cheap to clone: the clones share their connections.
 #[derive(Clone)]
 pub struct PostgresStore {
-    pub(crate) pool: PgPool,
+    pool: PgPool,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) commits: Arc<watch::Sender<u64>>,
     /// The start (in seconds since 1970) of the month for which partitions were last checked.
@@ -77,7 +77,7 @@ pub struct PostgresStore {
     pub(crate) faults: Option<Arc<FaultSwitches>>,
     answer_timeout: Duration,
     connector: Arc<Connector>,
-    spare: Arc<SpareConnection>,
+    spare: Arc<SpareConnections>,
     /// `host:port/database`, for messages.
     address: Arc<str>,
     /// When a connection was last found broken: older ones are suspect.
@@ -156,23 +156,26 @@ impl PostgresStore {
         acquired.map_err(|error| self.failed(what, &error))
     }
 
-    /// A connection for a statement that is run very often. Give it back with [`Self::keep_warm`].
-    pub(crate) async fn warm_connection(&self, what: &str) -> PortResult<Box<TimedConnection>> {
-        match self.spare.take() {
-            Some(connection) => Ok(connection),
-            None => self.connection(what).await,
-        }
-    }
-
-    /// Keeps a connection for the next such statement, unless others may be waiting for one.
-    pub(crate) fn keep_warm(&self, connection: Box<TimedConnection>) {
+    /// Keeps a connection for the next statement, unless others may be waiting for one. Its last statement must have
+    /// been answered in full, outside a transaction.
+    pub(crate) fn keep_warm(&self, connection: TimedConnection) {
         let pool = &self.pool;
-        if pool.num_idle() > 0 || pool.size() < pool.options().get_max_connections() {
+        let has_more = pool.num_idle() > 0 || pool.size() < pool.options().get_max_connections();
+        if has_more && !pool.is_closed() {
             self.spare.keep(connection);
         }
     }
 
+    pub(crate) async fn close_connections(&self) {
+        self.spare.give_back();
+        self.pool.close().await;
+    }
+
     async fn acquire(&self) -> Result<TimedConnection, sqlx::Error> {
+        if let Some(connection) = self.spare.take() {
+            return Ok(connection);
+        }
+
         let connection = self.pool.acquire().await?;
         let begin = self.pooler_begin();
         Ok(TimedConnection::new(connection, self.answer_timeout, begin))
@@ -234,6 +237,7 @@ impl PostgresStore {
 
     fn suspect_connections(&self) {
         *self.broken_at.lock() = Some(Instant::now());
+        self.spare.give_back();
     }
 }
 

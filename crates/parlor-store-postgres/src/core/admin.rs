@@ -209,7 +209,7 @@ impl StoreAdmin for PostgresStore {
     }
 
     async fn close(&self) {
-        self.pool.close().await;
+        self.close_connections().await;
     }
 }
 

@@ -104,6 +104,7 @@ impl StepStore for PostgresStore {
             }
 
             recall::recall(&mut connection, requests, &mut records).await?;
+            self.keep_warm(*connection);
             let scenes = records.iter().flatten();
             self.recent
                 .cache_loaded(scenes.map(|scene| &*scene.conversation));
@@ -198,6 +199,9 @@ impl PostgresStore {
         let mut connection = self.connection(COMMIT).await?;
         let part = self.outbox_part(&ledger, replaced(steps));
         let written = batch::write(&mut connection, &ledger, &part, self.clock.now()).await;
+        if written.is_ok() {
+            self.keep_warm(*connection);
+        }
         let Some(written) = self.end(&ledger, part, written).await? else {
             return Ok(None);
         };
@@ -247,6 +251,9 @@ impl PostgresStore {
         let part = self.outbox_part(&ledger, Vec::new());
         let written = arrivals.write(&mut connection, &part, self.clock.now());
         let written = written.await.map(|base| base.map(WriteResult::apart));
+        if written.is_ok() {
+            self.keep_warm(*connection);
+        }
         let written = self.end(&ledger, part, written).await?;
         Ok(written.map(|_| vec![CommitOutcome::Applied; steps.len()]))
     }

@@ -93,7 +93,9 @@ impl TravelStore for PostgresStore {
             return Ok(Vec::new());
         }
         self.with_connection("can't read places", |mut connection| async move {
-            read_places(&mut connection, requests).await
+            let places = read_places(&mut connection, requests).await?;
+            self.keep_warm(*connection);
+            Ok(places)
         })
         .await
     }
