@@ -2,10 +2,12 @@
 
 use super::key::Key;
 use super::letters::Letters;
+use super::phrase::selectivity;
 use super::phrase_list::PhraseList;
 use super::text_keys::{Passages, TextKeys};
 use foldhash::fast::FixedState;
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 
@@ -23,7 +25,16 @@ struct IndexedPhrase {
     /// Its index among the phrases of its language.
     index: usize,
     /// Numbers of lists of keys. A matching passage contains a key from each of these lists.
-    needs: Vec<usize>,
+    needs: Vec<u32>,
+}
+
+/// A phrase in the index. A line rules out thousands of these, so they are small and need no further lookup for that.
+#[derive(Debug, Serialize, Deserialize)]
+struct PhraseEntry {
+    /// An index into [`PhraseIndex::phrases`].
+    place: u32,
+    /// The two of its needs that a text is least likely to meet, besides the list that it is filed under.
+    rare_needs: [u32; 2],
 }
 
 /// The phrases of several languages, indexed by a few of their letters. It can be queried without parsing any phrase.
@@ -31,9 +42,9 @@ struct IndexedPhrase {
 pub(super) struct PhraseIndex {
     phrases: Vec<IndexedPhrase>,
     /// The numbers of the lists that have a key. The hasher is fixed, so that every build writes the same bytes.
-    lists_by_key: HashMap<Key, Vec<usize>, FixedState>,
-    /// For each list, the phrases for which it is the most selective one, as indexes into `phrases`.
-    phrases_by_list: Vec<Vec<usize>>,
+    lists_by_key: HashMap<Key, Vec<u32>, FixedState>,
+    /// For each list, the phrases for which it is the most selective one.
+    phrases_by_list: Vec<Vec<PhraseEntry>>,
 }
 
 impl PhraseIndex {
@@ -48,9 +59,15 @@ impl PhraseIndex {
                         .or_insert_with_key(|keys: &Vec<Key>| built.add_list(keys))
                 };
                 let selective = number_of(phrase.keys());
-                let needs = phrase.needs().into_iter().map(number_of).collect();
+                let mut needs = phrase.needs();
+                needs.sort_by_key(|keys| Reverse(selectivity(keys)));
+                let needs: Vec<_> = needs.into_iter().map(number_of).collect();
 
-                built.phrases_by_list[selective].push(built.phrases.len());
+                let mut others = needs.iter().copied().filter(|list| *list != selective);
+                built.phrases_by_list[selective as usize].push(PhraseEntry {
+                    place: built.phrases.len() as u32,
+                    rare_needs: std::array::from_fn(|_| others.next().unwrap_or(selective)),
+                });
                 built.phrases.push(IndexedPhrase {
                     language,
                     index,
@@ -62,8 +79,8 @@ impl PhraseIndex {
     }
 
     /// Returns the number of the new list.
-    fn add_list(&mut self, keys: &[Key]) -> usize {
-        let number = self.phrases_by_list.len();
+    fn add_list(&mut self, keys: &[Key]) -> u32 {
+        let number = self.phrases_by_list.len() as u32;
         self.phrases_by_list.push(Vec::new());
         for key in keys {
             self.lists_by_key.entry(*key).or_default().push(number);
@@ -81,9 +98,19 @@ impl PhraseIndex {
 
         let mut found = Vec::new();
         for list in (0..by_list.len()).filter(|list| by_list[*list] != 0) {
-            for &place in &self.phrases_by_list[list] {
+            for entry in &self.phrases_by_list[list] {
+                if entry
+                    .rare_needs
+                    .iter()
+                    .any(|list| by_list[*list as usize] == 0)
+                {
+                    continue;
+                }
+
+                let place = entry.place as usize;
                 let needs = self.phrases[place].needs.iter();
-                let passages = needs.fold(Passages::MAX, |left, list| left & by_list[*list]);
+                let passages =
+                    needs.fold(Passages::MAX, |left, list| left & by_list[*list as usize]);
                 if passages != 0 {
                     found.push((place, passages));
                 }
@@ -108,7 +135,7 @@ impl PhraseIndex {
         let mut by_list = vec![0; self.phrases_by_list.len()];
         for (key, passages) in text.all() {
             for list in self.lists_by_key.get(&key).into_iter().flatten() {
-                by_list[*list] |= passages;
+                by_list[*list as usize] |= passages;
             }
         }
 
@@ -116,7 +143,9 @@ impl PhraseIndex {
             for (key, lists) in &self.lists_by_key {
                 let passages = text.with_masked(*key);
                 if passages != 0 {
-                    lists.iter().for_each(|list| by_list[*list] |= passages);
+                    lists
+                        .iter()
+                        .for_each(|list| by_list[*list as usize] |= passages);
                 }
             }
         }

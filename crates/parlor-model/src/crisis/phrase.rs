@@ -159,9 +159,18 @@ pub(super) fn find_all<'a>(
 
 /// The keys of the most selective piece; `None` if every piece is optional.
 fn keys(pieces: &[PhrasePiece]) -> Option<Vec<Key>> {
-    let shortest = |keys: &[Key]| keys.iter().map(|key| key.letters()).min();
-    let each = pieces.iter().filter_map(keys_of);
-    each.max_by_key(|keys| (shortest(keys), Reverse(keys.len())))
+    pieces
+        .iter()
+        .filter_map(keys_of)
+        .max_by_key(|keys| selectivity(keys))
+}
+
+/// Sorts lists of keys so that the one which the fewest texts contain comes last.
+pub(super) fn selectivity(keys: &[Key]) -> (Option<usize>, Reverse<usize>) {
+    (
+        keys.iter().map(|key| key.letters()).min(),
+        Reverse(keys.len()),
+    )
 }
 
 fn may_be_misspelt(piece: &PhrasePiece) -> bool {
