@@ -77,8 +77,8 @@ pub(super) struct HeardLine<'a> {
     line: &'a PromptLine,
     /// Empty if the line is painful.
     clauses: Vec<TypedClause>,
-    /// The clauses of the person's line before this one.
-    before: Vec<TypedClause>,
+    /// The person's line before this one.
+    before: Option<&'a String>,
     /// The name that the whole line consists of, in answer to the speaker's question.
     bare_name: Option<String>,
     pub(super) told: ToldSoFar,
@@ -128,7 +128,7 @@ impl<'a> HeardLine<'a> {
             }
         }
 
-        heard.before = last_two[0].map_or_else(Vec::new, |text| book.clauses_of(text, prompt));
+        heard.before = last_two[0];
         Some(heard)
     }
 
@@ -139,7 +139,7 @@ impl<'a> HeardLine<'a> {
             prompt,
             line,
             clauses: book.clauses_of(&line.text, prompt),
-            before: Vec::new(),
+            before: None,
             bare_name: None,
             told: ToldSoFar::default(),
             own_points: OnceCell::new(),
@@ -384,10 +384,8 @@ impl<'a> HeardLine<'a> {
 
     /// The question of the person's line before, if the speaker has more to say to it.
     fn continued(&self) -> Option<LinePoint> {
-        let asked = self
-            .before
-            .iter()
-            .rfind(|it| it.kind == ClauseKind::Asked)?;
+        let before = self.clauses_before();
+        let asked = before.iter().rfind(|it| it.kind == ClauseKind::Asked)?;
         let question = &meaning(asked, |_| true)?.form.means;
         let own = self.book.own(question, &self.prompt.speaker);
         let has_more = own.iter().any(|it| times_said(it, self.prompt) == 0);
@@ -477,10 +475,16 @@ impl<'a> HeardLine<'a> {
         Some(LinePoint::with("liked", "like", like.clone()))
     }
 
+    fn clauses_before(&self) -> Vec<TypedClause> {
+        self.before
+            .map_or_else(Vec::new, |text| self.book.clauses_of(text, self.prompt))
+    }
+
     /// The question that "And you?" stands for: that which the person has just answered.
     fn handed_back(&self) -> &'static str {
         let tells = |form: &ClauseForm| form.when == Some(ClauseKind::Stated);
-        let mut latest = self.before.iter().chain(&self.clauses).rev();
+        let before = self.clauses_before();
+        let mut latest = before.iter().chain(&self.clauses).rev();
         let question = latest.find_map(|clause| {
             let form = meaning(clause, tells)?.form;
             match (
