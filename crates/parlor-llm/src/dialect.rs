@@ -381,6 +381,10 @@ impl ChatModel for LlmDialect {
         subject: SummarySubject,
         lines: &[PromptLine],
     ) -> usize {
+        if lines.len() <= 1 {
+            return 1;
+        }
+
         let limits = self.limits(prompt).await;
         let rows = match subject {
             SummarySubject::Person => summary_rows(prompt, &limits, lines),

@@ -22,15 +22,16 @@ pub fn estimate(text: &str) -> usize {
 
 /// The tokens that a character adds. `letters` counts the ASCII letters directly before it.
 fn cost(c: char, letters: &mut usize) -> usize {
-    if c.is_ascii_alphabetic() {
-        let begins_token = letters.is_multiple_of(4) || *letters > 12;
-        *letters += 1;
-        return usize::from(begins_token);
+    if c.is_ascii() {
+        // This has no branches, because a processor can't predict where words end, and each prompt is counted several times.
+        let is_letter = c.is_ascii_alphabetic();
+        let begins_token = letters.is_multiple_of(4) | (*letters > 12);
+        *letters = (*letters + 1) * usize::from(is_letter);
+        return usize::from((begins_token | !is_letter) & (c != ' '));
     }
 
     *letters = 0;
     match c {
-        ' ' => 0,
         '\u{0}'..='\u{2dff}' => 1,
         '\u{2e80}'..='\u{ffff}' => 2,
         _ => 3,

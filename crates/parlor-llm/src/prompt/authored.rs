@@ -17,14 +17,21 @@ pub(super) const SECTIONS: [&str; 6] = [
 pub(super) fn text(prompt: &Prompt, text: &str) -> String {
     let text = shaped::as_written(text);
     match prompt.chat {
-        Some(_) => without_marks(&text),
+        Some(_) => without_marks(text),
         None => without_sections(text),
     }
 }
 
 /// A talk with people has a closing note, and marks that say who heard a line. Changing their spelling a little keeps the
 /// author's brackets in pairs.
-fn without_marks(text: &str) -> String {
+fn without_marks(text: String) -> String {
+    if ![NOTE_BEGINS, WHISPERS_TO, NOT_HEARD_BY]
+        .iter()
+        .any(|mark| text.contains(mark))
+    {
+        return text;
+    }
+
     let mut text = text.replace(NOTE_BEGINS, "[Note -");
     for mark in [WHISPERS_TO, NOT_HEARD_BY] {
         text = text.replace(&format!("({mark} "), &format!("(*{mark}* "));
