@@ -1,5 +1,7 @@
 //! `POST /v1/chat/completions`: the next line of a chat, whole or in chunks.
 
+use std::sync::OnceLock;
+
 use super::access::Caller;
 use super::answer::answer;
 use super::body_of;
@@ -24,8 +26,12 @@ pub(super) async fn complete(
     let body = body_of(request, &state).await?;
     let talk = TalkRequest::of_chat(&body)?;
     let with_usage = talk.usage_in_stream;
-    let chunks = |header| Chunks { header, with_usage };
-    answer(&state, &viewer, talk, chunks).await
+    answer(&state, &viewer, talk, |header| Chunks {
+        header,
+        with_usage,
+        around_words: OnceLock::new(),
+    })
+    .await
 }
 
 /// Formats the chunks of one answer, with the fields they all share.
@@ -34,6 +40,8 @@ struct Chunks {
     header: AnswerHeader,
     /// Every chunk has a `usage` field, which is null until the usage is known.
     with_usage: bool,
+    /// What stands before and after the words in a chunk, which is the same for all of an answer.
+    around_words: OnceLock<(String, String)>,
 }
 
 impl Chunks {
@@ -96,7 +104,15 @@ impl AnswerFormat for Chunks {
     }
 
     fn words(&mut self, text: &str) -> Vec<Bytes> {
-        vec![frame(&self.chunk(json!({ "content": text }), None))]
+        let (before, after) = self.around_words.get_or_init(|| {
+            let mut before = self.chunk(json!({ "content": "" }), None).to_string();
+            // Only fields without text follow the words, so these are the last empty string.
+            let at = before.rfind("\"\"").expect("the chunk has empty words");
+            let after = before.split_off(at + 2);
+            before.truncate(at);
+            (before, after)
+        });
+        vec![format!("data: {before}{}{after}\n\n", Value::from(text)).into()]
     }
 
     fn last(&mut self, end: &FinalAnswer<'_>) -> Vec<Bytes> {
