@@ -16,6 +16,8 @@ const ESCAPED_BYTES_MAX: usize = 6;
 const JSON_OVERHEAD_BYTES: usize = 1_024;
 /// The size of a connection's read buffer, in bytes.
 const READ_BUFFER: usize = 2_048;
+/// Frames that are queued are written once they exceed this size. It holds a short echo and the frame after it.
+const WRITE_BUFFER: usize = 512;
 
 /// The maximum frame size, in bytes, for a text of up to `text_bytes_max`.
 pub(crate) fn frame_bytes_max(text_bytes_max: usize) -> usize {
@@ -26,7 +28,7 @@ pub(crate) fn bounded(upgrade: WebSocketUpgrade, text_bytes_max: usize) -> WebSo
     upgrade
         .protocols([PROTOCOL])
         .read_buffer_size(READ_BUFFER)
-        .write_buffer_size(0)
+        .write_buffer_size(WRITE_BUFFER)
         .max_message_size(frame_bytes_max(text_bytes_max))
         .max_frame_size(frame_bytes_max(text_bytes_max))
 }

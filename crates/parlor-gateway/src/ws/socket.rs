@@ -6,6 +6,7 @@ use crate::limits::ChatLimits;
 use crate::problem::Problem;
 use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket};
 use axum::http::StatusCode;
+use futures::SinkExt;
 use parlor_ports::PortError;
 use std::time::Duration;
 use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, timeout};
@@ -175,18 +176,38 @@ impl TimedSocket {
         self.send_message(Message::Text(frame)).await
     }
 
+    /// Queues a frame, so that it shares a packet with those that follow. Call [`Self::flush`] after the last.
+    pub(crate) async fn queue(&mut self, frame: Utf8Bytes) -> Result<(), Ending> {
+        written_within(
+            self.limits.send_time_max,
+            self.socket.feed(Message::Text(frame)),
+        )
+        .await
+    }
+
+    pub(crate) async fn flush(&mut self) -> Result<(), Ending> {
+        written_within(self.limits.send_time_max, self.socket.flush()).await
+    }
+
     async fn send_message(&mut self, message: Message) -> Result<(), Ending> {
-        match timeout(self.limits.send_time_max, self.socket.send(message)).await {
-            Ok(Ok(())) => Ok(()),
-            Ok(Err(_)) => Err(Ending::ClientGone),
-            Err(_) => Err(Ending::Close(CloseReason::SLOW)),
-        }
+        written_within(self.limits.send_time_max, self.socket.send(message)).await
     }
 
     pub(crate) async fn end(self, ended: Result<(), Ending>) {
         if let Err(Ending::Close(reason)) = ended {
             close(self.socket, reason, self.limits.send_time_max).await;
         }
+    }
+}
+
+async fn written_within(
+    limit: Duration,
+    writing: impl Future<Output = Result<(), axum::Error>>,
+) -> Result<(), Ending> {
+    match timeout(limit, writing).await {
+        Ok(Ok(())) => Ok(()),
+        Ok(Err(_)) => Err(Ending::ClientGone),
+        Err(_) => Err(Ending::Close(CloseReason::SLOW)),
     }
 }
 

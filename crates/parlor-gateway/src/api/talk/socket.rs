@@ -59,8 +59,9 @@ impl TalkSocket {
                 return Ok(());
             }
             for line in &missed {
-                self.send_line(line).await?;
+                self.queue_line(line).await?;
             }
+            self.socket.flush().await?;
         }
     }
 
@@ -93,25 +94,25 @@ impl TalkSocket {
                 TalkUpdate::Gone => return Err(Ending::Close(self.client.encoder.set.gone())),
                 TalkUpdate::Lines(lines) => {
                     for line in lines {
-                        self.send_line(line).await?;
+                        self.queue_line(line).await?;
                     }
                 }
                 other => {
                     for frame in self.client.encoder.frames(other) {
-                        self.socket.send(frame).await?;
+                        self.socket.queue(frame).await?;
                     }
                 }
             }
             next = self.client.subscription.waiting();
         }
-        Ok(())
+        self.socket.flush().await
     }
 
-    async fn send_line(&mut self, line: &NamedRoomLine) -> Result<(), Ending> {
+    async fn queue_line(&mut self, line: &NamedRoomLine) -> Result<(), Ending> {
         // Somebody who only listens is not idle.
         self.socket.keep_open();
         for frame in self.client.encoder.line(line) {
-            self.socket.send(frame).await?;
+            self.socket.queue(frame).await?;
         }
         Ok(())
     }
