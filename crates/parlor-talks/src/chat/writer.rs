@@ -22,6 +22,9 @@ const WAITING_MAX: usize = 1_024;
 /// How long a line waits for earlier transactions to end, so that it is written together with the lines that arrive
 /// meanwhile. Three lines cost PostgreSQL little more than one, and under load the CPU is the bottleneck.
 const GATHER_MAX: Duration = Duration::from_millis(2);
+/// Minimum time between the starts of two transactions. Without it, a quick store commits nearly every line by itself,
+/// and uses up the processors at a few hundred lines a second. A line that follows a pause doesn't wait.
+const WRITES_APART: Duration = Duration::from_millis(4);
 /// Most concurrent transactions. One that waits long for the disk or the CPU does not hold up the next speaker, and
 /// the database can confirm several commits at once.
 const WRITING_MAX: u32 = 3;
@@ -80,16 +83,22 @@ impl MessageWriter {
 
         let writing = TaskTracker::new();
         let permits = Arc::new(Semaphore::new(WRITING_MAX as usize));
+        let mut not_before = Instant::now();
+
         while !written.is_closed() {
             let Some(first) = self.waiting.recv().await else {
                 break;
             };
 
+            if not_before > Instant::now() {
+                sleep_until(not_before).await;
+            }
             // All permits are free when no transaction is under way.
             drop(timeout(GATHER_MAX, permits.acquire_many(WRITING_MAX)).await);
             let Ok(permit) = permits.clone().acquire_owned().await else {
                 break;
             };
+            not_before = Instant::now() + WRITES_APART;
             let more = std::iter::from_fn(|| self.waiting.try_recv().ok());
             let batch = std::iter::once(first).chain(more).take(BATCH_MAX).collect();
 
