@@ -21,7 +21,7 @@ const TOPICS: usize = 7;
 /// The most records that a batching consumer takes at once, the same as for a place.
 const BATCH_MAX: usize = 128;
 /// How often a batching consumer commits its offsets, the same as for a place.
-const COMMIT_EVERY: Duration = Duration::from_millis(20);
+const COMMIT_EVERY: Duration = Duration::from_millis(100);
 /// Warm-up records.
 const WARM_UP: usize = 700;
 /// How long a loop may take.

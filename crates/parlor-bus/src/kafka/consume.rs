@@ -27,8 +27,9 @@ use tokio_util::sync::CancellationToken;
 
 /// How long one poll waits for a record before the loop does its other work.
 const POLL: Duration = Duration::from_millis(20);
-/// Settled offsets are committed in batches, with at most this delay.
-const COMMIT_EVERY: Duration = Duration::from_millis(20);
+/// Settled offsets are committed in batches, with at most this delay. A commit costs the broker about as much as a
+/// record, and only spares a successor some redeliveries.
+const COMMIT_EVERY: Duration = Duration::from_millis(100);
 /// Limits on the records buffered here, not counting those already handed out.
 const WAITING_MAX: usize = 4_096;
 const WAITING_BYTES_MAX: usize = 16 * 1_024 * 1_024;
