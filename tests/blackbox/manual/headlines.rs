@@ -10,7 +10,7 @@ const CLAIMS: [(&str, &str); 2] = [
     ),
     (
         "one process stores # with every line on the broker",
-        "one process on RabbitMQ and PostgreSQL, every line on the broker",
+        "the Friends in one process on RabbitMQ and PostgreSQL, every line on the broker",
     ),
 ];
 
