@@ -8,7 +8,7 @@ use crate::setting::{Setting, Stageplay};
 use anyhow::{Context, ensure};
 use parlor_model::Slug;
 use parlor_sandbox::process::{RunningServer, address_in};
-use parlor_sandbox::{Samples, Scenario, ServerProcess};
+use parlor_sandbox::{Samples, ServerProcess};
 use std::time::{Duration, Instant};
 use toml::{Table, Value};
 
@@ -278,7 +278,7 @@ impl Crowd<'_> {
     }
 
     fn play(&self, setting: &Setting, part: &str) -> anyhow::Result<Stageplay> {
-        let chatter = Scenario::bundled("chatter")?.named(&setting.name(part));
+        let chatter = setting.scenario("chatter")?.named(&setting.name(part));
         let chatter = chatter.with(|file| {
             set(file, "world", "pace", self.pace);
             set(file, "routing", "inbox", self.inbox);

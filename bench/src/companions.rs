@@ -15,7 +15,7 @@ use anyhow::{Context, ensure};
 use futures::FutureExt;
 use futures::stream::{self, StreamExt, TryStreamExt};
 use parlor_sandbox::process::{RunningServer, address_in, rss_bytes};
-use parlor_sandbox::{Samples, Scenario, ServerProcess};
+use parlor_sandbox::{Samples, ServerProcess};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -253,7 +253,7 @@ impl Rounds {
 /// The Companions world under a unique name.
 fn companions(setting: &Setting, part: &str) -> anyhow::Result<Stageplay> {
     let name = setting.name(part);
-    let scenario = Scenario::bundled("companions")?.named(&name).with(|file| {
+    let scenario = setting.scenario("companions")?.named(&name).with(|file| {
         if let Some(routing) = file.get_mut("routing").and_then(Toml::as_table_mut) {
             for (key, part) in [("queue", "user"), ("key", "user"), ("answers", "ai")] {
                 let routing: &mut Table = routing;

@@ -5,7 +5,6 @@ use crate::command::{self, EndedCommand, to_its_end};
 use crate::report::{Figure, Report, Target, spread};
 use crate::setting::Setting;
 use anyhow::Context;
-use parlor_sandbox::Scenario;
 use toml::Value;
 
 /// The number of characters in the world.
@@ -42,7 +41,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
 
 /// Simulates one day with this many characters.
 pub(crate) async fn run(setting: &Setting, characters: u32) -> anyhow::Result<EndedCommand> {
-    let chatter = Scenario::bundled("chatter")?.with(|file| {
+    let chatter = setting.scenario("chatter")?.with(|file| {
         if let Some(mechanics) = file.get_mut("mechanics").and_then(Value::as_table_mut) {
             set(mechanics, "bots", "count", characters);
             set(mechanics, "bots", "opens_per_minute", TALKS / 24.0 / 60.0);

@@ -12,7 +12,7 @@ use crate::report::{Figure, Report, Target};
 use crate::setting::{Kafka, Servers, Setting, Stageplay, up_args};
 use anyhow::{Context, ensure};
 use parlor_sandbox::process::address_in;
-use parlor_sandbox::{Samples, Scenario, ServerProcess};
+use parlor_sandbox::{Samples, ServerProcess};
 use reqwest::Client;
 use serde_json::{Value, json};
 use sqlx::{Connection as _, PgConnection};
@@ -220,7 +220,7 @@ impl Rounds {
 /// Hogwarts with its own rules under a unique name, for runs of this many moves.
 fn hogwarts(setting: &Setting, part: &str, crowd: Crowd, moves: u32) -> anyhow::Result<Stageplay> {
     let name = setting.name(part);
-    let scenario = Scenario::bundled("hogwarts")?.named(&name).with(|file| {
+    let scenario = setting.scenario("hogwarts")?.named(&name).with(|file| {
         file.remove("trigger");
         if let Some(routing) = file.get_mut("routing").and_then(Toml::as_table_mut) {
             routing.insert("queue".into(), format!("{name}-{{place}}-messages").into());

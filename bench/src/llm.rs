@@ -15,7 +15,7 @@ use futures::future::try_join_all;
 use parlor_model::{ConversationId, Message};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::Store;
-use parlor_sandbox::{Samples, Scenario, load};
+use parlor_sandbox::{Samples, load};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -188,7 +188,8 @@ fn through(setting: &Setting, stub: &Stub, part: &str, lines: u32) -> anyhow::Re
             mechanics.insert("exchange_limit".into(), limit.into());
         }
     };
-    let friends = Scenario::bundled("friends")?
+    let friends = setting
+        .scenario("friends")?
         .named(&setting.name(part))
         .without("gossip")
         .without("aside")

@@ -140,10 +140,10 @@ struct Options {
     /// The figures of the last release; one that got worse fails the run
     #[arg(long, default_value = "bench/released.json", value_name = "FILE")]
     released: PathBuf,
-    /// An earlier build of the program, to measure in turns with this one
-    #[arg(long, value_name = "FILE")]
+    /// A checkout of an earlier version, built with --profile dist, to measure in turns with this one
+    #[arg(long, value_name = "DIR")]
     against: Option<PathBuf>,
-    /// Make this run's figures those of the last release, whose program must be given with --against
+    /// Make this run's figures those of the last release, after comparing them with --against
     #[arg(long, requires = "against")]
     release: bool,
     /// Record them even if some are worse; say why in the changelog
@@ -187,7 +187,11 @@ async fn main() -> anyhow::Result<()> {
     }
 
     let program = find_program(&options.parlor)?;
-    let earlier = options.against.as_deref().map(find_program).transpose()?;
+    let earlier = options
+        .against
+        .as_deref()
+        .map(earlier_version)
+        .transpose()?;
     let mut released = Released::read(&options.released)?;
     let setting = Setting::new(program, options.rounds)?;
     let mut report = Report::new(&*setting.clock);
@@ -197,7 +201,7 @@ async fn main() -> anyhow::Result<()> {
         let has_program = !matches!(item, Item::Year | Item::Dialects);
         match earlier.as_ref().filter(|_| has_program) {
             Some(earlier) => {
-                turns::compare(item, &options, [&setting.program, earlier], &mut report).await?
+                turns::compare(item, &options, [&setting, earlier], &mut report).await?
             }
             None => measure(item, &options, &setting, &mut report).await?,
         }
@@ -231,6 +235,14 @@ async fn main() -> anyhow::Result<()> {
         released.write(&options.released)?;
     }
     Ok(())
+}
+
+fn earlier_version(checkout: &Path) -> anyhow::Result<Setting> {
+    let program = find_program(&checkout.join("target/dist/parlor"))?;
+    Ok(Setting {
+        worlds: Some(checkout.join("worlds")),
+        ..Setting::new(program, 1)?
+    })
 }
 
 fn find_program(path: &Path) -> anyhow::Result<PathBuf> {

@@ -10,7 +10,7 @@ use crate::setting::{Setting, Stageplay, up_args};
 use anyhow::{Context, ensure};
 use futures::{SinkExt, StreamExt};
 use parlor_sandbox::process::address_in;
-use parlor_sandbox::{Samples, Scenario, ServerProcess};
+use parlor_sandbox::{Samples, ServerProcess};
 use serde_json::json;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -121,7 +121,7 @@ async fn on_bare_echo() -> anyhow::Result<RoomTimes> {
 }
 
 async fn on_parlor(setting: &Setting, more: &[String]) -> anyhow::Result<RoomTimes> {
-    let scenario = Scenario::bundled("hogwarts")?;
+    let scenario = setting.scenario("hogwarts")?;
     let dir = tempfile::tempdir()?;
     // All sessions share a few accounts here.
     let settings = "data_dir = \"data\"\nllm = \"none\"\n[limits]\nlines_per_minute = 100000000\nconnections_per_person = 100000\n";

@@ -36,6 +36,8 @@ const KAFKA_BROKERS: &str = "PARLOR_TEST_KAFKA_BROKERS";
 /// What all measurements need.
 pub(crate) struct Setting {
     pub(crate) program: PathBuf,
+    /// The worlds that belong to the program, if they are not those of this version.
+    pub(crate) worlds: Option<PathBuf>,
     pub(crate) rounds: u32,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) salt: Uuid,
@@ -119,10 +121,19 @@ impl Setting {
         let salt = load::salt(&*clock)?;
         Ok(Self {
             program,
+            worlds: None,
             rounds,
             clock,
             salt,
         })
+    }
+
+    /// A bundled world, as the measured program has it.
+    pub(crate) fn scenario(&self, name: &str) -> anyhow::Result<Scenario> {
+        match &self.worlds {
+            Some(dir) => Scenario::read(dir.clone(), name),
+            None => Scenario::bundled(name),
+        }
     }
 
     /// A name that no other run has.
@@ -133,7 +144,7 @@ impl Setting {
 
     /// The Friends under a unique name. `exact`: without gossip and asides, so that a conversation is ten lines.
     pub(crate) fn friends(&self, part: &str, exact: bool) -> anyhow::Result<Stageplay> {
-        let mut friends = Scenario::bundled("friends")?.named(&self.name(part));
+        let mut friends = self.scenario("friends")?.named(&self.name(part));
         if exact {
             friends = friends.without("gossip").without("aside");
         }

@@ -3,17 +3,16 @@
 use crate::report::{Figure, Report, Runs, Target, spread, with_unit};
 use crate::setting::Setting;
 use crate::{Item, Options, measure};
-use std::path::Path;
 
 /// A figure has regressed when its median is worse than the earlier build's by more than this factor, and no round of it
 /// is as good as any of that build.
 const NOISE: f64 = 1.15;
 
-/// Measures one item with both programs, and adds the figures of `program` to the report, each with the earlier one.
+/// Measures one item with both programs, and adds the figures of `current` to the report, each with the earlier one.
 pub(crate) async fn compare(
     item: Item,
     options: &Options,
-    [program, earlier]: [&Path; 2],
+    [current, earlier]: [&Setting; 2],
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let mut ours = Vec::new();
@@ -23,7 +22,7 @@ pub(crate) async fn compare(
         // The order alternates, because the servers get warmer and fuller.
         for is_earlier in [round % 2 == 0, round % 2 == 1] {
             if !is_earlier {
-                ours.extend(one_round(item, options, program).await?);
+                ours.extend(one_round(item, options, current).await?);
                 continue;
             }
             match one_round(item, options, earlier).await {
@@ -37,9 +36,13 @@ pub(crate) async fn compare(
     Ok(())
 }
 
-async fn one_round(item: Item, options: &Options, program: &Path) -> anyhow::Result<Vec<Figure>> {
-    println!("\n{item:?} with {}", program.display());
-    let setting = Setting::new(program.to_owned(), 1)?;
+async fn one_round(item: Item, options: &Options, build: &Setting) -> anyhow::Result<Vec<Figure>> {
+    println!("\n{item:?} with {}", build.program.display());
+    // Each turn needs new names on the broker.
+    let setting = Setting {
+        worlds: build.worlds.clone(),
+        ..Setting::new(build.program.clone(), 1)?
+    };
     let mut report = Report::new(&*setting.clock);
     measure(item, options, &setting, &mut report).await?;
     Ok(report.figures)

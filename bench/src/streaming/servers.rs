@@ -4,8 +4,8 @@ use crate::peers;
 use crate::setting::{Setting, Stageplay, up_args};
 use crate::stub::Stub;
 use anyhow::{Context, bail};
+use parlor_sandbox::ServerProcess;
 use parlor_sandbox::process::{RunningServer, address_in};
-use parlor_sandbox::{Scenario, ServerProcess};
 use serde_json::json;
 use std::net::SocketAddr;
 use std::process::Stdio;
@@ -42,7 +42,7 @@ impl ParlorServer {
         stub: &Stub,
         calls_max: usize,
     ) -> anyhow::Result<Self> {
-        let scenario = Scenario::bundled("companions")?.with(|file| {
+        let scenario = setting.scenario("companions")?.with(|file| {
             let llm = Table::from_iter([("reply_tokens_max".to_owned(), REPLY_TOKENS.into())]);
             file.insert("llm".into(), llm.into());
         });

@@ -22,7 +22,14 @@ pub struct Scenario {
 impl Scenario {
     /// Loads the bundled world called `name` (such as `friends`).
     pub fn bundled(name: &str) -> anyhow::Result<Self> {
-        let source_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../worlds");
+        Self::read(
+            Path::new(env!("CARGO_MANIFEST_DIR")).join("../../worlds"),
+            name,
+        )
+    }
+
+    /// Loads the world called `name` from a directory, such as the `worlds` of another version.
+    pub fn read(source_dir: PathBuf, name: &str) -> anyhow::Result<Self> {
         let path = source_dir.join(name).with_extension("toml");
         let text = std::fs::read_to_string(&path)
             .with_context(|| format!("'{}' can't be read", path.display()))?;
