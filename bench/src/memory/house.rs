@@ -1,5 +1,4 @@
-//! A server on which people have past talks with a character, and a model that records the latest
-//! prompt.
+//! A server on which people have past talks with a character, and a model that records its prompts.
 
 use super::past::{PastChat, PastTalks};
 use crate::logging_model::{LoggingModel, SUMMARY, reply};
@@ -18,9 +17,10 @@ use parlor_sandbox::process::{RunningServer, address_in};
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_telemetry::metric;
 use serde_json::json;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
@@ -58,8 +58,8 @@ pub(super) struct MemoryHouse<'a> {
     /// `None` for SQLite.
     postgres: Option<&'a Servers>,
     pub(super) model: LoggingModel,
-    /// How many answers the model has given, and the prompt of the latest.
-    latest: Arc<Mutex<(usize, String)>>,
+    /// The prompt behind each reply since the last question. A question may also be checked for danger, with a call of its own.
+    prompts: Arc<Mutex<HashMap<String, String>>>,
     dir: TempDir,
 }
 
@@ -83,8 +83,9 @@ impl<'a> MemoryHouse<'a> {
         postgres: Option<&'a Servers>,
         pasts: &[&PastTalks],
     ) -> anyhow::Result<Self> {
-        let latest = Arc::new(Mutex::new((0, String::new())));
-        let log = latest.clone();
+        let prompts = Arc::new(Mutex::new(HashMap::new()));
+        let log = prompts.clone();
+        let replies = Arc::new(AtomicUsize::new(1));
         let model = LoggingModel::start(move |turns| {
             if turns
                 .first()
@@ -92,15 +93,15 @@ impl<'a> MemoryHouse<'a> {
             {
                 return SUMMARY_SENTENCE.repeat(SUMMARY_SENTENCES);
             }
-            let mut latest = log.lock();
-            *latest = (latest.0 + 1, turns.join("\n"));
-            reply(latest.0)
+            let reply = reply(replies.fetch_add(1, Ordering::Relaxed));
+            log.lock().insert(reply.clone(), turns.join("\n"));
+            reply
         });
         let house = Self {
             setting,
             postgres,
             model: model.await?,
-            latest,
+            prompts,
             dir: tempfile::tempdir()?,
         };
 
@@ -247,11 +248,9 @@ impl OpenHouse<'_> {
         let took = began.elapsed();
         visitor.person.delete(&path).await?;
 
-        let (answers, prompt) = self.house.latest.lock().clone();
-        ensure!(
-            said["answer"]["content"] == reply(answers),
-            "the model did not answer: {said}"
-        );
+        let prompt = std::mem::take(&mut *self.house.prompts.lock())
+            .remove(said["answer"]["content"].as_str().unwrap_or_default())
+            .with_context(|| format!("the model did not answer: {said}"))?;
         Ok((prompt, took))
     }
 }
