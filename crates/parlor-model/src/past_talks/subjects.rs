@@ -7,8 +7,9 @@ use aho_corasick::AhoCorasick;
 use std::sync::LazyLock;
 
 /// The subjects. Each one's position is its bit in [`LineTraits`].
-pub(super) const SUBJECTS: [&str; 7] = [
-    "home", "work", "partner", "pet", "vehicle", "food", "studies",
+pub(super) const SUBJECTS: [&str; 13] = [
+    "home", "work", "partner", "pet", "vehicle", "food", "studies", "plans", "baby", "health",
+    "habits", "pastime", "debt",
 ];
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -21,8 +22,8 @@ pub(super) struct LineTraits {
     pub(super) has_change: bool,
     /// Bit sets of the subjects that the line is about, and of those for which it may report a
     /// change.
-    pub(super) about: u8,
-    pub(super) changes: u8,
+    pub(super) about: u16,
+    pub(super) changes: u16,
 }
 
 #[derive(Clone, Copy)]
@@ -30,8 +31,8 @@ enum PhraseKind {
     FirstPerson,
     Request,
     Change,
-    About(u8),
-    ChangeOf(u8),
+    About(u16),
+    ChangeOf(u16),
 }
 
 impl PhraseKind {

@@ -170,6 +170,11 @@ fn an_outdated_fact_is_listed_after_the_line_that_updates_it() {
             "Wo arbeite ich?",
         ),
         ("我住在成都。", "我们搬到西安了。", "我住在哪里？"),
+        (
+            "My interview is on Monday.",
+            "It has been postponed.",
+            "When is my interview?",
+        ),
     ] {
         assert_eq!(
             asked(&told(&[earlier, later]), question)[..2],
