@@ -24,6 +24,7 @@
 //! From format 22 on abel has a chat with Odda in a world `inn`, whose outline has a uid and a character who has left.
 //! From format 23 on berta has a default persona and two characters called Orla, one with an earlier version and a thumbnail.
 //! From format 24 on cleo has solved `lodge.toml` with evidence, and a game has switched a fact and set a standing for her.
+//! From format 25 on dario is suspended.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -486,4 +487,16 @@ async fn a_stored_case_keeps_its_evidence_and_what_the_game_has_set() {
         (&state["off"], &state["standings"]),
         (&json!(["glove"]), &json!({"bo": 0.8}))
     );
+}
+
+#[tokio::test]
+async fn a_stored_suspension_holds_for_its_account_alone() {
+    let dir = unpacked("format-25");
+    let _ = ended(parlor(&dir, "migrate")).await.well();
+    let accounts = ended(parlor(&dir, "account list")).await.well();
+    let suspended: Vec<_> = accounts
+        .lines()
+        .filter_map(|line| Some(line.split_once("  user  suspended ")?.0))
+        .collect();
+    assert_eq!(suspended, ["dario"]);
 }
