@@ -270,3 +270,21 @@ async fn a_title_stays_on_one_line_and_in_one_direction() {
         .await
         .expect(422);
 }
+
+#[tokio::test]
+async fn an_operator_finds_the_account_behind_a_name_in_a_room() {
+    let chat = ModelChat::start(Setting::Embedded, "", with_short_turns).await;
+    let owner = named(&chat, "max", "Max").await;
+    let room = make_room(&chat, &owner, json!({ "characters": ["tony-stark"] })).await;
+    let _seated = sit(&chat, &named(&chat, "xq77", "Max").await, &room).await;
+
+    let listed = chat
+        .scratch
+        .parlor(&["account", "list", "--room", &text(&room["id"])])
+        .await
+        .well();
+    assert_eq!(
+        listed,
+        "max is called Max in this room\nxq77 is called Max 2 in this room\n"
+    );
+}

@@ -13,7 +13,7 @@ use parlor_console::render::{Terminal, minute, plain, timestamp};
 use parlor_gateway::auth::{PASSWORD_CHARS_MAX, Passwords, objection};
 use parlor_model::account::{Account, AccountRole, NAME_RULE, Username, is_person_name};
 use parlor_model::name::is_hidden;
-use parlor_model::{AccountId, Clock, SystemClock};
+use parlor_model::{AccountId, Clock, ConversationId, SystemClock};
 use parlor_os::terminal::HiddenInput;
 use parlor_ports::accounts::{ACCOUNTS_MAX, CreateResult};
 use parlor_ports::cache::Cache;
@@ -25,6 +25,7 @@ use parlor_server::process::{offline_talks, resolve};
 use serde_json::{Value, json};
 use std::io::{BufRead, IsTerminal, Read};
 use std::sync::Arc;
+use uuid::Uuid;
 
 /// The maximum number of bytes that are read from standard input for a password.
 const PASSWORD_READ_MAX: u64 = 4 * PASSWORD_CHARS_MAX as u64 + 2;
@@ -36,6 +37,9 @@ pub(crate) enum AccountCommand {
         /// Print as JSON Lines
         #[arg(long)]
         json: bool,
+        /// Show who is behind each name in this room; its id is at the end of its address
+        #[arg(long, value_name = "ID", conflicts_with = "json")]
+        room: Option<Uuid>,
     },
     /// Create an account; the password is the first line of standard input
     #[command(
@@ -113,7 +117,10 @@ pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Res
     let store = store_reader::open(config, access).await?;
 
     let result = match command {
-        AccountCommand::List { json } => list(&*store, json).await,
+        AccountCommand::List {
+            room: Some(room), ..
+        } => list_room(&*store, ConversationId(room)).await,
+        AccountCommand::List { json, room: None } => list(&*store, json).await,
         AccountCommand::Create(args) => create(&*store, args).await,
         AccountCommand::Invite { count, expires } => invite(&*store, count, expires).await,
         AccountCommand::Promote { username, undo } => promote(&*store, &username, undo).await,
@@ -243,6 +250,25 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Names are not unique, and a persona can have any name, so only a seat tells who somebody is.
+async fn list_room(store: &dyn Store, id: ConversationId) -> anyhow::Result<()> {
+    let room = store.room(id).await?.with_context(|| {
+        format!("there is no room {id}: open it on the page, and copy the id from its address")
+    })?;
+    for member in &room.members {
+        if let Some(id) = member.account
+            && let Some(account) = store.account(AccountId(id)).await?
+        {
+            say(&format!(
+                "{} is called {} in this room",
+                account.username,
+                shown(&room.name_of(member.seat))
+            ))?;
+        }
+    }
+    Ok(())
+}
+
 async fn promote(store: &dyn Store, username: &str, undo: bool) -> anyhow::Result<()> {
     let account = find(store, username).await?;
     let role = role_of(!undo);
@@ -305,7 +331,8 @@ async fn remove(
 
 /// Finds an account. Input that is not a valid username is not echoed, because it may be a password.
 async fn find(store: &dyn Store, username: &str) -> anyhow::Result<Account> {
-    let username = Username::new(username)?;
+    let username = Username::new(username)
+        .context("this is not a username ('parlor account list' lists them)")?;
     let Some((account, _)) = store.account_named(&username).await? else {
         bail!("there is no account '{username}': 'parlor account list' lists them");
     };
