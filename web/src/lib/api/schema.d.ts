@@ -17998,7 +17998,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `not_a_backend`, `cross_site` */
+            /** @description `not_a_backend`, `account_suspended`, `cross_site` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -23384,7 +23384,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site` */
+            /** @description `account_suspended`, `cross_site` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -32024,7 +32024,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site` */
+            /** @description `account_suspended`, `cross_site` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -32216,7 +32216,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site` */
+            /** @description `account_suspended`, `cross_site` */
             403: {
                 headers: {
                     [name: string]: unknown;
