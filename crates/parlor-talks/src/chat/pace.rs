@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 /// How long the first of a batch waits for others.
-pub(super) const GATHER: Duration = Duration::from_millis(3);
-/// The minimum time between starting one batch and polling for the next. It is a little shorter than the time between
-/// two bursts, so that each burst becomes one batch.
-pub(super) const APART: Duration = Duration::from_millis(12);
+pub(super) const GATHER: Duration = Duration::from_millis(2);
+/// The minimum time between starting one batch and polling for the next. It must stay well below the time between
+/// two bursts. Otherwise a stage that was late once never catches up, and delays every later burst.
+pub(super) const APART: Duration = Duration::from_millis(6);

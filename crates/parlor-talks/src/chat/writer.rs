@@ -24,7 +24,7 @@ const WAITING_MAX: usize = 1_024;
 const GATHER_MAX: Duration = Duration::from_millis(2);
 /// Minimum time between the starts of two transactions. Without it, a quick store commits nearly every line by itself,
 /// and uses up the processors at a few hundred lines a second. A line that follows a pause doesn't wait.
-const WRITES_APART: Duration = Duration::from_millis(4);
+const WRITES_APART: Duration = Duration::from_millis(2);
 /// Most concurrent transactions. One that waits long for the disk or the CPU does not hold up the next speaker, and
 /// the database can confirm several commits at once.
 const WRITING_MAX: u32 = 3;
