@@ -8,6 +8,20 @@ use parlor_model::client::{ReplyForm, ToolCall, ToolUse};
 /// Tokens that providers add around a tool, or around a call and its result.
 const TOOL_TOKENS: usize = 12;
 
+/// For each ASCII character: a mask whose bits are all set if it is a letter, and its tokens if it is not.
+static ASCII_COSTS: [(usize, usize); 128] = {
+    let mut costs = [(0, 1); 128];
+    costs[b' ' as usize] = (0, 0);
+
+    let mut letter = b'a';
+    while letter <= b'z' {
+        costs[letter as usize] = (usize::MAX, 0);
+        costs[letter.to_ascii_uppercase() as usize] = (usize::MAX, 0);
+        letter += 1;
+    }
+    costs
+};
+
 /// Estimates a text's tokens. For prose in any script, the result is higher than what current models' tokenizers
 /// produce. One pass, no allocation.
 ///
@@ -24,10 +38,9 @@ pub fn estimate(text: &str) -> usize {
 fn cost(c: char, letters: &mut usize) -> usize {
     if c.is_ascii() {
         // This has no branches, because a processor can't predict where words end, and each prompt is counted several times.
-        let is_letter = c.is_ascii_alphabetic();
-        let begins_token = letters.is_multiple_of(4) | (*letters > 12);
-        *letters = (*letters + 1) * usize::from(is_letter);
-        return usize::from((begins_token | !is_letter) & (c != ' '));
+        let (letter_mask, sign_tokens) = ASCII_COSTS[c as usize];
+        *letters = (*letters + 1) & letter_mask;
+        return sign_tokens + usize::from((*letters % 4 == 1) | (*letters > 12));
     }
 
     *letters = 0;
@@ -136,6 +149,24 @@ mod tests {
         ),
         ("https://example.com/a/b?c=d&e=f#g", 12),
     ];
+
+    #[test]
+    fn a_word_costs_a_token_for_four_letters_and_for_each_after_the_twelfth() {
+        for (letters, tokens) in [
+            (1, 1),
+            (4, 1),
+            (5, 2),
+            (12, 3),
+            (13, 4),
+            (14, 5),
+            (300, 291),
+        ] {
+            for letter in ["a", "z", "A", "Z"] {
+                assert_eq!(estimate(&letter.repeat(letters)), tokens, "{letters}");
+            }
+        }
+        assert_eq!(estimate("@a[b`c{dée"), 10);
+    }
 
     #[test]
     fn nothing_is_free_but_spaces() {
