@@ -372,7 +372,7 @@ impl ChatModel for LlmDialect {
 
     async fn persona_overflow(&self, prompt: &Prompt) -> Option<PersonaOverflow> {
         let limits = self.limits(prompt).await;
-        ChatLayout::new(prompt, &limits).overflow()
+        ChatLayout::overflow(prompt, &limits)
     }
 
     async fn summary_room(

@@ -32,7 +32,7 @@ impl Call<'_> {
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
         wanted: LineWanted<'_>,
     ) -> Result<Utterance, ModelError> {
-        if ChatLayout::new(wanted.prompt, &self.limits().await).is_overfull() {
+        if ChatLayout::is_overfull(wanted.prompt, &self.limits().await) {
             let what =
                 "has too small a context for a client's system messages, tools and last line";
             let what = format!("{} {what}", self.model.name());

@@ -72,6 +72,8 @@ pub(crate) struct ChatLayout<'a> {
     /// The minimum and maximum token budget for memories.
     memory_tokens: usize,
     memory_tokens_max: usize,
+    /// The tokens of the system text without examples, and of what is reserved beside it.
+    required_tokens: usize,
     history_tokens: usize,
     /// The tokens that are kept for the summary of the lines before the history.
     story_room: usize,
@@ -86,6 +88,15 @@ pub(crate) struct ChatLayout<'a> {
 
 impl<'a> ChatLayout<'a> {
     pub(crate) fn new(prompt: &'a Prompt, limits: &'a PromptLimits) -> Self {
+        let mut layout = Self::of_required_parts(prompt, limits);
+        layout.line_tokens = layout.costs_from(0).collect();
+        layout.fit_optional_parts();
+        layout.reserve_story_room();
+        layout
+    }
+
+    /// Lays out only what can't be left out. That shows whether a prompt fits, and is quick however long the talk is.
+    fn of_required_parts(prompt: &'a Prompt, limits: &'a PromptLimits) -> Self {
         let names = SpeakerNames::of(prompt);
         let (lore, report) = fitting(prompt, limits);
         let stays = |lore: &Lore| lore.constant && !matches!(lore.place, LorePlace::Depth(_));
@@ -114,6 +125,7 @@ impl<'a> ChatLayout<'a> {
             memory_tokens: (limits.context_tokens_max as usize / MEMORY_SHARE)
                 .min(MEMORY_TOKENS_KEPT)
                 .min(memory_tokens_max),
+            required_tokens: 0,
             history_tokens: 0,
             story_room: 0,
             line_tokens: Vec::new(),
@@ -122,10 +134,7 @@ impl<'a> ChatLayout<'a> {
             shortfall: 0,
             report,
         };
-        let lines = prompt.memory.iter().enumerate();
-        layout.line_tokens = lines.map(|(at, line)| layout.cost(at, line)).collect();
-        layout.share_room();
-        layout.reserve_story_room();
+        layout.fit_required_parts();
         layout
     }
 
@@ -143,24 +152,28 @@ impl<'a> ChatLayout<'a> {
         let constant: usize = constant.map(|lore| estimate(&lore.text)).sum();
         let budget = LoreBudget::within(context, persona).constant_tokens;
         let of_lore = constant.min(LORE_TOKENS_MAX).saturating_sub(budget);
-        of_lore.max(Self::new(prompt, limits).shortfall)
+        of_lore.max(Self::of_required_parts(prompt, limits).shortfall)
     }
 
     /// By how much the persona is too long, if it is.
-    pub(crate) fn overflow(&self) -> Option<PersonaOverflow> {
-        self.overflow
+    pub(crate) fn overflow(
+        prompt: &'a Prompt,
+        limits: &'a PromptLimits,
+    ) -> Option<PersonaOverflow> {
+        Self::of_required_parts(prompt, limits).overflow
     }
 
     /// True if the parts that a client has sent don't fit, even without older lines.
-    pub(crate) fn is_overfull(&self) -> bool {
-        self.is_overfull
+    pub(crate) fn is_overfull(prompt: &'a Prompt, limits: &'a PromptLimits) -> bool {
+        Self::of_required_parts(prompt, limits).is_overfull
     }
 
-    /// Gives the history the tokens left by the other parts, after trimming persona and examples if needed.
-    fn share_room(&mut self) {
+    /// Gives the history the tokens left by the required parts, after trimming the persona if needed.
+    fn fit_required_parts(&mut self) {
         let context = self.limits.context_tokens_max as usize;
-        let mut examples = std::mem::take(&mut self.texts.examples);
+        let examples = std::mem::take(&mut self.texts.examples);
         let taken = TURN_TOKENS + estimate(&self.standing_text()) + self.reserved_tokens();
+        self.texts.examples = examples;
         // A client's parts take room from the history, never from the persona.
         let taken = taken.saturating_sub(self.client.leading_tokens());
 
@@ -180,9 +193,17 @@ impl<'a> ChatLayout<'a> {
         }
 
         let room = context.saturating_sub(taken).max(least);
-        let room = self.room_beside_client(room);
+        self.history_tokens = self.room_beside_client(room);
+        self.required_tokens = taken;
+    }
+
+    /// Takes room from the history for as many of the examples, and as much of the character's life, as it can spare.
+    fn fit_optional_parts(&mut self) {
+        let room = self.history_tokens;
+        let least = self.limits.context_tokens_max as usize / HISTORY_SHARE;
         let least = least.max(self.latest_tokens()).min(room);
 
+        let examples = &mut self.texts.examples;
         let examples_room = (room / EXAMPLES_SHARE).min(room - least);
         let mut examples_tokens: usize = examples
             .iter()
@@ -199,11 +220,10 @@ impl<'a> ChatLayout<'a> {
         self.history_tokens = room - examples_tokens;
 
         if self.has_default_memory_limit() {
-            let fixed = taken.saturating_sub(self.memory_tokens) + examples_tokens;
+            let fixed = self.required_tokens.saturating_sub(self.memory_tokens) + examples_tokens;
             let left = MODEST_FIRST_PROMPT_TOKENS.saturating_sub(fixed + self.greeting_tokens());
             self.memory_tokens_max = left.max(self.modest_memory_tokens_min());
         }
-        self.texts.examples = examples;
     }
 
     /// True if nobody has set the size of the context or of the memories.
@@ -235,7 +255,13 @@ impl<'a> ChatLayout<'a> {
     }
 
     fn latest_tokens(&self) -> usize {
-        self.tokens_from(self.client.first_latest())
+        self.costs_from(self.client.first_latest()).sum()
+    }
+
+    /// Counts the tokens of each line, from the one with this index on.
+    fn costs_from(&self, first: usize) -> impl Iterator<Item = usize> {
+        let lines = self.prompt.memory.iter().enumerate().skip(first);
+        lines.map(|(index, line)| self.cost(index, line))
     }
 
     /// The tokens of the lines from the one with this index on.
