@@ -72,7 +72,7 @@ fn unlabelled_lines(text: &str, names: &SpeakerNames) -> Vec<String> {
 }
 
 /// True if `text` is one row of ASCII without control characters, so that it has nothing invisible.
-pub(super) fn is_printable_ascii(text: &str) -> bool {
+fn is_printable_ascii(text: &str) -> bool {
     text.bytes().all(|byte| matches!(byte, b' '..=b'~'))
 }
 

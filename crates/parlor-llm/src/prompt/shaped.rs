@@ -1,7 +1,6 @@
 //! Sanitizes the lines of a conversation with people. They keep their line breaks, indentation and code, but nothing in
 //! them can pass for a turn, a whisper, Parlor's note or a chat template's marker.
 
-use super::data::is_printable_ascii;
 use super::forgery::{RowKind, SpeakerNames, without_notes, without_whispers};
 use super::labelled;
 use super::tags::{REASONING, SECTIONS, without_certain_markers, without_markers};
@@ -107,9 +106,14 @@ fn trimmed(text: &str) -> &str {
     text.trim_start_matches('\n').trim_end()
 }
 
+/// True for a character that [`visible`] never changes.
+fn is_plain(c: char) -> bool {
+    matches!(c, ' '..='~' | '\n') || !(c.is_control() || c.is_whitespace() || is_hidden(c))
+}
+
 /// Normalizes line breaks and replaces invisible characters with spaces.
 fn visible(text: &str) -> String {
-    if text.split('\n').all(is_printable_ascii) {
+    if text.chars().all(is_plain) {
         return text.to_owned();
     }
 

@@ -262,10 +262,18 @@ impl World {
 }
 
 /// The words of an answer. `None` if they depend on the talk or on dice.
-fn fixed_words(answer: &str, me: &Character) -> Option<String> {
+fn fixed_words<'a>(answer: &'a str, me: &Character) -> Option<Cow<'a, str>> {
+    if !has_symbols(answer) {
+        return Some(answer.into());
+    }
+
     let parts: Vec<_> = answer.split("#me#").collect();
-    let is_fixed = parts.iter().all(|part| !part.contains(['#', '[', '\\']));
-    is_fixed.then(|| parts.join(me.name.as_str()))
+    let is_fixed = parts.iter().all(|part| !has_symbols(part));
+    is_fixed.then(|| parts.join(me.name.as_str()).into())
+}
+
+fn has_symbols(text: &str) -> bool {
+    ['#', '[', '\\'].into_iter().any(|sign| text.contains(sign))
 }
 
 /// The letters and digits of a text, in lower case and without accents.
