@@ -35,7 +35,7 @@ use parlor_model::{
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
 use points::{ABOUT_THE_SPEAKER, HeardLine, LinePoint};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use told::{ToldByLine, stems};
 use uuid::Uuid;
 
@@ -75,8 +75,8 @@ pub(crate) struct AnswerBook {
     places: HashMap<Slug, String>,
     /// The stems of what the cast likes. A person who likes one of these says nothing grave.
     liked: HashSet<String>,
-    /// True if the answers are in English, so that the [`defaults`] fit them.
-    is_english: bool,
+    /// Found out when it is first needed, because it would delay the start.
+    is_english: OnceLock<bool>,
     told_by_lines: TextCache<Arc<ToldByLine>>,
     /// Whether a line asks what the speaker remembers.
     asks_back: TextCache<bool>,
@@ -114,14 +114,6 @@ impl AnswerBook {
             .flat_map(|text| words_of(text))
             .filter(|word| !caution::is_dark(word))
             .collect();
-        let tables = [&answers.everybody]
-            .into_iter()
-            .chain(answers.by_character.values());
-        let sample = tables
-            .flat_map(|table| table.0.values().flatten())
-            .map(String::as_str);
-        let sample: Vec<_> = sample.take(LANGUAGE_SAMPLE_MAX).collect();
-        let language = world.crisis_phrases.language_of(&sample);
 
         let places = world.places.iter();
         Some(Self {
@@ -135,9 +127,25 @@ impl AnswerBook {
                 .map(|it| (it.slug.clone(), it.name.to_string()))
                 .collect(),
             liked: stems(&liked).map(str::to_owned).collect(),
-            is_english: language.is_some_and(|it| it.tag == "en"),
+            is_english: OnceLock::new(),
             told_by_lines: TextCache::new(TOLD_BYTES_MAX, |told| told.bytes()),
             asks_back: TextCache::new(QUESTIONS_BYTES_MAX, |_| 0),
+        })
+    }
+
+    /// True if the answers are in English, so that the [`defaults`] fit them.
+    fn is_english(&self) -> bool {
+        *self.is_english.get_or_init(|| {
+            let sample: Vec<_> = [&self.answers.everybody]
+                .into_iter()
+                .chain(self.answers.by_character.values())
+                .flat_map(|table| table.0.values().flatten())
+                .map(String::as_str)
+                .take(LANGUAGE_SAMPLE_MAX)
+                .collect();
+            self.crisis
+                .language_of(&sample)
+                .is_some_and(|language| language.tag == "en")
         })
     }
 
@@ -282,13 +290,13 @@ impl AnswerBook {
         if question == "take-care" {
             let usual = || self.answer(&LinePoint::of("goodbye"), prompt, name);
             return self
-                .is_english
+                .is_english()
                 .then(|| defaults::TAKE_CARE.to_owned())
                 .or_else(usual);
         }
         if question == "scripted" {
             return self
-                .is_english
+                .is_english()
                 .then(|| defaults::script_notice(|subject| self.has(subject, me)));
         }
 
@@ -300,7 +308,7 @@ impl AnswerBook {
         }
         // A world without `listening` leaves all statements to its dialect.
         let listening = self.answer(&LinePoint::of("listening"), prompt, name)?;
-        Some(if self.is_english {
+        Some(if self.is_english() {
             (*noted).to_owned()
         } else {
             listening
