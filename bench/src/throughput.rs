@@ -130,7 +130,10 @@ fn add_to_report(
     variants: [Variant; 5],
 ) {
     let spread = |values: Vec<f64>| values.into_iter().collect::<Samples>().spread();
-    let name = format!("bare client: publish, confirm, consume, acknowledge ({body_bytes} B)");
+    // Rounds are merged by name, so the size, which varies a little, is a figure of its own.
+    let size = spread(vec![body_bytes as f64]);
+    report.add(Figure::new("size of the bare client's messages", "B", size));
+    let name = "bare client: publish, confirm, consume, acknowledge";
     report.add(Figure::new(name, "messages/s", spread(bare)));
 
     for Variant {
