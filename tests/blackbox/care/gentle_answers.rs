@@ -65,6 +65,14 @@ impl Gossips {
         self.api = self.server.api().await;
     }
 
+    /// Stops the server, runs a command, and starts the server again.
+    pub(crate) async fn restart_after(&mut self, command: &[&str]) {
+        self.server.kill();
+        let _ = self.scratch.parlor(command).await.well();
+        self.server = self.scratch.up(&["--pace=0"]).await;
+        self.api = self.server.api().await;
+    }
+
     /// Joins Ross and Rachel once the world has fallen quiet.
     pub(crate) async fn join_in(&self, who: &Guest) -> Value {
         let world = &self.scratch.world.name;

@@ -10,12 +10,17 @@ use parlor_model::{Clock, SystemClock};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-/// Lets Rachel write first in a moment, and waits until that is decided.
-async fn let_write(api: &Api, who: &Guest, reason: &str) {
-    let time = (SystemClock.now() + TimeDelta::seconds(5)).format("%H:%M:%S");
+/// Lets Rachel write first in this many seconds.
+async fn allow(api: &Api, who: &Guest, reason: &str, seconds: i64) -> Value {
+    let time = (SystemClock.now() + TimeDelta::seconds(seconds)).format("%H:%M:%S");
     let wish = json!({ "reason": reason, "time": time.to_string(), "per_week": 7 });
     let allowed = who.ask(api, Method::PUT, "/me/check-ins/rachel", wish);
-    let first = allowed.await.expect(200);
+    allowed.await.expect(200)
+}
+
+/// Lets Rachel write first in a moment, and waits until that is decided.
+async fn let_write(api: &Api, who: &Guest, reason: &str) {
+    let first = allow(api, who, reason, 5).await;
     until("the next is due", || async {
         let all = who.0.get(api, "/me/check-ins").await.expect(200);
         all["items"][0]["next_at"] != first["next_at"]
@@ -99,4 +104,23 @@ async fn a_check_in_is_gentle_after_a_crisis_that_another_character_heard_of() {
     })
     .await;
     assert!(house.prompts_with("marathon")[0].contains("Stay gentle and attentive"));
+}
+
+#[tokio::test]
+async fn a_suspended_person_gets_no_check_in() {
+    let mut house = Gossips::start(Setting::Embedded, "", "lines_max = 1").await;
+    let ann = Guest::up(&house.api, "Ann").await;
+    let bob = Guest::up(&house.api, "Bob").await;
+    allow(&house.api, &ann, "Ask about the marathon.", 5).await;
+    allow(&house.api, &bob, "Ask about the sprint.", 7).await;
+
+    house
+        .restart_after(&["account", "suspend", "ann-login"])
+        .await;
+
+    until("the later check-in is written", || async {
+        !house.prompts_with("sprint").is_empty()
+    })
+    .await;
+    assert_eq!(house.prompts_with("marathon"), Vec::<String>::new());
 }
