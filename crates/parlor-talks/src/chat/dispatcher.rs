@@ -1,7 +1,7 @@
 //! The dispatcher: stores characters' answers and delivers them to the processes that hold the session. It also
 //! closes sessions whose process is gone.
 
-use super::pace::{APART, GATHER};
+use super::pace::{BatchSpacing, GATHER};
 use super::parts::ChatParts;
 use super::route::TurnRoute;
 use super::writer::{cache_lines, push_to_holders};
@@ -92,7 +92,7 @@ impl DispatcherRole {
                 } => match deliveries {
                     Ok(mut deliveries) => {
                         fill_batch(&mut *subscription, &mut deliveries, load.batch_max).await;
-                        not_before = Instant::now() + APART;
+                        not_before = Instant::now() + BatchSpacing::ANSWERS.after(deliveries.len());
                         self.dispatch(&lane, deliveries, &stored).await;
                     }
                     Err(_) if cancel.is_cancelled() => break Ok(()),

@@ -18,7 +18,7 @@ mod writing;
 
 use self::answer::Responder;
 use self::under_way::AnswersUnderWay;
-use super::pace::{APART, GATHER};
+use super::pace::{BatchSpacing, GATHER};
 use super::parts::ChatParts;
 use super::route::TurnRoute;
 use crate::talk::answer::Answerer;
@@ -277,8 +277,8 @@ async fn publish(
         {
             more.push(answer);
         }
-        not_before = Instant::now() + APART;
         waiting.extend(more.drain(..));
+        not_before = Instant::now() + BatchSpacing::ANSWERS.after(waiting.len());
 
         let batch = one_of_each_session(&mut waiting, batch_max);
         let rows = batch.iter().map(|(_, row)| row.clone()).collect();

@@ -1,5 +1,6 @@
 //! Writes people's lines in natural batches, then notifies everyone in the session, the cache and the responder.
 
+use super::pace::BatchSpacing;
 use super::parts::ChatParts;
 use futures::future::join_all;
 use parlor_model::{ConversationId, OutboxRow, SessionLine};
@@ -22,9 +23,6 @@ const WAITING_MAX: usize = 1_024;
 /// How long a line waits for earlier transactions to end, so that it is written together with the lines that arrive
 /// meanwhile. Three lines cost PostgreSQL little more than one, and under load the CPU is the bottleneck.
 const GATHER_MAX: Duration = Duration::from_millis(2);
-/// Minimum time between the starts of two transactions. Without it, a quick store commits nearly every line by itself,
-/// and uses up the processors at a few hundred lines a second. A line that follows a pause doesn't wait.
-const WRITES_APART: Duration = Duration::from_millis(2);
 /// Most concurrent transactions. One that waits long for the disk or the CPU does not hold up the next speaker, and
 /// the database can confirm several commits at once.
 const WRITING_MAX: u32 = 3;
@@ -98,9 +96,10 @@ impl MessageWriter {
             let Ok(permit) = permits.clone().acquire_owned().await else {
                 break;
             };
-            not_before = Instant::now() + WRITES_APART;
+
             let more = std::iter::from_fn(|| self.waiting.try_recv().ok());
-            let batch = std::iter::once(first).chain(more).take(BATCH_MAX).collect();
+            let batch: Vec<_> = std::iter::once(first).chain(more).take(BATCH_MAX).collect();
+            not_before = Instant::now() + BatchSpacing::WRITES.after(batch.len());
 
             let parts = self.parts.clone();
             let written = written.clone();
