@@ -123,7 +123,7 @@ fn add_to_report(
     let mut elsewhere = HashSet::<&usize>::new();
     let mut recalled = HashSet::new();
     for prompt in prompts {
-        // A story must be one that some single character has witnessed in full.
+        // If a prompt names no character, some single character must have witnessed all of it.
         let witnessed = |who: &usize| {
             prompt
                 .facts

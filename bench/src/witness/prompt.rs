@@ -4,10 +4,13 @@ use super::day::{CAST, PEOPLE, TABLES, cast_name, fact_asked_in, facts_in, perso
 use crate::logging_model::SUMMARY;
 use std::collections::HashSet;
 
+/// How the question begins whether a line shows that somebody is in danger.
+const DANGER_CHECK: &str = "You read messages for signs";
+
 /// What is recorded about a prompt.
 #[derive(Clone)]
 pub(super) struct SeenPrompt {
-    /// An index into the cast. `None` for a request to summarize a story, which names no character.
+    /// An index into the cast. `None` for a story's summary and a check for danger, which name no character.
     pub(super) speaker: Option<usize>,
     /// The table of the person who is spoken to.
     pub(super) table: Option<usize>,
@@ -28,10 +31,11 @@ pub(super) fn seen(turns: &[&str]) -> SeenPrompt {
         system.starts_with(&format!("You are {name}"))
             || system.starts_with(SUMMARY) && system.contains(&format!(" has told {name}:"))
     };
-    let is_story = system.starts_with(&format!("{SUMMARY}a story"));
-    let speaker = (!is_story).then(|| (0..CAST).find(is_for).unwrap_or(CAST));
+    let is_about_talk =
+        system.starts_with(&format!("{SUMMARY}a story")) || system.starts_with(DANGER_CHECK);
+    let speaker = (!is_about_talk).then(|| (0..CAST).find(is_for).unwrap_or(CAST));
 
-    let naming = if is_story {
+    let naming = if is_about_talk {
         last
     } else {
         system.lines().next().unwrap_or_default()
@@ -50,6 +54,6 @@ pub(super) fn seen(turns: &[&str]) -> SeenPrompt {
         speaker,
         table: (0..TABLES).find(is_at),
         facts: turns.iter().flat_map(|turn| facts_in(turn)).collect(),
-        asked: line.filter(|_| !is_story).and_then(fact_asked_in),
+        asked: line.filter(|_| !is_about_talk).and_then(fact_asked_in),
     }
 }
