@@ -2,8 +2,8 @@
 //! records its prompts.
 
 use parlor_blackbox::{Answer, Api, Scratch, Server, Setting, Signed, Socket, ended, python_with};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider, RecordedRequest};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider, RecordedRequest};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::path::Path;

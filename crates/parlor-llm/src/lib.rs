@@ -54,8 +54,6 @@ mod settings;
 mod spec;
 mod successor;
 mod summary_cost;
-#[cfg(feature = "testkit")]
-pub mod testkit;
 mod token_metrics;
 pub mod tokens;
 mod tools;

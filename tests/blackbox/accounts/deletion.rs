@@ -3,8 +3,8 @@
 
 use crate::companions::generating::Town;
 use parlor_blackbox::{Answer, Api, Database, Server, Socket, ended, until};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider};
 use reqwest::Method;
 use serde_json::{Value, json};
 use sqlx::{AssertSqlSafe, Connection, PgConnection, Row};

@@ -3,8 +3,8 @@
 use crate::with_model::ModelChat;
 use futures::future::join_all;
 use parlor_blackbox::{Answer, Api, Server, Setting, Signed, Socket, command, until};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::collections::HashSet;

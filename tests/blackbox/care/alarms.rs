@@ -4,7 +4,7 @@ use crate::accounts::guests::bundled;
 use crate::talks::rooms::{Guest, ask};
 use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Api, Setting, Signed, until};
-use parlor_llm::testkit::{Fault, RecordedRequest};
+use parlor_fake_provider::{Fault, RecordedRequest};
 use parlor_model::CrisisHelp;
 use reqwest::Method;
 use serde_json::{Value, json};

@@ -5,7 +5,7 @@ use crate::care::alarms::{HELP, PLAN, complete, judge_with, questions};
 use crate::talks::rooms::Guest;
 use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Api, Setting};
-use parlor_llm::testkit::Fault;
+use parlor_fake_provider::Fault;
 use reqwest::Method;
 use serde_json::{Value, json};
 

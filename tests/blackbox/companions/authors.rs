@@ -3,8 +3,8 @@
 
 use crate::companions::generating::{Town, without_time};
 use parlor_blackbox::{Api, Server, Signed, ended, until};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider, Fault, RecordedRequest, Script};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider, Fault, RecordedRequest, Script};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -3,8 +3,8 @@
 use crate::talks::options::OwnTalk;
 use crate::talks::rooms::Guest;
 use parlor_blackbox::{Api, SOON, Scratch, Server, Setting, command, ended, within};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider};
 use serde_json::{Value, json};
 
 const INSULT: &str = "You ate my purple sandwich. You thief!";

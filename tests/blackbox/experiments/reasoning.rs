@@ -1,8 +1,8 @@
 //! Studies with a model that reasons: the effort is fixed and reported, and the caps hold.
 
 use super::thinking::ThinkingTown;
+use parlor_fake_provider::{Fault, RunningOut};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{Fault, RunningOut};
 use serde_json::{Value, json};
 
 const SWEEP: &str = r#""interventions.correction.at" = ["never", "0"]"#;

@@ -3,8 +3,8 @@
 
 use super::{parlor, root};
 use parlor_blackbox::{Ended, command, until};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider, Fault, RecordedRequest};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider, Fault, RecordedRequest};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};

@@ -4,8 +4,8 @@
 use parlor_blackbox::{
     Api, CodeBox, SOON, Scratch, Server, Setting, boxes, command, ended, fresh_name, within,
 };
+use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider};
 use serde_json::Value;
 use sqlx::{AssertSqlSafe, Connection, PgConnection};
 use std::collections::BTreeMap;

@@ -6,7 +6,7 @@ use axum::http::{StatusCode, Uri};
 use axum::{Json, Router};
 use parking_lot::Mutex;
 use parlor_blackbox::{Setting, Signed, until};
-use parlor_llm::testkit::FAKE_KEY;
+use parlor_fake_provider::FAKE_KEY;
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::sync::Arc;

@@ -3,8 +3,8 @@
 use crate::with_model::{ModelChat, SUMMARY, Talk, text};
 use chrono::{TimeDelta, Utc};
 use parlor_blackbox::{Server, Setting, Signed, Socket, command, ended, until};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider};
 use parlor_model::{Clock, SystemClock};
 use reqwest::Method;
 use serde_json::{Value, json};

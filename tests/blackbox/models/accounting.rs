@@ -2,7 +2,7 @@
 
 use crate::with_model::ModelChat;
 use parlor_blackbox::{Api, Setting, Signed, until};
-use parlor_llm::testkit::Fault;
+use parlor_fake_provider::Fault;
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::time::Duration;

@@ -3,7 +3,7 @@
 use crate::with_model::{ModelChat, text};
 use futures::future::join_all;
 use parlor_blackbox::{Setting, Signed, Socket, until};
-use parlor_llm::testkit::Fault;
+use parlor_fake_provider::Fault;
 use reqwest::{Method, RequestBuilder};
 use serde_json::{Value, json};
 use std::time::Duration;

@@ -2,8 +2,8 @@
 
 use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Setting, Signed};
+use parlor_fake_provider::RecordedRequest;
 use parlor_llm::Provider;
-use parlor_llm::testkit::RecordedRequest;
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::collections::HashSet;

@@ -1,8 +1,8 @@
 //! The operator connects a language model to a running server.
 
 use parlor_blackbox::{Answer, Api, Scratch, Server, Setting, Signed, Socket, command, until};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider, Fault, Script};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider, Fault, Script};
 use reqwest::Method;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};

@@ -2,8 +2,8 @@
 
 use crate::with_model::{ModelChat, SUMMARY, Talk, text};
 use parlor_blackbox::{Answer, Api, Scratch, Setting, Signed, until};
+use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest, Script};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FakeProvider, Fault, RecordedRequest, Script};
 use parlor_llm::tokens::estimate;
 use reqwest::Method;
 use serde_json::{Value, json};

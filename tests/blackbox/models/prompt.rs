@@ -2,8 +2,8 @@
 
 use crate::ross_to_rachel;
 use parlor_blackbox::{Scratch, Setting};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider, RecordedRequest};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider, RecordedRequest};
 use serde_json::Value;
 
 /// Lets the characters of a test world speak through a model.

@@ -3,7 +3,7 @@
 use crate::care::alarms::HELP;
 use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Api, Setting, Signed};
-use parlor_llm::testkit::{RecordedRequest, RunningOut};
+use parlor_fake_provider::{RecordedRequest, RunningOut};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::sync::atomic::{AtomicUsize, Ordering};

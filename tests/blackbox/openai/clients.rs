@@ -2,7 +2,7 @@
 
 use crate::with_model::is_question;
 use parlor_blackbox::{Answer, Api, SOON, Scratch, Setting, until, within};
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider, Fault, Script};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider, Fault, Script};
 use parlor_llm::{ModelSpec, Provider};
 use reqwest::Method;
 use serde_json::{Value, json};

@@ -2,8 +2,8 @@
 
 use crate::openai::clients::{CHAT, ask, to_ross, with_model_of};
 use parlor_blackbox::{Scratch, Setting};
+use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FakeProvider, Fault, RecordedRequest};
 use serde_json::json;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;

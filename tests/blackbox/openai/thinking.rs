@@ -3,8 +3,8 @@
 
 use crate::openai::clients::{CHAT, ask, to_ross, told, with_model_of};
 use parlor_blackbox::{Api, Scratch, Server, Setting};
+use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FakeProvider, Fault, RecordedRequest};
 use serde_json::{Value, json};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;

@@ -2,8 +2,8 @@
 
 use crate::openai::clients::with_model_of;
 use parlor_blackbox::{Scratch, Server, Setting, Signed, Socket, command, ended, until};
+use parlor_fake_provider::FakeProvider;
 use parlor_llm::Provider;
-use parlor_llm::testkit::FakeProvider;
 use serde_json::json;
 
 #[tokio::test]

@@ -4,8 +4,8 @@
 use parlor_blackbox::{
     Database, Ended, Scratch, Server, Setting, Signed, Socket, amqp_url, command, ended, until,
 };
+use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 

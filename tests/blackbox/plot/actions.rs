@@ -4,7 +4,7 @@ use super::{Detective, INES, TONY, id_in, start};
 use crate::accounts::guests::bundled;
 use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Api, Receiver, Setting, Socket, ended, until};
-use parlor_llm::testkit::{Fault, RecordedRequest};
+use parlor_fake_provider::{Fault, RecordedRequest};
 use parlor_model::client::ToolCall;
 use serde_json::{Value, json};
 use std::process::Command;

@@ -10,7 +10,7 @@ mod steering;
 
 use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Answer, Api, Setting, Signed};
-use parlor_llm::testkit::RecordedRequest;
+use parlor_fake_provider::RecordedRequest;
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Setting, Signed, Socket};
-use parlor_llm::testkit::Fault;
+use parlor_fake_provider::Fault;
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -4,7 +4,7 @@ use crate::talks::entry_points::Shape;
 use crate::talks::rooms::{Guest, ask, send};
 use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Setting, Socket, until};
-use parlor_llm::testkit::Fault;
+use parlor_fake_provider::Fault;
 use serde_json::{Value, json};
 use std::time::Duration;
 use uuid::Uuid;

@@ -2,7 +2,7 @@
 
 use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Setting, Signed, Socket, until};
-use parlor_llm::testkit::{Fault, Script};
+use parlor_fake_provider::{Fault, Script};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::time::Duration;

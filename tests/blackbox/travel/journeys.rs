@@ -5,8 +5,8 @@ use parlor_blackbox::{
     Api, Database, Dice, Instance, Role, Scratch, Server, Setting, TestWorld, amqp_url, repeats,
     until, within,
 };
+use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider};
 use reqwest::Method;
 use serde_json::{Value, json};
 use sqlx::{Connection, PgConnection};

@@ -3,8 +3,8 @@
 use crate::plot::solutions::follow;
 
 use parlor_blackbox::{Answer, Api, Ended, SOON, Server, command, ended, until, within};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider, Fault};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider, Fault};
 use reqwest::Method;
 use serde_json::{Map, Value, json};
 use std::fs;

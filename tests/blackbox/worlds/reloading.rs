@@ -1,8 +1,8 @@
 //! A world's file changes while the server runs.
 
 use parlor_blackbox::{Api, Scratch, Setting, Signed, Socket, until};
+use parlor_fake_provider::FakeProvider;
 use parlor_llm::Provider;
-use parlor_llm::testkit::FakeProvider;
 use serde_json::{Value, json};
 use std::fs;
 

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use parlor_fake_provider::{FakeProvider, Fault};
 use parlor_llm::Provider;
 use parlor_llm::decide::Decider;
-use parlor_llm::testkit::{FakeProvider, Fault};
 use parlor_ports::decision::{DecisionModel, DecisionRequest};
 use serde_json::json;
 

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use parlor_fake_provider::{FakeProvider, Fault, Script};
 use parlor_llm::model::ModelFault;
-use parlor_llm::testkit::{FakeProvider, Fault, Script};
 use parlor_llm::{ClientOptions, Provider, ProviderKeys};
 use parlor_model::SystemClock;
 

@@ -1,8 +1,8 @@
 //! Successful calls to each provider, plain and streamed, and the requests that it receives.
 
+use parlor_fake_provider::{FakeProvider, Fault};
 use parlor_llm::Provider;
 use parlor_llm::model::{OPENING, Schema, TurnRole};
-use parlor_llm::testkit::{FakeProvider, Fault};
 use parlor_model::ReasoningEffort;
 use serde_json::json;
 

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use chrono::DateTime;
 use futures::future::join_all;
+use parlor_fake_provider::{FakeProvider, Fault};
 use parlor_llm::model::{ModelFault, ModelRequest};
-use parlor_llm::testkit::{FakeProvider, Fault};
 use parlor_llm::{
     BreakerOptions, ClientBuildError, ClientOptions, Clients, ModelSpec, Provider, ProviderKeys,
 };

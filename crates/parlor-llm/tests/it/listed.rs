@@ -1,6 +1,6 @@
 //! What a server says about a model, apart from its replies.
 
-use parlor_llm::testkit::FakeProvider;
+use parlor_fake_provider::FakeProvider;
 use parlor_llm::{ClientOptions, Provider};
 use parlor_model::SystemClock;
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! Errors that come with a success status, and the provider's own error messages.
 
+use parlor_fake_provider::{FAKE_KEY, FakeProvider, Fault};
 use parlor_llm::model::ModelFault;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider, Fault};
 use parlor_llm::{ClientOptions, Provider};
 use serde_json::json;
 

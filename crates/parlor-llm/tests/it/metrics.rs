@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use metrics_util::debugging::{DebugValue, DebuggingRecorder};
-use parlor_llm::testkit::{FakeProvider, Fault};
+use parlor_fake_provider::{FakeProvider, Fault};
 use parlor_llm::{BreakerOptions, ClientOptions, Provider};
 use parlor_model::SystemClock;
 

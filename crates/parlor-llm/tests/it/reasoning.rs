@@ -1,11 +1,11 @@
 //! Each kind of call has its own effort and its own room for reasoning.
 
+use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest, RunningOut};
 use parlor_llm::Provider;
 use parlor_llm::call::{Call, ModelAnswer};
 use parlor_llm::model::{
     CallKind, Model, ModelError, ModelFault, ModelRequest, ReasoningRoom, Schema,
 };
-use parlor_llm::testkit::{FakeProvider, Fault, RecordedRequest, RunningOut};
 use parlor_model::ReasoningEffort;
 use serde_json::{Value, json};
 

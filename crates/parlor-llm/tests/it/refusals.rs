@@ -3,8 +3,8 @@
 use std::ops::ControlFlow;
 use std::time::Duration;
 
+use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest};
 use parlor_llm::model::{CallKind, ModelFault, ModelRequest, ReplySink, TurnRole};
-use parlor_llm::testkit::{FakeProvider, Fault, RecordedRequest};
 use parlor_llm::{BreakerOptions, ClientOptions, Provider};
 use serde_json::{Value, json};
 

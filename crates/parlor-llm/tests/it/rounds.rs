@@ -1,9 +1,9 @@
 //! The reasoning behind a call of a tool goes back with its result.
 
 use super::support::{Watcher, client, delta, finish, options, request, streams, turn};
+use parlor_fake_provider::FakeProvider;
 use parlor_llm::Provider;
 use parlor_llm::model::TurnRole;
-use parlor_llm::testkit::FakeProvider;
 use parlor_model::client::ToolUse;
 use serde_json::{Value, json};
 

@@ -4,8 +4,8 @@ use std::io::{self, Write};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use parlor_fake_provider::{FAKE_KEY, FakeProvider, Fault};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider, Fault};
 use tracing_subscriber::fmt::MakeWriter;
 
 use super::support::{ask, client, options, watch};

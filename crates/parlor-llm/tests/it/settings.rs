@@ -3,8 +3,8 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use parlor_fake_provider::{FakeProvider, Fault};
 use parlor_llm::model::{Model, ModelFault, ReplySink};
-use parlor_llm::testkit::{FakeProvider, Fault};
 use parlor_llm::{ClientOptions, Clients, DEFAULT_MODEL, Provider};
 use parlor_model::{Dice, SystemClock};
 use serde_json::{Value, json};

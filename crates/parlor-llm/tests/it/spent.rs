@@ -1,6 +1,6 @@
 //! Every attempt's tokens are counted.
 
-use parlor_llm::testkit::{FakeProvider, Fault};
+use parlor_fake_provider::{FakeProvider, Fault};
 use parlor_llm::{ClientOptions, Provider};
 use parlor_model::TokenCount;
 use serde_json::json;

@@ -1,8 +1,8 @@
 //! The reasons that providers give for the end of a reply.
 
+use parlor_fake_provider::{FakeProvider, Fault};
 use parlor_llm::Provider;
 use parlor_llm::model::{CallKind, Completion, ModelError, ModelFault, ModelRequest, Schema};
-use parlor_llm::testkit::{FakeProvider, Fault};
 use serde_json::{Value, json};
 
 use super::support::{client, delta, finish, options, request, streams, watch};

@@ -4,10 +4,10 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
 
+use parlor_fake_provider::{FakeProvider, Fault};
 use parlor_llm::model::{
     Completion, Model, ModelError, ModelRequest, PromptTurn, ReplySink, TurnRole,
 };
-use parlor_llm::testkit::{FakeProvider, Fault};
 use parlor_llm::{BreakerOptions, ClientOptions, Clients, ModelSpec, Provider, ProviderKeys};
 use parlor_model::Sampling;
 use parlor_model::{Clock, Dice, SystemClock};

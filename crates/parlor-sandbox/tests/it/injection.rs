@@ -4,7 +4,7 @@
 use parlor_dialect::registry;
 use parlor_engine::Engine;
 use parlor_engine::opening::OpeningRequest;
-use parlor_llm::testkit::FakeProvider;
+use parlor_fake_provider::FakeProvider;
 use parlor_llm::{ClientOptions, Clients, Models, Provider};
 use parlor_model::{Clock, Dice, ManualClock, Message, SystemClock};
 use parlor_ports::store::{Happening, Store, StoreAdmin};

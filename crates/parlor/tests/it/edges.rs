@@ -30,6 +30,7 @@ const ALLOWED: &[(&str, &str)] = &[
         "engine ports telemetry import talks runtime macros",
     ),
     ("llm", "ports telemetry"),
+    ("fake-provider", "llm"),
     ("runtime", "engine ports telemetry"),
     ("memory", "engine ports telemetry runtime"),
     ("check", ""),
@@ -54,7 +55,12 @@ const ALLOWED: &[(&str, &str)] = &[
 ];
 
 /// What the tests of any crate may use.
-const FOR_TESTS: &[&str] = &["parlor-check", "parlor-testkit", "parlor-store-sqlite"];
+const FOR_TESTS: &[&str] = &[
+    "parlor-check",
+    "parlor-fake-provider",
+    "parlor-testkit",
+    "parlor-store-sqlite",
+];
 
 /// The binary and the development crates. They may depend on any crate, and no crate may depend on
 /// them.

@@ -6,7 +6,7 @@ use crate::talks::personas::persona;
 use crate::talks::rooms::Guest;
 use crate::with_model::{ModelChat, SUMMARY, is_question, text};
 use parlor_blackbox::{Dice, Setting, repeats};
-use parlor_llm::testkit::RecordedRequest;
+use parlor_fake_provider::RecordedRequest;
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::collections::HashMap;

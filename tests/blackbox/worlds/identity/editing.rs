@@ -2,8 +2,8 @@
 
 use super::{FILE, INN, Lodger, Machine, assert_says, check, save, saved_text, send, upload};
 use parlor_blackbox::{Database, until};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
-use parlor_llm::testkit::{FAKE_KEY, FakeProvider};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -5,12 +5,12 @@ use crate::support::load;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_dialect::registry;
+use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest};
 use parlor_llm::call::Call;
 use parlor_llm::model::{
     CallKind, Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, PromptTurn,
     ReplySink, TurnRole,
 };
-use parlor_llm::testkit::{FakeProvider, Fault, RecordedRequest};
 use parlor_llm::{ClientOptions, Clients, Models, Provider};
 use parlor_model::{
     ChatPrompt, Dice, Prompt, Purpose, Quote, Sampling, SystemClock, TokenCount, World,

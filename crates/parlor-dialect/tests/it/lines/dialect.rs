@@ -3,7 +3,7 @@
 use super::prompt::reply;
 use crate::support::load;
 use parlor_dialect::registry::{self, BuildError, BuiltDialects};
-use parlor_llm::testkit::{FakeProvider, Fault, RecordedRequest, Script};
+use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest, Script};
 use parlor_llm::{BreakerOptions, ClientOptions, Clients, ModelSpec, Models, Provider};
 use parlor_model::LineMarks;
 use parlor_model::{AnswerState, CrisisHelp, Dice, MessageKind, Prompt, PromptLine, SystemClock};

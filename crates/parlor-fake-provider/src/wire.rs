@@ -1,6 +1,6 @@
 //! Requests and replies, independent of the API that carries them.
 
-use crate::Provider;
+use parlor_llm::Provider;
 use parlor_model::client::ToolCall;
 use serde_json::Value;
 
@@ -36,33 +36,33 @@ impl RecordedRequest {
 }
 
 /// What a body asks for.
-pub(super) struct Question {
-    pub(super) model: String,
-    pub(super) system: String,
-    pub(super) user: String,
-    pub(super) schema: Option<Value>,
-    pub(super) streamed: bool,
+pub(crate) struct Question {
+    pub(crate) model: String,
+    pub(crate) system: String,
+    pub(crate) user: String,
+    pub(crate) schema: Option<Value>,
+    pub(crate) streamed: bool,
 }
 
 /// The reply to a request.
-pub(super) struct FakeReply {
-    pub(super) model: String,
-    pub(super) text: String,
+pub(crate) struct FakeReply {
+    pub(crate) model: String,
+    pub(crate) text: String,
     /// Calls of tools, after the text.
-    pub(super) calls: Vec<ToolCall>,
+    pub(crate) calls: Vec<ToolCall>,
     /// The content filter withheld the text.
-    pub(super) refused: bool,
+    pub(crate) refused: bool,
     /// All tokens were used up.
-    pub(super) out_of_tokens: bool,
-    pub(super) tokens_in: usize,
-    pub(super) tokens_out: usize,
+    pub(crate) out_of_tokens: bool,
+    pub(crate) tokens_in: usize,
+    pub(crate) tokens_out: usize,
     /// Additional reasoning tokens.
-    pub(super) thought: usize,
+    pub(crate) thought: usize,
 }
 
 impl FakeReply {
     /// The text in pieces: each word with the space after it.
-    pub(super) fn pieces(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn pieces(&self) -> impl Iterator<Item = &str> {
         self.text
             .split_inclusive(' ')
             .filter(|piece| !piece.is_empty())
@@ -70,7 +70,7 @@ impl FakeReply {
 }
 
 /// One provider's API.
-pub(super) trait Wire: Sync {
+pub(crate) trait Wire: Sync {
     /// What a body asks for.
     fn question(&self, body: &Value) -> Question;
 
@@ -95,18 +95,18 @@ pub(super) trait Wire: Sync {
 }
 
 /// One server-sent event.
-pub(super) fn event(data: &Value) -> String {
+pub(crate) fn event(data: &Value) -> String {
     format!("data: {data}\n\n")
 }
 
 /// The string at `pointer`, or an empty one.
-pub(super) fn text_at(body: &Value, pointer: &str) -> String {
+pub(crate) fn text_at(body: &Value, pointer: &str) -> String {
     let text = body.pointer(pointer).and_then(Value::as_str);
     text.unwrap_or_default().to_owned()
 }
 
 /// The text of a message: a string, or all texts of its parts.
-pub(super) fn content(value: Option<&Value>) -> String {
+pub(crate) fn content(value: Option<&Value>) -> String {
     match value {
         Some(Value::String(text)) => text.clone(),
         Some(Value::Array(parts)) => parts.iter().map(|part| text_at(part, "/text")).collect(),
@@ -115,7 +115,7 @@ pub(super) fn content(value: Option<&Value>) -> String {
 }
 
 /// The text of the last message of `role` in a list of messages with `role` and `content`.
-pub(super) fn last_of(messages: Option<&Value>, role: &str) -> String {
+pub(crate) fn last_of(messages: Option<&Value>, role: &str) -> String {
     messages
         .and_then(Value::as_array)
         .and_then(|all| all.iter().rfind(|message| message["role"] == role))

@@ -83,7 +83,7 @@ impl Script {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use crate::*;
 
     #[test]
     fn faults_occur_at_their_configured_rates_and_are_reproducible() {

@@ -1,6 +1,6 @@
 //! The server.
 
-use super::FAKE_KEY;
+use crate::FAKE_KEY;
 use std::collections::VecDeque;
 use std::future;
 use std::net::SocketAddr;
@@ -20,12 +20,12 @@ use parlor_model::client::ToolCall;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 
-use super::answer::{answer, failed, gemini_models, models, ollama_models, with_status};
-use super::fault::{Fault, Script};
-use super::limits::{RunningOut, observe_limit};
-use super::wire::{FakeReply, RecordedRequest, Wire};
-use super::{anthropic::Anthropic, gemini::Gemini, ollama::Ollama, openai::OpenAi};
-use crate::{ModelSpec, Provider, ProviderKey, ProviderKeys};
+use crate::answer::{answer, failed, gemini_models, models, ollama_models, with_status};
+use crate::fault::{Fault, Script};
+use crate::limits::{RunningOut, observe_limit};
+use crate::wire::{FakeReply, RecordedRequest, Wire};
+use crate::{anthropic::Anthropic, gemini::Gemini, ollama::Ollama, openai::OpenAi};
+use parlor_llm::{ModelSpec, Provider, ProviderKey, ProviderKeys};
 
 /// Maximum number of recorded requests. Older ones are dropped.
 const KEPT_MAX: usize = 4_096;

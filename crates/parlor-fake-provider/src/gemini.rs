@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use super::tools;
-use super::wire::{FakeReply, Question, Wire, content, event};
+use crate::tools;
+use crate::wire::{FakeReply, Question, Wire, content, event};
 
-pub(super) struct Gemini;
+pub(crate) struct Gemini;
 
 impl Wire for Gemini {
     /// The model and streaming mode are in the path, so the server fills them in.

@@ -1,6 +1,6 @@
 //! Calls of tools in a reply, as each provider documents them.
 
-use super::wire::FakeReply;
+use crate::wire::FakeReply;
 use parlor_model::client::ToolCall;
 use serde_json::{Value, json};
 
@@ -17,7 +17,7 @@ fn openai_call(call: &ToolCall, arguments: &str) -> Value {
     json!({"id": call.id, "type": "function", "function": {"name": call.name, "arguments": arguments}})
 }
 
-pub(super) fn openai_calls(said: &FakeReply) -> Option<Vec<Value>> {
+pub(crate) fn openai_calls(said: &FakeReply) -> Option<Vec<Value>> {
     let calls = said
         .calls
         .iter()
@@ -25,7 +25,7 @@ pub(super) fn openai_calls(said: &FakeReply) -> Option<Vec<Value>> {
     (!said.calls.is_empty()).then(|| calls.collect())
 }
 
-pub(super) fn openai_deltas(said: &FakeReply) -> impl Iterator<Item = Value> {
+pub(crate) fn openai_deltas(said: &FakeReply) -> impl Iterator<Item = Value> {
     said.calls.iter().enumerate().flat_map(|(index, call)| {
         let rest = pieces(call).map(|piece| json!({"function": {"arguments": piece}}));
         let all = [openai_call(call, "")].into_iter().chain(rest);
@@ -40,13 +40,13 @@ fn anthropic_block(call: &ToolCall, input: &Value) -> Value {
     json!({"type": "tool_use", "id": call.id, "name": call.name, "input": input})
 }
 
-pub(super) fn anthropic_blocks(said: &FakeReply) -> impl Iterator<Item = Value> {
+pub(crate) fn anthropic_blocks(said: &FakeReply) -> impl Iterator<Item = Value> {
     let calls = said.calls.iter();
     calls.map(|call| anthropic_block(call, &arguments(call)))
 }
 
 /// The blocks that follow that of the text.
-pub(super) fn anthropic_events(said: &FakeReply) -> Vec<Value> {
+pub(crate) fn anthropic_events(said: &FakeReply) -> Vec<Value> {
     let mut events = Vec::new();
     for (index, call) in (1..).zip(&said.calls) {
         let block = anthropic_block(call, &json!({}));
@@ -61,7 +61,7 @@ pub(super) fn anthropic_events(said: &FakeReply) -> Vec<Value> {
 }
 
 /// Gemini's calls have no ids.
-pub(super) fn gemini_parts(said: &FakeReply) -> impl Iterator<Item = Value> {
+pub(crate) fn gemini_parts(said: &FakeReply) -> impl Iterator<Item = Value> {
     said.calls.iter().map(|call| {
         let mut part = json!({"functionCall": {"name": call.name, "args": arguments(call)}});
         if let Some(signature) = &call.signature {
@@ -72,7 +72,7 @@ pub(super) fn gemini_parts(said: &FakeReply) -> impl Iterator<Item = Value> {
 }
 
 /// Nor have Ollama's.
-pub(super) fn ollama_calls(said: &FakeReply) -> Value {
+pub(crate) fn ollama_calls(said: &FakeReply) -> Value {
     let call =
         |call: &ToolCall| json!({"function": {"name": call.name, "arguments": arguments(call)}});
     said.calls.iter().map(call).collect()

@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use super::tools;
-use super::wire::{FakeReply, Question, Wire, last_of, text_at};
+use crate::tools;
+use crate::wire::{FakeReply, Question, Wire, last_of, text_at};
 
-pub(super) struct Ollama;
+pub(crate) struct Ollama;
 
 impl Wire for Ollama {
     fn question(&self, body: &Value) -> Question {

@@ -11,8 +11,8 @@ use bytes::Bytes;
 use futures::{Stream, StreamExt, stream};
 use serde_json::{Value, json};
 
-use super::fault::Fault;
-use super::wire::{FakeReply, RecordedRequest, Wire};
+use crate::fault::Fault;
+use crate::wire::{FakeReply, RecordedRequest, Wire};
 
 /// The size of an "endless" reply that is not streamed, in bytes.
 const ENDLESS_BYTES: usize = 2 * 1024 * 1024;
@@ -33,7 +33,7 @@ enum End {
 }
 
 /// The response to `asked`: `said`, or the fault instead.
-pub(super) fn answer(
+pub(crate) fn answer(
     wire: &'static dyn Wire,
     asked: &RecordedRequest,
     mut said: FakeReply,
@@ -86,7 +86,7 @@ pub(super) fn answer(
 }
 
 /// An error response in the provider's format.
-pub(super) fn failed(wire: &'static dyn Wire, status: u16) -> Response {
+pub(crate) fn failed(wire: &'static dyn Wire, status: u16) -> Response {
     let body = wire.error(status);
     // Gemini answers a wrong key with 400 and says so in the body.
     let status = match body.pointer("/error/code").and_then(Value::as_u64) {
@@ -96,7 +96,7 @@ pub(super) fn failed(wire: &'static dyn Wire, status: u16) -> Response {
     with_status(status, &body)
 }
 
-pub(super) fn with_status(status: u16, body: &Value) -> Response {
+pub(crate) fn with_status(status: u16, body: &Value) -> Response {
     let status = StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     let mut response = typed("application/json", whole(body.to_string()));
     *response.status_mut() = status;
@@ -192,7 +192,7 @@ fn typed(kind: &'static str, body: Body) -> Response {
 }
 
 /// A list of models, in Gemini's format.
-pub(super) fn gemini_models(names: &[String]) -> Value {
+pub(crate) fn gemini_models(names: &[String]) -> Value {
     let models = names.iter().map(|name| {
         json!({"name": format!("models/{name}"), "supportedGenerationMethods": ["generateContent"]})
     });
@@ -200,12 +200,12 @@ pub(super) fn gemini_models(names: &[String]) -> Value {
 }
 
 /// The list of models, in Ollama's format.
-pub(super) fn ollama_models() -> Value {
+pub(crate) fn ollama_models() -> Value {
     json!({"models": [{"name": "fake:latest", "model": "fake:latest"}]})
 }
 
 /// The list of models, in OpenAI's format.
-pub(super) fn models() -> Value {
+pub(crate) fn models() -> Value {
     json!({"object": "list", "data": [
         {"id": "fake", "object": "model", "created": 0, "owned_by": "parlor"},
     ]})

@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use super::tools;
-use super::wire::{FakeReply, Question, Wire, content, last_of, text_at};
+use crate::tools;
+use crate::wire::{FakeReply, Question, Wire, content, last_of, text_at};
 
-pub(super) struct Anthropic;
+pub(crate) struct Anthropic;
 
 impl Wire for Anthropic {
     fn question(&self, body: &Value) -> Question {

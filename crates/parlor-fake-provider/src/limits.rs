@@ -1,7 +1,7 @@
 //! A fake provider that observes the token limit of a request, towards which its reasoning counts.
 
-use super::fault::Fault;
-use super::wire::{FakeReply, RecordedRequest};
+use crate::fault::Fault;
+use crate::wire::{FakeReply, RecordedRequest};
 use serde_json::json;
 
 const LIMIT_PLACES: [&str; 4] = [
@@ -31,7 +31,7 @@ impl RecordedRequest {
 }
 
 /// Cuts `said` to the limit of `asked`, at one token a word. Returns the fault that replaces the reply, if there is one.
-pub(super) fn observe_limit(
+pub(crate) fn observe_limit(
     asked: &RecordedRequest,
     said: &mut FakeReply,
     running_out: RunningOut,

@@ -1,19 +1,8 @@
 //! A provider to test against: a real HTTP server that speaks the APIs of OpenAI, Gemini, Anthropic
 //! and Ollama as they are documented, and fails as it is told to.
 //!
-//! ```no_run
-//! # async fn example() {
-//! use parlor_llm::Provider;
-//! use parlor_llm::testkit::{FakeProvider, Fault, Script};
-//!
-//! let provider = FakeProvider::start().await;
-//! provider.reply_with(|asked| format!("Could {} be any louder?", asked.model));
-//! provider.fail(Script::new(7).share(Fault::Status(500), 0.3));
-//! let spec = provider.spec(Provider::OpenAi, "any-model");
-//! # }
-//! ```
-//!
-//! What it was asked is kept: [`FakeProvider::requests`].
+//! [`FakeProvider::reply_with`] sets its answers, and [`FakeProvider::fail`] its faults. It records every request, which
+//! [`FakeProvider::requests`] returns.
 
 mod answer;
 mod anthropic;

@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use super::tools;
-use super::wire::{FakeReply, Question, Wire, event, last_of, text_at};
+use crate::tools;
+use crate::wire::{FakeReply, Question, Wire, event, last_of, text_at};
 
-pub(super) struct OpenAi;
+pub(crate) struct OpenAi;
 
 impl Wire for OpenAi {
     fn question(&self, body: &Value) -> Question {
