@@ -1,8 +1,10 @@
-//! Macros that let a type hand a whole port to another, and that keep the API's description out of the program's build.
+//! Macros that let a type hand a whole port to another, and that keep the program's build short.
+
+mod outline;
 
 use proc_macro::{Delimiter, Group, TokenStream, TokenTree};
 use quote::quote;
-use syn::{FnArg, ItemTrait, TraitItem, parse_macro_input};
+use syn::{FnArg, ItemImpl, ItemTrait, TraitItem, parse_macro_input};
 
 /// Implements a trait of `parlor-ports` for every `Delegate` of it, by forwarding each method.
 ///
@@ -48,6 +50,18 @@ pub fn delegable(_: TokenStream, item: TokenStream) -> TokenStream {
         }
     }
     .into()
+}
+
+/// Makes an `impl` with `#[async_trait]` quicker to compile, and changes nothing else. Write it below that attribute.
+///
+/// `#[async_trait]` gives every method bounds on its lifetimes. Under such bounds, rustc doesn't cache its proof that a
+/// future is `Send` (rust-lang/rust#157595), so it examines every type that a method can reach anew, which takes seconds
+/// for a large service. This moves the body of each method to a private function that needs no bounds.
+///
+/// The type must belong to the crate, and neither it nor its methods may be generic.
+#[proc_macro_attribute]
+pub fn outlined(_: TokenStream, item: TokenStream) -> TokenStream {
+    outline::expand(parse_macro_input!(item as ItemImpl))
 }
 
 /// Declares a route, with the arguments of `utoipa::path`. They must begin with the method and `path = ".."`.

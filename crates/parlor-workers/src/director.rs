@@ -9,6 +9,7 @@ use parlor_engine::Engine;
 use parlor_engine::opening::OpeningRequest;
 use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, Departure};
+use parlor_macros::outlined;
 use parlor_model::quarrel::Quarrel;
 use parlor_model::world::{Pace, Place};
 use parlor_model::{
@@ -237,6 +238,7 @@ fn list_choices<'a>(slugs: impl IntoIterator<Item = &'a Slug>) -> String {
 }
 
 #[async_trait]
+#[outlined]
 impl Director for WorldDirector {
     async fn start(
         &self,

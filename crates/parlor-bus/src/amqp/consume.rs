@@ -15,6 +15,7 @@ use lapin::Channel;
 use lapin::options::{BasicConsumeOptions, BasicQosOptions};
 use lapin::types::FieldTable;
 use parking_lot::Mutex;
+use parlor_macros::outlined;
 use parlor_ports::bus::{Delivery, DeliveryToken, Settler, SubscribeOptions, Subscription};
 use parlor_ports::{PortError, PortResult};
 use std::future::ready;
@@ -187,6 +188,7 @@ impl AmqpSubscription {
 }
 
 #[async_trait]
+#[outlined]
 impl Subscription for AmqpSubscription {
     async fn next(&mut self, max: usize) -> PortResult<Vec<Delivery>> {
         loop {

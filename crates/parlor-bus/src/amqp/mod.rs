@@ -37,6 +37,7 @@ use consume::AmqpSubscription;
 use lapin::options::BasicQosOptions;
 use lapin::{Channel, Queue};
 use link::AmqpState;
+use parlor_macros::outlined;
 use parlor_model::world::Topology;
 use parlor_model::{Clock, Slug};
 use parlor_ports::bus::{
@@ -93,6 +94,7 @@ impl Drop for AmqpBus {
 }
 
 #[async_trait]
+#[outlined]
 impl Bus for AmqpBus {
     fn capabilities(&self) -> BusCapabilities {
         BusCapabilities {

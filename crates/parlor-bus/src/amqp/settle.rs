@@ -10,6 +10,7 @@ use futures::FutureExt;
 use lapin::Channel;
 use lapin::options::BasicAckOptions;
 use parking_lot::Mutex;
+use parlor_macros::outlined;
 use parlor_ports::bus::{Delivery, DeliveryToken, Settler, Verdict};
 use parlor_ports::{PortError, PortResult};
 use std::collections::{BTreeMap, BTreeSet};
@@ -146,6 +147,7 @@ impl ConsumerChannel {
 type RejectedDelivery = (DeliveryToken, OutgoingMessage);
 
 #[async_trait]
+#[outlined]
 impl Settler for AmqpSettler {
     async fn settle(&self, verdicts: Vec<(Delivery, Verdict)>) -> PortResult<()> {
         let rejected = self.settle_now(verdicts);

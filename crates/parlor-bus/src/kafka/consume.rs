@@ -10,6 +10,7 @@ use super::wire::KafkaRecord;
 use super::{fault, topics};
 use async_trait::async_trait;
 use parking_lot::{Condvar, Mutex};
+use parlor_macros::outlined;
 use parlor_ports::bus::{Delivery, Settler, SubscribeOptions, Subscription};
 use parlor_ports::{PortError, PortResult};
 use rdkafka::ClientContext;
@@ -112,6 +113,7 @@ impl KafkaSubscription {
 }
 
 #[async_trait]
+#[outlined]
 impl Subscription for KafkaSubscription {
     async fn next(&mut self, max: usize) -> PortResult<Vec<Delivery>> {
         let shared = &self.shared;

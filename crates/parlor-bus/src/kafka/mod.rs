@@ -34,6 +34,7 @@ use crate::broker::DeadLetterAction;
 use async_trait::async_trait;
 use bytes::Bytes;
 use consume::KafkaSubscription;
+use parlor_macros::outlined;
 use parlor_model::world::Topology;
 use parlor_model::{Clock, Slug};
 use parlor_ports::PortResult;
@@ -70,6 +71,7 @@ impl Drop for KafkaBus {
 }
 
 #[async_trait]
+#[outlined]
 impl Bus for KafkaBus {
     fn capabilities(&self) -> BusCapabilities {
         BusCapabilities {

@@ -18,6 +18,7 @@ use parlor_llm::{
     ClientBuildError, ClientOptions, Clients, ModelSpec, NamedModel, Provider, ProviderKey,
     ProviderKeys, SpecError, WorkspaceId,
 };
+use parlor_macros::outlined;
 use parlor_model::{Clock, World};
 use parlor_ports::model_connector::{
     ConnectError, ConnectObstacle, DefaultModel, LocalProvider, ModelConnector, ModelLimits,
@@ -195,6 +196,7 @@ impl LiveConnector {
 }
 
 #[async_trait]
+#[outlined]
 impl ModelConnector for LiveConnector {
     fn model_of(&self, world: &World) -> Option<String> {
         let current = self.slot.current();

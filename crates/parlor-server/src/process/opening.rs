@@ -6,6 +6,7 @@ use crate::process::role_keeper::RoleKeeper;
 use crate::process::server::Server;
 use crate::process::wiring::ServerParts;
 use async_trait::async_trait;
+use parlor_macros::outlined;
 use parlor_model::{Slug, World};
 use parlor_ports::bundled_worlds::{BundledState, BundledWorldError, BundledWorlds, OpenableWorld};
 use parlor_worlds::own::{self, OwnWorlds};
@@ -58,6 +59,7 @@ impl WorldOpener {
 }
 
 #[async_trait]
+#[outlined]
 impl BundledWorlds for WorldOpener {
     async fn list(&self) -> Vec<OpenableWorld> {
         let read = async || {

@@ -3,6 +3,7 @@
 use super::parts::ChatParts;
 use crate::talk::answer::ChatAlarms;
 use async_trait::async_trait;
+use parlor_macros::outlined;
 use parlor_model::room::TalkChange;
 use parlor_model::session::title_of;
 use parlor_model::{ConversationId, LineEdit, SessionLine};
@@ -35,6 +36,7 @@ impl ChatParts {
 }
 
 #[async_trait]
+#[outlined]
 impl ChatAlarms for ChatParts {
     async fn notice_danger(&self, chat: ConversationId, line: &SessionLine) -> PortResult<bool> {
         let edit = LineEdit::NoticeDanger;

@@ -15,6 +15,7 @@ use crate::talk::quota::LineQuota;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::has_talks;
+use parlor_macros::outlined;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{Room, TalkSetup};
 use parlor_model::{
@@ -254,6 +255,7 @@ impl ChatService {
 }
 
 #[async_trait]
+#[outlined]
 impl Chat for ChatService {
     async fn join(&self, join: JoinRequest) -> Result<JoinResult, TalkError> {
         let hub = &self.parts.hub;

@@ -4,6 +4,7 @@
 use super::awaited_turns::AwaitedTurns;
 use crate::talk::hub::{ConnectionPermit, NewListener, OpenTalk, TalkHub};
 use async_trait::async_trait;
+use parlor_macros::outlined;
 use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, PERSON_SEAT, Room, RoomLine};
 use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
@@ -335,6 +336,7 @@ pub struct LocalCourier {
 }
 
 #[async_trait]
+#[outlined]
 impl Courier for LocalCourier {
     async fn hand(&self, to: &SessionHolder, push: Vec<SessionPush>) -> PortResult<()> {
         if to.instance == self.here.instance {

@@ -10,6 +10,7 @@ mod client_answer;
 use crate::talk::answer::{Answerer, AudibleLine, HeardTalk, PreparedAnswer};
 use crate::talk::parts::TalkParts;
 use async_trait::async_trait;
+use parlor_macros::outlined;
 use parlor_model::likeness::{NamesInTalk, look_alike};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::PERSON_SEAT;
@@ -91,6 +92,7 @@ impl CompletionService {
 }
 
 #[async_trait]
+#[outlined]
 impl CharacterCompletion for CompletionService {
     async fn answer(
         &self,

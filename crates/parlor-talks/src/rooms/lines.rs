@@ -7,6 +7,7 @@ use super::{RoomHost, impossible, rules};
 use crate::talk::commands::{CommandRun, FurtherLine, NEAR_LINES, TalkTables, cause_of};
 use async_trait::async_trait;
 use parlor_engine::rooms::{RoomRules, TurnRequest};
+use parlor_macros::outlined;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId, SessionLine};
 use parlor_ports::PortResult;
@@ -72,6 +73,7 @@ impl RoomTables<'_> {
 }
 
 #[async_trait]
+#[outlined]
 impl TalkTables for RoomTables<'_> {
     type Copies = Vec<RoomLine>;
 

@@ -13,7 +13,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ("ports", "macros"),
     ("telemetry", "ports"),
     ("import", "ports"),
-    ("bus", "ports"),
+    ("bus", "ports macros"),
     ("cache", "ports"),
     ("store-sql", "ports"),
     ("store-memory", "ports"),
@@ -23,8 +23,11 @@ const ALLOWED: &[(&str, &str)] = &[
     ("drafting", "engine ports dialect llm check"),
     ("experiments", "engine import check"),
     ("testkit", "ports import check"),
-    ("workers", "engine ports telemetry runtime"),
-    ("talks", "engine ports telemetry runtime memory workers"),
+    ("workers", "engine ports telemetry runtime macros"),
+    (
+        "talks",
+        "engine ports telemetry runtime memory workers macros",
+    ),
     (
         "gateway",
         "engine ports telemetry import talks runtime macros",
@@ -41,7 +44,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ("console", "ports"),
     (
         "server",
-        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check worlds",
+        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check worlds macros",
     ),
     ("top", "console server"),
     (

@@ -3,11 +3,13 @@
 use super::ConsumerState;
 use crate::kafka::dead;
 use async_trait::async_trait;
+use parlor_macros::outlined;
 use parlor_ports::PortResult;
 use parlor_ports::bus::{Delivery, DeliveryToken, Settler, Verdict};
 
 /// Settles the deliveries of one subscription, whatever partitions it has at the moment.
 #[async_trait]
+#[outlined]
 impl Settler for ConsumerState {
     async fn settle(&self, verdicts: Vec<(Delivery, Verdict)>) -> PortResult<()> {
         let mut rejected = Vec::new();

@@ -6,6 +6,7 @@ use crate::drafting::{self, DraftFile};
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_drafting::{DraftBrief, DraftFiller, DraftedWorld};
+use parlor_macros::outlined;
 use parlor_model::Slug;
 use parlor_model::spelling::shorten;
 use parlor_ports::world_drafter::{DraftStatus, DraftWish};
@@ -57,6 +58,7 @@ impl RunningDrafts {
 }
 
 #[async_trait]
+#[outlined]
 impl WorldDrafter for LiveEditor {
     async fn estimate(&self, wish: DraftWish) -> EditorResult<DraftStatus> {
         let draft = self.0.new_draft(wish).await?;

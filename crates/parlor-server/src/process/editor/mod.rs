@@ -16,6 +16,7 @@ use crate::process::wiring::ServerParts;
 use async_trait::async_trait;
 use drafter::RunningDrafts;
 use edited_file::{EditedFile, version_of};
+use parlor_macros::outlined;
 use parlor_model::spelling::shorten;
 use parlor_model::{Slug, World};
 use parlor_ports::PortError;
@@ -68,6 +69,7 @@ impl LiveEditor {
 }
 
 #[async_trait]
+#[outlined]
 impl WorldEditor for LiveEditor {
     fn can_create(&self) -> bool {
         self.0.opener.is_some()

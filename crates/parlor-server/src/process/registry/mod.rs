@@ -12,6 +12,7 @@ use crate::process::{inboxes, models, ownership, runtime, strangers};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_dialect::registry::BuiltDialects;
+use parlor_macros::outlined;
 use parlor_model::world::WorldEdition;
 use parlor_model::{Character, Origin, Slug, World};
 use parlor_ports::bus::Bus;
@@ -433,6 +434,7 @@ fn report_unchecked(error: &anyhow::Error) -> bool {
 }
 
 #[async_trait]
+#[outlined]
 impl Casting for WorldRegistry {
     async fn look(&self, world: &Slug) -> bool {
         self.follow_changes(Some(world)).await

@@ -4,6 +4,7 @@ use super::{ChatService, answer_request};
 use crate::talk::commands::{CommandRun, FurtherLine, TalkTables};
 use crate::talk::title::is_titled_by_a_line;
 use async_trait::async_trait;
+use parlor_macros::outlined;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{Room, RoomLine, SeatNumber, TalkChange};
 use parlor_model::{
@@ -101,6 +102,7 @@ impl ChatTables<'_> {
 }
 
 #[async_trait]
+#[outlined]
 impl TalkTables for ChatTables<'_> {
     /// Nothing is read, because the store copies the lines itself.
     type Copies = ();

@@ -7,6 +7,7 @@ use crate::talk::accept::{AcceptedLine, LineDestination, LineReceipt};
 use crate::talk::title::title_from_line;
 use crate::talk::typed;
 use async_trait::async_trait;
+use parlor_macros::outlined;
 use parlor_model::room::{PERSON_SEAT, RoomLine};
 use parlor_model::{EventId, Session, SpeakerRole};
 use parlor_ports::PortResult;
@@ -46,6 +47,7 @@ impl ChatDestination<'_> {
 }
 
 #[async_trait]
+#[outlined]
 impl LineDestination for ChatDestination<'_> {
     const OUTAGE_MAX: Duration = STORE_OUTAGE_MAX;
 

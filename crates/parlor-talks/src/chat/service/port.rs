@@ -4,6 +4,7 @@ use super::destination::ChatDestination;
 use super::{ChatService, answer_request};
 use crate::talk::accept::{OfferedLine, accept_line};
 use async_trait::async_trait;
+use parlor_macros::outlined;
 use parlor_model::ConversationId;
 use parlor_model::LineMarks;
 use parlor_model::plot::CastCircle;
@@ -19,6 +20,7 @@ use parlor_ports::talk::visitor::Visitor;
 use uuid::Uuid;
 
 #[async_trait]
+#[outlined]
 impl TalkPort for ChatService {
     async fn say(
         &self,

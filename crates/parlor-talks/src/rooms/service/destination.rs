@@ -7,6 +7,7 @@ use crate::talk::accept::{AcceptedLine, LineDestination, LineReceipt};
 use crate::talk::typed;
 use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules};
+use parlor_macros::outlined;
 use parlor_model::World;
 use parlor_model::plot::LinePlot;
 use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, SeatNumber};
@@ -27,6 +28,7 @@ pub(super) struct RoomDestination<'a> {
 }
 
 #[async_trait]
+#[outlined]
 impl LineDestination for RoomDestination<'_> {
     /// A room doesn't retry its commits either: the client sends the line again.
     const OUTAGE_MAX: Duration = Duration::ZERO;

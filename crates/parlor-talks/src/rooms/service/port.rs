@@ -5,6 +5,7 @@ use super::destination::RoomDestination;
 use crate::rooms::{RoomService, rules};
 use crate::talk::accept::{OfferedLine, accept_line};
 use async_trait::async_trait;
+use parlor_macros::outlined;
 use parlor_model::ConversationId;
 use parlor_model::plot::CastCircle;
 use parlor_model::room::{NamedRoomLine, RoomLine};
@@ -17,6 +18,7 @@ use parlor_ports::talk::visitor::Visitor;
 use uuid::Uuid;
 
 #[async_trait]
+#[outlined]
 impl TalkPort for RoomService {
     async fn say(
         &self,

@@ -11,6 +11,7 @@ use crate::step::{StepResult, StepRunner};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_engine::mechanics::bots::Bots;
+use parlor_macros::outlined;
 use parlor_model::{
     Character, Conversation, ConversationId, Dice, Envelope, MessageId, Name, Origin, Slug, World,
 };
@@ -307,6 +308,7 @@ impl BotService {
 }
 
 #[async_trait]
+#[outlined]
 impl BotApi for BotService {
     async fn ask(&self, world: &Slug, request: BotRequest) -> Result<BotReply, BotError> {
         match request {
