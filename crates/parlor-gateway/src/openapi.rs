@@ -6,7 +6,6 @@ use crate::auth::COOKIE;
 use crate::json;
 use crate::problem::{PROBLEM_JSON, Problem};
 use axum::http::Method;
-use axum::routing::MethodRouter;
 use utoipa::OpenApi as _;
 use utoipa::openapi::path::{HttpMethod, Operation, OperationBuilder, PathItem};
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, HttpAuthScheme, HttpBuilder, SecurityScheme};
@@ -83,14 +82,6 @@ pub(crate) fn also_at<S>(
     }
     paths.insert(path.to_owned(), item);
     route
-}
-
-/// A route with this documentation, served by a handler that other routes share.
-pub(crate) fn served_by<S>(
-    handler: MethodRouter<S>,
-    (schemas, paths, _): UtoipaMethodRouter<S>,
-) -> UtoipaMethodRouter<S> {
-    (schemas, paths, handler)
 }
 
 /// The description of a world's alias.

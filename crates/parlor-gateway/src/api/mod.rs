@@ -19,6 +19,7 @@ pub(crate) mod knows;
 pub(crate) mod lists;
 pub(crate) mod look;
 pub(crate) mod messages;
+mod mount;
 pub(crate) mod operations;
 mod pictures;
 pub(crate) mod playthroughs;

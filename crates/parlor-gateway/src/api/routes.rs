@@ -10,6 +10,7 @@ use super::chat::operations as of_chat;
 use super::chat::recalled::recalled;
 use super::chat::{self, check_ins, entries, memories, personas, sessions};
 use super::companions::{self, team};
+use super::mount::{routes, served_by};
 use super::operations::health::{self, Vitals};
 use super::operations::{
     dead_letters, faults, inboxes, inspect, model, model_limits, own_life, roles, stats, storage,
@@ -27,12 +28,10 @@ use super::{
 };
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
-use crate::openapi::{also_at, served_by};
+use crate::openapi::also_at;
 use crate::state::AppState;
-use axum::routing::{delete, get, patch, post};
 use utoipa::openapi::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// The routes that only a gateway serves.
 pub(crate) fn gateway() -> OpenApiRouter<AppState> {
@@ -95,9 +94,9 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(chat::characters::search::search_characters))
         .routes(routes!(sessions::my_sessions))
         .routes(routes!(chat::closed_worlds::closed_worlds))
-        .routes(served_by(get(talk::lines), routes!(of_chat::session_messages)))
-        .routes(served_by(patch(talk::change), routes!(of_chat::rename_session)))
-        .routes(served_by(delete(talk::delete), routes!(of_chat::delete_session)))
+        .routes(served_by(talk::lines, routes!(of_chat::session_messages)))
+        .routes(served_by(talk::change, routes!(of_chat::rename_session)))
+        .routes(served_by(talk::delete, routes!(of_chat::delete_session)))
         .routes(routes!(sessions::files::export_session))
         .routes(routes!(sessions::files::import_session))
         .routes(routes!(sessions::files::estimate_import))
@@ -107,10 +106,10 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(memories::read_memory, memories::correct_memory, memories::delete_memory))
         .routes(routes!(entries::search_entries, entries::add_entry))
         .routes(routes!(entries::change_entry, entries::delete_entry))
-        .routes(served_by(get(recalled), routes!(of_chat::recalled_in_session)))
-        .routes(served_by(get(recalled), routes!(of_room::recalled_in_room)))
-        .routes(served_by(get(prompt_behind), routes!(of_chat::prompt_in_session)))
-        .routes(served_by(get(prompt_behind), routes!(of_room::prompt_in_room)))
+        .routes(served_by(recalled, routes!(of_chat::recalled_in_session)))
+        .routes(served_by(recalled, routes!(of_room::recalled_in_room)))
+        .routes(served_by(prompt_behind, routes!(of_chat::prompt_in_session)))
+        .routes(served_by(prompt_behind, routes!(of_room::prompt_in_room)))
         .routes(routes!(check_ins::my_check_ins))
         .routes(routes!(check_ins::allow_check_ins, check_ins::end_check_ins))
         .routes(routes!(personas::my_personas, personas::add_persona))
@@ -120,27 +119,27 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(address::shared_address))
         .routes(routes!(rooms::list_rooms, rooms::make_room))
         .routes(routes!(rooms::read_room))
-        .routes(served_by(patch(talk::change), routes!(of_room::change_room)))
-        .routes(served_by(delete(talk::delete), routes!(of_room::delete_room)))
-        .routes(served_by(get(talk::lines), routes!(of_room::room_lines)))
-        .routes(served_by(post(talk::say), routes!(of_room::say_in_room)))
-        .routes(served_by(get(talk::events), routes!(of_room::room_events)))
+        .routes(served_by(talk::change, routes!(of_room::change_room)))
+        .routes(served_by(talk::delete, routes!(of_room::delete_room)))
+        .routes(served_by(talk::lines, routes!(of_room::room_lines)))
+        .routes(served_by(talk::say, routes!(of_room::say_in_room)))
+        .routes(served_by(talk::events, routes!(of_room::room_events)))
         .routes(routes!(rooms::room_gossip))
         .routes(routes!(members::preview_room_invitation))
         .routes(routes!(members::accept_room_invitation))
-        .routes(served_by(post(talk::invite), routes!(of_room::renew_room_invitation)))
+        .routes(served_by(talk::invite, routes!(of_room::renew_room_invitation)))
         .routes(routes!(members::revoke_room_invitation))
-        .routes(served_by(post(talk::bring), routes!(of_room::bring_character)))
-        .routes(served_by(post(talk::invite), routes!(of_chat::invite_to_session)))
-        .routes(served_by(post(talk::bring), routes!(of_chat::bring_to_session)))
+        .routes(served_by(talk::bring, routes!(of_room::bring_character)))
+        .routes(served_by(talk::invite, routes!(of_chat::invite_to_session)))
+        .routes(served_by(talk::bring, routes!(of_chat::bring_to_session)))
         .routes(routes!(members::set_member_present, members::remove_member))
-        .routes(served_by(patch(talk::change_line), routes!(of_room::change_room_line)))
-        .routes(served_by(delete(talk::delete_line), routes!(of_room::delete_room_line)))
-        .routes(served_by(post(talk::regenerate), routes!(of_room::regenerate_room_line)))
-        .routes(served_by(post(talk::continue_line), routes!(of_room::continue_room_line)))
-        .routes(served_by(post(talk::branch), routes!(of_room::branch_room)))
-        .routes(served_by(post(talk::stop), routes!(of_room::stop_room)))
-        .routes(served_by(post(talk::dismiss_alarm), routes!(of_room::dismiss_room_alarm)))
+        .routes(served_by(talk::change_line, routes!(of_room::change_room_line)))
+        .routes(served_by(talk::delete_line, routes!(of_room::delete_room_line)))
+        .routes(served_by(talk::regenerate, routes!(of_room::regenerate_room_line)))
+        .routes(served_by(talk::continue_line, routes!(of_room::continue_room_line)))
+        .routes(served_by(talk::branch, routes!(of_room::branch_room)))
+        .routes(served_by(talk::stop, routes!(of_room::stop_room)))
+        .routes(served_by(talk::dismiss_alarm, routes!(of_room::dismiss_room_alarm)))
         // Companions
         .routes(routes!(companions::chatroom_conversations))
         .routes(routes!(companions::chatroom_conversation))
@@ -270,36 +269,24 @@ pub(crate) fn chat_characters() -> OpenApiRouter<AppState> {
 pub(crate) fn chat_talk() -> OpenApiRouter<ChatEndpoint> {
     OpenApiRouter::new()
         .routes(routes!(sessions::begin_session))
-        .routes(served_by(post(talk::say), routes!(of_chat::say)))
-        .routes(served_by(post(talk::stop), routes!(of_chat::stop_answer)))
+        .routes(served_by(talk::say, routes!(of_chat::say)))
+        .routes(served_by(talk::stop, routes!(of_chat::stop_answer)))
         .routes(served_by(
-            post(talk::dismiss_alarm),
+            talk::dismiss_alarm,
             routes!(of_chat::dismiss_session_alarm),
         ))
+        .routes(served_by(talk::events, routes!(of_chat::session_events)))
+        .routes(served_by(talk::change_line, routes!(of_chat::change_line)))
+        .routes(served_by(talk::delete_line, routes!(of_chat::delete_line)))
         .routes(served_by(
-            get(talk::events),
-            routes!(of_chat::session_events),
-        ))
-        .routes(served_by(
-            patch(talk::change_line),
-            routes!(of_chat::change_line),
-        ))
-        .routes(served_by(
-            delete(talk::delete_line),
-            routes!(of_chat::delete_line),
-        ))
-        .routes(served_by(
-            post(talk::regenerate),
+            talk::regenerate,
             routes!(of_chat::regenerate_line),
         ))
         .routes(served_by(
-            post(talk::continue_line),
+            talk::continue_line,
             routes!(of_chat::continue_line),
         ))
-        .routes(served_by(
-            post(talk::branch),
-            routes!(of_chat::branch_session),
-        ))
+        .routes(served_by(talk::branch, routes!(of_chat::branch_session)))
 }
 
 /// What the role `chat-ws` serves at its own address. A gateway doesn't forward imports to it, because a group chat
