@@ -20,6 +20,7 @@ use parlor_ports::talk::error::TalkError;
 use parlor_ports::talk::line::SentRoomLine;
 use parlor_ports::talk::port::TalkPort;
 use parlor_ports::talk::visitor::Visitor;
+use parlor_runtime::lease::LeaseTerm;
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::runtime;
 use parlor_server::process::steps::StepParts;
@@ -410,6 +411,7 @@ async fn concurrent_chats_keep_their_sessions_apart() {
     let cache: Arc<dyn Cache> = Arc::new(MemoryCache::default());
     let options = ChatOptions {
         lines_per_minute_max: 1_000,
+        session_lease: LeaseTerm::SESSION.renewed_every(Duration::from_millis(600)),
         ..ChatOptions::default()
     };
     let server = Arc::new(place.start(cache, options).await);
@@ -439,8 +441,17 @@ async fn concurrent_chats_keep_their_sessions_apart() {
     }
     let _here = talking.join_all().await;
 
-    // A lease lasts 45 s, and each is renewed every 15 s.
-    tokio::time::sleep(Duration::from_secs(20)).await;
+    let file = rusqlite::Connection::open(place.dir.path().join("parlor.db")).unwrap();
+    let number = |sql: &str| file.query_row(sql, [], |row| row.get::<_, i64>(0)).unwrap();
+    let latest_end = number("SELECT max(lease_until) FROM sessions");
+    let all_renewed = async {
+        while number("SELECT min(lease_until) FROM sessions") <= latest_end {
+            tokio::time::sleep(Duration::from_millis(25)).await;
+        }
+    };
+    tokio::time::timeout(PATIENCE, all_renewed).await.unwrap();
+
+    // A lease lasts 45 s.
     let first_leases_end = began + TimeDelta::seconds(45);
     let ended = server.store.close_ended_sessions(first_leases_end, 1_000);
     assert_eq!(ended.await, Ok(0));

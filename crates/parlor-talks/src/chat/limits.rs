@@ -13,6 +13,8 @@ pub struct ChatOptions {
     pub lines_per_minute_max: u64,
     /// The lease that covers this process's connections to rooms.
     pub room_lease: LeaseTerm,
+    /// The lease that this process holds for each chat with a connection.
+    pub session_lease: LeaseTerm,
 }
 
 impl Default for ChatOptions {
@@ -22,6 +24,7 @@ impl Default for ChatOptions {
             connections_per_account_max: 50,
             lines_per_minute_max: 120,
             room_lease: LeaseTerm::ROOM_HOST,
+            session_lease: LeaseTerm::SESSION,
         }
     }
 }

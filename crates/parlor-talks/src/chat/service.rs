@@ -29,7 +29,7 @@ use parlor_ports::chat::{
 use parlor_ports::store::TalkStore;
 use parlor_ports::talk::error::TalkError;
 use parlor_ports::talk::visitor::Visitor;
-use parlor_runtime::lease::{HeldLease, LeaseRenewal, LeaseTerm};
+use parlor_runtime::lease::{HeldLease, LeaseRenewal};
 use parlor_workers::step::root_span::RootSpan;
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -80,7 +80,7 @@ impl ChatService {
     }
 
     async fn keep_leases(&self) {
-        let term = LeaseTerm::SESSION;
+        let term = self.options.session_lease;
         let lease = HeldLease::new(term.renewed_every(term.renew_every / RENEW_TURNS));
         let mut turns = (0..RENEW_TURNS).cycle();
         let write = |renewal| self.renew(turns.next().unwrap_or_default(), renewal);
@@ -100,7 +100,9 @@ impl ChatService {
 
     /// The time at which a lease that begins now ends.
     fn lease_until(&self) -> DateTime<Utc> {
-        LeaseTerm::SESSION.until(self.parts.runner.clock().now())
+        self.options
+            .session_lease
+            .until(self.parts.runner.clock().now())
     }
 
     /// Renews the leases of the sessions whose turn it is. After a lapse, all are renewed at once, which reopens the
@@ -122,7 +124,7 @@ impl ChatService {
     /// Tells the cache that answers in these sessions are to be pushed here. If that fails, which the cache logs, they
     /// come through the store until the next renewal.
     async fn hold(&self, sessions: &[ConversationId]) {
-        let length = LeaseTerm::SESSION.length;
+        let length = self.options.session_lease.length;
         let _ = self
             .parts
             .cache
