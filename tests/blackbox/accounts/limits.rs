@@ -1,40 +1,42 @@
 //! How long a token keeps a connection open, how often costly routes answer, and what else is bounded.
 
-use crate::with_model::{ModelChat, python, text};
-use parking_lot::Mutex;
+use crate::with_model::{ModelChat, text};
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use parlor_blackbox::{Api, Receiver, Setting, Signed, Socket, command, ended};
+use parlor_model::{Clock, SystemClock};
 use reqwest::Method;
+use ring::signature::{Ed25519KeyPair, KeyPair};
 use serde_json::{Value, json};
-use std::sync::Arc;
 
-/// Prints an issuer's keys, and a token that is valid for so many seconds.
-const ISSUE: &str = r#"
-import json, sys, time, jwt
-from cryptography.hazmat.primitives.asymmetric import ed25519
-from jwt.algorithms import OKPAlgorithm
-key = ed25519.Ed25519PrivateKey.from_private_bytes(bytes(range(32)))
-claims = {"iss": sys.argv[1], "aud": "game", "sub": "ann", "exp": int(time.time()) + int(sys.argv[2])}
-keys = [OKPAlgorithm.to_jwk(key.public_key(), as_dict=True)]
-print(json.dumps({"keys": keys, "token": jwt.encode(claims, key, "EdDSA")}))
-"#;
+/// The key of an issuer. Tokens of other people's libraries are tried in `own_users`.
+fn issuer_key() -> Ed25519KeyPair {
+    Ed25519KeyPair::from_seed_unchecked(&[7; 32]).unwrap()
+}
+
+/// A token for Ann that is valid for so many seconds.
+fn issue(issuer: &str, seconds: i64) -> String {
+    let encode = |part: Value| URL_SAFE_NO_PAD.encode(part.to_string());
+    let expires = SystemClock.now().timestamp() + seconds;
+    let header = encode(json!({"alg": "EdDSA", "typ": "JWT"}));
+    let claims = encode(json!({"iss": issuer, "aud": "game", "sub": "ann", "exp": expires}));
+    let signed = format!("{header}.{claims}");
+    let signature = URL_SAFE_NO_PAD.encode(issuer_key().sign(signed.as_bytes()));
+    format!("{signed}.{signature}")
+}
 
 async fn an_expired_token_ends_its_connections(setting: Setting) {
-    let keys = Arc::new(Mutex::new(Value::Null));
-    let shown = keys.clone();
-    let issuer = Receiver::start(move |_, _| (200, shown.lock().to_string())).await;
+    let public_key = URL_SAFE_NO_PAD.encode(issuer_key().public_key());
+    let keys = json!({"keys": [{"kty": "OKP", "crv": "Ed25519", "x": public_key}]});
+    let issuer = Receiver::start(move |_, _| (200, keys.to_string())).await;
     let url = &issuer.url;
     let settings =
         format!("[issuer]\nurl = \"{url}\"\njwks_url = \"{url}/keys\"\naudience = \"game\"");
     let chat = ModelChat::start(setting, &settings, |world| world).await;
-    let issue = async |seconds: &str| {
-        let issued = python(&chat.scratch.dir(), ISSUE, &[url, seconds]).await;
-        let issued: Value = serde_json::from_str(&issued).unwrap();
-        *keys.lock() = json!({ "keys": issued["keys"] });
-        text(&issued["token"])
-    };
+
     let ann = Signed {
         username: "ann".to_owned(),
-        token: issue("900").await,
+        token: issue(url, 900),
     };
     let talk = chat.talk(&ann).await;
     let wish = json!({ "characters": ["tony-stark"] });
@@ -44,7 +46,7 @@ async fn an_expired_token_ends_its_connections(setting: Setting) {
         .expect(201);
     let mut lasting = talk.socket("").await;
 
-    let token = issue("10").await;
+    let token = issue(url, 10);
     let mut sockets = Vec::new();
     for path in [
         "tony-stark".to_owned(),
