@@ -3,6 +3,7 @@
 use crate::api::Api;
 use crate::log::{Log, Role};
 use crate::wait::{SOON, within};
+use rustix::process::{Pid, Signal, kill_process};
 use std::collections::BTreeMap;
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
@@ -151,7 +152,7 @@ impl Server {
     /// It did not end within half a minute.
     pub async fn terminate(&mut self) -> (ExitStatus, Duration) {
         let asked = Instant::now();
-        signal(self.child.id(), "TERM");
+        signal(self.child.id(), Signal::TERM);
         let child = &mut self.child;
         let status = within(SOON, "the server ends after SIGTERM", || {
             let status = child.try_wait().ok().flatten();
@@ -170,12 +171,12 @@ impl Server {
 
     /// Suspends it until [`Server::thaw`].
     pub fn freeze(&self) {
-        signal(self.child.id(), "STOP");
+        signal(self.child.id(), Signal::STOP);
     }
 
     /// Resumes it after [`Server::freeze`].
     pub fn thaw(&self) {
-        signal(self.child.id(), "CONT");
+        signal(self.child.id(), Signal::CONT);
     }
 
     /// Whether it still runs.
@@ -196,19 +197,16 @@ impl Drop for Server {
 }
 
 /// Sends a signal to a process; it is not an error if the process is gone.
-pub(crate) fn signal(pid: u32, name: &str) {
-    let sent = Command::new("kill")
-        .args([format!("-{name}"), pid.to_string()])
-        .stderr(Stdio::null())
-        .status();
-    assert!(sent.is_ok(), "there is no kill command on this machine");
+pub(crate) fn signal(pid: u32, signal: Signal) {
+    let pid = pid.try_into().ok().and_then(Pid::from_raw);
+    let _ = kill_process(pid.expect("it is a process id"), signal);
 }
 
 impl Role {
     /// Kills it as a crash would.
     pub fn kill(&self) {
         if let Some(pid) = self.pid {
-            signal(pid, "KILL");
+            signal(pid, Signal::KILL);
         }
     }
 

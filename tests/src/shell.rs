@@ -190,6 +190,7 @@ impl Drop for Shell {
         let _ = std::process::Command::new("pkill")
             .args(["-KILL", "-s", &session])
             .status();
+        let _ = self.child.kill();
         let _ = self.child.wait();
     }
 }

@@ -5,6 +5,7 @@ use crate::server::signal;
 use crate::wait::{SOON, within};
 use parking_lot::Mutex;
 use pty_process::blocking::{Command, Pty, open};
+use rustix::process::Signal;
 use rustix::termios::{LocalModes, tcgetattr};
 use std::io::{Read, Write};
 use std::num::NonZeroU16;
@@ -156,7 +157,7 @@ impl Terminal {
     /// # Panics
     /// It keeps running.
     pub async fn terminate(&mut self) -> ExitStatus {
-        signal(self.child.id(), "TERM");
+        signal(self.child.id(), Signal::TERM);
         self.ended().await
     }
 }
