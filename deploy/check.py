@@ -5,6 +5,7 @@ Prints one line per problem, and fails if there are any. Needs no network and no
 """
 
 import copy
+import functools
 import json
 import math
 import os
@@ -53,17 +54,24 @@ def run(*args, env=None, **kw):
 # --- the binary -------------------------------------------------------------------------------------
 
 
+@functools.cache
+def answer_to(*args):
+    """How the binary ends with these arguments. Most workloads are the same in several overlays."""
+    return run(BINARY, *args)
+
+
 def takes(where, args):
     """Checks that the binary accepts this command, its flags and their values."""
-    ended = run(BINARY, *args, "--help")
+    ended = answer_to(*args, "--help")
     check(ended.returncode == 0, where, f"parlor {' '.join(args)}: {ended.stderr.strip()[:200]}")
     worlds = [a.removeprefix("--world=") for a in args if a.startswith("--world=")]
     for world in worlds:
-        check(run(BINARY, "check", world).returncode == 0, where, f"there is no world '{world}'")
+        check(answer_to("check", world).returncode == 0, where, f"there is no world '{world}'")
     for name in (a.removeprefix("--name=") for a in args if a.startswith("--name=")):
         check(name in cast(worlds[0] if worlds else "friends"), where, f"nobody is called '{name}'")
 
 
+@functools.cache
 def world_of(name):
     file = ROOT / "worlds" / f"{name}.toml"
     return tomllib.loads(file.read_text()) if file.is_file() else {}
@@ -505,6 +513,16 @@ def lessons():
             check(is_rolled, page.name, f"there is no deployment {name} that waits for its new pods")
 
 
+@functools.cache
+def schema_error(item_json, version):
+    """Why this version of Kubernetes would refuse the object, if it would. Most objects are in several overlays."""
+    try:
+        kubernetes_validate.validate(json.loads(item_json), version, strict=True)
+    except kubernetes_validate.ValidationError as error:
+        return error.message
+    return None
+
+
 def cluster(overlay, world, objects):
     by = {(o["kind"], o["metadata"]["name"]): o for o in objects}
     check(len(by) == len(objects), overlay, "has an object twice")
@@ -517,11 +535,8 @@ def cluster(overlay, world, objects):
         check(not namespaced or item["metadata"].get("namespace") == "parlor", where, "is in no namespace")
         if item["apiVersion"].split("/")[0] not in ("keda.sh", "cloud.google.com", "gateway.networking.k8s.io"):
             for version in VERSIONS:
-                try:
-                    kubernetes_validate.validate(item, version, strict=True)
-                    check(True, where, "")
-                except kubernetes_validate.ValidationError as error:
-                    check(False, where, f"{version}: {error.message}")
+                error = schema_error(json.dumps(item, sort_keys=True), version)
+                check(error is None, where, f"{version}: {error}")
         template = item.get("spec", {}).get("template")
         if template:
             workload(where, by, item, template)
