@@ -41,10 +41,9 @@ impl LeaseTerm {
     /// The usual lease for rooms.
     pub const ROOM_HOST: Self = Self::of_room_host(Self::ROOM_HOST_SECONDS);
     pub const ROOM_HOST_SECONDS: NonZeroU32 = NonZeroU32::new(25).expect("it is not zero");
-    /// Held for a chat session while somebody is connected to it.
-    pub const SESSION: Self = Self::of_seconds(45)
-        .renewed_every(Duration::from_secs(15))
-        .destructive();
+    /// The usual lease for chats.
+    pub const SESSION: Self = Self::of_session(Self::SESSION_SECONDS);
+    pub const SESSION_SECONDS: NonZeroU32 = NonZeroU32::new(45).expect("it is not zero");
     /// Held by a process that serves a place, and renewed by its heartbeat.
     pub const PLACE: Self =
         Self::of_seconds(LATE_AFTER.num_seconds().unsigned_abs()).renewed_every(BEAT_EVERY);
@@ -59,6 +58,14 @@ impl LeaseTerm {
     pub const fn of_room_host(seconds: NonZeroU32) -> Self {
         let seconds = seconds.get() as u64;
         Self::of_seconds(seconds).renewed_every(Duration::from_millis(seconds * 200))
+    }
+
+    /// Held for a chat session while somebody is connected to it.
+    pub const fn of_session(seconds: NonZeroU32) -> Self {
+        let seconds = seconds.get() as u64;
+        Self::of_seconds(seconds)
+            .renewed_every(Duration::from_millis(seconds * 1_000 / 3))
+            .destructive()
     }
 
     /// Held by a worker for the part of a run that it has claimed.

@@ -152,7 +152,15 @@ impl Place {
         };
         let stop = never.clone();
         tasks.spawn(async move { mind.run(stop).await.unwrap() });
-        let dispatcher = DispatcherRole::new(DispatcherOptions { world, load }, parts.clone(), bus);
+        let dispatcher = DispatcherRole::new(
+            DispatcherOptions {
+                world,
+                load,
+                session_lease: options.session_lease,
+            },
+            parts.clone(),
+            bus,
+        );
         tasks.spawn(async move { dispatcher.run(never).await.unwrap() });
         Server {
             room,

@@ -297,6 +297,8 @@ pub struct Tuning {
     /// After a gateway dies, the number of seconds until its people count as away from their rooms, and others take over its
     /// answers. Give all gateways the same value.
     pub room_lease_seconds: NonZeroU32,
+    /// After a gateway dies, the number of seconds until its chats are closed. Give all processes the same value.
+    pub chat_lease_seconds: NonZeroU32,
 }
 
 /// Variables by name, each with its value and where it was set.
@@ -654,6 +656,7 @@ impl Settings {
                 store_connections: 8,
                 run_lease_seconds: GenerationOptions::LEASE_SECONDS,
                 room_lease_seconds: LeaseTerm::ROOM_HOST_SECONDS,
+                chat_lease_seconds: LeaseTerm::SESSION_SECONDS,
             },
         }
     }
@@ -739,6 +742,7 @@ impl Layer {
             | "tuning.store_connections"
             | "tuning.run_lease_seconds"
             | "tuning.room_lease_seconds"
+            | "tuning.chat_lease_seconds"
             | "llm_attempts_max"
             | "llm_reply_tokens_max"
             | "llm_context_tokens_max"

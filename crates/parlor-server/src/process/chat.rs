@@ -93,6 +93,7 @@ impl Server {
             lines_per_minute_max: self.parts.settings.limits.lines_per_minute,
             connections_per_account_max: self.parts.settings.limits.connections_per_person,
             room_lease: LeaseTerm::of_room_host(self.parts.settings.tuning.room_lease_seconds),
+            session_lease: LeaseTerm::of_session(self.parts.settings.tuning.chat_lease_seconds),
             ..ChatOptions::default()
         }
     }
@@ -113,6 +114,7 @@ impl Server {
         let options = DispatcherOptions {
             world: world.name.clone(),
             load: self.concurrency(),
+            session_lease: self.chat_options().session_lease,
         };
         let role = DispatcherRole::new(options, parts.clone(), self.parts.bus.clone());
         self.lifecycle

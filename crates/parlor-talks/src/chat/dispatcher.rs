@@ -32,6 +32,8 @@ const PENDING_BATCHES_MAX: usize = 64;
 pub struct DispatcherOptions {
     pub world: Slug,
     pub load: Concurrency,
+    /// The lease under which gateways hold their sessions.
+    pub session_lease: LeaseTerm,
 }
 
 pub struct DispatcherRole {
@@ -113,7 +115,7 @@ impl DispatcherRole {
         let expired_before = runner
             .process
             .contact
-            .expired_before(LeaseTerm::SESSION, runner.clock().now());
+            .expired_before(self.options.session_lease, runner.clock().now());
         match runner
             .store()
             .close_ended_sessions(expired_before, CLOSE_MAX)

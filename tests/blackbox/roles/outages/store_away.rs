@@ -14,8 +14,9 @@ use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 /// It equals the time that a process gets to reconnect, so a shorter lease would not shorten the aftermath.
-const SHORT_LEASE: &str = "[tuning]\nroom_lease_seconds = 15\n";
-const OUTAGE: Duration = Duration::from_secs(40);
+const SHORT_LEASE: &str = "[tuning]\nroom_lease_seconds = 15\nchat_lease_seconds = 15\n";
+/// Longer than every lease in this test.
+const OUTAGE: Duration = Duration::from_secs(18);
 /// After this time, everybody has renewed their lease, and rooms, bots and places check for expiry again.
 const AFTERMATH: Duration = Duration::from_secs(22);
 const ROOMS: usize = 10;
@@ -111,6 +112,7 @@ impl Chats {
     async fn open(database: Database) -> Self {
         let mut scratch = Scratch::for_people_on(amqp_url(), database).await;
         scratch.setting = Setting::Shared;
+        scratch.configure(SHORT_LEASE);
         let server = scratch.up(&[]).await;
         let api = server.api().await;
         let path = format!("ines?token={}", Signed::up(&api, "ann").await.token);
