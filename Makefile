@@ -6,8 +6,8 @@ ARGS ?=
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 TOOLS := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/parlor-tools
 export PATH := $(PATH):$(TOOLS)/nextest/bin
-SCRIPTS := docs/tools/site tests/services $(wildcard tests/services.d/*.sh) tests/needs tests/run tests/lint-new .ci/run .ci/compiler deploy/check deploy/compose/make-secrets \
-	deploy/kubernetes/components/kafka/start deploy/kubernetes/components/kafka/answers \
+SCRIPTS := docs/tools/site tests/services $(wildcard tests/services.d/*.sh) tests/needs tests/run tests/compiler tests/lint-features tests/lint-new .ci/run .ci/compiler \
+	deploy/check deploy/compose/make-secrets deploy/kubernetes/components/kafka/start deploy/kubernetes/components/kafka/answers \
 	deploy/packages/build deploy/packages/try deploy/packages/try-source $(addprefix deploy/packages/debian/,postinst prerm postrm)
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -15,8 +15,15 @@ SHELL := bash
 
 WEB_PACKAGES := web/node_modules/.package-lock.json
 
-# TLS for Kafka where OpenSSL's headers are; without them all else is built all the same.
-FEATURES := $(shell pkg-config --exists openssl 2>/dev/null && echo --features kafka-tls)
+# `make up` and all tests share one build. It has TLS for Kafka if OpenSSL's headers are there, which is looked up anew
+# for each recipe, because `make needs` may install them.
+export PARLOR_TEST_FEATURES = $(shell pkg-config --exists openssl 2>/dev/null && echo kafka-tls)
+FEATURES = $(addprefix --features ,$(PARLOR_TEST_FEATURES))
+
+# Kafka's C library ignores Cargo's profile, and would be optimised in full. It gets its flags through make, because a
+# change of CFLAGS would make a plain `cargo test` compile SQLite and all that depends on it again.
+QUICK_CARGO := GNUMAKEFLAGS='--eval=%.o:CFLAGS+=-O0\ -g0 --eval=%.o:CXXFLAGS+=-O0\ -g0' $(CARGO)
+TEST_CARGO := PARLOR_TEST_RUSTC_WRAPPER="$${RUSTC_WRAPPER:-}" RUSTC_WRAPPER="$(CURDIR)/tests/compiler" $(QUICK_CARGO)
 
 # rustc's allocator takes large pages, where Linux has them: less than half as many page faults.
 ifneq ($(wildcard /sys/kernel/mm/transparent_hugepage/enabled),)
@@ -24,13 +31,13 @@ export MALLOC_CONF ?= thp:always,metadata_thp:always
 endif
 
 # Always the whole workspace: a single package gets other features of the libraries, and so a build of its own.
-NEXTEST := $(CARGO) nextest run --workspace
+NEXTEST = $(CARGO) nextest run --workspace $(FEATURES)
 
 # When clippy is the compiler, as in .ci/run, building the tests lints them.
 ifneq ($(filter %/.ci/compiler,$(RUSTC_WORKSPACE_WRAPPER)),)
-CLIPPY := test --workspace --no-run
+CLIPPY = $(TEST_CARGO) test --workspace $(FEATURES) --no-run
 else
-CLIPPY := clippy --workspace --all-targets -- -D warnings
+CLIPPY = $(QUICK_CARGO) clippy --workspace $(FEATURES) --all-targets -- -D warnings
 endif
 
 .PHONY: fuzz help up web openapi needs needs-nextest package build check test test-long test-unit test-web test-deploy test-containers test-bus \
@@ -39,14 +46,9 @@ endif
 help: ## List these targets
 	@sed -nE 's/^([a-z-]+):.*## (.*)/  make \1|\2/p' $(firstword $(MAKEFILE_LIST)) | column -t -s '|'
 
-# Libraries in C are built soon this way; packages are optimised in full. Kafka's reads only CFLAGS; SQLite, the
-# allocator and ring, on which every line waits, read HOST_CFLAGS after it.
-up: export HOST_CFLAGS := $(or $(HOST_CFLAGS),$(CFLAGS),-O1)
-up: export CFLAGS := $(or $(CFLAGS),-O0 -g0)
-up: export CXXFLAGS := $(or $(CXXFLAGS),-O0 -g0)
 up: ## Build quickly and start: the Friends talk (ARGS="--listen ..")
-	$(CARGO) build --profile quick --package parlor $(FEATURES)
-	@mkdir -p $(TARGET)/release && rm -f $(TARGET)/release/parlor && cp $(TARGET)/quick/parlor $(TARGET)/release/
+	@$(QUICK_CARGO) build --package parlor $(FEATURES)
+	@mkdir -p $(TARGET)/release && rm -f $(TARGET)/release/parlor && cp $(TARGET)/debug/parlor $(TARGET)/release/
 	$(TARGET)/release/parlor up $(ARGS)
 
 web: ## Build the web page again after a change in web/, to be committed with it (needs Node.js 20.19 or newer)
@@ -55,7 +57,7 @@ web: ## Build the web page again after a change in web/, to be committed with it
 		else echo "web: Node.js 20.19 or newer is missing: the page stays as it lies in web/dist" >&2; fi
 
 openapi: $(WEB_PACKAGES) ## Write the OpenAPI document and the page's types again after a change to the API
-	PARLOR_WRITE_OPENAPI=1 $(CARGO) test --workspace --lib --quiet the_generated_openapi_document
+	PARLOR_WRITE_OPENAPI=1 $(TEST_CARGO) test --workspace $(FEATURES) --lib --quiet the_generated_openapi_document
 	cd web && npm run --silent api:generate
 
 $(WEB_PACKAGES): web/package-lock.json web/.npmrc
@@ -107,7 +109,8 @@ test-stores: needs-nextest build ## Run the tests of the store adapters
 lint: lint-scripts ## Check format, clippy, scripts, dependencies, and the manual's reference and links
 	$(CARGO) fmt --all --check
 	tests/lint-modules
-	$(CARGO) $(CLIPPY)
+	tests/lint-features
+	$(CLIPPY)
 	tests/lint-new $(TOOLS)/lint
 	@$(MAKE) --no-print-directory lint-dependencies lint-generated manual
 

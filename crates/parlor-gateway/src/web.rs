@@ -277,7 +277,7 @@ struct PageAsset {
 }
 
 static TABLE: LazyLock<HashMap<String, PageAsset>> = LazyLock::new(|| {
-    #[cfg(debug_assertions)]
+    #[cfg(quick_build)]
     if let Some(directory) = std::env::var_os("PARLOR_WEB_DIR") {
         return read_directory(directory.as_ref()).expect("PARLOR_WEB_DIR names a built page");
     }
@@ -294,7 +294,7 @@ static TABLE: LazyLock<HashMap<String, PageAsset>> = LazyLock::new(|| {
 });
 
 /// Loads a page that was built after the binary, for development.
-#[cfg(debug_assertions)]
+#[cfg(quick_build)]
 fn read_directory(root: &std::path::Path) -> std::io::Result<HashMap<String, PageAsset>> {
     let mut folders = vec![String::new()];
     let mut entries = HashMap::new();

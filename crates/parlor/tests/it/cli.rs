@@ -147,7 +147,15 @@ fn the_version_names_the_data_format() {
     let said = text(&parlor(dir().path(), &["--version"]).stdout);
     let version = env!("CARGO_PKG_VERSION");
     let format = parlor_ports::data_format::DATA_FORMAT;
-    assert_eq!(said, format!("parlor {version} (data format {format})\n"));
+    let build = if cfg!(quick_build) {
+        ", quick build"
+    } else {
+        ""
+    };
+    assert_eq!(
+        said,
+        format!("parlor {version} (data format {format}{build})\n")
+    );
 }
 
 #[test]
