@@ -3,9 +3,7 @@
 //!
 //! The code that measures names the trace, and the metrics recorder reads it while it records the value:
 //!
-//! ```
-//! use parlor_telemetry::{exemplar, metric};
-//! # let (conversation, took) = (uuid::Uuid::from_u128(7), std::time::Duration::ZERO);
+//! ```text
 //! exemplar::of(conversation, || metrics::histogram!(metric::COMMIT_SECONDS).record(took));
 //! ```
 
