@@ -40,8 +40,9 @@ else
 CLIPPY = $(QUICK_CARGO) clippy --workspace $(FEATURES) --all-targets -- -D warnings
 endif
 
-.PHONY: fuzz help up web openapi needs needs-nextest package build check test test-long test-unit test-web test-deploy test-containers test-bus \
-	test-stores lint lint-scripts lint-dependencies lint-generated fmt doc manual bench clean-services
+.PHONY: fuzz help up web openapi needs package build check test test-all test-rest test-long test-unit test-web test-deploy \
+	test-containers test-bus test-stores needs-nextest lint lint-scripts lint-dependencies lint-generated fmt doc manual bench \
+	clean-services
 
 help: ## List these targets
 	@sed -nE 's/^([a-z-]+):.*## (.*)/  make \1|\2/p' $(firstword $(MAKEFILE_LIST)) | column -t -s '|'
@@ -68,19 +69,30 @@ package: ## Build what docs/install.md installs into target/packages: a tar, a .
 	deploy/packages/build $(ARGS)
 
 build: ## Build all tests, and target/debug/parlor
-	$(CARGO) test --workspace --no-run
+	@$(TEST_CARGO) test --workspace $(FEATURES) --no-run
 
-check: needs-nextest lint $(WEB_PACKAGES) ## Before a commit: format, linters, generated files, and the tests that need no server
+check: lint $(WEB_PACKAGES) ## Before a commit: format, linters, generated files, and the crates' tests
 	cd web && npm run --silent api:check && npm run --silent page:check
-	$(NEXTEST) --status-level fail -E 'not binary(blackbox)'
+	tests/first-tier --part crates
+
+# Only `test-all` has the other parts, and nextest's options.
+ifeq ($(filter-out crates blackbox,$(PARTS))$(filter -%,$(ARGS)),)
+test: build ## Run the tests that need only the compiler and Python (ARGS="talks::" chooses by name)
+	@tests/first-tier $(addprefix --part ,$(PARTS)) $(ARGS)
+else
+test: test-all
+endif
 
 # All is built before the servers start, so that they are up no longer than needed.
-test: export PARLOR_SERVICES_BRIEF := 1
-test: needs $(WEB_PACKAGES) build ## Test every feature; starts the servers, stops what it started (PARTS, or ARGS for nextest)
+test-all test-rest: export PARLOR_SERVICES_BRIEF := 1
+test-all: needs $(WEB_PACKAGES) build ## Run all tests, with real servers and a browser (PARTS, or ARGS for nextest)
 	tests/services run -- $(if $(ARGS),$(NEXTEST) --run-ignored all $(ARGS),tests/run $(PARTS))
 
+test-rest: needs $(WEB_PACKAGES) build ## Run the tests of test-all that `make test` leaves out
+	tests/services run -- tests/run --rest
+
 test-long: export PARLOR_TEST_LONG := 1
-test-long: test ## The same, and again in other surroundings: the oldest servers, packages, more kills
+test-long: test-all ## Run all tests, and again in other surroundings: the oldest servers, packages, more kills
 
 needs:
 	@tests/needs
@@ -98,7 +110,7 @@ test-containers: ## Build the image, or take PARLOR_IMAGE, and run each Compose 
 	python3 -B -m unittest discover --start-directory tests/containers --verbose $(ARGS)
 
 test-unit: ## Run the tests inside the crates, without servers
-	$(CARGO) test --workspace --lib --bins $(ARGS)
+	$(TEST_CARGO) test --workspace $(FEATURES) --lib --bins $(ARGS)
 
 test-bus: needs-nextest build ## Run the tests of the bus adapters
 	tests/services run rabbitmq kafka -- $(NEXTEST) --run-ignored all -E 'package(parlor-bus)' $(ARGS)

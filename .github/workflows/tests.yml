@@ -1,7 +1,7 @@
-# Lint, `make test`, `make test-containers` and the tests on Windows for every pull request and for main; the long run
+# Lint, `make test-all`, `make test-containers` and the tests on Windows for every pull request and for main; the long run
 # weekly, and before a release (packages.yml calls it).
 #
-# Not tried on GitHub. The first job runs as root in Debian, where `make test` installs what it needs.
+# Not tried on GitHub. The first job runs as root in Debian, where `make test-all` installs what it needs.
 name: tests
 
 on:
@@ -57,7 +57,7 @@ jobs:
       - if: matrix.shard == '1/3' || matrix.shard == 'long'
         run: make needs lint
       - if: matrix.shard != 'long'
-        run: make test
+        run: make test-all
         env:
           PARLOR_TEST_SHARD: ${{ matrix.shard }}
       - if: matrix.shard == 'long'

@@ -8,8 +8,13 @@ use std::process::{Command, Stdio};
 /// and stay there for the next run.
 ///
 /// # Panics
-/// There is no Python with `venv`, or a package can't be installed.
+/// There is no Python with `venv`, a package can't be installed, or the test runs in the first tier.
 pub fn python_with(packages: &[&str]) -> PathBuf {
+    assert!(
+        std::env::var_os("PARLOR_TEST_FIRST_TIER").is_none(),
+        "`make test` installs nothing: list this test in tests/second-tier.txt"
+    );
+
     let test = std::env::current_exe().expect("a test knows where it is");
     let target = test.ancestors().nth(3).expect("it is deep in target/");
     let wanted = packages.join(" ");

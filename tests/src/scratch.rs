@@ -235,7 +235,7 @@ impl Scratch {
     /// # Panics
     /// No Redis is running for the tests.
     pub fn shared_cache(&self) -> String {
-        let redis = std::env::var("PARLOR_TEST_REDIS_URL").expect("run it by 'make test'");
+        let redis = std::env::var("PARLOR_TEST_REDIS_URL").expect("run it by 'make test-all'");
         format!("--cache={redis}?prefix={}", self.world.name)
     }
 

@@ -19,7 +19,7 @@ fn named(variable: &str) -> String {
     std::env::var(variable).unwrap_or_else(|_| {
         panic!(
             "{variable} is not set: start the servers with  tests/services up  and then \
-             eval \"$(tests/services env)\", or use make test"
+             eval \"$(tests/services env)\", or use make test-all"
         )
     })
 }

@@ -450,7 +450,7 @@ async fn every_operation_enforces_its_access_rule() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn access_rules_hold_with_separate_roles_on_postgresql() {
     let scratch = Scratch::for_people(Setting::Split).await;
     let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();

@@ -482,7 +482,7 @@ async fn deleting_an_account_removes_all_its_data_from_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn deleting_an_account_removes_all_its_data_from_postgresql() {
     let database = Database::fresh().await;
     nothing_is_left(Town::without_people(database.url.clone())).await;

@@ -198,7 +198,7 @@ async fn a_guest_says_ten_lines_and_keeps_them_in_one_process() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_guest_says_ten_lines_and_keeps_them_in_roles() {
     a_guest_says_ten_lines_and_keeps_them(Setting::Split).await;
 }

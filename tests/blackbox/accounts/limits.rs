@@ -91,13 +91,13 @@ async fn an_expired_token_ends_its_connections_in_one_process() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn an_expired_token_ends_its_connections_in_roles() {
     an_expired_token_ends_its_connections(Setting::Split).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn costly_routes_are_limited_per_route_and_per_person() {
     let chat = ModelChat::start(Setting::Split, "[limits]\nlines_per_minute = 4", |world| {
         world

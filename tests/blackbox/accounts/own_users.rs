@@ -28,7 +28,7 @@ print(json.dumps({"keys": public, "good": [token(alg) for alg in keys], "other":
 "#;
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn an_issuers_valid_tokens_are_accepted_in_every_role_and_bad_ones_refused() {
     let keys = Arc::new(Mutex::new(Value::Null));
     let shown = keys.clone();

@@ -177,7 +177,7 @@ async fn a_sign_in_survives_a_restart() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_separate_auth_role_signs_people_in_and_others_verify_tokens_without_it() {
     let scratch = Scratch::new(Setting::Shared).await;
     let auth = scratch.role("auth", &[]).await;
@@ -232,7 +232,7 @@ fn run(scratch: &Scratch, role: &str, listen: &str, auth: Option<&str>) -> Serve
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_server_in_roles_signs_people_in() {
     let scratch = Scratch::new(Setting::Split).await;
     let server: Server = scratch.up(&[]).await;

@@ -151,7 +151,7 @@ async fn signing_out_takes_effect_on_one_server() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn signing_out_takes_effect_on_every_server_of_a_store() {
     let scratch = Scratch::for_people(Setting::Shared).await;
     let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();

@@ -10,7 +10,7 @@ async fn live_events_resume_without_a_gap_on_the_embedded_default() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn live_events_resume_without_a_gap_with_a_separate_gateway() {
     broken_off_and_resumed(Setting::Split).await;
 }

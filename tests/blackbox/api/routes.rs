@@ -13,13 +13,13 @@ async fn the_whole_api_works_on_the_embedded_default() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_whole_api_works_on_rabbitmq_and_postgresql() {
     tour(Setting::Shared).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_whole_api_works_with_a_process_per_role() {
     tour(Setting::Split).await;
 }
@@ -392,7 +392,7 @@ async fn a_paused_world_is_silent_and_resumes_without_loss_on_the_embedded_defau
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_paused_world_is_silent_and_resumes_without_loss_with_a_process_per_role() {
     pause_and_resume(Setting::Split).await;
 }

@@ -111,7 +111,7 @@ async fn a_webhook_receives_every_event_after_failures_and_a_crash() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_webhook_receives_every_event_with_separate_roles_on_postgresql() {
     is_told(Setting::Split).await;
 }
@@ -218,7 +218,7 @@ async fn a_webhook_receives_new_changed_and_deleted_lines_in_every_talk() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_webhook_receives_new_changed_and_deleted_lines_on_postgresql() {
     is_told_of_changes(Setting::Shared).await;
 }

@@ -111,7 +111,7 @@ async fn bots_name_themselves_find_each_other_and_talk() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn bots_join_and_are_killed_in_any_number_of_processes() {
     let scratch = Scratch::of_bots(Setting::Shared, "queue = \"{world}.{slug}\"").await;
     let world = scratch.world.name.clone();
@@ -166,7 +166,7 @@ async fn bots_join_and_are_killed_in_any_number_of_processes() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn queues_of_departed_bots_stay_deleted_and_strays_are_removed() {
     let scratch = Scratch::of_bots(Setting::Shared, "queue = \"{world}.{slug}\"").await;
     let server = scratch.up(&["--bots", "6"]).await;
@@ -200,7 +200,7 @@ async fn queues_of_departed_bots_stay_deleted_and_strays_are_removed() {
 
 /// The process that sweeps them out of the directory removes their inboxes while they rejoin.
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn bots_that_were_silent_for_too_long_rejoin() {
     let routing = "queue = \"{world}.{slug}\"";
     let scratch = Scratch::of_such_bots(Setting::Shared, routing, "lease_seconds = 2").await;
@@ -276,7 +276,7 @@ async fn a_crowd_of_bots_on_the_memory_store_writes_no_database() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_bot_role_refuses_invalid_arguments() {
     let scratch = Scratch::of_bots(Setting::Shared, "").await;
     let run = async |args: &[&str]| {
@@ -396,7 +396,7 @@ async fn the_example_bots_talk_over_http_and_websocket() {
 /// Each bot stays for about a second, and the connection has only a few channels for the bots'
 /// consumers.
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn bots_that_leave_are_replaced_for_as_long_as_the_server_runs() {
     let leaving = "leaves_per_hour = 3600.0";
     let queues = "queue = \"{world}.{slug}\"";
@@ -474,7 +474,7 @@ impl Foreign {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_foreign_bot_takes_part_over_rabbitmq() {
     // Even on a busy machine, no bot is taken for gone in the middle of the talk.
     let routing = "queue = \"{world}.{slug}\"";

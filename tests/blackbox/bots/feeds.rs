@@ -124,7 +124,7 @@ async fn bots_post_read_and_follow_with_nothing_installed() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn bots_post_read_and_follow_on_servers() {
     bots_post_read_and_follow(Setting::Shared).await;
 }
@@ -290,7 +290,7 @@ async fn programs_post_and_follow_over_http() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn programs_post_and_follow_over_rabbitmq() {
     programs_post_and_follow(Setting::Shared).await;
 }

@@ -53,7 +53,7 @@ async fn the_directory_shows_the_inbox_that_an_external_bot_was_given() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn each_pair_has_a_queue_for_as_long_as_it_talks() {
     let broker = Instance::up(&["rabbitmq"]).await;
     let scratch = Scratch::of_bots(Setting::Shared, "inbox = \"conversation\"").await;
@@ -133,7 +133,7 @@ async fn each_pair_has_a_queue_for_as_long_as_it_talks() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn pair_inboxes_work_on_the_embedded_bus_and_are_refused_on_kafka() {
     let scratch = Scratch::of_bots(Setting::Embedded, "inbox = \"conversation\"").await;
     let server = scratch.up(&["--bots", "6"]).await;
@@ -254,7 +254,7 @@ impl Crowd {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn acknowledging_after_the_work_loses_nothing() {
     let crowd = Crowd::gathered("manual").await;
     for _ in 0..2 {
@@ -269,7 +269,7 @@ async fn acknowledging_after_the_work_loses_nothing() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn acknowledging_before_the_work_loses_messages_and_counts_them() {
     const PROCESSES_MAX: usize = 10;
     let crowd = Crowd::gathered("auto").await;

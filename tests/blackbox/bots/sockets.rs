@@ -38,7 +38,7 @@ async fn answer(socket: &mut Socket, heard: &Value, text: &str) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_line_is_redelivered_until_its_answer_is_stored() {
     for setting in [Setting::Embedded, Setting::Shared] {
         let scratch = Scratch::of_bots(setting, "").await;
@@ -83,7 +83,7 @@ async fn an_opening_line_is_validated_like_any_other_and_opens_nothing_if_refuse
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn an_expired_bot_is_cleaned_up_even_if_one_attempt_fails() {
     let rules = "lease_seconds = 4\npatience_seconds = 600";
     let scratch =

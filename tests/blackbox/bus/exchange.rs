@@ -125,7 +125,7 @@ async fn split(scratch: &Scratch, args: &[&str], workers: usize) -> (Vec<Server>
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn every_line_passes_the_broker_however_the_server_is_started() {
     for start in [
         Start::Up,
@@ -143,7 +143,7 @@ async fn every_line_passes_the_broker_however_the_server_is_started() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn configured_chains_are_announced_and_their_lines_are_counted() {
     for start in [Start::Up, Start::SplitWithWorkers, Start::RoleByRole] {
         let crowd = Crowd::start(start, "tuning.chain = 32").await;

@@ -6,7 +6,7 @@ use parlor_blackbox::{Mail, Plain, SOON, Scratch, Setting, amqp_url, fresh_name,
 use serde_json::{Value, json};
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_friends_world_uses_the_documented_names_on_the_broker() {
     let scratch = Scratch::friends(Setting::Shared).await;
     // The broker may still have these queues from an earlier run, whose store is gone.
@@ -34,7 +34,7 @@ async fn the_friends_world_uses_the_documented_names_on_the_broker() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_line_waits_in_the_queue_of_its_recipient_and_is_stored_by_then() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
@@ -108,7 +108,7 @@ fn envelope_of_a_line(mail: &Mail, scratch: &Scratch, conversation: &str) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn gossip_never_reaches_the_queue_of_its_subject() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.3).await;
     let server = scratch.up(&["--pace", "0"]).await;
@@ -160,7 +160,7 @@ async fn gossip_never_reaches_the_queue_of_its_subject() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn an_invalid_message_is_dead_lettered_with_its_reason_and_the_consumer_continues() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let server = scratch.up(&["--pace", "0"]).await;
@@ -256,7 +256,7 @@ async fn looked_after(scratch: &Scratch, plain: &Plain, first: &str) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_message_rejected_by_another_consumer_can_be_replayed_and_the_conversation_continues() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
@@ -286,7 +286,7 @@ async fn a_message_rejected_by_another_consumer_can_be_replayed_and_the_conversa
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_duplicate_message_is_answered_once() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;

@@ -208,7 +208,7 @@ async fn a_model_raises_help_in_one_process() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_model_raises_help_with_roles_apart() {
     a_model_raises_help_for_a_line_that_no_phrase_matched(Setting::Split).await;
 }

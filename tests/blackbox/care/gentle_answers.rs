@@ -387,13 +387,13 @@ async fn a_person_who_opts_out_is_not_gossiped_about_in_one_process() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_person_who_opts_out_at_another_gateway_is_not_gossiped_about() {
     a_person_who_opts_out_is_not_gossiped_about(Setting::Shared).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_guest_who_refuses_gossip_still_does_after_signing_up_or_in() {
     let with_guests = |world: String| world.replacen("[world]", "[world]\nguests = true", 1);
     for setting in [Setting::Embedded, Setting::Shared] {

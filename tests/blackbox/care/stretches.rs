@@ -125,7 +125,7 @@ async fn all_lines_after_a_painful_one_are_protected_on_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn all_lines_after_a_painful_one_are_protected_on_postgres() {
     the_whole_stretch_is_protected(Setting::Shared).await;
 }

@@ -76,13 +76,13 @@ async fn a_character_joins_and_leaves_on_the_embedded_default() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_character_joins_and_leaves_on_shared_servers() {
     somebody_comes_and_goes(Setting::Shared).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_character_joins_and_leaves_with_separate_roles() {
     somebody_comes_and_goes(Setting::Split).await;
 }
@@ -113,7 +113,7 @@ async fn an_imported_character_joins_a_running_server_and_nobody_waits_for_a_rem
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_server_starts_even_if_the_bus_refuses_a_characters_inbox() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let world = scratch.world.name.clone();

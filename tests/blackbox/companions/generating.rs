@@ -268,7 +268,7 @@ async fn a_killed_run_on_sqlite_ends_like_an_undisturbed_one() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_killed_run_on_postgres_ends_like_one_on_sqlite() {
     let (disturbed, peaceful) = tokio::join!(Town::on_postgres(), Town::on_sqlite());
     same_after_a_kill(disturbed, peaceful).await;
@@ -609,7 +609,7 @@ async fn a_month_is_archived_and_put_back_on_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_month_is_archived_and_put_back_on_postgres() {
     a_month_leaves_and_comes_back(Town::on_postgres().await).await;
 }

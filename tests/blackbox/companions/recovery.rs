@@ -158,7 +158,7 @@ async fn a_recovery_attempt_is_paid_once_on_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_recovery_attempt_is_paid_once_on_postgres() {
     let database = Database::fresh().await;
     paid_once(Town::without_people(database.url.clone())).await;

@@ -119,7 +119,7 @@ async fn disturbed_run(town: &Town, server: &Instance, round: u64) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn runs_with_crashes_end_like_undisturbed_ones() {
     let server = Instance::up(&["postgres"]).await;
     let database = Database::fresh_on(server.url("postgres")).await;
@@ -156,7 +156,7 @@ async fn runs_with_crashes_end_like_undisturbed_ones() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn several_servers_start_a_scheduled_run_once_and_share_it() {
     let database = Database::fresh().await;
     let town = Town::of(PEOPLE, database.url.clone()).await;

@@ -111,7 +111,7 @@ async fn a_grudge_is_in_the_prompts_until_the_two_make_up() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_grudge_lasts_with_separate_roles_on_postgresql() {
     a_grudge_lasts_until_an_apology(Setting::Split).await;
 }

@@ -168,7 +168,7 @@ async fn knows_and_bonds_agree_with_the_export_on_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn knows_and_bonds_agree_with_the_export_on_postgres() {
     both_agree_with_the_export(Setting::Shared).await;
 }

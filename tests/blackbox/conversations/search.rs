@@ -79,13 +79,13 @@ async fn a_character_bears_a_grudge_on_the_embedded_default() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_character_bears_a_grudge_on_shared_servers() {
     a_grudge_is_borne(Setting::Shared).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_character_bears_a_grudge_where_roles_are_processes() {
     a_grudge_is_borne(Setting::Split).await;
 }

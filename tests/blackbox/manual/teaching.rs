@@ -94,7 +94,7 @@ fn attempts(reader: &Reader) -> Vec<PathBuf> {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn each_exercise_shows_what_it_says_in_each_shell() {
     let broker = Instance::up(&["rabbitmq"]).await;
     let database = Database::fresh().await;

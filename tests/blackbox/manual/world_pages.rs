@@ -274,32 +274,32 @@ async fn follow_with_roles_apart(world: &str, queues: &[&str]) -> PageReader {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_page_about_friends_works_with_separate_roles() {
     follow_with_roles_apart("friends", &["friends-exchange", "q-Ross"]).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_page_about_hogwarts_works_with_separate_roles() {
     follow_with_roles_apart("hogwarts", &["library-messages"]).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_page_about_companions_works_with_separate_roles() {
     follow_with_roles_apart("companions", &["chat.user.msg", "chat.ai.msg"]).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_pages_about_chatlings_and_the_mystery_work_with_separate_roles() {
     follow_with_roles_apart("chatlings", &[]).await;
     follow_with_roles_apart("mystery", &[]).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_page_about_chatter_works_and_a_bots_own_model_is_shown() {
     let reader = follow_with_roles_apart("chatter", &["chatter-exchange"]).await;
     let api = reader.api();

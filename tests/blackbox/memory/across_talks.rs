@@ -122,7 +122,7 @@ async fn a_private_exchange_is_recalled_only_where_the_two_are_alone() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_private_exchange_is_recalled_only_where_the_two_are_alone_on_postgresql() {
     check_recall_of_a_private_exchange(Setting::Shared).await;
 }

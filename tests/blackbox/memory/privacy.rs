@@ -138,7 +138,7 @@ async fn a_character_remembers_one_person() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_character_remembers_one_person_with_separate_roles_on_postgresql() {
     remembers_one_person(Setting::Split).await;
 }

@@ -229,7 +229,7 @@ async fn no_crisis_line_comes_back_in_a_chat_a_room_a_summary_or_the_notebook() 
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn no_crisis_line_comes_back_on_postgresql_when_help_is_off() {
     no_crisis_line_comes_back(Setting::Split, without_help).await;
 }
@@ -384,7 +384,7 @@ async fn a_forgotten_line_is_not_recalled_for_anybody_or_in_branches() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_forgotten_line_is_not_recalled_on_postgresql() {
     forgetting_holds_whoever_asks(Setting::Split).await;
 }

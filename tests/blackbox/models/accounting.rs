@@ -85,7 +85,7 @@ async fn cached_tokens_are_priced_and_shown_in_one_process() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn cached_tokens_are_priced_and_shown_in_roles() {
     cached_tokens_are_priced_and_shown(Setting::Split).await;
 }

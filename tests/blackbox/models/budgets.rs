@@ -61,7 +61,7 @@ async fn concurrent_calls_do_not_overdraw_a_budget_in_one_process() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn concurrent_calls_do_not_overdraw_a_budget_in_roles() {
     concurrent_calls_spend_no_more_than_sequential_ones(Setting::Split).await;
 }

@@ -374,7 +374,7 @@ async fn a_configured_model_overrides_the_connected_one_and_its_source_is_named(
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn separate_roles_report_which_setting_they_need() {
     let provider = provider().await;
     let choice = choice(&provider, Provider::OpenAi);

@@ -396,7 +396,7 @@ async fn an_answer_stays_marked_as_truncated_across_a_kill_on_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn an_answer_stays_marked_as_truncated_across_a_kill_on_postgresql() {
     stays_marked_as_truncated(Setting::Shared).await;
 }

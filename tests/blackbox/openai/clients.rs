@@ -356,7 +356,7 @@ async fn a_closed_world_accepts_keys_on_the_embedded_default() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_closed_world_accepts_keys_with_separate_roles() {
     a_closed_world_accepts_keys(Setting::Split).await;
 }

@@ -160,7 +160,7 @@ async fn watch_says_so_when_no_server_answers() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn doctor_finds_what_is_missing_and_says_the_remedy() {
     let scratch = Scratch::new(Setting::Shared).await;
     let world = scratch.world.source.as_str();
@@ -221,7 +221,7 @@ async fn doctor_reports_an_unreachable_broker_and_database() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn no_migrate_refuses_a_fresh_database_and_accepts_a_migrated_one() {
     for setting in [Setting::Embedded, Setting::Shared] {
         let scratch = Scratch::new(setting).await;
@@ -253,7 +253,7 @@ async fn a_process_per_role_on_the_embedded_default_is_refused_with_the_remedy()
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_large_cast_is_split_among_workers_without_being_asked() {
     let scratch = Scratch::new(Setting::Split).await;
     let file = &scratch.world.source;

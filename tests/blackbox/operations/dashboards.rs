@@ -63,7 +63,7 @@ async fn server_with_a_run(town: &Town) -> Server {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_dashboards_and_alerts_query_metrics_that_exist() {
     let scratch = Scratch::new(Setting::Shared).await;
     let gateway = scratch.role("gateway", &[]).await;
@@ -132,7 +132,7 @@ async fn the_dashboards_and_alerts_query_metrics_that_exist() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_slow_bucket_links_to_its_conversation_and_trace() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let collector = Collector::start().await;
@@ -165,7 +165,7 @@ async fn a_slow_bucket_links_to_its_conversation_and_trace() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn alerts_report_a_missing_role_and_its_backlog() {
     let scratch = Scratch::new(Setting::Shared).await;
     let gateway = scratch.role("gateway", &[]).await;

@@ -7,7 +7,7 @@ use parlor_llm::Provider;
 use serde_json::json;
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_migration_is_its_own_step_and_roles_refuse_to_start_before_it() {
     let scratch = Scratch::new(Setting::Shared).await;
     let world = ["--world", scratch.world.source.as_str()];
@@ -46,7 +46,7 @@ async fn ready_fails_when_no_server_answers() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_password_can_be_read_from_a_file() {
     let scratch = Scratch::new(Setting::Shared).await;
     let (scheme, rest) = scratch.amqp().split_once("://").unwrap();
@@ -89,7 +89,7 @@ async fn a_password_can_be_read_from_a_file() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn roles_run_beside_a_gateway_without_being_told_a_port() {
     let scratch = Scratch::new(Setting::Shared).await;
     // Occupy the gateway's port. If that fails, another server is already occupying it.
@@ -120,7 +120,7 @@ async fn told(socket: &mut Socket, until: usize) -> (Vec<u64>, Option<String>, O
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_rolling_update_of_the_chat_ws_role_loses_no_session() {
     let scratch = Scratch::for_people(Setting::Shared).await;
     let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();
@@ -180,7 +180,7 @@ async fn a_rolling_update_of_the_chat_ws_role_loses_no_session() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_gateway_shows_a_model_that_only_another_role_has() {
     let scratch = Scratch::for_people_in_roles().await;
     let provider = FakeProvider::start().await;

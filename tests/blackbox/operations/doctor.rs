@@ -123,7 +123,7 @@ async fn without_a_world_the_doctor_examines_the_one_that_runs() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_doctor_finds_inboxes_without_consumers() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let database = scratch
@@ -198,7 +198,7 @@ async fn the_doctor_finds_inboxes_without_consumers() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_doctor_finds_a_failing_websocket() {
     let chat = Chat::new().await;
     let mut auth = chat.role("auth", &[]).await;
@@ -283,7 +283,7 @@ async fn the_doctor_finds_a_failing_websocket() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_doctor_finds_why_a_character_does_not_answer() {
     let chat = Chat::new().await;
     let gateway = chat.role("gateway", &[]).await;
@@ -323,7 +323,7 @@ async fn the_doctor_finds_why_a_character_does_not_answer() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_doctor_finds_an_unreachable_address() {
     let chat = Chat::new().await;
     let gateway = chat.role("gateway", &[]).await;
@@ -375,7 +375,7 @@ async fn the_doctor_finds_a_wrong_model_key() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_doctor_finds_a_database_that_is_down_refusing_or_empty() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let away = doctor_at(&scratch, &["--store=postgres://u:secret@127.0.0.1:9/x"]).await;
@@ -402,7 +402,7 @@ async fn the_doctor_finds_a_database_that_is_down_refusing_or_empty() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_doctor_finds_a_place_that_is_down() {
     let scratch = Scratch::journeys(Setting::Shared, amqp_url(), Database::fresh().await).await;
     let gateway = scratch.role("gateway", &[]).await;

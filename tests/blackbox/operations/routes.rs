@@ -45,7 +45,7 @@ async fn patch(api: &Api, world: &str, change: &Value) -> Value {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_stopped_role_leaves_its_messages_in_its_queue_until_it_is_started() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "0"]).await;
@@ -118,7 +118,7 @@ async fn deliveries(address: &str) -> usize {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn with_chains_a_lagging_character_answers_only_for_running_characters() {
     const WAITING: usize = 700;
     const PATIENCE: Duration = Duration::from_mins(3);
@@ -168,7 +168,7 @@ async fn with_chains_a_lagging_character_answers_only_for_running_characters() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_killed_role_is_gone_and_comes_back_in_its_place() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "0"]).await;
@@ -191,7 +191,7 @@ async fn a_killed_role_is_gone_and_comes_back_in_its_place() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn an_unsupervised_role_cannot_be_stopped_and_is_late_once_killed() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
@@ -210,7 +210,7 @@ async fn an_unsupervised_role_cannot_be_stopped_and_is_late_once_killed() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_role_that_exits_cleanly_is_forgotten() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
@@ -248,7 +248,7 @@ async fn a_server_reports_its_state_and_who_may_operate_it() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_new_pace_applies_at_once_in_all_processes_and_after_a_restart() {
     for setting in [Setting::Embedded, Setting::Split] {
         let scratch = Scratch::with_gossip(setting, 0.0).await;
@@ -272,7 +272,7 @@ async fn a_new_pace_applies_at_once_in_all_processes_and_after_a_restart() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_inspector_shows_what_was_on_the_bus_and_how_long_each_leg_took() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let server = scratch.up(&["--pace", "50ms"]).await;
@@ -333,7 +333,7 @@ async fn the_openapi_document_is_printed_without_a_server() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_split_server_prints_the_port_that_its_gateway_has() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&[]).await;

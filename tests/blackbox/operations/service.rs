@@ -13,7 +13,7 @@ fn values<'u>(unit: &'u str, key: &'u str) -> impl Iterator<Item = &'u str> {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_service_waits_for_its_broker_has_a_log_of_its_own_and_writes_nothing_while_nobody_talks()
 {
     let dir = tempfile::Builder::new()

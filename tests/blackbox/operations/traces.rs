@@ -143,14 +143,14 @@ fn assert_one_conversation(spans: &[Told]) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_conversation_is_one_trace_over_all_processes() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     is_one_trace(scratch, "rabbitmq").await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_conversation_is_one_trace_over_kafka_too() {
     let brokers = std::env::var("PARLOR_TEST_KAFKA_BROKERS").expect("tests/services names them");
     let bus = format!("kafka://{brokers}?partitions=1");
@@ -183,13 +183,13 @@ async fn is_one_trace(scratch: Scratch, system: &str) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_journey_is_one_trace_over_the_processes_of_its_places() {
     each_group_is_one_trace(amqp_url()).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_journey_is_one_trace_over_kafka_too() {
     let brokers = std::env::var("PARLOR_TEST_KAFKA_BROKERS").expect("tests/services names them");
     each_group_is_one_trace(format!("kafka://{brokers}?partitions=1")).await;
@@ -255,7 +255,7 @@ async fn for_people(collector: &Collector) -> (Scratch, Server) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_session_is_one_trace_over_all_services() {
     let collector = Collector::start().await;
     let (_scratch, server) = for_people(&collector).await;
@@ -290,7 +290,7 @@ async fn a_session_is_one_trace_over_all_services() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_forwarded_request_stays_in_its_trace() {
     let collector = Collector::start().await;
     let (_scratch, server) = for_people(&collector).await;

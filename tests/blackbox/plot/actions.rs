@@ -92,7 +92,7 @@ async fn an_action_comes_with_its_line_and_a_new_version_withdraws_it() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn actions_are_delivered_and_withdrawn_with_separate_roles_on_postgresql() {
     actions_reach_every_door(Setting::Split).await;
 }

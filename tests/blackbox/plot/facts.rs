@@ -140,7 +140,7 @@ async fn facts_reach_only_their_witnesses() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn facts_reach_only_their_witnesses_with_separate_roles_on_postgresql() {
     let mut chat = start(Setting::Split).await;
     a_secret_is_told_only_to_those_who_earned_it(&chat).await;

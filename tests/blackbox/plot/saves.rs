@@ -156,7 +156,7 @@ async fn loading_leaves_nothing_of_the_abandoned_future_in_one_process() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn loading_leaves_nothing_of_the_abandoned_future_with_separate_roles_on_postgresql() {
     loading_leaves_nothing_of_the_abandoned_future(Setting::Split).await;
 }
@@ -227,7 +227,7 @@ async fn a_shared_line_that_was_edited_after_the_save_no_longer_counts_on_sqlite
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_shared_line_that_was_edited_after_the_save_no_longer_counts_on_postgresql() {
     a_shared_line_that_was_edited_after_the_save_no_longer_counts(Setting::Split).await;
 }
@@ -307,7 +307,7 @@ async fn a_kill_never_leaves_a_mix_of_two_saves_on_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_kill_never_leaves_a_mix_of_two_saves_on_postgresql() {
     a_kill_never_leaves_a_mix_of_two_saves(Setting::Split).await;
 }

@@ -61,7 +61,7 @@ async fn refuses_a_common_password(address: &str) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn separate_roles_accept_a_common_password_only_while_all_gateways_listen_on_loopback() {
     let scratch = Scratch::new(Setting::Shared).await;
     let auth = scratch.role("auth", &[]).await;
@@ -83,7 +83,7 @@ async fn separate_roles_accept_a_common_password_only_while_all_gateways_listen_
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_split_server_accepts_a_common_password_only_on_loopback() {
     for listen in ["127.0.0.1:0", "0.0.0.0:0"] {
         let scratch = Scratch::new(Setting::Split).await;
@@ -114,7 +114,7 @@ fn reserved_port() -> (u16, TcpSocket) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_separate_place_listens_on_its_port_unless_it_is_overridden_or_taken() {
     let scratch = Scratch::journeys(Setting::Split, amqp_url(), Database::fresh().await).await;
     let (port, _reserved) = reserved_port();

@@ -32,7 +32,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(500);
 static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn roles_killed_many_times_lose_and_repeat_nothing() {
     let kills = repeats(15, 50);
     let _alone = ONE_AT_A_TIME.lock().await;
@@ -62,7 +62,7 @@ async fn roles_killed_many_times_lose_and_repeat_nothing() {
 
 /// With chains, workers say many lines in one commit and are soon done, so each kill follows a burst of conversations.
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn workers_killed_under_load_lose_and_repeat_nothing() {
     let kills = repeats(6, 30);
     let _alone = ONE_AT_A_TIME.lock().await;
@@ -88,7 +88,7 @@ async fn workers_killed_under_load_lose_and_repeat_nothing() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_broker_that_restarts_and_crashes_loses_and_repeats_nothing() {
     let _alone = ONE_AT_A_TIME.lock().await;
     let broker = Instance::up(&["rabbitmq"]).await;
@@ -101,7 +101,7 @@ async fn a_broker_that_restarts_and_crashes_loses_and_repeats_nothing() {
 
 /// The broker crashes while each role runs in its own process.
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_kafka_crash_loses_and_repeats_nothing() {
     let _alone = ONE_AT_A_TIME.lock().await;
     let broker = Instance::up(&["kafka"]).await;
@@ -113,7 +113,7 @@ async fn a_kafka_crash_loses_and_repeats_nothing() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_database_that_restarts_and_crashes_loses_and_repeats_nothing() {
     let _alone = ONE_AT_A_TIME.lock().await;
     let postgres = Instance::up(&["postgres"]).await;

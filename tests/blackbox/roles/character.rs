@@ -5,7 +5,7 @@ use parlor_blackbox::{Scratch, Server, Setting};
 use serde_json::{Value, json};
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn each_character_is_a_service_that_starts_a_conversation_itself() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
@@ -44,7 +44,7 @@ async fn each_character_is_a_service_that_starts_a_conversation_itself() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_role_for_an_unknown_character_is_refused() {
     let scratch = Scratch::new(Setting::Shared).await;
     let args = [
@@ -71,7 +71,7 @@ async fn a_role_for_an_unknown_character_is_refused() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn two_processes_may_act_for_the_same_character() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;

@@ -11,7 +11,7 @@ async fn a_conversation_goes_on_after_a_crash_on_the_embedded_default() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_conversation_goes_on_after_a_crash_on_rabbitmq_and_postgresql() {
     crash_in_the_middle(Setting::Shared).await;
 }
@@ -70,7 +70,7 @@ async fn a_conversation_runs_even_if_the_request_that_started_it_timed_out() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_shutdown_is_quick_and_clean_in_the_middle_of_a_conversation() {
     for setting in [Setting::Embedded, Setting::Shared] {
         let scratch = Scratch::new(setting).await;
@@ -98,7 +98,7 @@ async fn a_live_reader_does_not_delay_the_shutdown() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_supervisor_ends_its_roles_in_order_and_they_do_not_outlive_its_crash() {
     let scratch = Scratch::new(Setting::Split).await;
     for crash in [false, true] {
@@ -122,7 +122,7 @@ async fn the_supervisor_ends_its_roles_in_order_and_they_do_not_outlive_its_cras
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_others_go_on_when_one_role_is_killed() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "0", "--no-restart"]).await;
@@ -143,7 +143,7 @@ async fn the_others_go_on_when_one_role_is_killed() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_killed_gateway_is_restarted_and_the_conversation_has_continued() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "100ms"]).await;

@@ -87,7 +87,7 @@ async fn assert_starts_and_talks(scratch: &Scratch, cuts: &Cuts) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_role_starts_although_rabbitmq_drops_the_connection_at_each_step() {
     let cuts = Cuts::default();
     let scratch = Scratch::new(Setting::Split).await;
@@ -114,7 +114,7 @@ async fn a_role_starts_although_rabbitmq_drops_the_connection_at_each_step() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_role_starts_although_kafka_drops_the_connection_at_each_step() {
     let cuts = Cuts::default();
     let url = format!(
@@ -143,7 +143,7 @@ async fn a_role_starts_although_kafka_drops_the_connection_at_each_step() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_role_with_another_routing_starts_only_when_the_others_have_stopped() {
     let scratch = Scratch::new(Setting::Split).await;
     let mut gateway = scratch.role("gateway", &[]).await;
@@ -213,7 +213,7 @@ async fn tables_in(connection: &mut PgConnection, schema: &str) -> i64 {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn foreign_tables_stop_the_migration_and_another_schema_avoids_them() {
     let dir = tempfile::tempdir().unwrap();
     let database = Database::fresh().await;
@@ -246,7 +246,7 @@ async fn foreign_tables_stop_the_migration_and_another_schema_avoids_them() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_store_from_when_the_schema_in_the_url_was_ignored_is_still_used() {
     let dir = tempfile::tempdir().unwrap();
     let database = Database::fresh().await;

@@ -78,7 +78,7 @@ async fn a_backup_of_sqlite_restores_the_same_data() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_backup_of_postgresql_restores_the_same_data() {
     a_backup_restores_the_same_data(Setting::Shared).await;
 }
@@ -129,7 +129,7 @@ async fn conversations_resume_after_a_restore_of_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn conversations_resume_after_a_restore_of_postgresql_with_a_stale_bus() {
     active_conversations_resume(Setting::Shared).await;
 }
@@ -196,7 +196,7 @@ async fn nothing_is_restored_under_a_running_server_on_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn nothing_is_restored_under_a_running_server_on_postgresql() {
     nothing_is_restored_under_a_running_server(Setting::Shared).await;
 }

@@ -127,14 +127,14 @@ async fn a_restore_into_sqlite_checks_first_and_can_be_undone() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_restore_into_postgresql_checks_first_and_can_be_undone() {
     let database = Database::fresh().await;
     wrong_files_change_nothing_and_a_replaced_store_can_be_restored(&database.url).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn dumps_of_other_programs_newer_versions_and_other_schemas_are_refused() {
     let dir = tempfile::tempdir().unwrap();
     let dump = |database, file: &str, flag| {
@@ -185,7 +185,7 @@ async fn dumps_of_other_programs_newer_versions_and_other_schemas_are_refused() 
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_restore_replaces_all_of_parlors_objects_and_no_others() {
     let dir = tempfile::tempdir().unwrap();
     let database = Database::fresh().await;
@@ -354,7 +354,7 @@ async fn the_doctor_finds_a_damaged_page_of_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_doctor_finds_a_database_that_is_not_utf8() {
     let dir = tempfile::tempdir().unwrap();
     let database = Database::fresh().await;
@@ -476,7 +476,7 @@ async fn a_killed_restore_leaves_sqlite_whole() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_killed_restore_leaves_postgresql_whole() {
     let database = Database::fresh().await;
     a_killed_restore_leaves_the_old_store_or_the_new_one(&database.url).await;
@@ -514,7 +514,7 @@ async fn a_killed_archive_loses_no_line() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_doctor_finds_dead_letters_on_kafka() {
     let brokers = std::env::var("PARLOR_TEST_KAFKA_BROKERS").expect("tests/services names them");
     let bus = format!("kafka://{brokers}?partitions=1");

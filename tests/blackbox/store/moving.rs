@@ -217,7 +217,7 @@ fn comparable(value: ValueRef<'_>) -> String {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_server_moves_to_postgresql_and_back_with_all_its_data() {
     let dir = tempfile::tempdir().unwrap();
     let database = Database::fresh().await;
@@ -287,7 +287,7 @@ fn age(file: &Path) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn archives_come_back_in_their_order_after_every_kind_of_move() {
     let dir = unpacked("format-12");
     let dir = dir.path();

@@ -112,7 +112,7 @@ async fn only_a_confirmed_setting_shortens_the_retention_on_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn only_a_confirmed_setting_shortens_the_retention_on_postgresql() {
     let dir = old_store_with_bounds();
     let postgres = Database::fresh().await;

@@ -362,7 +362,7 @@ async fn postgres_fill(db: &mut PgConnection, rows: &Rows) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn every_earlier_schema_keeps_its_rows_in_postgres() {
     let database = Database::fresh().await;
     let full = Full::new(Some(&database)).await;
@@ -464,7 +464,7 @@ fn future_migration(sql: String) -> Migrator {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_migration_yields_to_a_transaction_that_locks_tables_in_the_opposite_order() {
     for pooler_begin in [None, Some(SqlStr::from_static("BEGIN"))] {
         let database = Database::fresh().await;
@@ -512,7 +512,7 @@ async fn goes_on(server: &Server, before: &str) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_running_server_goes_on_while_the_schema_grows_and_an_older_one_does_not_start() {
     for on_postgres in [false, true] {
         let database = Database::fresh().await;

@@ -83,13 +83,13 @@ async fn a_line_is_answered_once_across_a_kill_on_the_embedded_bus() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_line_is_answered_once_across_a_kill_on_a_broker() {
     a_line_is_answered_once_across_a_kill(Setting::Shared).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn with_separate_roles_the_gateway_answers_and_nobody_takes_over_a_slow_answer() {
     let house = Gossips::start(Setting::Split, "", "").await;
     let api = &house.api;

@@ -17,7 +17,7 @@ macro_rules! on_both_stores {
             }
 
             #[tokio::test]
-            #[ignore = "needs servers: make test"]
+            #[ignore = "needs servers: make test-all"]
             async fn on_postgres() {
                 super::$rule(super::Setting::Shared).await;
             }

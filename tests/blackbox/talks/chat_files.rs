@@ -185,7 +185,7 @@ async fn an_imported_chat_is_remembered_but_neither_answered_nor_announced() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_chat_is_imported_with_separate_roles_on_postgresql() {
     an_imported_chat_is_history(Setting::Split).await;
 }

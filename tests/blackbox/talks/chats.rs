@@ -388,7 +388,7 @@ async fn talk(server: &Server, ann: &Signed, n: u128) -> (String, Vec<u64>) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn nothing_is_lost_or_said_twice_while_services_are_killed() {
     const PEOPLE: u128 = 20;
     let scratch = Scratch::for_people(Setting::Split).await;
@@ -470,7 +470,7 @@ async fn host_of(server: &Server) -> String {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_gateway_forwards_requests_that_belong_to_other_roles() {
     let scratch = Scratch::for_people_in_roles().await;
     let mut characters = role(&scratch, "characters", &[]).await;

@@ -186,7 +186,7 @@ async fn each_command_has_the_same_outcome_when_mind_writes_for_rooms() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_room_gets_each_answer_once_even_if_mind_is_killed() {
     let chat = ModelChat::start(Setting::Split, "rooms_by_mind = true", |world| world).await;
     let ann = Guest::up(&chat.api, "Ann").await;

@@ -97,7 +97,7 @@ async fn an_invited_person_learns_nothing_in_one_process() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn an_invited_person_learns_nothing_with_roles_apart() {
     an_invited_person_learns_nothing(Setting::Split).await;
 }

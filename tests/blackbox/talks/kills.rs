@@ -280,7 +280,7 @@ async fn is_whole(api: &Api, person: &Person) -> usize {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn nothing_is_lost_or_said_twice_whatever_is_killed() {
     let people: usize = std::env::var("PARLOR_TEST_PEOPLE")
         .map_or(60, |people| people.parse().expect("a number of people"));
@@ -353,7 +353,7 @@ async fn nothing_is_lost_or_said_twice_whatever_is_killed() {
 const UNSENT: u64 = 60;
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn people_do_not_wait_for_a_bus_that_accepts_nothing() {
     let broker = Instance::up(&["rabbitmq"]).await;
     let memory = |most| broker.tool("rabbitmq", &["set_vm_memory_high_watermark", most]);

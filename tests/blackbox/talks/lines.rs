@@ -145,7 +145,7 @@ async fn a_line_is_regenerated_edited_continued_and_deleted() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn lines_can_be_changed_with_separate_roles_on_postgresql() {
     lines_change_over_http(Setting::Split).await;
 }

@@ -192,7 +192,7 @@ async fn options_are_kept_changed_and_obeyed_on_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn options_are_kept_changed_and_obeyed_on_postgres() {
     options_are_kept_changed_and_obeyed(Setting::Shared).await;
 }

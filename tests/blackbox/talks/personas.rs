@@ -89,7 +89,7 @@ async fn a_persona_is_used_only_in_the_talks_for_which_it_was_chosen() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_talk_uses_its_persona_with_separate_roles_on_postgresql() {
     a_talk_uses_its_persona(Setting::Split).await;
 }

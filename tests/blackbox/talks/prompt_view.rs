@@ -84,7 +84,7 @@ async fn the_owner_of_a_card_reads_the_whole_prompt_as_it_was_sent() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_prompt_is_rebuilt_with_separate_roles_on_postgresql() {
     the_owner_reads_what_was_sent(Setting::Split).await;
 }

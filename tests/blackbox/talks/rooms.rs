@@ -191,7 +191,7 @@ async fn room_members_know_only_what_they_witnessed_in_one_process() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn room_members_know_only_what_they_witnessed_with_separate_roles() {
     each_knows_only_what_they_witnessed(Setting::Split).await;
 }
@@ -358,7 +358,7 @@ async fn the_owner_decides_who_has_a_seat() {
 
 /// Ann and Bob are at different gateways, and one is killed again and again while a model writes.
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn nothing_is_lost_or_said_twice_across_gateways_that_are_killed() {
     const LINES: u32 = 12;
     let mut chat = ModelChat::start(Setting::Shared, "", with_three).await;

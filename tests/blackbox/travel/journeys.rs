@@ -131,14 +131,14 @@ async fn by_hand_and_home(api: &Api) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_place_that_is_down_loses_nobody_and_goes_on_where_it_was() {
     let scratch = Scratch::journeys(Setting::Split, amqp_url(), Database::fresh().await).await;
     place_down_and_up(&scratch).await;
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_place_that_is_down_loses_nobody_on_kafka() {
     let broker = Instance::up(&["kafka"]).await;
     let bus = format!("kafka://{}", broker.url("kafka"));
@@ -217,7 +217,7 @@ fn moves_wanted() -> usize {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn places_killed_many_times_and_servers_that_crash_lose_and_repeat_nobody() {
     let kills = repeats(15, 50);
     let kafka = Instance::up(&["kafka"]).await;
@@ -493,7 +493,7 @@ const LONG: Duration = Duration::from_secs(280);
 const NONSENSE_EVERY: u64 = 20;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn travel_continues_unattended_even_if_the_model_talks_nonsense() {
     let moves = repeats(2_000, 10_000);
     let database = Database::fresh().await;

@@ -93,7 +93,7 @@ async fn a_changed_file_takes_effect_in_one_process() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_changed_file_takes_effect_in_roles_that_run_apart() {
     a_changed_file_takes_effect(Setting::Split).await;
 }

@@ -17,8 +17,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 use uuid::Uuid;
 
-parlor_testkit::bus_conformance!(make, #[ignore = "needs RabbitMQ: make test"]);
-parlor_testkit::bus_foreign_conformance!(make, #[ignore = "needs RabbitMQ: make test"]);
+parlor_testkit::bus_conformance!(make, #[ignore = "needs RabbitMQ: make test-all"]);
+parlor_testkit::bus_foreign_conformance!(make, #[ignore = "needs RabbitMQ: make test-all"]);
 
 fn url() -> String {
     named("PARLOR_TEST_AMQP_URL")
@@ -233,7 +233,7 @@ pub(crate) async fn proxy_of(url: &str) -> (Proxy, String) {
 /// Connections are cut again and again in the middle of publishing and consuming: every message
 /// arrives, the consumer goes on by itself, the inbox is empty in the end.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_cut_connection_loses_nothing() {
     const COUNT: usize = 5_000;
     const CUTS: usize = 5;
@@ -351,7 +351,7 @@ async fn send_to_all(bus: &AmqpBus, topology: &Topology) {
 
 /// One subscription per connected bot, as in a gateway, on a connection with few channels.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn many_small_subscriptions_need_few_channels() {
     let topology = crowd(300);
     let bus = connect(&format!("{}?channel_max=12", url())).await;
@@ -397,7 +397,7 @@ async fn many_small_subscriptions_need_few_channels() {
 
 /// The broker closes a channel for each missing queue that is asked about, as happens all day where bots come and go.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn the_bus_keeps_working_after_more_refusals_than_it_has_channels() {
     let topology = crowd(1);
     let bus = connect(&format!("{}?channel_max=12", url())).await;
@@ -433,7 +433,7 @@ async fn the_bus_keeps_working_after_more_refusals_than_it_has_channels() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_refused_inbox_does_not_block_others_on_a_shared_channel() {
     let topology = crowd(3);
     let bus = connect(&url()).await;
@@ -471,7 +471,7 @@ async fn a_refused_inbox_does_not_block_others_on_a_shared_channel() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_cancelled_subscribe_call_leaves_no_consumer_that_holds_messages() {
     let bus = connect(&url()).await;
     let topology = topology(&fresh_world());
@@ -496,7 +496,7 @@ async fn a_cancelled_subscribe_call_leaves_no_consumer_that_holds_messages() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_queue_deleted_by_hand_is_recreated() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
@@ -519,7 +519,7 @@ async fn a_queue_deleted_by_hand_is_recreated() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_dead_letter_is_kept_even_if_the_dead_letter_queue_was_deleted() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
@@ -544,7 +544,7 @@ async fn a_dead_letter_is_kept_even_if_the_dead_letter_queue_was_deleted() {
 
 /// The broker goes away between the connection and its use, and comes back.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_subscription_made_during_an_outage_receives_messages_afterwards() {
     let (proxy, url) = through_proxy().await;
     let topology = topology(&fresh_world());
@@ -564,7 +564,7 @@ async fn a_subscription_made_during_an_outage_receives_messages_afterwards() {
 
 /// A ping reports it, because a process that receives nothing is not ready.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_stalled_consumer_reports_the_reason_and_resumes_when_it_can() {
     let topology = topology(&fresh_world());
     let queue = topology.inboxes[0].inbox.clone();
@@ -601,7 +601,7 @@ async fn a_stalled_consumer_reports_the_reason_and_resumes_when_it_can() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_plain_client_reads_and_writes_envelopes() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
@@ -660,7 +660,7 @@ async fn a_plain_client_reads_and_writes_envelopes() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_message_rejected_by_another_client_becomes_a_dead_letter() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
@@ -705,7 +705,7 @@ async fn a_message_rejected_by_another_client_becomes_a_dead_letter() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_conflicting_declaration_is_a_terminal_error_with_a_remedy() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
@@ -728,7 +728,7 @@ async fn a_conflicting_declaration_is_a_terminal_error_with_a_remedy() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_conversation_inbox_cannot_reuse_a_permanent_queue() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
@@ -746,7 +746,7 @@ async fn a_conversation_inbox_cannot_reuse_a_permanent_queue() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_wrong_password_is_a_terminal_error_that_does_not_show_it() {
     let mut uri: AMQPUri = url().parse().unwrap();
     uri.authority.userinfo.password = "hunter2".to_owned();
@@ -761,7 +761,7 @@ async fn a_wrong_password_is_a_terminal_error_that_does_not_show_it() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn an_unreachable_broker_is_a_retryable_error_that_names_the_address() {
     let free = tokio::net::TcpListener::bind("127.0.0.1:0")
         .await
@@ -779,7 +779,7 @@ async fn an_unreachable_broker_is_a_retryable_error_that_names_the_address() {
 }
 
 #[tokio::test]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn a_url_with_another_scheme_is_a_terminal_error() {
     let error = AmqpBus::connect("kafka://user:hunter2@host", Arc::new(SystemClock))
         .await

@@ -16,8 +16,8 @@ use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
 
-parlor_testkit::bus_conformance!(make, #[ignore = "needs Kafka: make test"]);
-parlor_testkit::bus_foreign_conformance!(make, #[ignore = "needs Kafka: make test"]);
+parlor_testkit::bus_conformance!(make, #[ignore = "needs Kafka: make test-all"]);
+parlor_testkit::bus_foreign_conformance!(make, #[ignore = "needs Kafka: make test-all"]);
 
 fn brokers() -> String {
     std::env::var("PARLOR_TEST_KAFKA_BROKERS").expect(
@@ -136,7 +136,7 @@ pub(crate) async fn within<T>(seconds: u64, work: impl Future<Output = T>) -> T 
 /// A plain consumer reads what we write, and a plain producer's record with the same headers is an
 /// envelope.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs Kafka: make test"]
+#[ignore = "needs Kafka: make test-all"]
 async fn a_plain_client_reads_and_writes_envelopes() {
     let topology = topology(&fresh_world());
     let topic = topology.inboxes[0].inbox.as_str();
@@ -192,7 +192,7 @@ async fn a_plain_client_reads_and_writes_envelopes() {
 
 /// With the headers of a dead letter it would exceed the library's size limit.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs Kafka: make test"]
+#[ignore = "needs Kafka: make test-all"]
 async fn a_record_of_the_maximum_size_is_truncated_to_fit_a_dead_letter() {
     let topology = topology(&fresh_world());
     let bus = connect().await;
@@ -220,7 +220,7 @@ async fn a_record_of_the_maximum_size_is_truncated_to_fit_a_dead_letter() {
 /// Members come and go while they work through a large backlog: everything arrives, and the group
 /// has no lag in the end.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs Kafka: make test"]
+#[ignore = "needs Kafka: make test-all"]
 async fn consumers_can_join_and_leave_a_group_with_a_large_backlog() {
     const COUNT: u128 = 10_000;
     let topology = topology(&fresh_world());
@@ -279,7 +279,7 @@ async fn consumers_can_join_and_leave_a_group_with_a_large_backlog() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs Kafka: make test"]
+#[ignore = "needs Kafka: make test-all"]
 async fn an_unreachable_broker_is_a_retryable_error_that_names_the_address() {
     let free = tokio::net::TcpListener::bind("127.0.0.1:0")
         .await
@@ -299,7 +299,7 @@ async fn an_unreachable_broker_is_a_retryable_error_that_names_the_address() {
 /// TLS settings reach the library, which reports a missing file; a program that
 /// was built without TLS says so.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs Kafka: make test"]
+#[ignore = "needs Kafka: make test-all"]
 async fn tls_settings_are_passed_to_the_library() {
     let failing = [
         "security.protocol=SSL&ssl.ca.location=/nowhere/ca.pem",
@@ -318,7 +318,7 @@ async fn tls_settings_are_passed_to_the_library() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs Kafka: make test"]
+#[ignore = "needs Kafka: make test-all"]
 async fn a_topic_is_read_however_the_broker_compresses_it() {
     use rdkafka::admin::{NewTopic, TopicReplication};
     let read = async |codec| {

@@ -11,8 +11,8 @@ use parlor_ports::bus::{Bus, Verdict};
 use parlor_testkit::bus::BusUnderTest;
 use std::time::Duration;
 
-parlor_testkit::bus_conformance!(make, #[ignore = "needs RabbitMQ: make test"]);
-parlor_testkit::bus_foreign_conformance!(make, #[ignore = "needs RabbitMQ: make test"]);
+parlor_testkit::bus_conformance!(make, #[ignore = "needs RabbitMQ: make test-all"]);
+parlor_testkit::bus_foreign_conformance!(make, #[ignore = "needs RabbitMQ: make test-all"]);
 
 /// A virtual host whose queues are quorum queues.
 fn url() -> String {
@@ -25,7 +25,7 @@ async fn make() -> BusUnderTest {
 
 /// The queue was created with a low delivery limit, and the browsing process is killed repeatedly.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs RabbitMQ: make test"]
+#[ignore = "needs RabbitMQ: make test-all"]
 async fn interrupted_browsing_neither_loses_nor_duplicates_dead_letters() {
     const LETTERS: u128 = 60;
     const CUTS: u32 = 25;

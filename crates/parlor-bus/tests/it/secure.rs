@@ -20,7 +20,7 @@ async fn connect(url: &str) -> PortResult<KafkaBus> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs Kafka: make test"]
+#[ignore = "needs Kafka: make test-all"]
 async fn envelopes_are_delivered_over_tls_with_scram_authentication() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await.expect("the door opens");
@@ -34,7 +34,7 @@ async fn envelopes_are_delivered_over_tls_with_scram_authentication() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs Kafka: make test"]
+#[ignore = "needs Kafka: make test-all"]
 async fn a_wrong_password_and_an_unknown_authority_are_rejected() {
     let url = url();
     let (user, rest) = url.split_once('@').unwrap();
@@ -68,7 +68,7 @@ fn allow_only(rule: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs Kafka: make test"]
+#[ignore = "needs Kafka: make test-all"]
 async fn a_user_who_may_not_create_topics_uses_those_that_exist() {
     let topology = topology(&fresh_world());
     allow_only(&format!(

@@ -39,7 +39,7 @@ async fn cluster() -> Vec<Server> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs Redis: make test"]
+#[ignore = "needs Redis: make test-all"]
 async fn the_cache_conforms_to_its_port_on_a_cluster() {
     let nodes = cluster().await;
     let cache = |prefix: &str| {

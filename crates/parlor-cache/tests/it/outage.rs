@@ -12,7 +12,7 @@ fn cache(server: &Server) -> RedisCache {
 }
 
 #[tokio::test]
-#[ignore = "needs Redis: make test"]
+#[ignore = "needs Redis: make test-all"]
 async fn calls_fail_fast_while_redis_is_down_and_succeed_after_its_restart() {
     let mut server = Server::start(&[]);
     let cache = cache(&server);
@@ -45,7 +45,7 @@ async fn calls_fail_fast_while_redis_is_down_and_succeed_after_its_restart() {
 }
 
 #[tokio::test]
-#[ignore = "needs Redis: make test"]
+#[ignore = "needs Redis: make test-all"]
 async fn calls_to_a_hanging_cache_time_out_and_then_fail_fast() {
     let server = Server::start(&[]);
     let cache = cache(&server);

@@ -22,7 +22,7 @@ fn certify(directory: &Path) {
 }
 
 #[tokio::test]
-#[ignore = "needs Redis: make test"]
+#[ignore = "needs Redis: make test-all"]
 async fn a_tls_connection_needs_the_right_password_and_certificate_authority() {
     let directory = tempfile::tempdir().unwrap();
     certify(directory.path());

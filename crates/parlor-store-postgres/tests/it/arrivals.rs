@@ -92,7 +92,7 @@ fn step(n: u32) -> Effects {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_move_does_not_read_the_moves_before_it() {
     let place = Place::new();
     let url = format!("{}?application_name={}", place.url, place.schema);

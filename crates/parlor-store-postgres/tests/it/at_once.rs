@@ -71,7 +71,7 @@ async fn stored(store: &PostgresStore, talk: &Conversation) -> Vec<(MessageKind,
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_line_is_stored_after_an_aside_that_another_process_added_meanwhile() {
     let place = Place::new();
     let one = place.store().await;
@@ -92,7 +92,7 @@ async fn a_line_is_stored_after_an_aside_that_another_process_added_meanwhile() 
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn only_one_of_two_processes_that_loaded_the_same_scene_answers() {
     let place = Place::new();
     let one = place.store().await;
@@ -113,7 +113,7 @@ async fn only_one_of_two_processes_that_loaded_the_same_scene_answers() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_conversation_that_was_closed_in_between_is_not_answered() {
     let place = Place::new();
     let one = place.store().await;
@@ -149,7 +149,7 @@ async fn a_conversation_that_was_closed_in_between_is_not_answered() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn the_outbox_rows_of_a_dead_process_are_recovered_unchanged() {
     let place = Place::new();
     let gone = place.store().await;
@@ -184,7 +184,7 @@ async fn the_outbox_rows_of_a_dead_process_are_recovered_unchanged() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_bundle_is_deleted_once_all_its_rows_are_cleared() {
     let place = Place::new();
     let store = place.store().await;

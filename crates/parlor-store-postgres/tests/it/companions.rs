@@ -68,7 +68,7 @@ async fn plan(connection: &mut PgConnection, sql: &str) -> String {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn the_owners_rows_are_found_by_their_indexes() {
     let place = Place::new();
     let mut connection = people(&place).await;
@@ -118,7 +118,7 @@ async fn the_owners_rows_are_found_by_their_indexes() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn the_games_own_table_names_are_read_only_views() {
     let place = Place::new();
     let mut connection = people(&place).await;
@@ -151,7 +151,7 @@ async fn the_games_own_table_names_are_read_only_views() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn the_log_of_runs_says_who_was_skipped_and_why() {
     let place = Place::new();
     let mut connection = people(&place).await;
@@ -178,7 +178,7 @@ async fn the_log_of_runs_says_who_was_skipped_and_why() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn topics_of_the_file_and_of_its_source_are_trending() {
     let place = Place::new();
     let store = place.store().await;

@@ -16,7 +16,7 @@ async fn make_fresh() -> (Arc<dyn Store>, Place) {
     (Arc::new(store), place)
 }
 
-parlor_testkit::store_conformance!(make, make_fresh, #[ignore = "needs PostgreSQL: make test"]);
+parlor_testkit::store_conformance!(make, make_fresh, #[ignore = "needs PostgreSQL: make test-all"]);
 
 async fn make_two() -> ((Arc<dyn Store>, Arc<dyn Store>), Place) {
     let place = Place::emptied();
@@ -25,4 +25,4 @@ async fn make_two() -> ((Arc<dyn Store>, Arc<dyn Store>), Place) {
     ((Arc::new(one), Arc::new(other)), place)
 }
 
-parlor_testkit::store_shared_conformance!(make_two, #[ignore = "needs PostgreSQL: make test"]);
+parlor_testkit::store_shared_conformance!(make_two, #[ignore = "needs PostgreSQL: make test-all"]);

@@ -15,7 +15,7 @@ async fn refused(url: &str, options: PostgresOptions) -> PortError {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn an_unreachable_server_is_retryable_and_the_error_hides_the_password() {
     let error = refused(
         "postgres://ross:s3cret@127.0.0.1:9/friends",
@@ -31,7 +31,7 @@ async fn an_unreachable_server_is_retryable_and_the_error_hides_the_password() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_wrong_url_database_or_schema_is_a_terminal_error_that_says_what_to_do() {
     let wrong_url = refused(
         "postgres://ross:s3cret@host:port/friends",
@@ -66,7 +66,7 @@ async fn a_wrong_url_database_or_schema_is_a_terminal_error_that_says_what_to_do
 
 /// Hosted databases have certificates from private authorities.
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_servers_certificate_is_verified_against_sslrootcert() {
     let url = std::env::var("PARLOR_TEST_POSTGRES_TLS_URL");
     let url = url.expect("PARLOR_TEST_POSTGRES_TLS_URL: start the servers with tests/services");
@@ -84,7 +84,7 @@ async fn a_servers_certificate_is_verified_against_sslrootcert() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn sslrootcert_may_be_utf_16() {
     let url = std::env::var("PARLOR_TEST_POSTGRES_TLS_URL").unwrap();
     let (server, original) = url.split_once("&sslrootcert=").unwrap();
@@ -105,7 +105,7 @@ async fn sslrootcert_may_be_utf_16() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn the_error_for_missing_tables_says_how_to_create_them() {
     let place = Place::new();
     let store = place.store().await;

@@ -26,7 +26,7 @@ async fn log(store: &PostgresStore, count: usize) -> Vec<parlor_ports::store::Ch
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn the_log_waits_for_an_older_transaction_that_may_still_write() {
     let place = Place::new();
     let store = place.store().await;
@@ -62,7 +62,7 @@ async fn the_log_waits_for_an_older_transaction_that_may_still_write() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_transaction_that_waited_for_a_conversation_logs_after_what_it_waited_for() {
     let place = Place::new();
     let store = place.store().await;
@@ -89,7 +89,7 @@ async fn a_transaction_that_waited_for_a_conversation_logs_after_what_it_waited_
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_restored_database_shows_its_log_although_transaction_ids_restart() {
     let place = Place::new();
     let store = place.store().await;
@@ -138,7 +138,7 @@ async fn a_restored_database_shows_its_log_although_transaction_ids_restart() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_transaction_that_holds_up_the_log_is_named() {
     let place = Place::new();
     let store = place.store().await;

@@ -279,7 +279,7 @@ pub(crate) async fn wait_for_the_end_of_connections(connection: &mut PgConnectio
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn the_hot_path_and_the_lists_use_their_indexes() {
     let place = Place::new();
     let url = format!("{}?application_name={}", place.url, place.schema);
@@ -288,7 +288,7 @@ async fn the_hot_path_and_the_lists_use_their_indexes() {
 
 /// The planner chooses the indexes even when it is allowed to scan, so they are the right ones.
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn the_indexes_are_what_the_planner_itself_would_choose() {
     let place = Place::new();
     let url = format!(
@@ -300,7 +300,7 @@ async fn the_indexes_are_what_the_planner_itself_would_choose() {
 
 /// The outbox is nearly always empty, so its statistics still say so when a backlog builds up.
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_query_plan_cached_for_an_empty_outbox_does_not_scan_a_later_backlog() {
     let place = Place::new();
     let url = format!("{}?application_name={}", place.url, place.schema);
@@ -337,7 +337,7 @@ async fn a_query_plan_cached_for_an_empty_outbox_does_not_scan_a_later_backlog()
 
 /// Such plans are made after archiving, or after a nightly `VACUUM ANALYZE` of a new store.
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn plans_for_empty_tables_are_replaced_once_those_fill() {
     let place = Place::new();
     let url = format!("{}?application_name={}", place.url, place.schema);

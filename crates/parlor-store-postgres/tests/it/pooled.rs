@@ -32,10 +32,10 @@ async fn make_fresh() -> (Arc<dyn Store>, Place) {
     (Arc::new(store), place)
 }
 
-parlor_testkit::store_conformance!(make, make_fresh, #[ignore = "needs PostgreSQL: make test"]);
+parlor_testkit::store_conformance!(make, make_fresh, #[ignore = "needs PostgreSQL: make test-all"]);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn one_of_several_processes_migrates() {
     let place = Place::new();
     let mut stores = Vec::new();
@@ -53,7 +53,7 @@ async fn one_of_several_processes_migrates() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn the_settings_are_applied_after_connecting_to_a_pooler_in_session_mode() {
     let place = Place::new();
     let store = through("sessions", &place).await;

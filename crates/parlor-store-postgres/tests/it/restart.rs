@@ -95,7 +95,7 @@ async fn wait_for(lines: &AtomicU32, count: u32) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn nothing_is_lost_or_doubled_when_postgres_restarts_or_crashes() {
     let server = PrivateServer::start();
     let url = server.services(&["url", "postgres"]);

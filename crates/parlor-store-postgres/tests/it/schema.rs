@@ -34,7 +34,7 @@ async fn messages_in(connection: &mut PgConnection, partition: &str) -> i64 {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_schema_from_a_newer_program_is_refused() {
     let place = Place::new();
     let store = place.store().await;
@@ -58,7 +58,7 @@ async fn a_schema_from_a_newer_program_is_refused() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn messages_go_into_monthly_partitions_that_are_created_in_advance() {
     let place = Place::new();
     let store = place.store().await;
@@ -77,7 +77,7 @@ async fn messages_go_into_monthly_partitions_that_are_created_in_advance() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_run_makes_the_partitions_of_a_new_month() {
     let place = Place::new();
     let clock = Arc::new(ManualClock::new(now()));
@@ -105,7 +105,7 @@ async fn a_run_makes_the_partitions_of_a_new_month() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_message_of_an_unexpected_month_is_kept_and_moves_to_its_partition_later() {
     let place = Place::new();
     let store = place.store().await;
@@ -143,7 +143,7 @@ async fn a_message_of_an_unexpected_month_is_kept_and_moves_to_its_partition_lat
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn an_old_month_can_be_detached_while_the_rest_goes_on() {
     let place = Place::new();
     let store = place.store().await;
@@ -196,7 +196,7 @@ async fn an_old_month_can_be_detached_while_the_rest_goes_on() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn the_logs_view_shows_lines_and_is_read_only() {
     let place = Place::new();
     let store = place.store().await;
@@ -231,7 +231,7 @@ async fn the_logs_view_shows_lines_and_is_read_only() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn conversation_messages_has_the_expected_columns_and_index() {
     let place = Place::new();
     let store = place.store().await;
@@ -259,7 +259,7 @@ async fn conversation_messages_has_the_expected_columns_and_index() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn the_chat_views_have_the_expected_columns_and_indexes() {
     let place = Place::new();
     let store = place.store().await;
@@ -319,7 +319,7 @@ async fn the_chat_views_have_the_expected_columns_and_indexes() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn every_table_and_column_has_a_comment() {
     let place = Place::new();
     let store = place.store().await;

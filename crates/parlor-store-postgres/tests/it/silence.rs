@@ -48,7 +48,7 @@ async fn forward(target: String) -> (String, watch::Sender<()>) {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL: make test"]
+#[ignore = "needs PostgreSQL: make test-all"]
 async fn a_silent_connection_times_out_and_the_store_reconnects() {
     let place = Place::new();
     let direct = place.store().await;

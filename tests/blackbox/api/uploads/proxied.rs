@@ -45,7 +45,7 @@ async fn nginx(dir: &Path, upstream: &Api) -> (Server, Api) {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_recipe_for_nginx_works_on_any_port() {
     let dir = tempfile::tempdir().unwrap();
     let (_server, direct) = up(dir.path()).await;

@@ -165,7 +165,7 @@ impl Scene<'_> {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn people_on_a_frozen_gateway_get_what_they_would_have_heard_and_nothing_else() {
     let settings = format!("{TALKATIVE}[tuning]\nroom_lease_seconds = 18\n");
     let chat = ModelChat::start(Setting::Shared, &settings, with_one_answer).await;

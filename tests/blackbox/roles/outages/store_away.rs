@@ -230,7 +230,7 @@ impl Places {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn nobody_expires_and_nothing_is_lost_while_the_store_is_down() {
     const SAID_SQL: &str = "SELECT count(*) FROM conversations";
     let postgres = Instance::up(&["postgres"]).await;

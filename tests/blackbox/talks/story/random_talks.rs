@@ -353,7 +353,7 @@ async fn every_line_on_the_screen_is_in_the_prompt_or_summarized_or_marked() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn no_line_is_lost_from_a_prompt_with_separate_roles_on_postgresql() {
     check_random_talks(Setting::Split).await;
 }

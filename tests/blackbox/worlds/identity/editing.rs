@@ -97,7 +97,7 @@ async fn the_editor_reports_what_people_would_lose_on_sqlite() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn the_editor_reports_what_people_would_lose_on_postgresql() {
     let database = Database::fresh().await;
     edits_say_who_loses_what_and_give_nothing_to_strangers(&database.url).await;

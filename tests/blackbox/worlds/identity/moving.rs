@@ -115,7 +115,7 @@ async fn a_backup_of_sqlite_has_all_that_was_made_on_the_page() {
 }
 
 #[tokio::test]
-#[ignore = "needs servers: make test"]
+#[ignore = "needs servers: make test-all"]
 async fn a_backup_of_postgresql_has_all_that_was_made_on_the_page() {
     let (from, to) = (Database::fresh().await, Database::fresh().await);
     everything_moves(&from.url, &to.url).await;
