@@ -45,7 +45,7 @@ endif
 	clean-services
 
 help: ## List these targets
-	@sed -nE 's/^([a-z-]+):.*## (.*)/  make \1|\2/p' $(firstword $(MAKEFILE_LIST)) | column -t -s '|'
+	@sed -nE 's/^([a-z-]+):.*## (.*)/  make \1|\2/p' $(firstword $(MAKEFILE_LIST)) | awk -F '|' '{ printf "%-24s%s\n", $$1, $$2 }'
 
 up: ## Build quickly and start: the Friends talk (ARGS="--listen ..")
 	@$(QUICK_CARGO) build --package parlor $(FEATURES)
