@@ -68,8 +68,9 @@ $(WEB_PACKAGES): web/package-lock.json web/.npmrc
 package: ## Build what docs/install.md installs into target/packages: a tar, a .deb, a wheel, an image archive
 	deploy/packages/build $(ARGS)
 
+# With this format, cargo shows its progress and errors as usual, but doesn't list the fifty test binaries.
 build: ## Build all tests, and target/debug/parlor
-	@$(TEST_CARGO) test --workspace $(FEATURES) --no-run
+	@$(TEST_CARGO) test --workspace $(FEATURES) --no-run --message-format=json-render-diagnostics >/dev/null
 
 check: lint $(WEB_PACKAGES) ## Before a commit: format, linters, generated files, and the crates' tests
 	cd web && npm run --silent api:check && npm run --silent page:check
@@ -80,7 +81,9 @@ ifeq ($(filter-out crates blackbox,$(PARTS))$(filter -%,$(ARGS)),)
 test: build ## Run the tests that need only the compiler and Python (ARGS="talks::" chooses by name)
 	@tests/first-tier $(addprefix --part ,$(PARTS)) $(ARGS)
 else
-test: test-all
+test:
+	@echo "Only the second tier has these PARTS or options, so this runs make test-all."
+	@$(MAKE) --no-print-directory test-all
 endif
 
 # All is built before the servers start, so that they are up no longer than needed.
