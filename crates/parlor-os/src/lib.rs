@@ -7,6 +7,7 @@
 //! - [`signals`]: requests to stop.
 //! - [`terminal`]: standard input and output.
 
+mod allocator;
 mod left_out;
 mod stopwatch;
 mod windows_names;
@@ -21,6 +22,7 @@ pub use unix::{files, private, process, signals, terminal};
 #[cfg(windows)]
 pub use windows::{files, private, process, signals, terminal};
 
+pub use allocator::use_memory_sparingly;
 pub use left_out::{NotOnWindows, UnixFeature};
 pub use stopwatch::Stopwatch;
 pub use windows_names::is_forbidden_on_windows;

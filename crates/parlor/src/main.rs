@@ -30,6 +30,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 const BROKEN_PIPE: u8 = 128 + 13;
 
 fn main() -> ExitCode {
+    parlor_os::use_memory_sparingly();
     parlor_os::process::run_main(|| {
         let words = parlor_os::process::arguments();
         if !parlor_os::terminal::has_own_window() {

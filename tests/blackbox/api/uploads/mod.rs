@@ -26,8 +26,6 @@ async fn up(dir: &Path) -> (Server, Api) {
         "--listen=127.0.0.1:0",
         "--data-dir=data",
     ]);
-    // With huge pages, the memory of a process depends on the kernel's settings and on its number of threads.
-    parlor.env("MIMALLOC_ALLOW_THP", "0");
     let mut server = Server::start("parlor up", parlor);
     let api = server.ready().await.api().await;
     (server, api)

@@ -1,0 +1,46 @@
+//! Makes the memory of the process follow what it uses. By default, the allocators trade memory for speed, and a process that
+//! reads large cards, pictures and chats then takes about twice as much.
+
+use libmimalloc_sys::{mi_option_set_default, mi_option_t};
+
+/// `mi_option_purge_delay`, for which the bindings have no constant.
+const PURGE_DELAY: mi_option_t = 15;
+/// How long freed memory is kept, in milliseconds. mimalloc's own default is a second.
+const PURGE_DELAY_MILLISECONDS: std::ffi::c_long = 10;
+
+/// Call this before any thread is started. mimalloc's environment variables take precedence.
+pub fn use_memory_sparingly() {
+    #[expect(unsafe_code, reason = "mimalloc has no safe way to set its options")]
+    // SAFETY: the function only writes to mimalloc's table of options, and no other thread runs yet.
+    unsafe {
+        mi_option_set_default(PURGE_DELAY, PURGE_DELAY_MILLISECONDS);
+    }
+
+    #[cfg(target_os = "linux")]
+    avoid_huge_pages();
+    #[cfg(all(target_os = "linux", target_env = "gnu"))]
+    return_large_blocks_of_c_libraries();
+}
+
+/// SQLite allocates with glibc. Once it has read a large picture, glibc would keep that much memory for each thread.
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+fn return_large_blocks_of_c_libraries() {
+    #[expect(unsafe_code, reason = "glibc has no safe way to set its options")]
+    // SAFETY: `mallopt` takes two numbers, and no other thread runs yet.
+    unsafe {
+        libc::mallopt(libc::M_MMAP_THRESHOLD, 512 << 10);
+        libc::mallopt(libc::M_TRIM_THRESHOLD, 2 << 20);
+    }
+}
+
+/// A huge page stays whole while any part of it is used.
+#[cfg(target_os = "linux")]
+fn avoid_huge_pages() {
+    let is_chosen = ["MIMALLOC_ALLOW_THP", "MIMALLOC_ALLOW_LARGE_OS_PAGES"]
+        .into_iter()
+        .any(|name| std::env::var_os(name).is_some());
+    if !is_chosen {
+        // If the kernel refuses, the process only takes more memory.
+        let _ = rustix::thread::disable_transparent_huge_pages(true);
+    }
+}
