@@ -2,6 +2,7 @@
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
+use parlor_model::cached::CachedMap;
 use parlor_model::{ConversationId, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::cache::{
@@ -10,79 +11,47 @@ use parlor_ports::cache::{
 use std::collections::{BTreeMap, HashMap};
 use std::time::{Duration, Instant};
 
-/// Maximum total size of the cached lines, in bytes.
-const LINES_BYTES_MAX: usize = 256 << 20;
 const COUNTERS_MAX: usize = 100_000;
 /// Approximate size of a line, excluding its text.
-const LINE_BYTES: usize = 160;
+const LINE_BYTES: usize = 2 * size_of::<SessionLine>();
 
-/// An in-process cache. When it is full it evicts expired entries first, then arbitrary ones.
+/// An in-process cache. Its lines count against the process's budget for people's data.
 #[derive(Default)]
 pub struct MemoryCache {
-    lines: Mutex<Histories>,
+    lines: CachedMap<ConversationId, Mutex<History>>,
     holders: Mutex<HashMap<ConversationId, BTreeMap<SessionHolder, Instant>>>,
     counters: Mutex<HashMap<String, (u64, Instant)>>,
 }
 
 #[derive(Default)]
-struct Histories {
-    sessions: HashMap<ConversationId, History>,
-    bytes: usize,
-}
-
 struct History {
     lines: BTreeMap<u32, SessionLine>,
-    until: Instant,
+    bytes: usize,
+    /// `None` before it has any lines.
+    until: Option<Instant>,
 }
 
-impl Histories {
-    fn add(&mut self, session: ConversationId, lines: &[SessionLine], now: Instant) {
-        let until = now + LINES_KEPT;
-        let history = self.sessions.entry(session).or_insert_with(|| History {
-            lines: BTreeMap::new(),
-            until,
-        });
-        if history.until <= now {
-            let ended = std::mem::take(&mut history.lines);
-            self.bytes -= ended.values().map(weight).sum::<usize>();
-        }
+impl History {
+    fn is_current(&self, now: Instant) -> bool {
+        self.until.is_some_and(|until| until > now)
+    }
 
-        history.until = until;
+    fn add(&mut self, lines: &[SessionLine], now: Instant) {
+        if !self.is_current(now) {
+            *self = Self::default();
+        }
+        self.until = Some(now + LINES_KEPT);
+
         for line in lines {
             self.bytes += weight(line);
-            if let Some(before) = history.lines.insert(line.order, line.clone()) {
+            if let Some(before) = self.lines.insert(line.order, line.clone()) {
                 self.bytes -= weight(&before);
             }
         }
-
-        while history.lines.len() > LINES_MAX as usize {
-            if let Some((_, oldest)) = history.lines.pop_first() {
-                self.bytes -= weight(&oldest);
-            }
-        }
-        if self.bytes > LINES_BYTES_MAX {
-            self.make_room(session, now);
-        }
-    }
-
-    /// Evicts sessions other than `latest` until the rest fit.
-    fn make_room(&mut self, latest: ConversationId, now: Instant) {
-        let ended = self.sessions.iter().filter(|(_, one)| one.until <= now);
-        let in_turn: Vec<_> = ended.chain(&self.sessions).map(|(id, _)| *id).collect();
-        for id in in_turn {
-            // Leave headroom for the next lines.
-            if self.bytes <= LINES_BYTES_MAX / 8 * 7 {
-                return;
-            }
-            if id != latest {
-                self.forget(id);
-            }
-        }
-    }
-
-    fn forget(&mut self, session: ConversationId) {
-        if let Some(history) = self.sessions.remove(&session) {
-            self.bytes -= history.lines.values().map(weight).sum::<usize>();
+        while self.lines.len() > LINES_MAX as usize
+            && let Some((_, oldest)) = self.lines.pop_first()
+        {
+            self.bytes -= weight(&oldest);
         }
     }
 }
@@ -100,10 +69,13 @@ impl Cache for MemoryCache {
         &self,
         lines: &BTreeMap<ConversationId, Vec<SessionLine>>,
     ) -> PortResult<()> {
-        let mut histories = self.lines.lock();
         let now = Instant::now();
         for (session, lines) in lines {
-            histories.add(*session, lines, now);
+            let place = self.lines.place(*session);
+            let shared = place.get_or(|| (Mutex::default(), 0));
+            let mut history = shared.lock();
+            history.add(lines, now);
+            place.set(&shared, history.bytes);
         }
         Ok(())
     }
@@ -119,9 +91,9 @@ impl Cache for MemoryCache {
             return Ok(Some(Vec::new()));
         }
 
-        let histories = self.lines.lock();
-        let history = histories.sessions.get(&session);
-        let Some(history) = history.filter(|history| history.until > Instant::now()) else {
+        let shared = self.lines.get(&session);
+        let history = shared.as_deref().map(Mutex::lock);
+        let Some(history) = history.filter(|history| history.is_current(Instant::now())) else {
             return Ok(None);
         };
         let first = through - count + 1;
@@ -131,10 +103,9 @@ impl Cache for MemoryCache {
     }
 
     async fn forget(&self, sessions: &[ConversationId]) -> PortResult<()> {
-        let mut histories = self.lines.lock();
         let mut holders = self.holders.lock();
         for session in sessions {
-            histories.forget(*session);
+            self.lines.remove(session);
             holders.remove(session);
         }
         Ok(())
@@ -209,39 +180,6 @@ impl Cache for MemoryCache {
 }
 
 fn weight(line: &SessionLine) -> usize {
-    LINE_BYTES + line.text.len()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use chrono::DateTime;
-    use parlor_model::{MessageId, SpeakerRole};
-    use uuid::Uuid;
-
-    #[test]
-    fn a_full_cache_evicts_other_sessions_and_keeps_the_latest() {
-        let mut histories = Histories::default();
-        let line = SessionLine {
-            id: MessageId(Uuid::nil()),
-            order: 1,
-            role: SpeakerRole::User,
-            text: "x".repeat(LINES_BYTES_MAX / 20),
-            fallback: false,
-            at: DateTime::UNIX_EPOCH,
-            changes: Default::default(),
-            care: None,
-        };
-        let session = |n| ConversationId(Uuid::from_u128(n));
-        for n in 0..100 {
-            histories.add(session(n), std::slice::from_ref(&line), Instant::now());
-            assert!(histories.bytes <= LINES_BYTES_MAX);
-            assert!(histories.sessions.contains_key(&session(n)));
-        }
-        let kept: Vec<_> = histories.sessions.keys().copied().collect();
-        for id in kept {
-            histories.forget(id);
-        }
-        assert_eq!(histories.bytes, 0, "the books are right");
-    }
+    let texts = line.changes.versions.iter().chain([&line.text]);
+    LINE_BYTES + texts.map(String::len).sum::<usize>()
 }

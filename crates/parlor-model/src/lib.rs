@@ -10,6 +10,7 @@
 
 pub mod account;
 pub mod branch;
+pub mod cached;
 pub mod card;
 pub mod care;
 pub mod cast_search;

@@ -32,6 +32,7 @@ use figment::value::{Dict, Map, Value};
 use figment::{Figment, Metadata, Profile, Provider, Source};
 use parlor_gateway::auth::SignUp;
 use parlor_model::TokenPrice;
+use parlor_model::cached::DEFAULT_CACHE_MIB;
 use parlor_model::retention::{Retention, RetentionSetting};
 use parlor_model::world::{Pace, WhenWatched};
 use parlor_ports::catalogue::DEFAULT_ACCOUNT_QUOTA;
@@ -299,6 +300,9 @@ pub struct Tuning {
     pub room_lease_seconds: NonZeroU32,
     /// After a gateway dies, the number of seconds until its chats are closed. Give all processes the same value.
     pub chat_lease_seconds: NonZeroU32,
+    /// The memory in which a process keeps what it has made from people's data, in MiB: parsed cards, compiled lorebooks,
+    /// recent lines, search indexes and the downloads that are being read.
+    pub data_cache_mib: NonZeroU32,
 }
 
 /// Variables by name, each with its value and where it was set.
@@ -657,6 +661,7 @@ impl Settings {
                 run_lease_seconds: GenerationOptions::LEASE_SECONDS,
                 room_lease_seconds: LeaseTerm::ROOM_HOST_SECONDS,
                 chat_lease_seconds: LeaseTerm::SESSION_SECONDS,
+                data_cache_mib: DEFAULT_CACHE_MIB,
             },
         }
     }

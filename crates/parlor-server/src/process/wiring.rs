@@ -14,6 +14,7 @@ use parlor_bus::faulty::FaultyBus;
 use parlor_dialect::registry::BuiltDialects;
 use parlor_gateway::auth::issuer_addresses::describe_change;
 use parlor_llm::UsageMeter;
+use parlor_model::cached::set_cache_budget;
 use parlor_model::{Clock, Place, Slug, SystemClock, World};
 use parlor_os::private;
 use parlor_ports::bus::Bus;
@@ -133,6 +134,7 @@ pub struct ProcessKind<'a> {
 
 /// Assembles a process: everything is reachable, migrated and declared when it returns.
 pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Result<ServerParts> {
+    set_cache_budget(config.settings.tuning.data_cache_mib);
     let mut settings = config.settings.clone();
     if purpose.tries_usual_broker && !config.is_set("bus") {
         USUAL_BROKER.clone_into(&mut settings.bus);
