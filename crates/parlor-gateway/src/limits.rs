@@ -1,6 +1,6 @@
 //! Bounds on requests and connections.
 
-use parlor_ports::catalogue::{CatalogueSize, DEFAULT_ACCOUNT_QUOTA};
+use parlor_ports::catalogue::{CatalogueQuota, DEFAULT_ACCOUNT_QUOTA};
 use parlor_ports::person_usage::PersonLimits;
 use std::time::Duration;
 
@@ -21,8 +21,8 @@ pub struct RequestLimits {
     pub chat: ChatLimits,
     /// One person's daily budget for language models. The gateway only displays it.
     pub person: PersonLimits,
-    /// The quota for one account's own characters.
-    pub characters: CatalogueSize,
+    /// The quota for people's own characters.
+    pub characters: CatalogueQuota,
 }
 
 /// The deadline of a request that waits for a language model. It is a last resort: calls have their own timeouts.
@@ -48,7 +48,7 @@ impl Default for RequestLimits {
             request_time_max: Duration::from_secs(30),
             chat: ChatLimits::default(),
             person: PersonLimits::default(),
-            characters: DEFAULT_ACCOUNT_QUOTA,
+            characters: CatalogueQuota::of(DEFAULT_ACCOUNT_QUOTA),
         }
     }
 }

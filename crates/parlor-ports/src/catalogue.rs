@@ -16,8 +16,7 @@ use uuid::Uuid;
 
 /// Maximum number of characters in a world's catalogue.
 pub const CATALOGUE_MAX: u64 = 10_000;
-/// The limits of a world's catalogue. Every process that acts in the world holds the cards' text, and about three times as
-/// much for each card that is in use.
+/// The limits of a world's catalogue. Every process that acts in the world holds the cards' text.
 const WORLD_MAX: CatalogueSize = CatalogueSize {
     characters: CATALOGUE_MAX,
     card_bytes: 1 << 30,
@@ -29,8 +28,33 @@ pub const DEFAULT_ACCOUNT_QUOTA: CatalogueSize = CatalogueSize {
     card_bytes: 4 << 20,
     picture_bytes: 128 << 20,
 };
-/// The cards and pictures of all accounts together may take this many times the quota of one, or of the default.
+/// Unless they are set, the cards and pictures of all accounts together may take this many times the quota of one, or of the
+/// default.
 const QUOTAS_PER_WORLD: u64 = 32;
+
+/// What the accounts that have a quota may store in a world's catalogue.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct CatalogueQuota {
+    pub each_account: CatalogueSize,
+    pub all_accounts: CatalogueSize,
+}
+
+impl CatalogueQuota {
+    /// This quota for each account, with the default for all of them together.
+    pub fn of(each_account: CatalogueSize) -> Self {
+        let together = |of: fn(CatalogueSize) -> u64| {
+            of(each_account).max(of(DEFAULT_ACCOUNT_QUOTA)) * QUOTAS_PER_WORLD
+        };
+        Self {
+            each_account,
+            all_accounts: CatalogueSize {
+                characters: CATALOGUE_MAX,
+                card_bytes: together(|size| size.card_bytes),
+                picture_bytes: together(|size| size.picture_bytes),
+            },
+        }
+    }
+}
 
 /// The most that a card can grow when its visibility changes.
 const HIDING_BYTES: u64 = 2;
@@ -166,7 +190,7 @@ pub enum ReplacePolicy {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Requester {
     /// Its owner, who has this quota. Only the cards that were last stored in this way count against it.
-    Owner(CatalogueSize),
+    Owner(CatalogueQuota),
     /// Its owner, who also operates the server and has no quota.
     OperatingOwner,
     /// An operator, who is limited only by the world's quota, not the owner's.
@@ -323,7 +347,7 @@ impl PutContext {
             _ => {}
         }
 
-        if let (Some(namesake), false) = (self.namesake, keeps_name) {
+        if let (Some(namesake), false) = (self.namesake.clone(), keeps_name) {
             return PutResult::NameTaken(namesake);
         }
         let is_new = over == ReplacePolicy::Nobody;
@@ -339,48 +363,54 @@ impl PutContext {
             card_bytes: entry.card.len() as u64,
             picture_bytes: entry.picture.as_ref().map_or(0, Vec::len) as u64,
         };
+        let growth = CatalogueGrowth { old_size, new_size };
 
-        let mut full =
-            WORLD_MAX.limit_exceeded("a world's catalogue", self.others, old_size, new_size);
-        if let Requester::Owner(quota) = requester {
-            full = full
-                .or_else(|| quota.limit_exceeded("an account", self.theirs, old_size, new_size))
-                .or_else(|| {
-                    quota.for_all_accounts().limit_exceeded(
-                        "the part of this server that all accounts share",
-                        self.counted,
-                        old_size,
-                        new_size,
-                    )
-                });
-        }
-
+        let full = match requester {
+            Requester::Owner(quota) => self.refusal_for_owner(quota, growth),
+            Requester::OperatingOwner | Requester::Operator => {
+                WORLD_MAX.limit_exceeded("a world's catalogue", self.others, growth)
+            }
+        };
         match (full, before) {
             (Some(why), _) => PutResult::Full(why),
             (None, Some(_)) => PutResult::Replaced,
             (None, None) => PutResult::Added,
         }
     }
+
+    /// Says why a person with a quota has no room, if they haven't. Their own quota comes first, since they can act on that.
+    fn refusal_for_owner(&self, quota: CatalogueQuota, growth: CatalogueGrowth) -> Option<String> {
+        if let Some(why) = (quota.each_account).limit_exceeded("an account", self.theirs, growth) {
+            return Some(format!(
+                "{why}, or ask whoever runs the server for more room (the settings characters_per_person, \
+                 card_mib_per_person and picture_mib_per_person under [limits])"
+            ));
+        }
+
+        let is_over =
+            |limit: CatalogueSize, others| limit.limit_exceeded("", others, growth).is_some();
+        let remedy = if is_over(WORLD_MAX, self.others) {
+            "to remove some characters from this world"
+        } else if is_over(quota.all_accounts, self.counted) {
+            "for more room (the settings card_mib_for_everybody and picture_mib_for_everybody under [limits])"
+        } else {
+            return None;
+        };
+        Some(format!("the server is full: ask whoever runs it {remedy}"))
+    }
+}
+
+/// The size of a character before and after it is stored.
+#[derive(Clone, Copy)]
+struct CatalogueGrowth {
+    old_size: CatalogueSize,
+    new_size: CatalogueSize,
 }
 
 impl CatalogueSize {
-    fn for_all_accounts(self) -> Self {
-        Self {
-            characters: CATALOGUE_MAX,
-            card_bytes: self.card_bytes.max(DEFAULT_ACCOUNT_QUOTA.card_bytes) * QUOTAS_PER_WORLD,
-            picture_bytes: self.picture_bytes.max(DEFAULT_ACCOUNT_QUOTA.picture_bytes)
-                * QUOTAS_PER_WORLD,
-        }
-    }
-
-    /// If growing from `old_size` to `new_size` would exceed these limits alongside `others`, says why.
-    fn limit_exceeded(
-        self,
-        whose: &str,
-        others: Self,
-        old_size: Self,
-        new_size: Self,
-    ) -> Option<String> {
+    /// If a character's growth would exceed these limits alongside `others`, says why.
+    fn limit_exceeded(self, whose: &str, others: Self, growth: CatalogueGrowth) -> Option<String> {
+        let CatalogueGrowth { old_size, new_size } = growth;
         let is_over = |of: fn(Self) -> u64| {
             of(new_size) > of(old_size) && of(others) + of(new_size) > of(self)
         };

@@ -276,6 +276,12 @@ pub struct Limits {
     pub card_mib_per_person: u32,
     /// The maximum size of their pictures, in MiB.
     pub picture_mib_per_person: u32,
+    /// The maximum size of the cards of all accounts in a world together, in MiB. Every process holds them in memory. Unless
+    /// it is set, it is 32 times `card_mib_per_person`, and at least 128.
+    pub card_mib_for_everybody: Option<u32>,
+    /// The same for their pictures, which stay in the store. Unless it is set, it is 32 times `picture_mib_per_person`, and
+    /// at least 4,096.
+    pub picture_mib_for_everybody: Option<u32>,
 }
 
 /// Tuning parameters of the adapters.
@@ -651,6 +657,8 @@ impl Settings {
                 characters_per_person: DEFAULT_ACCOUNT_QUOTA.characters as u32,
                 card_mib_per_person: (DEFAULT_ACCOUNT_QUOTA.card_bytes >> 20) as u32,
                 picture_mib_per_person: (DEFAULT_ACCOUNT_QUOTA.picture_bytes >> 20) as u32,
+                card_mib_for_everybody: None,
+                picture_mib_for_everybody: None,
             },
             tuning: Tuning {
                 prefetch: load.prefetch,
@@ -740,6 +748,9 @@ impl Layer {
             | "limits.characters_per_person"
             | "limits.card_mib_per_person"
             | "limits.picture_mib_per_person"
+            | "limits.card_mib_for_everybody"
+            | "limits.picture_mib_for_everybody"
+            | "tuning.data_cache_mib"
             | "tuning.prefetch"
             | "tuning.batch"
             | "tuning.lanes"

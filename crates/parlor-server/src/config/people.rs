@@ -1,10 +1,11 @@
-//! Settings about the people who talk with characters: their identity provider, and their spending
-//! limits.
+//! Settings about the people who talk with characters: their identity provider, their quota and
+//! their spending limits.
 
 use super::Settings;
 use anyhow::{Context, bail};
 use parlor_gateway::auth::{Issuer, IssuerOptions};
 use parlor_llm::SpendingRules;
+use parlor_ports::catalogue::{CatalogueQuota, CatalogueSize};
 use parlor_ports::person_usage::PersonLimits;
 use parlor_ports::usage::DailyLimits;
 use schemars::JsonSchema;
@@ -88,6 +89,24 @@ impl Settings {
             limits: PersonLimits::default(),
             ..self.spending_rules()?
         })
+    }
+
+    /// The quota for people's own characters.
+    pub fn catalogue_quota(&self) -> CatalogueQuota {
+        let limits = &self.limits;
+        let bytes = |mib: u32| u64::from(mib) << 20;
+        let mut quota = CatalogueQuota::of(CatalogueSize {
+            characters: limits.characters_per_person.into(),
+            card_bytes: bytes(limits.card_mib_per_person),
+            picture_bytes: bytes(limits.picture_mib_per_person),
+        });
+
+        let all = &mut quota.all_accounts;
+        all.card_bytes = limits.card_mib_for_everybody.map_or(all.card_bytes, bytes);
+        all.picture_bytes = limits
+            .picture_mib_for_everybody
+            .map_or(all.picture_bytes, bytes);
+        quota
     }
 
     /// Prices, and what one person may spend in a day.

@@ -9,7 +9,6 @@ use crate::process::server::Server;
 use parlor_gateway::ServerAddress;
 use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
 use parlor_ports::bundled_worlds::BundledWorlds;
-use parlor_ports::catalogue::CatalogueSize;
 use parlor_ports::world_editor::WorldEditor;
 use parlor_runtime::ids::random_id;
 use parlor_talks::chat::ChatParts;
@@ -135,11 +134,7 @@ impl Server {
                 body_bytes_max: settings.limits.body_bytes,
                 text_bytes_max: settings.limits.message_bytes,
                 person: settings.spending_rules()?.limits,
-                characters: CatalogueSize {
-                    characters: settings.limits.characters_per_person.into(),
-                    card_bytes: u64::from(settings.limits.card_mib_per_person) << 20,
-                    picture_bytes: u64::from(settings.limits.picture_mib_per_person) << 20,
-                },
+                characters: settings.catalogue_quota(),
                 ..RequestLimits::default()
             },
             web: settings.web,

@@ -5,8 +5,8 @@ use super::fixture::slug;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::{AccountId, Slug};
 use parlor_ports::catalogue::{
-    CatalogueEntry, CatalogueSize, DEFAULT_ACCOUNT_QUOTA, EarlierCard, KeptCard, OwnedCharacter,
-    PutResult, ReplacePolicy, Requester,
+    CatalogueEntry, CatalogueQuota, CatalogueSize, DEFAULT_ACCOUNT_QUOTA, EarlierCard, KeptCard,
+    OwnedCharacter, PutResult, ReplacePolicy, Requester,
 };
 use parlor_ports::store::Store;
 use std::sync::Arc;
@@ -57,7 +57,12 @@ async fn put_over(
     over: ReplacePolicy,
     minute: i64,
 ) -> PutResult {
-    let done = store.put_character(entry, over, Requester::Owner(QUOTA), at(minute));
+    let done = store.put_character(
+        entry,
+        over,
+        Requester::Owner(CatalogueQuota::of(QUOTA)),
+        at(minute),
+    );
     done.await.expect("a character can be kept")
 }
 
@@ -366,7 +371,7 @@ pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
     };
     assert!(
         why.starts_with("an account has room for 1 MiB of cards, and this needs ")
-            && why.ends_with("KiB more: shorten or delete a card"),
+            && why.contains("KiB more: shorten or delete a card"),
         "{why}"
     );
 

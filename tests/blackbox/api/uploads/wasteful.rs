@@ -247,24 +247,3 @@ async fn many_large_uploads_at_once_fit_into_512_mib() {
     let peak = memory(&server, "VmHWM:") / MIB;
     assert!(peak < 512, "{peak} MiB");
 }
-
-#[tokio::test]
-async fn the_patterns_of_a_persons_characters_count_against_their_quota() {
-    let dir = tempfile::tempdir().unwrap();
-    let (_server, api) = up(dir.path()).await;
-    let ann = Signed::up(&api, "ann").await;
-    let keys: Vec<_> = (0..100).map(|n| n.to_string()).collect();
-    let book = json!({ "entries": [{ "use_regex": true, "keys": keys, "content": "Fog." }] });
-
-    for (name, status) in [("Odda", 201), ("Bran", 201), ("Wick", 409)] {
-        let draft = json!({ "name": name, "system_prompt": "A keeper.", "card": { "character_book": book } });
-        // On the server's own machine there is no quota.
-        let request = api
-            .request(reqwest::Method::POST, "/api/characters")
-            .bearer_auth(&ann.token)
-            .header("via", "1.1 proxy");
-        parlor_blackbox::Api::send(request.json(&draft))
-            .await
-            .expect(status);
-    }
-}

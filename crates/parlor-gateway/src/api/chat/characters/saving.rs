@@ -13,17 +13,11 @@ use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, Slu
 use parlor_model::card::{Card, Visibility};
 use parlor_model::likeness::NameLook;
 use parlor_model::{Character, Slug, World};
-use parlor_ports::catalogue::{
-    CatalogueEntry, DEFAULT_ACCOUNT_QUOTA, EarlierCard, PutResult, ReplacePolicy, Requester,
-};
+use parlor_ports::catalogue::{CatalogueEntry, EarlierCard, PutResult, ReplacePolicy, Requester};
 use std::sync::Arc;
 
 /// Maximum attempts at an edit that keeps losing to concurrent edits.
 const CHANGE_TRIES_MAX: usize = 10;
-/// How much memory an account's parsed cards may take for each byte of its quota.
-const MEMORY_PER_CARD_BYTE: u64 = 8;
-/// More than a change of visibility can add, which must always be possible.
-const HIDING_MEMORY_BYTES: u64 = 16;
 
 /// A signed-in person who stores a character of their own.
 pub(crate) struct CardAuthor {
@@ -58,7 +52,6 @@ impl CardAuthor {
         card: &Arc<Card>,
     ) -> Result<GalleryCharacter, Problem> {
         let app = &self.app;
-        self.check_memory(world, card, None).await?;
         check_likeness(world, card, None)?;
 
         let options = ImportOptions {
@@ -136,9 +129,13 @@ impl CardAuthor {
             PictureChange::Remove => None,
             PictureChange::Replace(picture) => Some(picture.bytes().to_vec()),
         };
-        self.check_memory(world, &card, Some((who, &before)))
-            .await?;
-        check_fit(&self.app, world, &card, Some(&read(&base.card)?)).await?;
+        check_fit(
+            &self.app,
+            world,
+            &card,
+            Some(&Arc::new(stored(&base.card)?)),
+        )
+        .await?;
 
         let visibility = card.own().visibility;
         let becomes_public =
@@ -211,51 +208,6 @@ impl CardAuthor {
         }
         GalleryCharacter::seen_by(app, Some(&self.person), world, character).await
     }
-
-    /// Refuses a card with which the characters under its owner's quota would take too much memory. A short pattern in a
-    /// lorebook can take thousands of times its length once it is compiled.
-    async fn check_memory(
-        &self,
-        world: &World,
-        card: &Card,
-        replaced: Option<(&Slug, &Card)>,
-    ) -> Result<(), Problem> {
-        let Requester::Owner(quota) = self.requester else {
-            return Ok(());
-        };
-        let needed = memory_without_picture(card);
-        if replaced.is_some_and(|(_, before)| {
-            needed <= memory_without_picture(before) + HIDING_MEMORY_BYTES
-        }) {
-            return Ok(());
-        }
-
-        let listed = self.app.store.catalogue(&world.name).await?;
-        let held: u64 = listed
-            .iter()
-            .filter(|other| other.owner == Some(self.person.account.0) && !other.is_exempt)
-            .filter(|other| replaced.is_none_or(|(slug, _)| *slug != other.slug))
-            .filter_map(|other| world.character(&other.slug)?.card.as_deref())
-            .map(memory_without_picture)
-            .sum();
-        let bytes_max =
-            MEMORY_PER_CARD_BYTE * quota.card_bytes.max(DEFAULT_ACCOUNT_QUOTA.card_bytes);
-        if held + needed <= bytes_max {
-            return Ok(());
-        }
-
-        let detail = format!(
-            "your characters would take more than {} MiB of the server's memory: use fewer regular expressions and \
-             entries in their lorebooks, or delete a character",
-            bytes_max >> 20
-        );
-        Err(Problem::conflict("catalogue_full", detail))
-    }
-}
-
-/// The pictures of the catalogue stay in the store.
-fn memory_without_picture(card: &Card) -> u64 {
-    (card.memory_bytes() - card.picture().map_or(0, |picture| picture.bytes().len())) as u64
 }
 
 /// Refuses a public character whose name can pass for that of another than `own`.
@@ -275,10 +227,6 @@ fn taken() -> Problem {
 }
 
 fn full(why: &str) -> Problem {
-    let why = format!(
-        "{why}, or ask whoever runs the server for more room (the settings \
-         characters_per_person, card_mib_per_person and picture_mib_per_person under [limits])"
-    );
     Problem::conflict("catalogue_full", why)
 }
 
