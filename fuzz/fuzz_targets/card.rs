@@ -36,7 +36,8 @@ fn use_card(bytes: &[u8]) {
 
 fn speak(card: &Arc<Card>) {
     let speaker = Arc::new(card.character(card.slug()));
-    let memory = [&card.fields().description, &card.fields().first_mes]
+    let fields = card.fields();
+    let memory = [&fields.description, &fields.first_mes]
         .map(|text| PromptLine {
             from: "Ross".into(),
             text: text.clone(),
@@ -57,7 +58,7 @@ fn speak(card: &Arc<Card>) {
     let _ = (card.system(&filling, "x"), card.after(&filling, "x"));
     let _ = (card.examples(&filling), card.scenario(&filling));
     for in_group in [false, true] {
-        let has_greetings = card.greetings(in_group).next().is_some();
+        let has_greetings = fields.greetings(in_group).next().is_some();
         let greeting = if in_group {
             card.group_greeting(&filling)
         } else {

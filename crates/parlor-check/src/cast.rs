@@ -226,7 +226,7 @@ impl CastEntry<'_> {
     fn character(&self, slug: Slug, dialect: String, card: Option<Arc<Card>>) -> Character {
         let table = self.table;
         let persona = match &card {
-            Some(card) if table.persona.is_empty() => card.persona().to_owned(),
+            Some(card) if table.persona.is_empty() => card.persona(),
             _ => table.persona.clone(),
         };
         let by_card = card.as_ref().map(|card| card.style());

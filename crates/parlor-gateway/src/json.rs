@@ -662,7 +662,7 @@ impl Character {
         Self {
             persona: viewer
                 .may_read_persona(world, character)
-                .then(|| character.description().to_owned()),
+                .then(|| character.description().into_owned()),
             ..Self::without_persona(viewer, world, character, present)
         }
     }
@@ -678,13 +678,16 @@ impl Character {
         let is_kind =
             world.mechanics.contains_key("group") && character.origin == model::Origin::World;
         // A card's description is for the model and may give the story away; its creator's notes are for people.
-        let introduction = match character.card.as_ref().filter(|_| !is_kind) {
+        let introduction = || match character.card.as_ref().filter(|_| !is_kind) {
             Some(card) => card.blurb(),
-            None => character.description().trim(),
+            None => character.description().trim().to_owned(),
         };
-        let persona = (may_read || is_kind).then_some(introduction);
-        let mut texts = [character.about.trim()].into_iter().chain(persona);
-        texts.find(|text| !text.is_empty()).map(str::to_owned)
+        match character.about.trim() {
+            "" => (may_read || is_kind)
+                .then(introduction)
+                .filter(|text| !text.is_empty()),
+            about => Some(about.to_owned()),
+        }
     }
 
     pub(crate) fn without_persona(

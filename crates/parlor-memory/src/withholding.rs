@@ -112,10 +112,11 @@ async fn echoing_answers(
     off_thread(move || {
         let indexes: Vec<_> = snapshots.iter().map(|one| &*one.index).collect();
         let authored = characters.iter().flat_map(|one| one.authored_texts());
+        let given = GivenWords::of(authored.chain(of_members));
         let search = EchoSearch {
             indexes: &indexes,
             taken_back: &taken_back,
-            given: &GivenWords::of(authored.chain(of_members.iter().map(String::as_str))),
+            given: &given,
             is_gone: &|line| forgetting.hides(line),
         };
         search.answers()

@@ -7,6 +7,9 @@ use indexmap::IndexMap;
 use serde::Deserialize;
 use std::cmp::Reverse;
 
+/// How much of a character's creator, introduction and likes is searched. Every search reads those of all public characters.
+const KEYWORD_CHARS_MAX: usize = 2_000;
+
 /// A character that the person can list, and how much of its card they may search.
 #[derive(Clone, Copy)]
 pub struct ListedCharacter<'a> {
@@ -126,12 +129,12 @@ impl CastSearch {
         }
 
         let character = one.character;
-        let keywords = search_key(&format!(
-            "{} {} {}",
-            one.creator(),
-            character.about,
-            character.likes.join(" ")
-        ));
+        let creator = one.creator();
+        let keywords = [&creator, &character.about]
+            .into_iter()
+            .chain(&character.likes);
+        let keywords = keywords.flat_map(|text| text.chars().chain([' ']));
+        let keywords = search_key(&String::from_iter(keywords.take(KEYWORD_CHARS_MAX)));
         let mut worst = Relevance::Name;
         for word in self.words.iter().filter(|word| !word.is_in(name)) {
             if word.is_in(&keywords) || tags.keys().any(|tag| word.is_in(tag)) {

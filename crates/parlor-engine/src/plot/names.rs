@@ -98,7 +98,8 @@ fn titled_in_facts(world: &World, briefing: &str, surname: &str) -> Vec<String> 
 /// What a suspect is, by their title and by the start of their description: "The cook. She hears everything."
 fn roles(me: &Character) -> Vec<String> {
     let name = plain_words(&me.name);
-    let described = [me.about.as_str(), me.description()]
+    let description = me.description();
+    let described = [me.about.as_str(), &description]
         .into_iter()
         .filter_map(|text| {
             let mut role = plain_words(text.split(['.', ',', ';', ':']).next()?);

@@ -142,7 +142,7 @@ impl<'a> ChatLayout<'a> {
     /// the smallest history.
     pub(crate) fn shortfall(prompt: &'a Prompt, limits: &'a PromptLimits) -> usize {
         let context = limits.context_tokens_max as usize;
-        let persona = estimate(prompt.speaker.description());
+        let persona = estimate(&prompt.speaker.description());
         // Most characters are small, and need no layout to tell.
         if prompt.speaker.card.is_none() && prompt.client().is_none() && persona < context / 4 {
             return 0;
@@ -272,8 +272,8 @@ impl<'a> ChatLayout<'a> {
     /// The tokens reserved for the parts that vary from prompt to prompt.
     fn reserved_tokens(&self) -> usize {
         let card = self.prompt.speaker.card.as_deref();
-        let entries = card.and_then(|card| card.fields().book.as_ref());
-        let entries = entries.iter().flat_map(|book| &book.entries);
+        let book = card.and_then(|card| card.book());
+        let entries = book.iter().flat_map(|book| &book.entries);
         let entries = entries.filter(|entry| entry.enabled && !entry.is_constant());
         let by_keys: usize = entries.map(|entry| estimate(&entry.content)).sum();
         let budget = LoreBudget::within(self.limits.context_tokens_max as usize, 0);

@@ -380,7 +380,7 @@ fn append(turns: &mut Vec<PromptTurn>, role: TurnRole, name: Option<String>, tex
 
 /// The lore that fits, in its original order, and a report that counts the rest.
 fn fitting(prompt: &Prompt, limits: &PromptLimits) -> (Vec<Lore>, PromptSize) {
-    let persona = estimate(prompt.speaker.description());
+    let persona = estimate(&prompt.speaker.description());
     let room = LoreBudget::within(limits.context_tokens_max as usize, persona);
     let requests = prompt.lore.iter().map(|lore| TokenRequest {
         tokens: estimate(&lore.text),

@@ -40,6 +40,7 @@ fn compiled(pattern: &str) -> Regex {
 /// The first row of the notes that reads as a sentence, or else the first that has words. `name` is the character's.
 pub(super) fn blurb(notes: &str, name: &str) -> String {
     let mut text = with_names(cut(notes, NOTES_BYTES_MAX), Some(name), "you");
+    text.truncate(text.floor_char_boundary(NOTES_BYTES_MAX));
     if text.contains(['<', '[', '*', '`', '_', '~', '#', '>', '&']) {
         for (pattern, replacement) in &*MARKUP {
             text = pattern.replace_all(&text, *replacement).into_owned();

@@ -1,8 +1,8 @@
 //! Exports cards for other programs: JSON of versions 2 and 3.
 
-use super::ParsedParts;
 use super::lore::{forms, without_decorators};
 use super::members::Members;
+use super::parsed::ParsedParts;
 use super::{Card, TEXTS_V1, Version};
 use serde_json::json;
 
@@ -93,7 +93,8 @@ impl Card {
                 let content = entry.text("content");
                 entry.put("content", &without_decorators(&content));
             });
-            let notes = self.fields().creator_notes.trim();
+            let fields = self.fields();
+            let notes = fields.creator_notes.trim();
             let notes = [notes, NEWER].join(if notes.is_empty() { "" } else { "\n\n" });
             data.put("creator_notes", &notes);
         }
@@ -119,10 +120,7 @@ impl Card {
             || !fields.group_only_greetings.is_empty()
             || self.data.has("creator_notes_multilingual")
             || fields.assets.iter().any(|asset| asset.uri != "ccdefault:")
-            || fields
-                .book
-                .as_ref()
-                .is_some_and(|book| book.has_decorators())
+            || self.book().is_some_and(|book| book.has_decorators())
     }
 }
 

@@ -1,10 +1,9 @@
 //! The fields of a card that Parlor uses.
 
-use super::display_name;
 use super::limits::GREETINGS_MAX;
-use super::lore::{Book, LoreRole};
+use super::lore::LoreRole;
 use super::members::Members;
-use std::sync::Arc;
+use super::nickname_in;
 
 /// Maximum number of tags and assets that are read.
 const LIST_MAX: usize = 2_000;
@@ -41,8 +40,6 @@ pub struct CardFields {
     pub tags: Vec<String>,
     /// Pictures, sounds and the like that the card names.
     pub assets: Vec<Asset>,
-    /// Lore that the character recalls when the conversation touches on it.
-    pub book: Option<Arc<Book>>,
     /// A prompt inserted into the conversation history (`extensions.depth_prompt`).
     pub depth_prompt: Option<DepthPrompt>,
 }
@@ -82,15 +79,11 @@ pub struct Asset {
 }
 
 impl CardFields {
-    pub(super) fn read(data: &Members, warnings: &mut Vec<String>) -> Self {
-        let nickname = display_name(&data.text("nickname"));
+    pub(super) fn read(data: &Members) -> Self {
         let assets = data.objects("assets").take(LIST_MAX);
-        let assets: Vec<Asset> = assets.map(|asset| Asset::read(&asset)).collect();
-        warn_of_remote(&assets, warnings);
-
         Self {
             name: data.text("name").trim().to_owned(),
-            nickname: (!nickname.is_empty()).then_some(nickname),
+            nickname: nickname_in(data),
             description: data.text("description"),
             personality: data.text("personality"),
             scenario: data.text("scenario"),
@@ -104,12 +97,65 @@ impl CardFields {
             creator: data.text("creator"),
             character_version: data.text("character_version"),
             tags: data.texts("tags", LIST_MAX),
-            assets,
-            book: data
-                .object("character_book")
-                .map(|book| Arc::new(Book::read(&book, warnings))),
+            assets: assets.map(|asset| Asset::read(&asset)).collect(),
             depth_prompt: DepthPrompt::read(data),
         }
+    }
+
+    /// The first message (0), the alternate greetings (from 1) and, with more than two participants (`in_group`),
+    /// the group-only ones. Skips empty ones; each comes with its index in the format.
+    pub fn greetings(&self, in_group: bool) -> impl Iterator<Item = (usize, &str)> {
+        std::iter::once(&self.first_mes)
+            .chain(&self.alternate_greetings)
+            .chain(self.group_only_greetings.iter().filter(move |_| in_group))
+            .map(String::as_str)
+            .enumerate()
+            .filter(|(_, text)| !text.trim().is_empty())
+    }
+
+    /// Every text that is spoken or sent to a model, except for lore.
+    pub(crate) fn spoken_texts(&self) -> impl Iterator<Item = &str> {
+        let own = [
+            &self.description,
+            &self.personality,
+            &self.scenario,
+            &self.first_mes,
+            &self.mes_example,
+            &self.system_prompt,
+            &self.post_history_instructions,
+        ];
+        own.into_iter()
+            .chain(&self.alternate_greetings)
+            .chain(&self.group_only_greetings)
+            .chain(self.depth_prompt.iter().map(|note| &note.text))
+            .map(String::as_str)
+    }
+
+    /// An estimate of the memory that the fields take, in bytes.
+    pub(super) fn memory_bytes(&self) -> usize {
+        const STRING_BYTES: usize = 2 * size_of::<String>();
+        let assets = self.assets.iter();
+        let others = [
+            &self.name,
+            &self.creator_notes,
+            &self.creator,
+            &self.character_version,
+        ]
+        .into_iter()
+        .chain(&self.tags)
+        .chain(assets.flat_map(|asset| [&asset.kind, &asset.uri, &asset.name]));
+        let texts = self.spoken_texts().chain(others.map(String::as_str));
+        texts.map(|text| STRING_BYTES + text.len()).sum()
+    }
+
+    pub(super) fn warning_of_remote_assets(&self) -> Option<String> {
+        let remote = self.assets.iter().filter(|asset| asset.is_remote()).count();
+        (remote > 0).then(|| {
+            format!(
+                "{remote} of the card's assets {} not in the file; nothing is fetched from the network",
+                if remote == 1 { "is" } else { "are" }
+            )
+        })
     }
 
     /// What `{{char}}` stands for.
@@ -149,15 +195,5 @@ impl Asset {
             && !["data:", "ccdefault:", "__asset:"]
                 .iter()
                 .any(|scheme| self.uri.starts_with(scheme))
-    }
-}
-
-fn warn_of_remote(assets: &[Asset], warnings: &mut Vec<String>) {
-    let remote = assets.iter().filter(|asset| asset.is_remote()).count();
-    if remote > 0 {
-        warnings.push(format!(
-            "{remote} of the card's assets {} not in the file; nothing is fetched from the network",
-            if remote == 1 { "is" } else { "are" }
-        ));
     }
 }

@@ -189,6 +189,23 @@ impl Members {
             .is_some_and(|raw| raw.get().starts_with(['[', '{']))
     }
 
+    pub(super) fn has_object(&self, key: &str) -> bool {
+        self.0
+            .get(key)
+            .is_some_and(|raw| raw.get().starts_with('{'))
+    }
+
+    /// The length of the value under this key, as it is written.
+    pub(super) fn written_bytes(&self, key: &str) -> usize {
+        self.0.get(key).map_or(0, |raw| raw.get().len())
+    }
+
+    /// Moves the members with these keys into a new object.
+    pub(super) fn take_only(&mut self, keys: &[&str]) -> Self {
+        let taken = keys.iter().filter_map(|key| self.0.swap_remove_entry(*key));
+        Self(taken.collect())
+    }
+
     /// The names of all members whose value is not null, empty, false or zero.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         let says = |raw: &str| !matches!(raw, "null" | "\"\"" | "[]" | "{}" | "false" | "0");

@@ -5,7 +5,7 @@
 //! neither the network nor the disk nor a clock.
 //!
 //! A card's content is preserved byte for byte ([`Members`]), so that fields which Parlor does not know survive an
-//! export. The fields that it does know are parsed once, into [`CardFields`].
+//! export. The fields that it does know are parsed into [`CardFields`].
 
 mod blurb;
 mod error;
@@ -17,6 +17,7 @@ pub mod lore;
 mod macros;
 mod members;
 mod notes;
+mod parsed;
 mod picture;
 pub mod png;
 mod search;
@@ -30,7 +31,7 @@ pub use fields::{Asset, CardFields, DepthPrompt};
 pub use lore::entry_options::LoreEntryOptions;
 pub use lore::entry_text::LoreEntryText;
 pub use lore::file::Lorebook;
-pub use macros::{MacroValues, SharedMacros, with_names};
+pub use macros::{MacroAllowance, MacroValues, SharedMacros, with_names};
 pub use members::Members;
 pub use picture::{Media, Picture};
 pub use png::{BASE64, into_png, plain_picture};
@@ -38,11 +39,10 @@ pub use search::{SearchWord, search_key};
 pub use text::CardText;
 pub(crate) use words::trimmed;
 
-use crate::dice::Dice;
 use crate::json_extent::JsonExtent;
 use crate::name::{NAME_CHARS_MAX, Slug};
-use std::sync::{Arc, OnceLock};
-use uuid::Uuid;
+use parsed::ParsedParts;
+use std::sync::Arc;
 
 /// The text fields of version 1 of the format, except the name.
 pub const TEXTS_V1: [&str; 5] = [
@@ -76,15 +76,6 @@ pub struct Card {
     parsed: ParsedParts,
     picture: Option<Arc<Picture>>,
     warnings: Vec<String>,
-}
-
-/// What is derived from a card's members, each part when it is first needed. Most cards of a large collection are only
-/// ever listed.
-#[derive(Debug, Clone, Default)]
-struct ParsedParts {
-    fields: OnceLock<CardFields>,
-    persona: OnceLock<String>,
-    blurb: OnceLock<String>,
 }
 
 /// Two cards are equal if their content is identical byte for byte and they have the same picture.
@@ -188,10 +179,9 @@ impl Card {
         version: Version,
         outer: Members,
         data: Members,
-        mut warnings: Vec<String>,
+        warnings: Vec<String>,
     ) -> Result<Self, CardError> {
-        let fields = CardFields::read(&data, &mut warnings);
-        if display_name(&fields.name).is_empty() {
+        if display_name(&data.text("name")).is_empty() {
             return Err(CardError::NoName);
         }
 
@@ -200,13 +190,14 @@ impl Card {
             foreign: None,
             outer,
             data,
-            parsed: ParsedParts {
-                fields: fields.into(),
-                ..ParsedParts::default()
-            },
+            parsed: ParsedParts::default(),
             picture: None,
             warnings,
         };
+        let mut of_parts = Vec::from_iter(card.fields().warning_of_remote_assets());
+        card.book_with_warnings(&mut of_parts);
+        card.warnings.append(&mut of_parts);
+
         card.take_inline_picture();
         card.warn_of_texts();
         Ok(card)
@@ -219,11 +210,7 @@ impl Card {
 
     /// An estimate of the memory that a character with this card takes, in bytes.
     pub fn memory_bytes(&self) -> usize {
-        let book = self
-            .fields()
-            .book
-            .as_ref()
-            .map_or(0, |book| book.overhead_bytes());
+        let book = self.book().map_or(0, |book| book.overhead_bytes());
         let picture = self
             .picture
             .as_ref()
@@ -240,27 +227,6 @@ impl Card {
 
     pub fn version(&self) -> Version {
         self.version
-    }
-
-    pub fn fields(&self) -> &CardFields {
-        self.parsed
-            .fields
-            .get_or_init(|| CardFields::read(&self.data, &mut Vec::new()))
-    }
-
-    /// The start of the creator's notes, as plain words.
-    pub fn blurb(&self) -> &str {
-        self.parsed
-            .blurb
-            .get_or_init(|| blurb::blurb(&self.data.text("creator_notes"), &self.name()))
-    }
-
-    /// Replaces one of the texts that are no part of the persona, both as it is written and as it is parsed.
-    fn put_text(&mut self, key: &str, text: &str, set_field: impl FnOnce(&mut CardFields, String)) {
-        self.data.put(key, &text);
-        if let Some(fields) = self.parsed.fields.get_mut() {
-            set_field(fields, text.to_owned());
-        }
     }
 
     /// Warnings for the person importing the card, one sentence for each thing dropped or unused.
@@ -289,6 +255,11 @@ impl Card {
         display_name(&self.data.text("name"))
     }
 
+    /// What replaces the name as the value of `{{char}}`. It is no longer than a name in a world.
+    pub fn nickname(&self) -> Option<String> {
+        nickname_in(&self.data)
+    }
+
     /// The character's slug, unless it is already taken (`Zoë Quince` → `zoe-quince`).
     pub fn slug(&self) -> Slug {
         let mut candidates = Slug::candidates(&self.name());
@@ -302,48 +273,23 @@ impl Card {
         if card.name() == name {
             return card;
         }
-        if self.fields().nickname.is_none() {
-            card.put_text("nickname", &self.name(), |fields, text| {
-                fields.nickname = Some(text)
-            });
+        if self.nickname().is_none() {
+            card.data.put("nickname", &self.name());
         }
-        card.put_text("name", name, |fields, text| fields.name = text);
+        card.data.put("name", &name);
         card
     }
 
     #[must_use]
     pub fn with_greeting(&self, greeting: &str) -> Self {
         let mut card = self.clone();
-        card.put_text("first_mes", greeting, |fields, text| {
-            fields.first_mes = text
-        });
+        card.data.put("first_mes", &greeting);
         card
     }
+}
 
-    /// A short description of the character, for people and for dialects that do not use cards.
-    pub fn persona(&self) -> &str {
-        self.parsed.persona.get_or_init(|| self.expanded_persona())
-    }
-
-    fn expanded_persona(&self) -> String {
-        let dice = Dice::new(0, Uuid::nil());
-        let nobody_yet = MacroValues {
-            me: self
-                .fields()
-                .nickname
-                .clone()
-                .unwrap_or_else(|| self.name()),
-            other: "the other".to_owned(),
-            persona: String::new(),
-            group: String::new(),
-            dice,
-            lasting: dice,
-            at: None,
-            shared: None,
-        };
-        let parts = [self.description(&nobody_yet), self.personality(&nobody_yet)];
-        parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
-    }
+fn nickname_in(data: &Members) -> Option<String> {
+    Some(display_name(&data.text("nickname"))).filter(|name| !name.is_empty())
 }
 
 fn check_book_of(data: &Members) -> Result<(), CardError> {

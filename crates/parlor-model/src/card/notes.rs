@@ -1,9 +1,9 @@
 //! Notes on the unused parts of a card, reported when it is read, shown or checked.
 
-use super::Card;
 use super::limits::{GREETINGS_MAX, TEXT_BYTES_MAX};
 use super::lore::{Book, LoreBudget, tokens};
 use super::macros::IgnoredMacros;
+use super::{Card, CardFields};
 use crate::name::NAME_CHARS_MAX;
 use crate::text::shorten;
 
@@ -27,18 +27,22 @@ const EXTENSION_CHARS_MAX: usize = 80;
 impl Card {
     /// One sentence for each part of the card that is unused in a prompt of `context_tokens_max` tokens.
     pub fn left_out(&self, context_tokens_max: u32) -> Vec<String> {
+        let fields = self.fields();
+        let book = self.book();
+        let texts = used_texts(&fields, book.as_deref());
+
         let mut notes = self.warnings.clone();
         notes.extend(self.unused_extensions());
-        notes.extend(self.over_limits());
-        if self
-            .texts()
-            .map(str::to_ascii_lowercase)
+        notes.extend(self.over_limits(&texts));
+        if texts
+            .iter()
+            .map(|text| text.to_ascii_lowercase())
             .any(|text| THOUGHT_TAGS.iter().any(|tag| text.contains(tag)))
         {
             notes.push("what a model writes inside tags such as <thoughts> counts as reasoning and is not shown: to see it, ask for <details> instead".to_owned());
         }
 
-        let persona = tokens(&self.fields().description) + tokens(&self.fields().personality);
+        let persona = tokens(&fields.description) + tokens(&fields.personality);
         if persona > context_tokens_max as usize / 2 {
             notes.push(format!(
                 "the description has about {persona} tokens: its end may be cut where a prompt has \
@@ -46,7 +50,7 @@ impl Card {
                  'context_tokens_max' of [llm] limits it)"
             ));
         }
-        if let Some(book) = &self.fields().book {
+        if let Some(book) = &book {
             let budget = LoreBudget::within(context_tokens_max as usize, persona);
             notes.extend(over_budget(book, budget));
         }
@@ -71,7 +75,7 @@ impl Card {
         {
             match name {
      "regex_scripts" => notes.push("the card's regex scripts (regex_scripts) are kept, but not run: text that they would hide or restyle stays as it is".to_owned()),
-     "world" if self.fields().book.is_some() => {}
+     "world" if self.has_book() => {}
      "world" => notes.push(format!("the card refers to the lorebook '{}', which is not in the file: add it to the character", shown(&extensions.text(name)))),
      "talkativeness" if extensions.number(name) == Some(USUAL_TALKATIVENESS) => {}
      _ => others.push(name),
@@ -95,9 +99,9 @@ impl Card {
         notes
     }
 
-    fn over_limits(&self) -> Vec<String> {
+    fn over_limits(&self, texts: &[&str]) -> Vec<String> {
         let mut notes = Vec::new();
-        if self.texts().any(|text| text.len() > TEXT_BYTES_MAX) {
+        if texts.iter().any(|text| text.len() > TEXT_BYTES_MAX) {
             notes.push(format!(
                 "only the first {} KiB of each text are used",
                 TEXT_BYTES_MAX >> 10
@@ -118,46 +122,49 @@ impl Card {
     }
 
     pub(super) fn warn_of_texts(&mut self) {
-        let chars = self.fields().name.chars().count();
+        let fields = self.fields();
+        let book = self.book();
+        let texts = used_texts(&fields, book.as_deref());
+
+        let chars = fields.name.chars().count();
         if chars > NAME_CHARS_MAX {
             self.warnings.push(format!(
                 "the name has {chars} characters; the first {NAME_CHARS_MAX} are used: '{}'",
                 self.name()
             ));
         }
-        let of_macros = IgnoredMacros::warnings(self.texts());
+        let of_macros = IgnoredMacros::warnings(texts.iter().copied());
         self.warnings.extend(of_macros);
-        if self.texts().all(|text| text.trim().is_empty()) {
+        self.warnings.extend(self.warning_of_allowance(&texts));
+        if texts.iter().all(|text| text.trim().is_empty()) {
             self.warnings
                 .push("the card has nothing but the character's name".to_owned());
         }
     }
 
-    /// Every text that is spoken or sent to a model.
-    fn texts(&self) -> impl Iterator<Item = &str> {
-        let fields = self.fields();
-        let own = [
-            &fields.description,
-            &fields.personality,
-            &fields.scenario,
-            &fields.first_mes,
-            &fields.mes_example,
-            &fields.system_prompt,
-            &fields.post_history_instructions,
-        ];
-        let greetings = fields.alternate_greetings.iter();
-        let greetings = greetings.chain(&fields.group_only_greetings);
-        let entries = fields.book.iter().flat_map(|book| &book.entries);
-        let lore = entries
-            .filter(|entry| entry.enabled)
-            .map(|entry| &entry.content);
-        let note = fields.depth_prompt.iter().map(|note| &note.text);
-        own.into_iter()
-            .chain(greetings)
-            .chain(lore)
-            .chain(note)
-            .map(String::as_str)
+    fn warning_of_allowance(&self, texts: &[&str]) -> Option<String> {
+        let macros = self.macros_for_nobody();
+        let kib = macros.allowance.bytes_left() >> 10;
+        let is_spent = texts
+            .iter()
+            .filter(|text| text.contains(['{', '<']))
+            .any(|text| {
+                macros.fill("any", text);
+                macros.allowance.bytes_left() == 0
+            });
+        is_spent.then(|| {
+            format!("the card's macros insert more than the {kib} KiB that a card of its size may; beyond that, they insert nothing")
+        })
     }
+}
+
+/// Every text that is spoken or sent to a model.
+fn used_texts<'a>(fields: &'a CardFields, book: Option<&'a Book>) -> Vec<&'a str> {
+    let entries = book.iter().flat_map(|book| &book.entries);
+    let lore = entries
+        .filter(|entry| entry.enabled)
+        .map(|entry| entry.content.as_str());
+    fields.spoken_texts().chain(lore).collect()
 }
 
 fn shown(name: &str) -> String {

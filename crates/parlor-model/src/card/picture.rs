@@ -109,7 +109,8 @@ impl Card {
 
     /// Uses the picture embedded in the card itself as a `data:` URI.
     pub(super) fn take_inline_picture(&mut self) {
-        let uri = self.fields().icon().map(|icon| &icon.uri);
+        let fields = self.fields();
+        let uri = fields.icon().map(|icon| &icon.uri);
         let inline = uri.and_then(|uri| uri.strip_prefix("data:")?.split_once(";base64,"));
         let Some((_, encoded)) = inline else {
             return;

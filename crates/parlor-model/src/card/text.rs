@@ -163,9 +163,7 @@ impl Card {
 
         // An entry with SillyTavern's settings would switch recursion on for those that were there before.
         if self
-            .fields()
-            .book
-            .as_ref()
+            .book()
             .is_some_and(|old| !old.recursive && !old.entries.is_empty())
         {
             book.put_missing("recursive_scanning", &false);
@@ -253,7 +251,7 @@ mod tests {
         };
 
         let edited = card.with_text(&text).unwrap();
-        let note = edited.fields().depth_prompt.as_ref().unwrap();
+        let note = edited.fields().depth_prompt.clone().unwrap();
         assert_eq!((note.text.as_str(), note.depth), ("Angry.", 1));
         assert_eq!(
             (edited.creator(), edited.tags()),

@@ -1,24 +1,12 @@
 //! A card's lines for its character and its instructions for a model, with macros expanded.
 
-use super::{Card, MacroValues};
+use super::{Card, CardFields, MacroValues};
 use crate::dice::Dice;
 
 /// What separates example dialogues, in lower case.
 const EXAMPLE_START: &str = "<start>";
 
-impl Card {
-    /// The first message (0), the alternate greetings (from 1) and, with more than two participants (`in_group`),
-    /// the group-only ones. Skips empty ones; each comes with its index in the format.
-    pub fn greetings(&self, in_group: bool) -> impl Iterator<Item = (usize, &str)> {
-        let fields = self.fields();
-        std::iter::once(&fields.first_mes)
-            .chain(&fields.alternate_greetings)
-            .chain(fields.group_only_greetings.iter().filter(move |_| in_group))
-            .map(String::as_str)
-            .enumerate()
-            .filter(|(_, text)| !text.trim().is_empty())
-    }
-
+impl CardFields {
     /// The greeting for groups that the dice of a conversation choose, with its index in the format.
     pub(crate) fn choose_group_greeting(&self, lasting: Dice) -> Option<(usize, &str)> {
         let for_groups: Vec<_> = self
@@ -27,7 +15,9 @@ impl Card {
             .collect();
         lasting.roll("card/greeting").pick(&for_groups).copied()
     }
+}
 
+impl Card {
     /// Instructions for a model in place of the program's own (`original`, which the card may quote
     /// as `{{original}}`); `None` when the card has none.
     pub fn system(&self, filling: &MacroValues, original: &str) -> Option<String> {
@@ -56,14 +46,16 @@ impl Card {
 
     /// The words that greet a person: the first message or an alternate one, as the dice of the conversation choose.
     pub fn greeting(&self, filling: &MacroValues) -> Option<String> {
-        let all: Vec<_> = self.greetings(false).collect();
+        let fields = self.fields();
+        let all: Vec<_> = fields.greetings(false).collect();
         let (_, text) = filling.lasting.roll("card/greeting").pick(&all)?;
         filled(filling, "greeting", text, None)
     }
 
     /// The words that greet a group, if the card has any.
     pub fn group_greeting(&self, filling: &MacroValues) -> Option<String> {
-        let (_, text) = self.choose_group_greeting(filling.lasting)?;
+        let fields = self.fields();
+        let (_, text) = fields.choose_group_greeting(filling.lasting)?;
         filled(filling, "greeting", text, None)
     }
 

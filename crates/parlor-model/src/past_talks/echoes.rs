@@ -26,12 +26,12 @@ const ENDING_CHARS_MAX: usize = 3;
 pub struct GivenWords(HashSet<Term>);
 
 impl GivenWords {
-    pub fn of<'a>(texts: impl IntoIterator<Item = &'a str>) -> Self {
+    pub fn of(texts: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
         let mut known = TermCache::default();
         Self(
             texts
                 .into_iter()
-                .flat_map(|text| known.distinct_terms(text))
+                .flat_map(|text| known.distinct_terms(text.as_ref()))
                 .collect(),
         )
     }

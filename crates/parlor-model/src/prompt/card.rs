@@ -48,9 +48,10 @@ impl Prompt {
         let Some(card) = self.speaker.card.clone() else {
             return;
         };
-        let fields = card.fields();
+        let fields = &*card.fields();
+        let book = card.book();
         let mut filling = MacroValues::of(self);
-        let entries = match &fields.book {
+        let entries = match &book {
             Some(book) => active_entries(book, fields, self, &filling),
             None => Vec::new(),
         };
@@ -153,15 +154,10 @@ fn active_entries<'b>(
 
     let in_group = prompt.present.len() > 2;
     let is_mine = prompt.present.first() == Some(&prompt.speaker.name);
-    let card = prompt
-        .speaker
-        .card
-        .as_deref()
-        .filter(|_| is_mine && in_group);
-    let greeting = card.and_then(|card| card.choose_group_greeting(filling.lasting));
+    let greeting = (is_mine && in_group).then(|| fields.choose_group_greeting(filling.lasting));
     let greeting = match &prompt.chat {
         Some(chat) => chat.greeting,
-        None => Some(greeting.map_or(0, |(index, _)| index)),
+        None => Some(greeting.flatten().map_or(0, |(index, _)| index)),
     };
 
     let all_said = prompt.order.saturating_sub(1);

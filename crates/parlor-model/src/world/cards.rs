@@ -1,10 +1,13 @@
 //! Converts cards to characters, and back.
 
+use super::greeting::fill_greeting;
 use super::{Character, GreetingMoment, Origin};
-use crate::card::{Card, MacroValues, Members};
+use crate::card::limits::TEXT_BYTES_MAX;
+use crate::card::{Card, MacroAllowance, MacroValues, Members};
 use crate::dice::Dice;
 use crate::name::{Name, Slug};
 use serde_json::json;
+use std::borrow::Cow;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -56,7 +59,10 @@ impl MacroValues {
     /// The macro values for a line that `speaker` says to `to` (display names) in `conversation`, with the line's
     /// dice.
     pub fn new(speaker: &Character, to: &[Name], conversation: Option<Uuid>, dice: Dice) -> Self {
-        Self::named(speaker.name_in_macros(), to, conversation, dice)
+        Self {
+            allowance: speaker.macro_allowance(),
+            ..Self::named(speaker.name_in_macros(), to, conversation, dice)
+        }
     }
 
     pub(super) fn named(me: String, to: &[Name], conversation: Option<Uuid>, dice: Dice) -> Self {
@@ -73,43 +79,47 @@ impl MacroValues {
             lasting: conversation.map_or(dice, |id| dice.about(id)),
             at: None,
             shared: None,
+            allowance: MacroAllowance::of(0),
         }
     }
 }
 
 impl Character {
     /// Who they are, for a language model and for people: what the world says, or else what their card says.
-    pub fn description(&self) -> &str {
+    pub fn description(&self) -> Cow<'_, str> {
         match &self.card {
-            Some(card) if self.persona.is_empty() => card.persona(),
-            _ => &self.persona,
+            Some(card) if self.persona.is_empty() => card.persona().into(),
+            _ => self.persona.as_str().into(),
         }
     }
 
     /// All that the character's author has written for its prompts, with the macros unexpanded.
-    pub fn authored_texts(&self) -> Vec<&str> {
-        let mut texts = vec![&self.about, &self.wants];
-        texts.extend(self.likes.iter().chain(&self.catchphrases));
+    pub fn authored_texts(&self) -> Vec<String> {
+        let mut texts = vec![
+            self.name.to_string(),
+            self.description().into_owned(),
+            self.about.clone(),
+            self.wants.clone(),
+        ];
+        texts.extend(self.likes.iter().chain(&self.catchphrases).cloned());
+        let Some(card) = &self.card else {
+            return texts;
+        };
 
-        if let Some(fields) = self.card.as_deref().map(Card::fields) {
-            texts.extend([
-                &fields.scenario,
-                &fields.first_mes,
-                &fields.mes_example,
-                &fields.system_prompt,
-                &fields.post_history_instructions,
-            ]);
-            texts.extend(&fields.alternate_greetings);
-            texts.extend(fields.depth_prompt.iter().map(|note| &note.text));
-            for entry in fields.book.iter().flat_map(|book| &book.entries) {
-                texts.extend([&entry.name, &entry.content]);
-            }
+        let fields = card.fields();
+        let own = [
+            &fields.scenario,
+            &fields.first_mes,
+            &fields.mes_example,
+            &fields.system_prompt,
+            &fields.post_history_instructions,
+        ];
+        texts.extend(own.into_iter().chain(&fields.alternate_greetings).cloned());
+        texts.extend(fields.depth_prompt.iter().map(|note| note.text.clone()));
+        for entry in card.book().iter().flat_map(|book| &book.entries) {
+            texts.extend([entry.name.clone(), entry.content.clone()]);
         }
-        [self.description()]
-            .into_iter()
-            .chain(texts.into_iter().map(String::as_str))
-            .chain([self.name.as_str()])
-            .collect()
+        texts
     }
 
     /// The first message of the character's card, which greets people it has not talked with yet.
@@ -117,27 +127,40 @@ impl Character {
         self.greeting(0, to, moment)
     }
 
-    /// All greetings that [`Self::greeting`] returns, each with its number.
+    /// All greetings that [`Self::greeting`] returns, each with its number. Their macros share the card's allowance.
     pub fn greetings(&self, to: &[Name], moment: GreetingMoment) -> Vec<(usize, String)> {
-        let all = self.card.iter().flat_map(|card| card.greetings(false));
-        all.filter_map(|(number, _)| Some((number, self.greeting(number, to, moment)?)))
+        let Some(card) = &self.card else {
+            return Vec::new();
+        };
+        let macros = moment.macros(self.name_in_macros(), to, card.macro_allowance());
+        let fields = card.fields();
+        let all = fields.greetings(false);
+        all.filter_map(|(number, text)| Some((number, fill_greeting(&macros, text, to)?)))
             .collect()
     }
 
     /// The card's first message (0), or one of its other greetings. `None` if it has none with this number.
     pub fn greeting(&self, number: usize, to: &[Name], moment: GreetingMoment) -> Option<String> {
-        moment.fill(self.greeting_text(number)?, self.name_in_macros(), to)
+        moment.fill(&self.greeting_text(number)?, self.name_in_macros(), to)
     }
 
-    pub(super) fn greeting_text(&self, number: usize) -> Option<&str> {
-        let mut greetings = self.card.as_ref()?.greetings(false);
-        Some(greetings.find(|(found, _)| *found == number)?.1)
+    /// As much of a greeting's text as is used.
+    pub(super) fn greeting_text(&self, number: usize) -> Option<String> {
+        let fields = self.card.as_ref()?.fields();
+        let (_, text) = fields
+            .greetings(false)
+            .find(|(found, _)| *found == number)?;
+        Some(text[..text.floor_char_boundary(TEXT_BYTES_MAX)].to_owned())
     }
 
     /// What `{{char}}` stands for.
     pub(super) fn name_in_macros(&self) -> String {
-        let card = self.card.as_ref();
-        let nickname = card.and_then(|card| card.fields().nickname.clone());
+        let nickname = self.card.as_ref().and_then(|card| card.nickname());
         nickname.unwrap_or_else(|| self.name.to_string())
+    }
+
+    fn macro_allowance(&self) -> MacroAllowance {
+        let of_card = self.card.as_deref().map(Card::macro_allowance);
+        of_card.unwrap_or_else(|| MacroAllowance::of(0))
     }
 }

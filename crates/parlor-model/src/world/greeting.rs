@@ -2,7 +2,7 @@
 
 use super::{Character, World};
 use crate::branch::TalkLineage;
-use crate::card::{MacroValues, SharedMacros, with_names};
+use crate::card::{MacroAllowance, MacroValues, SharedMacros, with_names};
 use crate::dice::Dice;
 use crate::name::Name;
 use crate::nameless::{NAMELESS, said_to};
@@ -43,34 +43,36 @@ impl GreetingMoment {
         }
     }
 
-    fn macros(self, me: String, to: &[Name]) -> MacroValues {
+    pub(super) fn macros(self, me: String, to: &[Name], allowance: MacroAllowance) -> MacroValues {
         MacroValues {
             at: self.at,
+            allowance,
             ..MacroValues::named(me, to, None, Dice::new(0, self.talk))
         }
     }
 
-    /// Fills in a greeting's macros. Returns `None` if no words are left.
+    /// Fills in the macros of a single greeting. A talk keeps it without its card, so its allowance follows its own length.
     pub(super) fn fill(self, text: &str, me: String, to: &[Name]) -> Option<String> {
-        let words = said_to(
-            to,
-            self.macros(me, to).fill("greeting", text).trim().to_owned(),
-        );
-        (!words.is_empty()).then_some(words)
+        let macros = self.macros(me, to, MacroAllowance::of(text.len()));
+        fill_greeting(&macros, text, to)
     }
 }
 
+/// Returns `None` if no words are left.
+pub(super) fn fill_greeting(macros: &MacroValues, text: &str, to: &[Name]) -> Option<String> {
+    let words = said_to(to, macros.fill("greeting", text).trim().to_owned());
+    (!words.is_empty()).then_some(words)
+}
+
 impl TalkOptions {
-    fn greeting_text<'a>(&'a self, me: &'a Character) -> Option<&'a str> {
-        self.kept_greeting
-            .0
-            .as_deref()
-            .or_else(|| me.greeting_text(self.greeting))
+    fn greeting_text(&self, me: &Character) -> Option<String> {
+        let kept = self.kept_greeting.0.clone();
+        kept.or_else(|| me.greeting_text(self.greeting))
     }
 
     /// The words with which `me` greets a person in a talk with these options.
     fn greeting_by(&self, me: &Character, person: Name, moment: GreetingMoment) -> Option<String> {
-        moment.fill(self.greeting_text(me)?, me.name_in_macros(), &[person])
+        moment.fill(&self.greeting_text(me)?, me.name_in_macros(), &[person])
     }
 }
 
@@ -129,7 +131,7 @@ impl Greeter for Character {
     fn greeting_source(&self, number: usize) -> Option<String> {
         self.card.as_ref()?;
         let text = self.greeting_text(number).unwrap_or_default();
-        Some(with_names(text, Some(&self.name_in_macros()), "{{user}}"))
+        Some(with_names(&text, Some(&self.name_in_macros()), "{{user}}"))
     }
 }
 
@@ -162,9 +164,12 @@ impl Room {
         let text = options.greeting_text(character)?;
         let owner = self.person(self.owner)?.name.clone();
 
-        let mut macros = GreetingMoment::of(&self.lineage(), options, Some(world))
-            .macros(character.name_in_macros(), &[owner]);
-        macros.share_variables("greeting", text);
+        let mut macros = GreetingMoment::of(&self.lineage(), options, Some(world)).macros(
+            character.name_in_macros(),
+            &[owner],
+            MacroAllowance::of(text.len()),
+        );
+        macros.share_variables("greeting", &text);
         macros.shared
     }
 }

@@ -75,7 +75,7 @@ impl World {
             .card
             .as_ref()
             .and_then(|card| card.description(macros));
-        public_part(of_card.as_deref().unwrap_or(character.description()))
+        public_part(&of_card.unwrap_or_else(|| character.description().into_owned()))
     }
 }
 

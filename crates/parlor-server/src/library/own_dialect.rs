@@ -93,7 +93,7 @@ impl DialectRequest {
 
         Self {
             speaker: prompt.speaker.name.to_string(),
-            persona: prompt.speaker.description().to_owned(),
+            persona: prompt.speaker.description().into_owned(),
             topic: prompt.topic.clone(),
             lines: lines
                 .map(|line| (line.from.to_string(), line.text.clone()))

@@ -146,14 +146,20 @@ impl CatalogueState {
             tracing::warn!(world.name = %self.world.name, character.slug = %listed.slug, %error,
                 "a card of the catalogue can't be read");
         });
-        Some(Arc::new(Character {
+        let card = Arc::new(card.ok()?);
+        let mut character = Character {
             picture: kept.picture,
             card_version: kept.version,
             since: Some(listed.added_at),
+            card: None,
             ..self
                 .world
-                .newcomer(listed.slug.clone(), kept.address, &Arc::new(card.ok()?))
-        }))
+                .newcomer(listed.slug.clone(), kept.address, &card)
+        };
+        character.card = Some(Arc::new(
+            Arc::unwrap_or_clone(card).without_unused_members(),
+        ));
+        Some(Arc::new(character))
     }
 
     /// Whether the number of known bots equals the number whose lease lasts until `at`.

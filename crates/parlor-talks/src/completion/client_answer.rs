@@ -95,7 +95,7 @@ fn greeting(prompt: &Prompt) -> Option<String> {
 /// An estimate of the prompt's tokens, for no model in particular.
 fn prompt_tokens(prompt: &Prompt) -> usize {
     let persona = match &prompt.speaker.card {
-        Some(card) => card.persona(),
+        Some(card) => &card.persona(),
         None => &prompt.speaker.persona,
     };
     let lines = prompt.memory.iter().map(|line| line.text.as_str());

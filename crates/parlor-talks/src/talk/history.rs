@@ -39,7 +39,7 @@ impl HistoryReader {
 
         // A lorebook may search further back than the prompt reaches.
         let card = me.card.as_ref();
-        let has_lore = card.is_some_and(|card| card.fields().book.is_some());
+        let has_lore = card.is_some_and(|card| card.has_book());
         let tokens = model.context_tokens(me).await.filter(|_| !has_lore);
         let lines = tokens.map_or(BLOCK_LINES_MAX, |tokens| tokens / CONTEXT_TOKENS_PER_LINE);
         let others = u32::try_from(others).unwrap_or(u32::MAX);

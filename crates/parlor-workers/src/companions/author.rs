@@ -123,7 +123,9 @@ impl Producer {
         let mut setting = format!("{SETTING}\n\nWho they are:\n");
         for participant in &conversation.participants {
             let character = self.character(participant);
-            let persona = character.map_or("", |found| found.description());
+            let persona = character
+                .map(|found| found.description())
+                .unwrap_or_default();
             let persona: String = persona.chars().take(PERSONA_CHARS_MAX).collect();
             let side = match participant.opinion {
                 opinion if opinion >= FIRM => "for it",

@@ -144,7 +144,8 @@ fn outlined_fact(fact: &Fact) -> OutlinedFact {
 
 /// A digest of what a file says about a character, in which it doesn't matter where `name` stands.
 fn description_of(who: &Character, name: &str) -> Option<Uuid> {
-    let card = who.card.as_ref().map(|card| &card.fields().description);
+    let fields = who.card.as_ref().map(|card| card.fields());
+    let card = fields.as_ref().map(|fields| &fields.description);
     let parts = [&who.persona, &who.about, &who.wants]
         .into_iter()
         .chain(card);

@@ -184,7 +184,7 @@ proptest! {
             let book = read_lorebook(text.as_bytes()).unwrap();
             prop_assert_eq!(book.entries(), entries.len(), "{}", program);
             let joined = card(&v3()).with_lorebook(&book).unwrap();
-            let book = joined.fields().book.clone().unwrap();
+            let book = joined.book().unwrap();
             prop_assert_eq!(&book.entries[0].content, "The lamp burns whale oil.");
             for (read, written) in book.entries[1..].iter().zip(&entries) {
                 prop_assert_eq!(&read.content, &written.content, "{}", program);
@@ -200,7 +200,7 @@ proptest! {
             }
             // The merged lorebook survives writing and reading.
             let again = read_card(joined.to_v3_json().as_bytes()).unwrap();
-            prop_assert_eq!(again.fields().book.as_ref().unwrap().entries.len(), entries.len() + 1);
+            prop_assert_eq!(again.book().unwrap().entries.len(), entries.len() + 1);
         }
     }
 }
@@ -245,10 +245,7 @@ fn agnai_memory_book_and_note_are_imported() {
     assert_eq!(fields.description, "likes: tea, rain\nage: 40");
     assert_eq!(fields.alternate_greetings, ["Yes?"]);
     assert_eq!(fields.depth_prompt.as_ref().unwrap().depth, 2);
-    assert_eq!(
-        fields.book.as_ref().unwrap().entries[0].content,
-        "It is blue."
-    );
+    assert_eq!(card.book().unwrap().entries[0].content, "It is blue.");
     assert!(
         card.warnings()[0].contains("not used: voice"),
         "{:?}",

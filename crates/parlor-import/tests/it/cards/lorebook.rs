@@ -37,7 +37,7 @@ pub(super) fn found(card: &Card, lines: &[&str]) -> Vec<String> {
 }
 
 fn contents(card: &Card, talk: &LoreContext<'_>, tokens_max: usize) -> Vec<String> {
-    let book = card.fields().book.as_ref().unwrap();
+    let book = &card.book().unwrap();
     active(book, talk, tokens_max)
         .iter()
         .map(|active| active.entry.content.clone())

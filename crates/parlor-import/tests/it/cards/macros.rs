@@ -3,7 +3,7 @@
 use super::card;
 use super::lorebook::prompt;
 use parlor_model::Dice;
-use parlor_model::card::MacroValues;
+use parlor_model::card::{MacroAllowance, MacroValues};
 use proptest::prelude::*;
 use serde_json::json;
 use uuid::Uuid;
@@ -19,6 +19,7 @@ fn filling(event: u128) -> MacroValues {
         lasting: dice.about(Uuid::from_u128(99)),
         at: chrono::DateTime::from_timestamp(1_800_000_000, 0).map(|at| at.fixed_offset()),
         shared: None,
+        allowance: MacroAllowance::of(0),
     }
 }
 
@@ -216,6 +217,46 @@ fn two_colons_work_wherever_one_does() {
 fn a_variable_that_keeps_doubling_stays_bounded() {
     let text = format!("{{{{.a = xy}}}}{}", "{{.a += {{.a}}}}{{.a}}".repeat(5_000));
     assert!((1_000..=1 << 20).contains(&fill(&text).len()));
+}
+
+#[test]
+fn all_texts_share_one_allowance_and_keep_their_own_words_when_it_is_spent() {
+    let swelling = format!(
+        "{{{{.a = {}}}}}{}Hello, {{{{char}}}}.",
+        "x".repeat(1_000),
+        "{{.a}}".repeat(50)
+    );
+    let macros = filling(1);
+    let [first, second, third] = [1, 2, 3].map(|_| macros.fill("greeting", &swelling));
+
+    assert!(first.len() > 50_000 && first.ends_with("Hello, Marla."));
+    assert!(first.len() + second.len() < 66_000);
+    assert_eq!(third, "Hello, .");
+}
+
+#[test]
+fn the_lore_of_one_prompt_shares_the_cards_allowance() {
+    let entry =
+        |number| json!({ "constant": true, "content": format!("{number}{}", "{{description}}") });
+    let entries = Vec::from_iter((0..500).map(entry));
+    let card = card(
+        &json!({ "name": "Bo", "description": "x".repeat(10_000), "character_book": { "entries": entries } }),
+    );
+    let mut prompt = prompt(card, &["Hello."]);
+    prompt.add_card();
+
+    let bytes: usize = prompt.lore.iter().map(|lore| lore.text.len()).sum();
+    assert!(!prompt.lore.is_empty() && bytes < 512 << 10, "{bytes}");
+}
+
+#[test]
+fn a_long_text_can_be_built_from_many_pieces_and_nested_in_conditions() {
+    let pieces = format!("{{{{addvar::a::{}}}}}", "x".repeat(200)).repeat(200);
+    assert_eq!(fill(&format!("{pieces}{{{{.a}}}}")).len(), 40_000);
+
+    let text = "x".repeat(100_000);
+    let nested = format!("{}{text}{}", "{{if 1}}".repeat(6), "{{/if}}".repeat(6));
+    assert!(fill(&nested) == text);
 }
 
 #[test]

@@ -33,7 +33,7 @@ fn version_2_has_all_its_fields() {
     assert_eq!(fields.creator_notes, "Best in the evening.");
     assert_eq!(fields.alternate_greetings.len(), 2);
     assert_eq!(fields.character_version, "1.2");
-    let book = fields.book.as_ref().unwrap();
+    let book = card.book().unwrap();
     assert_eq!((book.entries.len(), book.scan_depth), (1, Some(3)));
     assert!(card.warnings().is_empty(), "{:?}", card.warnings());
 }
@@ -75,7 +75,7 @@ fn fields_of_another_type_count_as_missing() {
     assert_eq!(fields.description, "");
     assert_eq!(fields.alternate_greetings, ["hi"]);
     assert_eq!(fields.character_version, "3");
-    assert!(fields.tags.is_empty() && fields.book.is_none());
+    assert!(fields.tags.is_empty() && !card.has_book());
 }
 
 #[test]

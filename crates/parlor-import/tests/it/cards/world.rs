@@ -100,7 +100,7 @@ fn a_lorebook_is_added_to_characters_with_and_without_a_card() {
     let world = read(&world, png(&[text_chunk("ccv3", &base64(&v3()))])).unwrap();
     let entries = |name: &str| {
         let card = world.named(name).unwrap().card.clone().unwrap();
-        let book = card.fields().book.clone().unwrap();
+        let book = card.book().unwrap();
         let contents = book.entries.iter().map(|entry| entry.content.clone());
         contents.collect::<Vec<_>>()
     };

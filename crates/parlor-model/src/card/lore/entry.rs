@@ -313,6 +313,22 @@ impl LoreEntry {
         }
     }
 
+    /// An estimate of the memory that the entry takes besides its name and its content, in bytes.
+    pub(super) fn overhead_bytes(&self) -> usize {
+        let ids = [
+            &self.keys,
+            &self.secondary,
+            &self.additional,
+            &self.excluded,
+        ];
+        let ids: usize = ids.into_iter().map(Vec::capacity).sum();
+        let words = (self.groups.iter())
+            .chain(&self.decorators.additional_keys)
+            .chain(&self.decorators.exclude_keys);
+        let words: usize = words.map(|word| 2 * size_of::<String>() + word.len()).sum();
+        size_of::<Self>() + ids * size_of::<KeyId>() + words
+    }
+
     /// A title for display: the name, or the start of the content.
     pub(in crate::card) fn title(&self) -> String {
         if self.name.trim().is_empty() {

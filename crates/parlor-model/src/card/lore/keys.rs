@@ -5,17 +5,23 @@ use super::named_entries;
 use crate::card::MacroValues;
 use crate::card::limits::{
     LORE_KEY_BYTES_MAX, LORE_KEYS_BYTES_MAX, LORE_KEYS_MAX, LORE_NAMED_KEYS_MAX,
-    LORE_PATTERN_BYTES_MAX, LORE_PATTERNS_MAX, PATTERN_SCAN_BYTES_MAX,
+    LORE_PATTERN_BYTES_MAX, LORE_PATTERNS_MAX,
 };
 use aho_corasick::{AhoCorasick, AhoCorasickKind};
 use indexmap::{IndexMap, IndexSet};
-use regex::{Regex, RegexBuilder};
+use regex_automata::Input;
+use regex_automata::meta::{Cache, Regex};
+use regex_automata::nfa::thompson::WhichCaptures;
+use regex_automata::util::syntax;
 
 /// A key's index among the distinct keys.
 pub(super) type KeyId = usize;
 
 /// Maximum number of unusable regular expressions that are reported individually.
 const REPORTS_MAX: usize = 10;
+
+/// About what a regular expression takes besides its automata.
+const PATTERN_BYTES: usize = 8 << 10;
 
 /// Macros that stand for a name in a key.
 const NAMES: [&str; 6] = [
@@ -68,14 +74,25 @@ impl NamedKey {
 }
 
 impl LoreKeys {
-    /// An upper estimate of the memory that the compiled keys take, in bytes. A pattern is compiled in both directions.
+    /// An estimate of the memory that the compiled keys take, in bytes.
     pub(super) fn memory_bytes(&self) -> usize {
-        let plain: usize = self
-            .plain
+        let plain =
+            (self.plain.iter()).map(|keys| keys.automaton.memory_usage() + size_of_val(&*keys.ids));
+        let patterns =
+            (self.patterns.iter()).map(|(pattern, _)| PATTERN_BYTES + pattern.memory_usage());
+        let named = self
+            .named
             .iter()
-            .map(|keys| keys.automaton.memory_usage())
-            .sum();
-        plain + self.patterns.len() * 2 * LORE_PATTERN_BYTES_MAX
+            .map(|key| size_of::<NamedKey>() + key.text.len());
+        plain.chain(patterns).chain(named).sum()
+    }
+
+    /// The working memory for [`Self::find`]. It grows with the text that is searched, so the book doesn't keep it.
+    pub(super) fn pattern_caches(&self) -> Vec<Cache> {
+        let patterns = self.patterns.iter();
+        patterns
+            .map(|(pattern, _)| pattern.create_cache())
+            .collect()
     }
 
     /// The keys that contain name macros, with the names filled in.
@@ -92,7 +109,13 @@ impl LoreKeys {
 
     /// Calls `hit` for each key found in `text`, possibly more than once. Patterns are matched only against the last
     /// `pattern_bytes` bytes.
-    pub(super) fn find(&self, text: &str, pattern_bytes: usize, mut hit: impl FnMut(KeyId)) {
+    pub(super) fn find(
+        &self,
+        text: &str,
+        pattern_bytes: usize,
+        caches: &mut [Cache],
+        mut hit: impl FnMut(KeyId),
+    ) {
         let mut folded = None;
         for keys in &self.plain {
             let text = if keys.how.exact {
@@ -108,8 +131,9 @@ impl LoreKeys {
         }
 
         let end = &text[text.ceil_char_boundary(text.len().saturating_sub(pattern_bytes))..];
-        for (pattern, id) in &self.patterns {
-            if pattern.is_match(end) {
+        let input = Input::new(end).earliest(true);
+        for ((pattern, id), cache) in self.patterns.iter().zip(caches) {
+            if pattern.search_half_with(cache, &input).is_some() {
                 hit(*id);
             }
         }
@@ -206,7 +230,9 @@ enum KeyForm {
 pub(super) struct KeysBuilder {
     keys: IndexSet<(KeyForm, String)>,
     bytes: usize,
+    /// How many regular expressions were compiled, including those that failed.
     patterns: usize,
+    compiled: Vec<(Regex, KeyId)>,
     named: usize,
     dropped_keys: usize,
     /// The names of the entries whose keys were dropped.
@@ -260,16 +286,19 @@ impl KeysBuilder {
         self.named += usize::from(is_named);
         // An unusable pattern still took time to compile, so it counts too.
         self.patterns += usize::from(is_pattern);
-        if let KeyForm::Pattern { exact } = form
-            && let Err(reason) = compile(&key.1, exact)
-        {
-            let short = |text: &str| text.chars().take(60).collect::<String>();
-            let name = short(name);
-            let pattern = short(&key.1);
-            self.unusable.push(format!(
-                "the lore entry '{name}' has a pattern '{pattern}' that can't be used: {reason}"
-            ));
-            return None;
+        if let KeyForm::Pattern { exact } = form {
+            match compile(&key.1, exact) {
+                Ok(pattern) => self.compiled.push((pattern, self.keys.len())),
+                Err(reason) => {
+                    let short = |text: &str| text.chars().take(60).collect::<String>();
+                    let name = short(name);
+                    let pattern = short(&key.1);
+                    self.unusable.push(format!(
+                        "the lore entry '{name}' has a pattern '{pattern}' that can't be used: {reason}"
+                    ));
+                    return None;
+                }
+            }
         }
 
         self.bytes += bytes;
@@ -296,7 +325,6 @@ impl KeysBuilder {
         }
 
         let mut plain: IndexMap<PlainMatch, (Vec<KeyId>, Vec<&String>)> = IndexMap::new();
-        let mut patterns = Vec::new();
         let mut named = Vec::new();
         for (id, (form, text)) in self.keys.iter().enumerate() {
             match form {
@@ -310,9 +338,7 @@ impl KeysBuilder {
                     let text = text.clone();
                     named.push(NamedKey { how, text, id });
                 }
-                KeyForm::Pattern { exact } => {
-                    patterns.extend(compile(text, *exact).ok().map(|pattern| (pattern, id)));
-                }
+                KeyForm::Pattern { .. } => {}
             }
         }
 
@@ -329,7 +355,7 @@ impl KeysBuilder {
         });
         LoreKeys {
             plain: plain.collect(),
-            patterns,
+            patterns: self.compiled,
             named,
             count: self.keys.len(),
         }
@@ -360,21 +386,30 @@ fn is_literal(text: &str) -> bool {
 fn compile(text: &str, exact: bool) -> Result<Regex, String> {
     let delimited = delimited(text);
     let (pattern, flags) = delimited.unwrap_or((text, if exact { "" } else { "i" }));
-    RegexBuilder::new(pattern)
+    let syntax = syntax::Config::new()
         .case_insensitive(flags.contains('i'))
         .multi_line(flags.contains('m'))
         .dot_matches_new_line(flags.contains('s'))
-        .size_limit(LORE_PATTERN_BYTES_MAX)
-        .dfa_size_limit(PATTERN_SCAN_BYTES_MAX.max(LORE_PATTERN_BYTES_MAX))
-        .nest_limit(50)
-        .build()
-        .map_err(|error| match error {
-            regex::Error::CompiledTooBig(_) => "it is too large".to_owned(),
-            _ if pattern.contains("{{") => "macros are not expanded in patterns".to_owned(),
-            other => {
-                let text = other.to_string();
-                let last = text.lines().last().unwrap_or_default();
-                last.trim_start_matches("error: ").to_owned()
-            }
-        })
+        .nest_limit(50);
+    // Only whether it matches is asked. Tracking its groups would take memory for each of them in each state.
+    let limits = Regex::config()
+        .which_captures(WhichCaptures::Implicit)
+        .onepass(false)
+        .backtrack(false)
+        .nfa_size_limit(Some(LORE_PATTERN_BYTES_MAX))
+        .hybrid_cache_capacity(LORE_PATTERN_BYTES_MAX);
+
+    let built = Regex::builder()
+        .syntax(syntax)
+        .configure(limits)
+        .build(pattern);
+    built.map_err(|error| match error.syntax_error() {
+        None => "it is too large".to_owned(),
+        Some(_) if pattern.contains("{{") => "macros are not expanded in patterns".to_owned(),
+        Some(mistake) => {
+            let text = mistake.to_string();
+            let last = text.lines().last().unwrap_or_default();
+            last.trim_start_matches("error: ").to_owned()
+        }
+    })
 }

@@ -5,6 +5,8 @@ use super::keys::{KeyId, NamedKey};
 use super::{Book, LoreContext};
 use crate::card::limits::{PATTERN_SCAN_BYTES_MAX, RECURSION_BYTES_MAX, SCAN_BYTES_MAX};
 use crate::card::macros::{cut, searchable};
+use regex_automata::meta::Cache;
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 /// How much more text may be searched, so that a hostile book costs no more than a large one.
@@ -34,6 +36,7 @@ pub(super) type FoundKeys = Vec<KeyId>;
 pub(super) struct KeyFinder<'b> {
     book: &'b Book,
     named: Vec<NamedKey>,
+    pattern_caches: RefCell<Vec<Cache>>,
     /// The keys in each entry that has been searched, by its number.
     contents: BTreeMap<usize, FoundKeys>,
     contents_budget: ScanBudget,
@@ -47,6 +50,7 @@ impl<'b> KeyFinder<'b> {
                 .filling
                 .map(|filling| book.keys.named(filling))
                 .unwrap_or_default(),
+            pattern_caches: RefCell::new(book.keys.pattern_caches()),
             contents: BTreeMap::new(),
             contents_budget: ScanBudget::new(RECURSION_BYTES_MAX),
         }
@@ -113,12 +117,15 @@ impl<'b> KeyFinder<'b> {
 
         let mut found = Vec::new();
         let mut is_found = vec![false; self.book.keys.count];
-        self.book.keys.find(text, pattern_bytes, |key| {
-            if !is_found[key] {
-                is_found[key] = true;
-                found.push(key);
-            }
-        });
+        let mut caches = self.pattern_caches.borrow_mut();
+        self.book
+            .keys
+            .find(text, pattern_bytes, &mut caches, |key| {
+                if !is_found[key] {
+                    is_found[key] = true;
+                    found.push(key);
+                }
+            });
         // For a key with a name macro, the speaker's name counts as a mention.
         found.extend(
             self.named

@@ -28,7 +28,6 @@ pub use entry::{Logic, LoreEntry, LoreTrigger};
 
 use super::CardError;
 use super::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
-use super::macros::LORE_PART;
 use super::members::Members;
 use super::{MacroValues, trimmed};
 use entry::EntrySettings;
@@ -143,7 +142,18 @@ impl Book {
 
     /// An estimate of the memory that the book takes besides its texts, in bytes.
     pub(super) fn overhead_bytes(&self) -> usize {
-        self.entries.len() * size_of::<LoreEntry>() + self.keys.memory_bytes()
+        let entries = self.entries.iter().map(LoreEntry::overhead_bytes);
+        entries.sum::<usize>() + self.keys.memory_bytes()
+    }
+
+    pub(super) fn text_bytes(&self) -> usize {
+        let entries = self.entries.iter();
+        let texts = entries.flat_map(|entry| {
+            [&entry.name, &entry.content]
+                .into_iter()
+                .chain(&entry.outlet)
+        });
+        self.name.len() + texts.map(String::len).sum::<usize>()
     }
 
     pub fn has_decorators(&self) -> bool {
@@ -172,7 +182,7 @@ pub(super) fn check_keys(book: &Members) -> Result<(), CardError> {
 impl ActiveEntry<'_> {
     /// The name under which its macros are expanded.
     pub(crate) fn part(&self) -> String {
-        format!("{LORE_PART}{}", self.entry.number)
+        format!("lore/{}", self.entry.number)
     }
 
     /// `None` if its macros leave no text.

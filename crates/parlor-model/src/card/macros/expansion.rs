@@ -1,15 +1,17 @@
 //! Replaces the macros of one text with their values.
 
+use super::MacroValues;
 use super::meaning::{Macro, VariableUse, dice};
 use super::syntax::{MacroSpan, MacroTag, MacroText};
 use super::variables::{PartVariables, is_true};
-use super::{MacroValues, cut, room_for};
 use crate::dice::Roll;
 use chrono::FixedOffset;
 use unicode_segmentation::UnicodeSegmentation;
 
 /// Maximum nesting depth of macros that are expanded.
 const DEPTH_MAX: usize = 32;
+/// Each level of nesting copies the text within it. Beyond this depth, that counts against the allowance.
+const FREE_DEPTH: usize = 8;
 const LINE_ENDS: [char; 2] = ['\n', '\r'];
 
 pub(super) struct MacroExpansion<'a> {
@@ -19,8 +21,6 @@ pub(super) struct MacroExpansion<'a> {
     source: &'a MacroText<'a>,
     roll: Roll,
     depth: usize,
-    /// How many more bytes may be written. It bounds the work, however often variables are doubled.
-    room: usize,
     /// Whether line endings are dropped until other text follows.
     trims: bool,
     pub(super) variables: PartVariables<'a>,
@@ -41,7 +41,6 @@ impl<'a> MacroExpansion<'a> {
             source,
             roll: values.dice.roll(&format!("card/{part}")),
             depth: 0,
-            room: room_for(part, source.text),
             trims: false,
             variables: PartVariables::new(
                 values.shared.as_ref().map(|shared| &shared.variables),
@@ -55,14 +54,14 @@ impl<'a> MacroExpansion<'a> {
 
     fn write(&mut self, span: &MacroSpan) {
         let mut at = span.start;
-        while at < span.end && self.room > 0 {
+        while at < span.end {
             let rest = &self.source.text[at..span.end];
             let plain = rest.find(['{', '<']).unwrap_or(rest.len());
             if plain > 0 {
                 self.push(&rest[..plain]);
                 at += plain;
             } else if let Some((length, name)) = self.name_tag(rest) {
-                self.push(name);
+                self.push(self.allowed(name));
                 at += length;
             } else if let Some(end) = self.write_macro_at(at, span.end) {
                 at = end;
@@ -74,9 +73,16 @@ impl<'a> MacroExpansion<'a> {
         }
     }
 
+    /// A text that a macro inserts, or nothing if the allowance doesn't cover it.
+    fn allowed<'t>(&self, text: &'t str) -> &'t str {
+        if self.values.allowance.spend(text.len()) {
+            text
+        } else {
+            ""
+        }
+    }
+
     fn push(&mut self, mut text: &str) {
-        text = cut(text, self.room);
-        self.room = self.room.saturating_sub(text.len().max(1));
         if self.trims {
             text = text.trim_start_matches(LINE_ENDS);
             self.trims = text.is_empty();
@@ -90,7 +96,13 @@ impl<'a> MacroExpansion<'a> {
         let trims = std::mem::take(&mut self.trims);
         write(self);
         self.trims = trims;
-        std::mem::replace(&mut self.out, outer)
+
+        let captured = std::mem::replace(&mut self.out, outer);
+        if self.depth <= FREE_DEPTH || self.values.allowance.spend(captured.len()) {
+            captured
+        } else {
+            String::new()
+        }
     }
 
     /// Expands an argument, without the space that is written around it.
@@ -129,6 +141,17 @@ impl<'a> MacroExpansion<'a> {
     fn write_macro(&mut self, meaning: Macro, tag: &MacroTag) {
         let values = self.values;
         let shared = values.shared.as_deref();
+
+        // These only pass on what is written inside them, or count what they read themselves.
+        let is_free = matches!(
+            meaning,
+            Macro::Trimmed(_)
+                | Macro::Random(_)
+                | Macro::Pick(_)
+                | Macro::Reverse(_)
+                | Macro::If { .. }
+                | Macro::Variable(_)
+        );
 
         let text: &str = match meaning {
             Macro::Group if !values.group.is_empty() => &values.group,
@@ -185,7 +208,7 @@ impl<'a> MacroExpansion<'a> {
             Macro::Variable(variable) => &self.use_variable(&variable),
             Macro::Nothing | Macro::Unsupported => "",
         };
-        self.push(text);
+        self.push(if is_free { text } else { self.allowed(text) });
     }
 
     fn moment(&self, format: &str, offset: Option<FixedOffset>, unknown: &str) -> String {
@@ -244,13 +267,8 @@ impl<'a> MacroExpansion<'a> {
         let key = (variable.scope, self.argument(&variable.name));
         let operand = self.argument(&variable.operand);
 
-        // An operation may copy the old value without writing it.
-        let old_bytes = self
-            .variables
-            .value(&key, variable.operation)
-            .map_or(0, str::len);
-        self.room = self.room.saturating_sub(old_bytes);
-        if self.room == 0 {
+        let read_bytes = self.variables.bytes_read_by(&key, variable.operation);
+        if !self.values.allowance.spend(read_bytes) {
             return String::new();
         }
         self.variables.apply(key, variable.operation, &operand)

@@ -4,12 +4,14 @@
 //! a name. Arguments may contain macros (`{{random:{{char}},you}}`), to a bounded depth. An unknown macro is left
 //! unchanged.
 
+mod allowance;
 mod expansion;
 mod ignored;
 mod meaning;
 mod syntax;
 mod variables;
 
+pub use allowance::MacroAllowance;
 pub(super) use ignored::IgnoredMacros;
 
 use super::limits::TEXT_BYTES_MAX;
@@ -20,13 +22,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use syntax::{MacroText, ends};
 use variables::PromptVariables;
-
-/// How many bytes the expansion of one text may write, including arguments and the values of variables.
-const FILLED_BYTES_MAX: usize = 4 * TEXT_BYTES_MAX;
-/// The same for a lore entry, beyond four times its own size. It is small, because a prompt may have many entries.
-const LORE_GROWTH_BYTES_MAX: usize = 16 << 10;
-/// How the part of a lore entry is named, before its number.
-pub(super) const LORE_PART: &str = "lore/";
 
 #[derive(Debug, Clone)]
 pub struct MacroValues {
@@ -45,6 +40,7 @@ pub struct MacroValues {
     /// The time of the line in the person's zone, for `{{time}}` and `{{date}}`; `None` if unknown.
     pub at: Option<DateTime<FixedOffset>>,
     pub shared: Option<Arc<SharedMacros>>,
+    pub allowance: MacroAllowance,
 }
 
 /// What the texts of one prompt provide for each other's macros.
@@ -80,15 +76,6 @@ impl MacroValues {
 
     pub(crate) fn shared_mut(&mut self) -> &mut SharedMacros {
         Arc::make_mut(self.shared.get_or_insert_default())
-    }
-}
-
-/// How many bytes the expansion of this part may write.
-fn room_for(part: &str, text: &str) -> usize {
-    if part.starts_with(LORE_PART) {
-        4 * text.len() + LORE_GROWTH_BYTES_MAX
-    } else {
-        FILLED_BYTES_MAX
     }
 }
 

@@ -7,6 +7,9 @@
 use crate::card::members::number;
 use std::collections::BTreeMap;
 
+/// A longer value is not read as a number. The longest that arithmetic can give has 326 bytes.
+const NUMBER_BYTES_MAX: usize = 400;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum VariableScope {
     Local,
@@ -141,7 +144,7 @@ impl<'a> PartVariables<'a> {
     }
 
     /// The value that an operation starts from. An update doesn't see later parts, whose values already include it.
-    pub(super) fn value(&self, key: &VariableKey, operation: VariableOperation) -> Option<&str> {
+    fn value(&self, key: &VariableKey, operation: VariableOperation) -> Option<&str> {
         if let Some(value) = self.changes.get(key) {
             return value.as_deref();
         }
@@ -154,6 +157,16 @@ impl<'a> PartVariables<'a> {
         earlier.or(later)?.1.as_deref()
     }
 
+    /// How many bytes of its variable an operation may copy or compare. Appending to a value that this part has set reads
+    /// none, so a text can be built from many pieces.
+    pub(super) fn bytes_read_by(&self, key: &VariableKey, operation: VariableOperation) -> usize {
+        match operation {
+            VariableOperation::Set | VariableOperation::Delete | VariableOperation::Has => 0,
+            VariableOperation::Add if self.changes.contains_key(key) => 0,
+            _ => self.value(key, operation).map_or(0, str::len),
+        }
+    }
+
     /// Carries out an operation, and returns the text that it expands to.
     pub(super) fn apply(
         &mut self,
@@ -162,6 +175,14 @@ impl<'a> PartVariables<'a> {
         operand: &str,
     ) -> String {
         use VariableOperation as Op;
+        if operation == Op::Add
+            && let Some(Some(own)) = self.changes.get_mut(&key)
+            && own.len() > NUMBER_BYTES_MAX
+        {
+            own.push_str(operand);
+            return String::new();
+        }
+
         let old = self.value(&key, operation);
         let text = old.unwrap_or_default();
         let numbers = amount(text).zip(number(operand));
@@ -202,6 +223,8 @@ impl<'a> PartVariables<'a> {
 fn amount(text: &str) -> Option<f64> {
     if text.is_empty() {
         Some(0.0)
+    } else if text.len() > NUMBER_BYTES_MAX {
+        None
     } else {
         number(text)
     }

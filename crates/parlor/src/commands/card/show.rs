@@ -72,7 +72,8 @@ fn notes(card: &Card) -> Vec<String> {
 
 fn summary(file: &Path, card: &Card) -> Value {
     let fields = card.fields();
-    let book = fields.book.as_ref();
+    let book = card.book();
+    let book = book.as_deref();
     json!({
         "file": file.display().to_string(),
         "name": card.name(),
@@ -83,7 +84,7 @@ fn summary(file: &Path, card: &Card) -> Value {
         "tags": fields.tags,
         "description": fields.description,
         "creatorNotes": fields.creator_notes,
-        "greetings": card.greetings(false).count(),
+        "greetings": fields.greetings(false).count(),
         "groupGreetings": fields.group_only_greetings.len(),
         "loreEntries": book.map_or(0, |book| book.entries.len()),
         "assets": fields.assets.len(),
@@ -99,7 +100,7 @@ fn text(file: &Path, card: &Card) -> String {
         let kib = picture.bytes().len().div_ceil(1024);
         format!("{}, {kib} KiB", picture.media().as_str())
     });
-    let lore = fields.book.as_ref().map_or(0, |book| book.entries.len());
+    let lore = card.book().map_or(0, |book| book.entries.len());
     let form = card.foreign().map_or_else(
         || format!("a card of version {}", card.version() as u8),
         str::to_owned,
@@ -114,7 +115,7 @@ fn text(file: &Path, card: &Card) -> String {
         ),
         format!(
             "  greetings {} and {} for groups, lore entries {lore}, assets {}, picture {picture}",
-            card.greetings(false).count(),
+            fields.greetings(false).count(),
             fields.group_only_greetings.len(),
             fields.assets.len(),
         ),

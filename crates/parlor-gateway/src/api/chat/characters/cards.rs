@@ -1,6 +1,6 @@
 //! The cards of people's own characters: reading a file into a draft or a new character, and downloading one.
 
-use super::draft::overflow_of;
+use super::draft::{overflow_of, stored};
 use super::saving::CardAuthor;
 use super::text::{CardTextShape, LoreEntryShape};
 use super::{GalleryCharacter, owned, refresh_casts, unknown, world_of};
@@ -114,14 +114,14 @@ fn contents_of(card: Card, context_tokens: u32) -> CardContents {
 fn parts_of(card: &Card) -> Vec<String> {
     let fields = card.fields();
     let has = |text: &str| usize::from(!text.trim().is_empty());
-    let lore = fields.book.as_ref().map_or(0, |book| book.entries.len());
+    let lore = card.book().map_or(0, |book| book.entries.len());
     let parts = [
         (1, "name"),
         (card.picture().iter().len(), "picture"),
         (has(&fields.description), "description"),
         (has(&fields.personality), "personality"),
         (has(&fields.scenario), "scenario"),
-        (card.greetings(true).count(), "greeting"),
+        (fields.greetings(true).count(), "greeting"),
         (has(&fields.mes_example), "example dialogue"),
         (has(&fields.system_prompt), "system prompt"),
         (
@@ -223,10 +223,8 @@ async fn find_twin<'a>(
     for other in &world.cast {
         if other.name == name
             && other.owner == owner
-            && other
-                .card
-                .as_ref()
-                .is_some_and(|theirs| theirs.has_content_of(card))
+            && let Some(kept) = app.store.kept_card(&world.name, &other.slug).await?
+            && stored(&kept.card)?.has_content_of(card)
         {
             let picture = app.store.kept_picture(&world.name, &other.slug).await?;
             let uploaded = card.picture().map(|picture| picture.bytes());
@@ -308,8 +306,7 @@ pub(crate) async fn card_text(
 async fn stored_card(app: &AppState, world: &World, slug: &Slug) -> Result<(Card, Slug), Problem> {
     let kept = app.store.kept_card(&world.name, slug).await?;
     let kept = kept.ok_or_else(|| unknown(slug.as_str()))?;
-    let card = Card::from_json(kept.card.as_bytes()).map_err(|_| Problem::internal())?;
-    Ok((card, kept.address))
+    Ok((stored(&kept.card)?, kept.address))
 }
 
 #[derive(Debug, Deserialize, IntoParams)]

@@ -239,7 +239,12 @@ pub(super) fn nameless() -> Problem {
     )
 }
 
-pub(super) fn read(json: &str) -> Result<Arc<Card>, Problem> {
+/// Reads a card that was checked when it was stored. Its lorebook is not compiled.
+pub(super) fn stored(json: &str) -> Result<Card, Problem> {
+    Card::from_stored(json).map_err(invalid)
+}
+
+fn read(json: &str) -> Result<Arc<Card>, Problem> {
     parlor_import::card::from_json(json.as_bytes())
         .map(Arc::new)
         .map_err(invalid)

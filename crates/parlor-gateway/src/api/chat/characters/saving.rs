@@ -1,6 +1,6 @@
 //! Checks a person's own character against names and quotas, and stores it.
 
-use super::draft::{CharacterDraft, PictureChange, check_fit, read};
+use super::draft::{CharacterDraft, PictureChange, check_fit, stored};
 use super::versions::earlier_card;
 use super::{FoundCharacter, GalleryCharacter, unknown};
 use crate::api::pictures::thumbnail_file;
@@ -104,7 +104,7 @@ impl CardAuthor {
             .kept_card(&world.name, who)
             .await?
             .ok_or_else(|| unknown(who.as_str()))?;
-        let before = read(&kept.card)?;
+        let before = stored(&kept.card)?;
         if before.own().owner != Some(self.person.account.0) {
             return Err(unknown(who.as_str()));
         }
@@ -182,8 +182,7 @@ impl CardAuthor {
         visibility: Visibility,
     ) -> Result<EarlierCard, Problem> {
         let earlier = earlier_card(&self.app, world, who, version).await?;
-        let card =
-            Arc::unwrap_or_clone(read(&earlier.card)?).owned_by(self.person.account.0, visibility);
+        let card = stored(&earlier.card)?.owned_by(self.person.account.0, visibility);
         Ok(EarlierCard {
             card: card.to_v3_json(),
             ..earlier

@@ -1,6 +1,6 @@
 //! Reads the present or an earlier version of a person's own character, for an editor.
 
-use super::draft::read;
+use super::draft::stored;
 use super::text::CardTextShape;
 use super::{owned, unknown};
 use crate::auth::Person;
@@ -84,7 +84,7 @@ pub(crate) async fn editable_character(
         json = wanted.card;
     }
 
-    let card = read(&json)?;
+    let card = stored(&json)?;
     let own = card.own();
     Ok(Json(EditableCharacter {
         version: kept.version,

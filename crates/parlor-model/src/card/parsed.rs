@@ -1,0 +1,130 @@
+//! What is derived from a card's members. Each part is made when it is needed and stays in the process's cache, because it can
+//! take many times the card's size, and most cards of a large collection are only ever listed.
+
+use super::lore::Book;
+use super::{Card, CardFields, MacroAllowance, MacroValues, Members, blurb};
+use crate::cached::Cached;
+use crate::dice::Dice;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// The members that a character's talks, lists and searches read, besides the note among the extensions.
+const USED_MEMBERS: [&str; 15] = [
+    "name",
+    "nickname",
+    "description",
+    "personality",
+    "scenario",
+    "first_mes",
+    "alternate_greetings",
+    "group_only_greetings",
+    "mes_example",
+    "system_prompt",
+    "post_history_instructions",
+    "character_book",
+    "creator_notes",
+    "creator",
+    "tags",
+];
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct ParsedParts {
+    fields: Cached<CardFields>,
+    book: Cached<Book>,
+    persona: Cached<String>,
+    blurb: Cached<String>,
+}
+
+impl Card {
+    pub fn fields(&self) -> Arc<CardFields> {
+        self.parsed.fields.get_or(|| {
+            let fields = CardFields::read(&self.data);
+            let bytes = fields.memory_bytes();
+            (fields, bytes)
+        })
+    }
+
+    /// True if the card has a lorebook. Asking doesn't compile it.
+    pub fn has_book(&self) -> bool {
+        self.data.has_object("character_book")
+    }
+
+    /// The lore that the character recalls when the conversation touches on it.
+    pub fn book(&self) -> Option<Arc<Book>> {
+        self.book_with_warnings(&mut Vec::new())
+    }
+
+    /// Adds the warnings only if the book has not been read yet.
+    pub(super) fn book_with_warnings(&self, warnings: &mut Vec<String>) -> Option<Arc<Book>> {
+        let read = || {
+            let members = self.data.object("character_book").unwrap_or_default();
+            let book = Book::read(&members, warnings);
+            let bytes = book.text_bytes() + book.overhead_bytes();
+            (book, bytes)
+        };
+        self.has_book().then(|| self.parsed.book.get_or(read))
+    }
+
+    /// The start of the creator's notes, as plain words.
+    pub fn blurb(&self) -> String {
+        let make = || blurb::blurb(&self.data.text("creator_notes"), &self.name());
+        cached_text(&self.parsed.blurb, make)
+    }
+
+    /// A short description of the character, for people and for dialects that do not use cards.
+    pub fn persona(&self) -> String {
+        cached_text(&self.parsed.persona, || {
+            let macros = self.macros_for_nobody();
+            let parts = [self.description(&macros), self.personality(&macros)];
+            parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
+        })
+    }
+
+    /// The values of macros outside any talk.
+    pub(super) fn macros_for_nobody(&self) -> MacroValues {
+        let dice = Dice::new(0, Uuid::nil());
+        let nickname = self.nickname();
+        MacroValues {
+            me: nickname.unwrap_or_else(|| self.name()),
+            other: "the other".to_owned(),
+            persona: String::new(),
+            group: String::new(),
+            dice,
+            lasting: dice,
+            at: None,
+            shared: None,
+            allowance: self.macro_allowance(),
+        }
+    }
+
+    /// A fresh allowance for the card's texts in one prompt, or for all its greetings.
+    pub(crate) fn macro_allowance(&self) -> MacroAllowance {
+        let sizes = USED_MEMBERS.iter().map(|key| self.data.written_bytes(key));
+        MacroAllowance::of(sizes.sum())
+    }
+
+    /// The card with only the members that a character in a cast reads, so that it takes no more memory than their text. It
+    /// is no longer fit for an export.
+    #[must_use]
+    pub fn without_unused_members(mut self) -> Self {
+        let mut data = self.data.take_only(&USED_MEMBERS);
+        if let Some(mut extensions) = self.data.object("extensions") {
+            data.put("extensions", &extensions.take_only(&["depth_prompt"]));
+        }
+        Self {
+            outer: Members::default(),
+            data,
+            parsed: ParsedParts::default(),
+            ..self
+        }
+    }
+}
+
+fn cached_text(place: &Cached<String>, make: impl FnOnce() -> String) -> String {
+    let text = place.get_or(|| {
+        let text = make();
+        let bytes = text.capacity();
+        (text, bytes)
+    });
+    String::clone(&text)
+}
