@@ -76,6 +76,18 @@ pub trait PastLines: Send + Sync {
         ranges: &[LineRange],
     ) -> PortResult<Vec<(ConversationId, RoomLine)>>;
 
+    /// At least as many bytes as the texts of those lines have.
+    async fn past_bytes(&self, kind: TalkTablesKind, ranges: &[LineRange]) -> PortResult<u64>;
+
+    /// True if a line was said at `since` or later in one of the chats besides `except`. A chat that is as it was imported
+    /// doesn't count.
+    async fn has_chatted_since(
+        &self,
+        of: &Acquaintance,
+        since: DateTime<Utc>,
+        except: ConversationId,
+    ) -> PortResult<bool>;
+
     /// This model's embeddings of the lines in these ranges, in any order.
     async fn line_embeddings(
         &self,

@@ -59,6 +59,23 @@ impl RoomLineFilter {
         }
     }
 
+    /// The first piece of the lines after this order.
+    pub fn piece_after(talk: ConversationId, after: u32) -> Self {
+        Self {
+            after,
+            ..Self::first(talk, PIECE_LINES).in_pieces()
+        }
+    }
+
+    /// The last piece of the lines after the order `after`, up to the order `through`.
+    pub fn last_piece(talk: ConversationId, after: u32, through: u32) -> Self {
+        Self {
+            before: through.saturating_add(1),
+            latest: true,
+            ..Self::piece_after(talk, after)
+        }
+    }
+
     /// The latest lines that somebody heard.
     pub fn latest_of(room: ConversationId, seat: SeatNumber, limit: u32) -> Self {
         Self {

@@ -7,6 +7,7 @@
 
 use crate::error::PortResult;
 use crate::page::{Cursor, Page};
+use crate::room_store::RoomLineFilter;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
@@ -118,6 +119,16 @@ pub trait Sessions: Send + Sync {
         after: u32,
         limit: u32,
     ) -> PortResult<Vec<SessionLine>>;
+
+    /// The lines of a session that match a filter, oldest first. A session has no seats and no gossip, so the filter's
+    /// conditions on those are ignored.
+    async fn matching_session_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<SessionLine>>;
+
+    /// Like [`Self::lines_since`], but with only the first 1,000 characters of each text, and without other versions.
+    async fn line_beginnings_since(
+        &self,
+        seen: &[(ConversationId, u32)],
+    ) -> PortResult<Vec<(ConversationId, SessionLine)>>;
 
     async fn session_line(
         &self,

@@ -62,6 +62,17 @@ statements! {
         ", LATERAL (SELECT * FROM room_lines WHERE room_id = r.talk AND", IN_RANGE, ") l ORDER BY r.number, l.line_order"
         => sqlite: "SELECT $1, json_remove(line, '$.changes.versions') FROM room_lines
         WHERE", IN_ROOM, "AND ord > $2 AND ord <= $3 ORDER BY ord";
+    CHAT_BYTES = "SELECT coalesce(sum(octet_length(l.content)), 0)::bigint FROM", RANGES,
+        ", LATERAL (SELECT content FROM session_lines WHERE session_id = r.talk AND", IN_RANGE, ") l"
+        => sqlite: "SELECT coalesce(sum(octet_length(text)), 0) FROM session_lines WHERE", IN_SESSION, "AND ord > $2 AND ord <= $3";
+    ROOM_BYTES = "SELECT coalesce(sum(octet_length(l.line ->> 'text')), 0)::bigint FROM", RANGES,
+        ", LATERAL (SELECT line FROM room_lines WHERE room_id = r.talk AND", IN_RANGE, ") l"
+        => sqlite: "SELECT coalesce(sum(octet_length(line)), 0) FROM room_lines WHERE", IN_ROOM, "AND ord > $2 AND ord <= $3";
+    /// Only the last line of each chat is read.
+    HAS_CHATTED = "SELECT EXISTS (SELECT 1 FROM sessions s
+        WHERE owner = $1 AND world = $2 AND character = $3 AND id <> $5 AND EXISTS (
+            SELECT 1 FROM session_lines l WHERE {session_id = s.id|session = s.seq} AND {line_order|ord} = s.lines
+                AND l.{created_at|at} >= $4 AND (s.changes > 0 OR l.changes ->> 'first_said_at' IS NULL) OFFSET 0))";
     EMBEDDINGS = "SELECT e.talk, e.line_order, e.bytes FROM", RANGES,
         ", LATERAL (SELECT * FROM line_embeddings WHERE talk = r.talk AND model = $4 AND", IN_RANGE, ") e"
         => sqlite: "SELECT talk, line_order, bytes FROM line_embeddings
@@ -116,6 +127,27 @@ impl PastLines for dyn Database {
             .await?;
         let as_room_line = |(talk, owner, line)| (talk, RoomLine::of_chat(line, owner));
         Ok(lines.into_iter().map(as_room_line).collect())
+    }
+
+    async fn past_bytes(&self, kind: TalkTablesKind, ranges: &[LineRange]) -> PortResult<u64> {
+        let statement = match kind {
+            TalkTablesKind::Chats => &CHAT_BYTES,
+            TalkTablesKind::Rooms => &ROOM_BYTES,
+        };
+        let sums = in_ranges(statement, ranges, None);
+        let sums: Vec<u64> = self.rows("measure past talks", sums).await?;
+        Ok(sums.into_iter().sum())
+    }
+
+    async fn has_chatted_since(
+        &self,
+        of: &Acquaintance,
+        since: DateTime<Utc>,
+        except: ConversationId,
+    ) -> PortResult<bool> {
+        let find = query!(HAS_CHATTED, of.owner, of.world, of.character, since, except);
+        self.one_row("look for later chats with a character", find)
+            .await
     }
 
     async fn line_embeddings(

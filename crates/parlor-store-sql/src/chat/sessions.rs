@@ -1,12 +1,12 @@
 //! Chat sessions between people and characters.
 
 use super::session_deletion;
-use super::session_lines::{LINE, LINES, LINES_SINCE};
+use super::session_lines::{BEGINNINGS_SINCE, EARLIEST, LATEST, LINE, LINES, LINES_SINCE};
 use crate::database::Database;
 use crate::decode_fields;
 use crate::parameter::{AsJson, each};
 use crate::query::{Query, query};
-use crate::statement::{SKIP, statements};
+use crate::statement::{SKIP, Statement, statements};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::room::TalkChange;
@@ -14,6 +14,7 @@ use parlor_model::session::character_id;
 use parlor_model::{ConversationId, MessageId, Session, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
+use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::sessions::{LINES_SINCE_MAX, SessionFilter, Sessions, sessions_page};
 use uuid::Uuid;
 
@@ -52,6 +53,15 @@ statements! {
         => sqlite: "SELECT 1 FROM sessions WHERE id = $1 AND owner = $2 AND options ->> 'note' NOT IN ('', $3)";
     CHANGE = "UPDATE sessions SET title = nullif(coalesce($3, title), ''),
         options = {coalesce(options, '{}') || $4|json_patch(coalesce(options, '{}'), $4)} WHERE id = $1 AND owner = $2";
+}
+
+fn since(statement: &'static Statement, seen: &[(ConversationId, u32)]) -> Query {
+    query!(
+        *statement,
+        each(seen.iter().map(|(session, _)| session)),
+        each(seen.iter().map(|(_, order)| order)),
+        LINES_SINCE_MAX
+    )
 }
 
 #[async_trait]
@@ -128,6 +138,31 @@ impl Sessions for dyn Database {
         self.rows("read lines of a session", list).await
     }
 
+    async fn matching_session_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<SessionLine>> {
+        let statement = if filter.latest { &LATEST } else { &EARLIEST };
+        let RoomLineFilter {
+            room,
+            after,
+            before,
+            limit,
+            bytes_max,
+            ..
+        } = filter;
+        let list = query!(*statement, room, after, before, limit, bytes_max).up_to_bytes(bytes_max);
+
+        let mut lines: Vec<SessionLine> = self.rows("read a piece of a session", list).await?;
+        lines.sort_by_key(|line| line.order);
+        Ok(lines)
+    }
+
+    async fn line_beginnings_since(
+        &self,
+        seen: &[(ConversationId, u32)],
+    ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
+        let list = since(&BEGINNINGS_SINCE, seen);
+        self.rows("read the last words of sessions", list).await
+    }
+
     async fn session_line(
         &self,
         id: ConversationId,
@@ -141,12 +176,7 @@ impl Sessions for dyn Database {
         &self,
         seen: &[(ConversationId, u32)],
     ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
-        let list = query!(
-            LINES_SINCE,
-            each(seen.iter().map(|(session, _)| session)),
-            each(seen.iter().map(|(_, order)| order)),
-            LINES_SINCE_MAX
-        );
+        let list = since(&LINES_SINCE, seen);
         self.rows("read new lines of sessions", list).await
     }
 

@@ -7,7 +7,7 @@ mod port;
 use super::events::AnswerRequest;
 use super::limits::ChatOptions;
 use super::parts::ChatParts;
-use super::source::FoundChat;
+use super::source::{FoundChat, MissedChatLines};
 use super::writer::{MessageWriter, WriterHandle};
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, SLOW_AFTER};
@@ -26,6 +26,7 @@ use parlor_ports::PortResult;
 use parlor_ports::chat::{
     Chat, JoinRequest, JoinResult, SessionChoice, SessionNotice, SessionPush,
 };
+use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::TalkStore;
 use parlor_ports::talk::error::TalkError;
 use parlor_ports::talk::visitor::Visitor;
@@ -203,7 +204,7 @@ impl ChatService {
         join: &JoinRequest,
         id: ConversationId,
         after: Option<MessageId>,
-    ) -> Result<(Session, Vec<SessionLine>, bool), TalkError> {
+    ) -> Result<(Session, MissedChatLines, bool), TalkError> {
         let store = self.store();
         let owner = join.visitor.account;
         let is_requested = |found: Session| {
@@ -227,16 +228,28 @@ impl ChatService {
 
         // Always read the latest line, to see whether it is unanswered.
         let read_from = from.min(session.lines.saturating_sub(1));
-        let mut lines = store.session_lines(id, read_from, MISSED_MAX).await?;
-        lines.retain(|line| line.order <= session.lines);
+        let latest = RoomLineFilter {
+            limit: MISSED_MAX,
+            ..RoomLineFilter::last_piece(id, read_from, session.lines)
+        };
+        let mut lines = store.matching_session_lines(latest).await?;
         let is_from_person =
             |line: &SessionLine| line.role == SpeakerRole::User && !line.changes.deleted;
         let waits = lines.last().is_some_and(is_from_person) && {
             let state = store.session_state(id).await?;
             state.is_some_and(|state| state.stopped_after < session.lines)
         };
-        lines.retain(|line| line.order > from);
-        Ok((session, lines, waits))
+
+        let missed = if lines.first().is_some_and(|line| line.order > from + 1) {
+            MissedChatLines::Unread(RoomLineFilter {
+                before: latest.before,
+                ..RoomLineFilter::piece_after(id, from)
+            })
+        } else {
+            lines.retain(|line| line.order > from);
+            MissedChatLines::Read(lines)
+        };
+        Ok((session, missed, waits))
     }
 
     /// Notifies everybody in these sessions, in any process, that the sessions are gone.
@@ -279,7 +292,7 @@ impl Chat for ChatService {
         let (session, missed, waits) = match join.choice {
             SessionChoice::New(id, ref setup) => {
                 let begun = self.begin(&join, me.address().clone(), id, setup.clone());
-                (begun.await?, Vec::new(), false)
+                (begun.await?, MissedChatLines::Read(Vec::new()), false)
             }
             SessionChoice::Resume { session, after } => self.resume(&join, session, after).await?,
         };

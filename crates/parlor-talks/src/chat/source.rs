@@ -10,6 +10,7 @@ use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine,
 use parlor_ports::PortResult;
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{Courier, JoinRequest, JoinResult, SessionNotice, SessionPush};
+use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::talk::connection::{
     AnswerPiece, MissedLines, TalkConnection, TalkSlot, TalkUpdate,
 };
@@ -45,10 +46,16 @@ pub(crate) struct FoundChat {
     pub(crate) session: Session,
     /// The same session as a room, with its seats.
     pub(crate) room: Room,
-    /// Oldest first.
-    pub(crate) missed: Vec<SessionLine>,
+    pub(crate) missed: MissedChatLines,
     /// True if its latest line has no answer yet.
     pub(crate) waits: bool,
+}
+
+pub(crate) enum MissedChatLines {
+    /// Oldest first.
+    Read(Vec<SessionLine>),
+    /// They are too large to be held at once, so they are read as the client takes them.
+    Unread(RoomLineFilter),
 }
 
 impl ChatHub {
@@ -86,10 +93,13 @@ impl ChatHub {
             (updates, is_first)
         });
 
-        let missed = MissedLines {
-            earlier: None,
-            latest: Vec::from_iter(found.missed.into_iter().map(|line| named(&room, line))),
-        };
+        let mut missed = MissedLines::default();
+        match found.missed {
+            MissedChatLines::Read(lines) => missed
+                .latest
+                .extend(lines.into_iter().map(|line| named(&room, line))),
+            MissedChatLines::Unread(filter) => missed.earlier = Some(filter),
+        }
         let connection = TalkConnection {
             slot,
             room,

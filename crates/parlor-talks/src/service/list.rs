@@ -3,6 +3,7 @@
 use crate::{StoredTalk, Talks};
 use parlor_model::Slug;
 use parlor_model::room::{NamedRoomLine, RoomCharacter, RoomLine};
+use parlor_model::talk_options::KeptGreeting;
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::page::{Cursor, Page};
@@ -16,17 +17,23 @@ use uuid::Uuid;
 const LAST_AMONG: u32 = 3;
 /// How many of the latest rooms are listed with their last line.
 const ROOMS_WITH_LAST_LINE: usize = 50;
+const LAST_LINE_CHARS_MAX: usize = 1_000;
+const CHATS_READ_AT_ONCE: u32 = 200;
 
 pub struct ListedTalk {
     pub talk: StoredTalk,
-    /// The last line that the person heard, if it was looked up.
+    /// The beginning of the last line that the person heard, if it was looked up.
     pub last: Option<NamedRoomLine>,
 }
 
 impl ListedTalk {
     fn note_last(&mut self, latest: impl DoubleEndedIterator<Item = RoomLine>) {
         let last = latest.rev().find(|line| !line.changes.deleted);
-        self.last = last.map(|line| self.talk.room.named(line));
+        self.last = last.map(|mut line| {
+            line.text = line.text.chars().take(LAST_LINE_CHARS_MAX).collect();
+            line.changes.versions = Vec::new();
+            self.talk.room.named(line)
+        });
     }
 }
 
@@ -58,7 +65,7 @@ impl Talks {
         let starts: Vec<_> = rooms
             .map(|room| (room.id, room.state.lines.saturating_sub(LAST_AMONG)))
             .collect();
-        let lines = self.store.lines_since(&starts).await?;
+        let lines = self.store.line_beginnings_since(&starts).await?;
 
         for listed in chats {
             let (id, owner) = (listed.talk.room.id, listed.talk.room.owner);
@@ -89,17 +96,27 @@ impl Talks {
     }
 
     /// Up to `limit` of a person's chats and as many of their rooms, most recently active first. Also returns whether
-    /// those are all of their chats.
+    /// those are all of their chats. They lack the greetings that they have kept.
     pub async fn list(&self, account: Uuid, limit: u32) -> PortResult<(Vec<StoredTalk>, bool)> {
-        let chats = self.chats_of(account, None, None, limit).await?;
+        let mut talks = Vec::new();
+        let mut next = None;
+        for read in (0..limit).step_by(CHATS_READ_AT_ONCE as usize) {
+            let page = self
+                .chats_of(account, None, next, CHATS_READ_AT_ONCE.min(limit - read))
+                .await?;
+            talks.extend(page.items.into_iter().map(|one| without_greeting(one.talk)));
+            next = page.next;
+            if next.is_none() {
+                break;
+            }
+        }
+
         let mut rooms = self.store.rooms_of(account, limit).await?;
         rooms.retain(|room| room.seat_of(account).is_some());
-
-        let mut talks: Vec<_> = chats.items.into_iter().map(|one| one.talk).collect();
         let rooms = rooms.into_iter().map(|room| self.with_current_cast(room));
-        talks.extend(rooms.map(StoredTalk::from));
+        talks.extend(rooms.map(|room| without_greeting(room.into())));
         talks.sort_by_key(|talk| Reverse(talk.room.updated_at));
-        Ok((talks, chats.next.is_none()))
+        Ok((talks, next.is_none()))
     }
 
     /// The characters of the rooms of which a person is or was a member, each with its world.
@@ -132,18 +149,17 @@ impl Talks {
         let Some(seat) = talk.room.seat_of(reader) else {
             return Ok(Vec::new());
         };
-        let Some(chat) = &talk.chat else {
-            let mut filter = RoomLineFilter::latest_of(talk.room.id, seat, limit).in_pieces();
-            filter.before = before;
-            return self.store.room_lines(filter).await;
-        };
-
-        let through = before.saturating_sub(1).min(chat.lines);
-        let after = through.saturating_sub(limit);
-        let lines = self.store.session_lines(chat.id, after, through - after);
-        let lines = lines.await?.into_iter();
-        Ok(lines
-            .map(|line| RoomLine::of_chat(line, chat.owner))
-            .collect())
+        let mut filter = RoomLineFilter::latest_of(talk.room.id, seat, limit).in_pieces();
+        filter.before = before;
+        self.matching_lines(&talk.room, filter).await
     }
+}
+
+/// The talk without the text of its greeting, which may be many times as large as all the rest.
+fn without_greeting(mut talk: StoredTalk) -> StoredTalk {
+    talk.room.state.options.kept_greeting = KeptGreeting::default();
+    if let Some(chat) = &mut talk.chat {
+        chat.options.kept_greeting = KeptGreeting::default();
+    }
+    talk
 }

@@ -210,6 +210,39 @@ impl Talks {
         Ok(talk.name_all(lines))
     }
 
+    /// Like [`Self::lines`], but returns `None` if the page is much larger than most. No more than that is read.
+    pub async fn lines_unless_large(
+        &self,
+        talk: &StoredTalk,
+        reader: Uuid,
+        page: LinePage,
+    ) -> TalkResult<Option<Vec<NamedRoomLine>>> {
+        let room = &talk.room;
+        let seat = room.seat_of(reader);
+        let mut filter = RoomLineFilter {
+            heard_by: Some(seat.ok_or_else(|| TalkRef::new(room.id, talk.form()).unknown())?),
+            ..page.in_room(room.id).in_pieces()
+        };
+        let lines = self.matching_lines(room, filter).await?;
+
+        // A page that is not full has ended with the talk, or at the limit on its size.
+        if let Some((first, last)) = lines.first().zip(lines.last())
+            && lines.len() < page.limit as usize
+        {
+            if filter.latest {
+                filter.before = first.order;
+            } else {
+                filter.after = last.order;
+            }
+            let may_have_more = filter.after + 1 < filter.before.min(room.state.lines + 1);
+            filter.limit = 1;
+            if may_have_more && !self.matching_lines(room, filter).await?.is_empty() {
+                return Ok(None);
+            }
+        }
+        Ok(Some(talk.name_all(lines)))
+    }
+
     /// For each of these lines, why it is left out of the prompts for `reader`, if it is.
     pub async fn withheld_reasons(
         &self,
@@ -233,8 +266,8 @@ impl Talks {
 
     pub(crate) async fn chat_lines(
         &self,
-        chat: &Session,
-        page: LinePage,
+        talk: &Room,
+        filter: RoomLineFilter,
     ) -> PortResult<Vec<RoomLine>> {
         // A chat's orders have no gaps, so the start of the page can be computed.
         let end = page.before.map(|before| before.min(chat.lines + 1));

@@ -2,21 +2,27 @@
 
 use crate::{AwaitedAnswer, TalkForm, TalkRef, TalkSeat, Talks};
 use parlor_model::Session;
-use parlor_model::room::{NamedRoomLine, Room};
+use parlor_model::room::{NamedRoomLine, Room, SeatNumber};
 use parlor_ports::PortResult;
 use parlor_ports::chat::{JoinRequest, SessionChoice};
+use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::LastLine;
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkUpdate};
 use parlor_ports::talk::error::TalkResult;
 use parlor_ports::talk::visitor::Visitor;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::mpsc;
+use tokio::sync::{Semaphore, SemaphorePermit, mpsc};
 use tokio::time::{Instant, sleep_until};
 
 /// A subscription that its room had given up is confirmed once nothing has come in for this long. By then a `leave`, or
 /// the end of the connection, that waited for a frozen process has been read.
 const CONFIRM_AFTER: Duration = Duration::from_millis(250);
+
+/// Missed lines up to this size are held until the subscriber takes them. More are read again, in a turn.
+const HELD_BYTES_MAX: usize = 64 << 10;
+/// Limits how many subscribers catch up on more than that at once, since each may be slow to take a piece.
+static CATCHING_UP: Semaphore = Semaphore::const_new(16);
 
 pub struct TalkSubscription {
     pub seat: Arc<TalkSeat>,
@@ -31,6 +37,32 @@ pub struct TalkSubscription {
 struct Backlog {
     talk: Arc<Room>,
     missed: MissedLines,
+    turn: Option<SemaphorePermit<'static>>,
+}
+
+impl Backlog {
+    fn new(talk: Arc<Room>, seat: SeatNumber, mut missed: MissedLines) -> Self {
+        let lines = missed.latest.iter().map(|named| &named.line);
+        let texts = lines.flat_map(|line| line.changes.versions.iter().chain([&line.text]));
+        if texts.map(String::len).sum::<usize>() > HELD_BYTES_MAX
+            && let Some((first, last)) = missed.latest.first().zip(missed.latest.last())
+        {
+            let after = missed
+                .earlier
+                .map_or(first.line.order - 1, |earlier| earlier.after);
+            missed.earlier = Some(RoomLineFilter {
+                heard_by: Some(seat),
+                before: last.line.order + 1,
+                ..RoomLineFilter::piece_after(talk.id, after)
+            });
+            missed.latest = Vec::new();
+        }
+        Self {
+            talk,
+            missed,
+            turn: None,
+        }
+    }
 }
 
 /// A chat that a person has just subscribed to.
@@ -120,10 +152,11 @@ impl Talks {
         TalkSubscription {
             seat: Arc::new(seat),
             updates: connection.updates,
-            backlog: Some(Box::new(Backlog {
-                talk: connection.room,
-                missed: connection.missed,
-            })),
+            backlog: Some(Box::new(Backlog::new(
+                connection.room,
+                connection.slot.seat,
+                connection.missed,
+            ))),
             confirm_at: None,
         }
     }
@@ -135,7 +168,14 @@ impl TalkSubscription {
         if let Some(backlog) = &mut self.backlog
             && let Some(filter) = &mut backlog.missed.earlier
         {
-            let piece = self.seat.talks.store.room_lines(*filter).await?;
+            if backlog.turn.is_none() {
+                backlog.turn = CATCHING_UP.acquire().await.ok();
+            }
+            let piece = self
+                .seat
+                .talks
+                .matching_lines(&backlog.talk, *filter)
+                .await?;
             if let Some(last) = piece.last() {
                 filter.after = last.order;
                 let named = piece.into_iter().map(|line| backlog.talk.named(line));

@@ -4,7 +4,7 @@ use parlor_model::LineCare;
 use parlor_model::session::title_of;
 use parlor_model::{Session, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::PIECE_LINES;
+use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::sessions::Sessions;
 
 /// The title that a person's line gives to a chat without one. A painful line gives none.
@@ -22,11 +22,13 @@ pub(crate) async fn is_titled_by_a_line(
         let mut texts = line.changes.versions.iter().chain([&line.text]);
         line.role == SpeakerRole::User && texts.any(|text| Some(title_of(text)) == chat.title)
     };
-    for from in (0..chat.lines).step_by(PIECE_LINES as usize) {
-        let lines = store.session_lines(chat.id, from, PIECE_LINES).await?;
+    let mut filter = RoomLineFilter::piece_after(chat.id, 0);
+    while filter.after < chat.lines {
+        let lines = store.matching_session_lines(filter).await?;
         if let Some(line) = lines.iter().find(gives_title) {
             return Ok(line.order > after);
         }
+        filter.after = lines.last().map_or(chat.lines, |line| line.order);
     }
     Ok(false)
 }

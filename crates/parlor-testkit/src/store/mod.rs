@@ -222,6 +222,8 @@ macro_rules! store_conformance {
             a_branch_has_the_undeleted_lines_and_loses_what_is_taken_back
             past_lines_are_those_of_one_person_with_one_character
             embeddings_go_with_the_lines_of_a_chat
+            long_lines_of_a_chat_can_be_measured_and_read_in_pieces
+            a_later_line_in_another_chat_with_the_character_is_found
             embeddings_go_with_the_lines_of_a_room
             summaries_of_a_story_go_with_the_lines_of_a_chat
             summaries_of_a_story_go_with_the_lines_of_a_room

@@ -9,7 +9,9 @@ use parlor_model::room::Room;
 use parlor_model::{AccountId, ConversationId, LineEdit};
 use parlor_ports::past_lines::TalkTablesKind::{self, Chats, Rooms};
 use parlor_ports::past_lines::{LineEmbeddings, LineRange};
+use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::session_edits::LineReplacement;
+use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -109,6 +111,65 @@ pub async fn past_lines_are_those_of_one_person_with_one_character(store: Arc<dy
         .map(|(talk, line)| (*talk, line.order))
         .collect();
     assert_eq!(lines, [(id(3), 2), (id(3), 3), (id(1), 1)]);
+}
+
+pub async fn long_lines_of_a_chat_can_be_measured_and_read_in_pieces(store: Arc<dyn Store>) {
+    begun(&store, 1, ann()).await;
+    let long = |order| NewLine {
+        text: "é".repeat(150_000),
+        ..told(1, order)
+    };
+    append(&store, (1..=5).map(long).collect()).await;
+    assert_eq!(
+        store.past_bytes(Chats, &[all_of(id(1))]).await,
+        Ok(1_500_000)
+    );
+
+    for (filter, orders) in [
+        (RoomLineFilter::piece_after(id(1), 1), &[2, 3][..]),
+        (RoomLineFilter::last_piece(id(1), 0, 4), &[3, 4]),
+        (RoomLineFilter::last_piece(id(1), 3, 4), &[4]),
+        (RoomLineFilter::first(id(1), 4), &[1, 2, 3, 4]),
+    ] {
+        let piece = store.matching_session_lines(filter).await;
+        let piece = piece.expect("it can be read");
+        assert_eq!(Vec::from_iter(piece.iter().map(|line| line.order)), orders);
+    }
+
+    let beginnings = store.line_beginnings_since(&[(id(1), 4)]).await;
+    let beginnings = beginnings.expect("they can be read").into_iter();
+    assert_eq!(
+        Vec::from_iter(beginnings.map(|(_, line)| line.text)),
+        ["é".repeat(1_000)]
+    );
+}
+
+/// The second chat is with another character.
+pub async fn a_later_line_in_another_chat_with_the_character_is_found(store: Arc<dyn Store>) {
+    for (n, owner, second) in [
+        (1, ann(), 50),
+        (2, ann(), 50),
+        (3, ann(), 20),
+        (5, ben(), 50),
+    ] {
+        begun(&store, n, owner).await;
+        append(
+            &store,
+            vec![NewLine {
+                at: at(second),
+                ..told(n, 1)
+            }],
+        )
+        .await;
+    }
+    assert_eq!(
+        store.has_chatted_since(&anns(), at(20), id(1)).await,
+        Ok(true)
+    );
+    assert_eq!(
+        store.has_chatted_since(&anns(), at(21), id(1)).await,
+        Ok(false)
+    );
 }
 
 /// What was made of a line's earlier words is not stored. Another model has embedded nothing.

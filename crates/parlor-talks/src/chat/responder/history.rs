@@ -9,7 +9,7 @@ use parlor_model::{
 };
 use parlor_ports::PortResult;
 use parlor_ports::cache::LINES_MAX;
-use parlor_ports::room_store::PIECE_LINES;
+use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::session_edits::SessionState;
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -263,11 +263,15 @@ impl SessionReader<'_> {
         let mut bytes = 0;
         let mut until = span.through;
         while until > span.after && bytes < HistorySpan::BYTES_MAX as usize {
-            let from = span.after.max(until.saturating_sub(PIECE_LINES));
-            let piece = store.session_lines(session, from, until - from).await?;
-            bytes += piece.iter().map(|line| line.text.len()).sum::<usize>();
+            let filter = RoomLineFilter::last_piece(session, span.after, until);
+            let piece = store.matching_session_lines(filter).await?;
+            until = piece.first().map_or(0, |line| line.order - 1);
+            for line in &piece {
+                // Other versions don't reach the prompt, but they are held with it.
+                let versions: usize = line.changes.versions.iter().map(String::len).sum();
+                bytes += line.text.len().max(versions / 4);
+            }
             lines.splice(..0, piece);
-            until = from;
         }
 
         // Cache them for the next line, unless that needs more than the cache holds. An unavailable cache logs its own error.

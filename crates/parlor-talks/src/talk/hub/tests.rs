@@ -54,7 +54,7 @@ fn chat(lines: u32) -> FoundChat {
     FoundChat {
         room: Room::of_chat(&session, "Tony".into(), "Ann".into()),
         session,
-        missed: Vec::new(),
+        missed: crate::chat::source::MissedChatLines::Read(Vec::new()),
         waits: false,
     }
 }
