@@ -8,14 +8,14 @@ use parlor_model::crisis::CrisisHelp;
 use parlor_model::plot::Playthrough;
 use parlor_model::room::{Room, RoomCharacter, SeatNumber};
 use parlor_model::world::PeopleMemory;
-use parlor_model::{Name, Slug, World};
+use parlor_model::{ConversationId, Name, Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use std::sync::Arc;
 use uuid::Uuid;
 
 /// How many of the person's latest rooms with the character are searched.
-const ROOMS_MAX: u32 = 200;
+pub(crate) const ROOMS_MAX: u32 = 200;
 
 /// Whose memory is searched, and for which listeners.
 pub(crate) struct MemorySearch {
@@ -177,28 +177,26 @@ impl MemorySearch {
             rooms.push((current.id, current.revision));
         }
 
-        let mut sources = Vec::new();
-        for (id, revision) in rooms {
-            let room = parts
-                .past
-                .room(parts.store(), &self.world.crisis_phrases, id, revision);
-            sources.push(room.await?);
-        }
-        Ok(sources)
+        let phrases = &self.world.crisis_phrases;
+        let current = current.map(|room| room.id);
+        parts
+            .past
+            .rooms(parts.store(), phrases, rooms, current)
+            .await
     }
 }
 
-/// Updates the indexes of a person's rooms and chats with a character, and returns them.
+/// Updates the indexes of a person's rooms and chats with a character, and returns them. The room `current` is never
+/// left out for its age.
 pub(crate) async fn all_sources(
     parts: &MemoryParts,
     phrases: &Arc<CrisisHelp>,
     of: &Acquaintance,
+    current: Option<ConversationId>,
 ) -> PortResult<Vec<PastSource>> {
     let store = parts.store();
-    let mut sources = Vec::new();
-    for (id, revision) in store.shared_rooms(of, ROOMS_MAX).await? {
-        sources.push(parts.past.room(store, phrases, id, revision).await?);
-    }
+    let rooms = store.shared_rooms(of, ROOMS_MAX).await?;
+    let mut sources = parts.past.rooms(store, phrases, rooms, current).await?;
     sources.push(parts.past.chats(store, phrases, of, None).await?);
     Ok(sources)
 }

@@ -105,7 +105,8 @@ async fn echoing_answers(
     let phrases = world
         .map(|world| world.crisis_phrases.clone())
         .unwrap_or_default();
-    let snapshots = snapshots(&all_sources(parts, &phrases, of).await?).await;
+    let snapshots =
+        snapshots(&all_sources(parts, &phrases, of, said_in.map(|talk| talk.id)).await?).await;
     let people = people_in(&snapshots).chain([of.owner]).collect();
     let forgetting = Forgetting::load(store, &of.world, &of.character, people).await?;
 

@@ -1,6 +1,6 @@
 //! Keeps the index of a person's chats with a character up to date.
 
-use super::known_lines::{KnownLines, TalkUpdateNeeded};
+use super::known_lines::{IndexUpdate, KnownLines, TalkUpdateNeeded};
 use parlor_model::ConversationId;
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
@@ -19,7 +19,7 @@ impl KnownLines {
         store: &dyn PersonMemoryStore,
         of: &Acquaintance,
         current: Option<ConversationId>,
-    ) -> PortResult<()> {
+    ) -> PortResult<IndexUpdate> {
         let (mut chats, totals) = tokio::try_join!(
             store.chat_progress(of, LATEST_CHATS, current),
             store.chat_totals(of)
@@ -45,7 +45,9 @@ impl KnownLines {
             .map(|chat| self.update_for(chat))
             .chain(dropped)
             .collect();
-        self.apply(store, TalkTablesKind::Chats, updates).await?;
+        if self.apply(store, TalkTablesKind::Chats, updates).await? == IndexUpdate::StartedOver {
+            return Ok(IndexUpdate::StartedOver);
+        }
 
         self.totals = self.totals_with(&chats);
         self.chats
@@ -53,7 +55,7 @@ impl KnownLines {
         for chat in gone.iter().filter_map(|id| self.chats.remove(id)) {
             subtract(&mut self.totals, &chat);
         }
-        Ok(())
+        Ok(IndexUpdate::Applied)
     }
 
     fn update_for(&self, chat: &ChatProgress) -> TalkUpdateNeeded {

@@ -1,6 +1,6 @@
 //! An index of lines, together with the state of the store that it reflects.
 
-use super::reading::{PAST_LINES_MAX, latest_lines, pages};
+use super::reading::{PAGE_LINES, PAST_LINES_MAX, READ_BYTES_MAX, latest_lines, pages};
 use metrics::counter;
 use parlor_model::ConversationId;
 use parlor_model::crisis::CrisisHelp;
@@ -11,11 +11,14 @@ use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
 use parlor_telemetry::metric;
 use std::collections::{HashMap, HashSet};
-use std::sync::Arc;
+use std::num::NonZeroUsize;
+use std::sync::{Arc, LazyLock};
+use std::thread::available_parallelism;
+use tokio::sync::Semaphore;
 
-/// An index that has grown beyond either of these is built again, from the latest lines.
+/// An index that would grow beyond either of these is built again, from the latest lines.
 const SLOTS_MAX: usize = PAST_LINES_MAX / 4 * 5;
-const INDEX_BYTES_MAX: usize = 256 << 20;
+const INDEX_BYTES_MAX: usize = READ_BYTES_MAX / 2 * 3;
 /// Limits the embeddings in an index, at one byte per dimension. Only the latest lines that fit are searched by
 /// meaning.
 const EMBEDDING_BYTES_MAX: usize = 48 << 20;
@@ -48,6 +51,13 @@ pub(super) struct TalkUpdateNeeded {
     pub(super) branched_from: Vec<ConversationId>,
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum IndexUpdate {
+    Applied,
+    /// The index had grown too large and is now empty, so the update must be worked out again.
+    StartedOver,
+}
+
 impl KnownLines {
     pub(super) fn snapshot(&self) -> PastSnapshot {
         PastSnapshot {
@@ -60,17 +70,20 @@ impl KnownLines {
         self.index.bytes()
     }
 
-    pub(super) fn start_over_if_needed(&mut self, phrases: Arc<CrisisHelp>) {
-        let is_same = self
-            .phrases
-            .as_ref()
-            .is_some_and(|known| Arc::ptr_eq(known, &phrases));
-        if !is_same || self.index.slots_used() > SLOTS_MAX || self.bytes() > INDEX_BYTES_MAX {
-            *self = Self {
-                phrases: Some(phrases),
-                ..Self::default()
-            };
+    /// Starts over if the lines were classified with other phrases.
+    pub(super) fn classify_with(&mut self, phrases: Arc<CrisisHelp>) {
+        let known = self.phrases.as_ref();
+        if !known.is_some_and(|known| Arc::ptr_eq(known, &phrases)) {
+            self.phrases = Some(phrases);
+            self.start_over();
         }
+    }
+
+    fn start_over(&mut self) {
+        *self = Self {
+            phrases: self.phrases.take(),
+            ..Self::default()
+        };
     }
 
     /// Reads the lines that `updates` name, which must list the latest talk first. If the store fails, the index is
@@ -80,19 +93,34 @@ impl KnownLines {
         store: &dyn PersonMemoryStore,
         kind: TalkTablesKind,
         updates: Vec<TalkUpdateNeeded>,
-    ) -> PortResult<()> {
+    ) -> PortResult<IndexUpdate> {
         if updates.is_empty() {
-            return Ok(());
+            return Ok(IndexUpdate::Applied);
         }
         let ranges: Vec<_> = updates.iter().map(|update| update.range).collect();
-        let lines = latest_lines(store, kind, &ranges).await?;
+        let read = latest_lines(store, kind, &ranges).await?;
+
+        // Lines that are read again mostly replace themselves.
+        let replaced = updates.iter().filter(|update| update.range.after == 0);
+        let replaced = replaced.flat_map(|update| self.index.lines_of(update.range.talk));
+        let replaced: usize = replaced
+            .map(|one| LineIndex::bytes_for_line(&one.line.text))
+            .sum();
+        let bytes = self.index.bytes_without_embeddings() + read.bytes.saturating_sub(replaced);
+        let slots = self.index.slots_used();
+        if slots > 0 && (slots > SLOTS_MAX || bytes > INDEX_BYTES_MAX) {
+            self.start_over();
+            return Ok(IndexUpdate::StartedOver);
+        }
+
         let mut known = std::mem::take(self);
         *self = off_thread(move || {
-            known.add_lines(&updates, lines);
+            let _turn = read.turn;
+            known.add_lines(&updates, read.lines);
             known
         })
         .await?;
-        Ok(())
+        Ok(IndexUpdate::Applied)
     }
 
     fn add_lines(&mut self, updates: &[TalkUpdateNeeded], read: Vec<(ConversationId, RoomLine)>) {
@@ -137,7 +165,7 @@ impl KnownLines {
             .without_embeddings(EMBEDDING_BYTES_MAX / dimensions.max(1));
         let mut lacking: HashSet<_> = wanted.iter().copied().collect();
         let mut has_other_dimensions = false;
-        for page in pages(&as_ranges(wanted.iter().copied())) {
+        for page in pages(&as_ranges(wanted.iter().copied()), PAGE_LINES) {
             for stored in store.line_embeddings(model, &page).await? {
                 counter!(metric::RECALL_BYTES).increment(stored.bytes.len() as u64);
                 let mut embeddings = Embedding::unpack(&stored.bytes);
@@ -187,6 +215,15 @@ fn as_ranges(latest_first: impl Iterator<Item = (ConversationId, u32)>) -> Vec<L
 pub(crate) async fn off_thread<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> PortResult<T> {
-    let done = tokio::task::spawn_blocking(work).await;
+    // Such work takes memory in proportion to a person's history, and more threads than processors would not finish sooner.
+    static THREADS: LazyLock<Semaphore> =
+        LazyLock::new(|| Semaphore::new(2 + available_parallelism().map_or(1, NonZeroUsize::get)));
+
+    let thread = THREADS.acquire().await;
+    let done = tokio::task::spawn_blocking(move || {
+        let _thread = thread;
+        work()
+    });
+    let done = done.await;
     done.map_err(|error| PortError::terminal("can't recall past lines", error))
 }

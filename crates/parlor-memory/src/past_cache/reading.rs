@@ -2,43 +2,102 @@
 
 use metrics::counter;
 use parlor_model::ConversationId;
+use parlor_model::cached::Cached;
+use parlor_model::past_talks::LineIndex;
 use parlor_model::room::RoomLine;
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineRange, TalkTablesKind};
 use parlor_ports::store::PersonMemoryStore;
 use parlor_telemetry::metric;
+use std::sync::Arc;
+use tokio::sync::{Semaphore, SemaphorePermit};
 
-/// How many of the latest lines an index is built from, and how many bytes of them.
+/// How many of the latest lines an index is built from, and how much memory they may take in it.
 pub(super) const PAST_LINES_MAX: usize = 150_000;
-const PAST_BYTES_MAX: usize = 32 << 20;
-const PAGE_LINES: u32 = 1_000;
+pub(super) const READ_BYTES_MAX: usize = 96 << 20;
+/// A page has this many lines, or fewer if their texts would have more than this many bytes.
+pub(super) const PAGE_LINES: u32 = 1_000;
+const PAGE_BYTES_MAX: u64 = 2 << 20;
+/// So few lines, such as those since the last answer, are read without a turn and without asking for their size.
+const FEW_LINES: u32 = 4;
 
-/// Reads the latest lines of `ranges`, which must list the latest talk first. Returns the oldest line first.
+/// Readings take turns, because each builds an index. Those of long histories have a turn of their own, so that they keep
+/// nobody else waiting.
+static SHORT_READINGS: Semaphore = Semaphore::const_new(4);
+static LONG_READINGS: Semaphore = Semaphore::const_new(1);
+
+pub(super) struct ReadLines {
+    /// Oldest first.
+    pub(super) lines: Vec<(ConversationId, RoomLine)>,
+    /// About how much memory they will take in an index.
+    pub(super) bytes: usize,
+    /// Keep it until the lines are indexed.
+    pub(super) turn: ReadingTurn,
+}
+
+pub(super) struct ReadingTurn {
+    _permit: Option<SemaphorePermit<'static>>,
+    /// Makes the cache give way to the index before that is built.
+    room: Cached<()>,
+}
+
+/// Reads the latest lines of `ranges`, which must list the latest talk first.
 pub(super) async fn latest_lines(
     store: &dyn PersonMemoryStore,
     kind: TalkTablesKind,
     ranges: &[LineRange],
-) -> PortResult<Vec<(ConversationId, RoomLine)>> {
+) -> PortResult<ReadLines> {
+    let mut unread = pages(ranges, PAGE_LINES);
+    unread.truncate(PAST_LINES_MAX / PAGE_LINES as usize);
+    let all = unread.concat();
+
+    let mut is_long = false;
+    let mut permit = None;
+    if count_lines(&all) > FEW_LINES {
+        is_long = store.past_bytes(kind, &all).await? > PAGE_BYTES_MAX;
+        let turns = if is_long {
+            &LONG_READINGS
+        } else {
+            &SHORT_READINGS
+        };
+        permit = turns.acquire().await.ok();
+    }
+    let turn = ReadingTurn {
+        _permit: permit,
+        room: Cached::default(),
+    };
+
     let mut read = Vec::new();
     let mut bytes = 0;
-    for mut page in pages(ranges)
-        .into_iter()
-        .take(PAST_LINES_MAX / PAGE_LINES as usize)
+    unread.reverse();
+    while bytes < READ_BYTES_MAX
+        && let Some(mut page) = unread.pop()
     {
+        let count = count_lines(&page);
+        if is_long && count > 1 && store.past_bytes(kind, &page).await? > PAGE_BYTES_MAX {
+            unread.extend(pages(&page, count.div_ceil(2)).into_iter().rev());
+            continue;
+        }
+
         page.reverse();
         let lines = store.past_lines(kind, &page).await?;
-        bytes += lines.iter().map(|(_, line)| line.text.len()).sum::<usize>();
+        let texts = lines.iter().map(|(_, line)| line.text.as_str());
+        counter!(metric::RECALL_BYTES).increment(texts.clone().map(str::len).sum::<usize>() as u64);
+        bytes += texts.map(LineIndex::bytes_for_line).sum::<usize>();
+        turn.room.set(&Arc::new(()), bytes);
         read.push(lines);
-        if bytes >= PAST_BYTES_MAX {
-            break;
-        }
     }
-    counter!(metric::RECALL_BYTES).increment(bytes as u64);
-    Ok(read.into_iter().rev().flatten().collect())
+
+    let lines = read.into_iter().rev().flatten().collect();
+    Ok(ReadLines { lines, bytes, turn })
 }
 
-/// Splits ranges into pages of [`PAGE_LINES`] lines. The ranges keep their order, and each is split from its end.
-pub(super) fn pages(ranges: &[LineRange]) -> Vec<Vec<LineRange>> {
+fn count_lines(ranges: &[LineRange]) -> u32 {
+    ranges.iter().map(|range| range.through - range.after).sum()
+}
+
+/// Splits ranges into pages of this many lines. The ranges keep their order, and each is split from its end.
+pub(super) fn pages(ranges: &[LineRange], page_lines: u32) -> Vec<Vec<LineRange>> {
     let mut pages: Vec<Vec<LineRange>> = Vec::new();
     let mut free = 0;
     for range in ranges {
@@ -46,7 +105,7 @@ pub(super) fn pages(ranges: &[LineRange]) -> Vec<Vec<LineRange>> {
         while through > range.after {
             if free == 0 {
                 pages.push(Vec::new());
-                free = PAGE_LINES;
+                free = page_lines;
             }
             let after = range.after.max(through.saturating_sub(free));
             if let Some(page) = pages.last_mut() {
@@ -76,7 +135,10 @@ mod tests {
             through,
         };
         assert_eq!(
-            pages(&[range(1, 0, 400), range(2, 7, 7), range(3, 100, 1_900)]),
+            pages(
+                &[range(1, 0, 400), range(2, 7, 7), range(3, 100, 1_900)],
+                PAGE_LINES
+            ),
             [
                 vec![range(1, 0, 400), range(3, 1_300, 1_900)],
                 vec![range(3, 300, 1_300)],

@@ -1,6 +1,6 @@
 //! Keeps the index of a room up to date. The index contains every line, regardless of who heard it.
 
-use super::known_lines::{KnownLines, TalkUpdateNeeded};
+use super::known_lines::{IndexUpdate, KnownLines, TalkUpdateNeeded};
 use parlor_model::ConversationId;
 use parlor_model::room::{Room, RoomMember};
 use parlor_ports::PortResult;
@@ -19,10 +19,10 @@ impl KnownLines {
         &mut self,
         store: &dyn PersonMemoryStore,
         id: ConversationId,
-    ) -> PortResult<()> {
+    ) -> PortResult<IndexUpdate> {
         let Some(room) = store.room(id).await? else {
             *self = Self::default();
-            return Ok(());
+            return Ok(IndexUpdate::Applied);
         };
 
         let known = self
@@ -37,10 +37,13 @@ impl KnownLines {
             },
             branched_from: room.state.branched_from.clone(),
         };
-        self.apply(store, TalkTablesKind::Rooms, vec![update])
+        let result = self
+            .apply(store, TalkTablesKind::Rooms, vec![update])
             .await?;
-        self.room = Some(Arc::new(room));
-        Ok(())
+        if result == IndexUpdate::Applied {
+            self.room = Some(Arc::new(room));
+        }
+        Ok(result)
     }
 }
 

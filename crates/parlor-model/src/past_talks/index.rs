@@ -23,6 +23,11 @@ const RAREST_WORDS: usize = 4;
 /// The estimated memory use of a line (without its text, terms and embeddings) and of a talk.
 const LINE_BYTES: usize = 400;
 const TALK_BYTES: usize = 400;
+/// The same for a root, without its postings.
+const ROOT_BYTES: usize = 100;
+/// Once an index has this many roots, words with further ones can't be found. Made-up words would otherwise take twenty times
+/// their size.
+const ROOTS_MAX: usize = 200_000;
 
 /// A line's position in its index. Slots are never reused.
 pub(super) type Slot = u32;
@@ -120,13 +125,27 @@ pub struct LineIndex {
     pub(super) quotes: PainfulQuotes,
     /// The total number of terms in all lines.
     pub(super) length: usize,
+    has_left_out_roots: bool,
     bytes: usize,
+    embedding_bytes: usize,
 }
 
 impl LineIndex {
     /// Returns an estimate of the index's memory use.
     pub fn bytes(&self) -> usize {
-        self.bytes
+        self.bytes_without_embeddings() + self.embedding_bytes
+    }
+
+    pub fn bytes_without_embeddings(&self) -> usize {
+        self.bytes + self.postings.len() * ROOT_BYTES
+    }
+
+    /// Estimates the memory that a line with this text adds to an index, without splitting it into words.
+    pub fn bytes_for_line(text: &str) -> usize {
+        // In the scripts whose letters take three bytes, each may be a term.
+        let ends_word =
+            |byte: &u8| *byte >= 0xe0 || byte.is_ascii() && !byte.is_ascii_alphanumeric();
+        LINE_BYTES + text.len() + text.bytes().filter(ends_word).count() * size_of::<Posting>()
     }
 
     /// Returns the number of lines ever added, including those that were removed.
@@ -152,6 +171,11 @@ impl LineIndex {
 
     pub(super) fn line(&self, slot: Slot) -> Option<&IndexedLine> {
         self.lines[slot as usize].as_deref()
+    }
+
+    /// True if every word of every recallable line has its postings.
+    pub(super) fn has_all_roots(&self) -> bool {
+        !self.has_left_out_roots
     }
 
     pub(super) fn postings(&self, term: Term) -> &[Posting] {
@@ -181,6 +205,7 @@ impl LineIndex {
     ) {
         let mut known_terms = TermCache::default();
         let sorted = self.by_time.len().saturating_sub(1);
+        let is_first = self.lines.is_empty();
         for (talk, line) in lines {
             if let Some(&talk) = self.talk_numbers.get(&talk) {
                 self.push(phrases, &mut known_terms, talk, line);
@@ -189,6 +214,9 @@ impl LineIndex {
 
         if !self.by_time[sorted..].is_sorted() {
             self.by_time.sort();
+        }
+        if is_first {
+            self.postings.values_mut().for_each(Vec::shrink_to_fit);
         }
     }
 
@@ -310,6 +338,10 @@ impl LineIndex {
     fn add_postings(&mut self, slot: Slot, terms: &[Term]) -> f32 {
         let mut earlier = Vec::new();
         for same in terms.chunk_by(Term::eq) {
+            if self.postings.len() >= ROOTS_MAX && !self.postings.contains_key(&same[0].root) {
+                self.has_left_out_roots = true;
+                continue;
+            }
             let postings = self.postings.entry(same[0].root).or_default();
             earlier.push(postings.len());
             postings.push(Posting {
@@ -402,7 +434,7 @@ impl LineIndex {
             let slot = slots[place] as usize;
             let bytes: usize = embeddings.iter().map(Embedding::dimensions).sum();
             if self.embeddings[slot].replace(embeddings.into()).is_none() {
-                self.bytes += bytes;
+                self.embedding_bytes += bytes;
             }
         }
     }
@@ -410,5 +442,6 @@ impl LineIndex {
     /// Discards all embeddings, for when the embedding model changes.
     pub fn drop_embeddings(&mut self) {
         self.embeddings.fill(None);
+        self.embedding_bytes = 0;
     }
 }

@@ -11,6 +11,8 @@ use std::hash::BuildHasher;
 
 /// Stems that share this many leading letters have the same root.
 const ROOT_CHARS: usize = 4;
+/// A cache with this many words starts afresh. Only a text of made-up words has so many.
+const CACHED_WORDS_MAX: usize = 200_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Term {
@@ -63,6 +65,9 @@ pub(super) struct TermCache(HashMap<u64, Term>);
 impl TermCache {
     /// Returns the terms of all words except fillers, sorted and with repetitions.
     pub(super) fn terms(&mut self, words: &[String]) -> Vec<Term> {
+        if self.0.len() > CACHED_WORDS_MAX {
+            self.0.clear();
+        }
         let informative = words.iter().filter(|word| !is_filler(word));
         let term = |word: &String| *self.0.entry(hash(word)).or_insert_with(|| Term::of(word));
         let mut terms: Vec<_> = informative.map(term).collect();
