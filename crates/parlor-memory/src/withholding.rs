@@ -6,7 +6,7 @@ use crate::forgetting::Forgetting;
 use crate::parts::MemoryParts;
 use crate::past_cache::off_thread;
 use crate::reach::people_in;
-use crate::search::all_sources;
+use crate::search::{ROOMS_MAX, all_sources};
 use parlor_model::past_talks::{EchoSearch, EchoingAnswer, GivenWords, TakenBack, TakenBackLine};
 use parlor_model::room::{Room, RoomLine, TalkOptions};
 use parlor_model::world::PeopleMemory;
@@ -14,6 +14,7 @@ use parlor_model::{ConversationId, World};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::NotebookMark;
+use parlor_ports::past_lines::{LineRange, TalkTablesKind};
 use parlor_ports::store::PersonMemoryStore;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -46,11 +47,17 @@ pub async fn withhold(
     taken_back: TakenBack,
     said_in: Option<&Room>,
 ) -> PortResult<()> {
+    let store = &**parts.store();
+    if let (TakenBack::Talk(_), Some(talk)) = (&taken_back, said_in)
+        && !has_talked_elsewhere_since(store, of, talk).await?
+    {
+        return Ok(());
+    }
+
     let world = parts.process.worlds().get(&of.world);
     let recalls_other_talks = world
         .as_ref()
         .is_none_or(|world| world.memory.people == PeopleMemory::Always);
-    let store = &**parts.store();
     // Deleting one talk never changes the history of another.
     let mark_of = match taken_back {
         TakenBack::Talk(_) => NotebookMark::withholding_from_recall,
@@ -80,6 +87,40 @@ pub async fn withhold(
     }
     let marks: Vec<_> = by_key.into_values().collect();
     store.change_notebook(of, &marks, &[]).await
+}
+
+/// False if no other talk has a line as late as this talk's first. Then no answer has drawn on it, and the past need not be
+/// read.
+async fn has_talked_elsewhere_since(
+    store: &dyn PersonMemoryStore,
+    of: &Acquaintance,
+    talk: &Room,
+) -> PortResult<bool> {
+    let kind = if talk.is_chat() {
+        TalkTablesKind::Chats
+    } else {
+        TalkTablesKind::Rooms
+    };
+    let first = LineRange {
+        talk: talk.id,
+        after: 0,
+        through: 1,
+    };
+    let Some((_, first)) = store.past_lines(kind, &[first]).await?.pop() else {
+        return Ok(talk.state.lines > 0);
+    };
+
+    for (id, _) in store.shared_rooms(of, ROOMS_MAX).await? {
+        if id != talk.id
+            && store
+                .room(id)
+                .await?
+                .is_some_and(|room| room.updated_at >= first.at)
+        {
+            return Ok(true);
+        }
+    }
+    store.has_chatted_since(of, first.at, talk.id).await
 }
 
 async fn echoing_answers(

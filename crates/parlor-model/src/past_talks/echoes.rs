@@ -164,6 +164,7 @@ impl<'a> EchoSearch<'a> {
             .map(|source| source.key)
             .collect();
 
+        let may_repeat = self.may_repeat_one_of(&introduced);
         let later_answers = self.lines().filter(|(talk, one)| {
             // Narration is written by a game, and shares words with a line without drawing on it.
             let is_answer = one.line.role == SpeakerRole::Ai && !one.line.is_narration();
@@ -175,7 +176,11 @@ impl<'a> EchoSearch<'a> {
                 let is_reply = one
                     .origin
                     .is_some_and(|origin| deleted.contains(&origin.key));
-                let repeated = repeated_in(one);
+                let repeated = if may_repeat(one) {
+                    repeated_in(one)
+                } else {
+                    Vec::new()
+                };
                 (is_reply || !repeated.is_empty()).then(|| EchoingAnswer {
                     line: one.line.clone(),
                     talk,
@@ -185,6 +190,26 @@ impl<'a> EchoSearch<'a> {
                 })
             })
             .collect()
+    }
+
+    /// Returns a test that rules out most answers by the postings, without reading their text.
+    fn may_repeat_one_of(
+        &self,
+        words: &[IntroducedWord<'_>],
+    ) -> impl Fn(&IndexedLine) -> bool + use<> {
+        let mut with_root = HashSet::default();
+        for index in self.indexes {
+            let postings = words.iter().flat_map(|word| index.postings(word.term));
+            let lines = postings.filter_map(|posting| index.line(posting.slot));
+            with_root.extend(lines.map(|one| one.key));
+        }
+
+        let has_words = !words.is_empty();
+        let has_all_roots = self.indexes.iter().all(|index| index.has_all_roots());
+        // A line that can't be recalled has no postings.
+        move |one| {
+            has_words && (!has_all_roots || !one.is_recallable || with_root.contains(&one.key))
+        }
     }
 
     /// The talks in which the words were said.
@@ -272,6 +297,9 @@ impl<'a> EchoSearch<'a> {
         words.retain_mut(|word| {
             let mut is_new = !self.given.0.contains(&word.term);
             for (talk, one) in self.lines_with(word.term) {
+                if !is_new {
+                    break;
+                }
                 if one.line.at < word.source.at {
                     is_new &= (self.is_gone)(&one.line);
                 } else if one.line.role == SpeakerRole::User
