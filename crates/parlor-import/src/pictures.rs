@@ -2,6 +2,7 @@
 
 use image::codecs::jpeg::JpegEncoder;
 use image::codecs::png::PngEncoder;
+use image::metadata::Orientation;
 use image::{DynamicImage, ImageDecoder, ImageReader, Limits, Rgb, RgbImage, Rgba};
 use std::io::Cursor;
 
@@ -18,19 +19,18 @@ const BACKGROUND: [u8; 3] = [0xe8, 0xdf, 0xc8];
 
 /// A small square JPEG of a picture. `None` if the picture is damaged or has too many pixels.
 pub fn thumbnail(file: &[u8]) -> Option<Vec<u8>> {
-    let picture = decode(file)?;
-    let side = picture.width().min(picture.height());
-    // Cards are in portrait format, with the face near the top.
-    let square = picture.crop_imm(
-        (picture.width() - side) / 2,
-        (picture.height() - side) / 5,
-        side,
-        side,
-    );
+    let (picture, orientation) = decode(file)?;
+    let shortest = picture.width().min(picture.height());
+    let side = shortest.min(THUMBNAIL_SIDE);
+    let scaled = |length: u32| (u64::from(length) * u64::from(side) / u64::from(shortest)) as u32;
+    // It is scaled first, because turning and cropping each copy it.
+    let mut small = picture.thumbnail_exact(scaled(picture.width()), scaled(picture.height()));
     drop(picture);
+    small.apply_orientation(orientation);
 
-    let side = side.min(THUMBNAIL_SIDE);
-    let small = square.thumbnail_exact(side, side).into_rgba8();
+    // Cards are in portrait format, with the face near the top.
+    let (left, top) = ((small.width() - side) / 2, (small.height() - side) / 5);
+    let small = small.crop_imm(left, top, side, side).into_rgba8();
     let opaque = RgbImage::from_fn(side, side, |x, y| over_background(*small.get_pixel(x, y)));
 
     let mut jpeg = Vec::new();
@@ -49,14 +49,26 @@ pub fn thumbnail(file: &[u8]) -> Option<Vec<u8>> {
 /// A picture as a PNG file. `None` if it is damaged or has too many pixels.
 pub fn as_png(file: &[u8]) -> Option<Vec<u8>> {
     let mut png = Vec::new();
-    decode(file)?
-        .write_with_encoder(PngEncoder::new(&mut png))
-        .ok()?;
+    let (mut picture, orientation) = decode(file)?;
+    picture.apply_orientation(orientation);
+    picture.write_with_encoder(PngEncoder::new(&mut png)).ok()?;
     Some(png)
 }
 
-/// Decodes a picture, and turns it upright as a browser does.
-fn decode(file: &[u8]) -> Option<DynamicImage> {
+/// About the most memory that a conversion of this picture takes, in bytes. A decoder may hold its pixels three times.
+pub fn decoding_bytes(file: &[u8]) -> usize {
+    decoder_of(file).map_or(0, |decoder| 3 * decoder.total_bytes() as usize)
+}
+
+/// Decodes a picture. Also returns how a browser would turn it.
+fn decode(file: &[u8]) -> Option<(DynamicImage, Orientation)> {
+    let mut decoder = decoder_of(file)?;
+    let orientation = decoder.orientation().ok()?;
+    Some((DynamicImage::from_decoder(decoder).ok()?, orientation))
+}
+
+/// `None` if the picture's header is damaged, or declares too many pixels.
+fn decoder_of(file: &[u8]) -> Option<impl ImageDecoder> {
     let mut limits = Limits::default();
     limits.max_alloc = Some(PIXEL_BYTES_MAX);
     let mut reader = ImageReader::new(Cursor::new(file))
@@ -64,14 +76,10 @@ fn decode(file: &[u8]) -> Option<DynamicImage> {
         .ok()?;
     reader.limits(limits);
 
-    let mut decoder = reader.into_decoder().ok()?;
-    if !(1..=PIXEL_BYTES_MAX).contains(&decoder.total_bytes()) {
-        return None;
-    }
-    let orientation = decoder.orientation().ok()?;
-    let mut picture = DynamicImage::from_decoder(decoder).ok()?;
-    picture.apply_orientation(orientation);
-    Some(picture)
+    let decoder = reader.into_decoder().ok()?;
+    (1..=PIXEL_BYTES_MAX)
+        .contains(&decoder.total_bytes())
+        .then_some(decoder)
 }
 
 fn over_background(Rgba(pixel): Rgba<u8>) -> Rgb<u8> {
@@ -102,6 +110,7 @@ mod tests {
         });
         let small = decode(&thumbnail(&png(&portrait)).unwrap())
             .unwrap()
+            .0
             .into_rgb8();
 
         assert_eq!(small.dimensions(), (THUMBNAIL_SIDE, THUMBNAIL_SIDE));

@@ -9,27 +9,22 @@ use crate::state::AppState;
 use axum::extract::State;
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
-use lru::LruCache;
-use parking_lot::Mutex;
 use parlor_import::pictures::{self, SMALL_PICTURE_BYTES_MAX};
 use parlor_macros::operation;
+use parlor_model::cached::{Cached, CachedMap};
 use parlor_model::card::Media;
 use parlor_model::session::character_id;
 use parlor_model::{Character, Origin, World};
-use sha2::{Digest, Sha256};
-use std::num::NonZeroUsize;
-use std::sync::LazyLock;
+use ring::digest::{SHA256, digest};
+use std::sync::{Arc, LazyLock};
 use tokio::sync::Semaphore;
 
 /// The content security policy for pictures: they can only be displayed.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
-const CACHED_THUMBNAILS_MAX: NonZeroUsize = NonZeroUsize::new(500).expect("it is not zero");
 
 /// Thumbnails by the digest of their picture, with `None` for one that can't be decoded.
-type ThumbnailCache = LruCache<[u8; 32], Option<Vec<u8>>>;
-
-static THUMBNAILS: LazyLock<Mutex<ThumbnailCache>> =
-    LazyLock::new(|| Mutex::new(LruCache::new(CACHED_THUMBNAILS_MAX)));
+static THUMBNAILS: LazyLock<CachedMap<Vec<u8>, Option<Vec<u8>>>> =
+    LazyLock::new(CachedMap::default);
 /// A process decodes one picture at a time, because a small file can take much memory.
 static DECODING: Semaphore = Semaphore::const_new(1);
 /// Limits how many whole pictures wait in memory for their thumbnails.
@@ -211,13 +206,13 @@ async fn cached_thumbnail(file: &[u8]) -> Option<Vec<u8>> {
     if !needs_thumbnail(file) {
         return None;
     }
-    let digest: [u8; 32] = Sha256::digest(file).into();
-    if let Some(known) = THUMBNAILS.lock().get(&digest) {
-        return known.clone();
+    let place = THUMBNAILS.place(digest(&SHA256, file).as_ref().to_vec());
+    if let Some(known) = place.get() {
+        return Option::clone(&known);
     }
 
     let made = convert(file.to_vec(), pictures::thumbnail).await;
-    THUMBNAILS.lock().put(digest, made.clone());
+    place.set(&Arc::new(made.clone()), made.as_ref().map_or(0, Vec::len));
     made
 }
 
@@ -229,6 +224,9 @@ pub(crate) async fn convert(
     let turn = DECODING.acquire().await;
     let work = tokio::task::spawn_blocking(move || {
         let _turn = turn;
+        // The cache gives way to the pixels.
+        let room = Cached::default();
+        room.get_or(|| ((), pictures::decoding_bytes(&file)));
         conversion(&file)
     });
     work.await.ok()?
