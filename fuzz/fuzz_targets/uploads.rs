@@ -2,7 +2,7 @@
 
 use parlor_drafting::DraftBrief;
 use parlor_import::card::read_uploaded_lorebook;
-use parlor_import::transcript::{TranscriptFile, read_transcript};
+use parlor_import::transcript::{PiecePlace, TranscriptFile, read_transcript};
 use parlor_model::card::limits::LORE_ENTRIES_MAX;
 use parlor_model::json_extent::JsonExtent;
 use parlor_ports::playthroughs::SaveContent;
@@ -24,7 +24,11 @@ pub(crate) fn lorebooks(bytes: &[u8]) {
 
 pub(crate) fn chats(bytes: &[u8]) {
     if let Ok(read) = read_transcript(bytes, "Orla") {
-        let written = TranscriptFile::Parlor.write(&read.chat);
+        let whole = PiecePlace {
+            is_first: true,
+            is_last: true,
+        };
+        let written = TranscriptFile::Parlor.write(&read.chat, whole);
         let again =
             read_transcript(written.as_bytes(), "Orla").expect("what is written can be read");
         assert_eq!(again.chat.lines.len(), read.chat.lines.len());

@@ -17,6 +17,7 @@ use crate::middleware::guard::{HostGuard, guard};
 use crate::middleware::observe::{measure, panicked};
 use crate::options::{AuthMode, GatewayOptions};
 use crate::quota;
+use crate::responses::send_in_pieces;
 use crate::state::AppState;
 use crate::web::page_beneath;
 use axum::Router;
@@ -116,8 +117,9 @@ fn all_routes(app: &AppState) -> Router {
         None => chats,
     };
 
+    let trials = routes::model_trials().merge(routes::world_editor());
     let trials = layered(
-        counted(routes::model_trials().merge(routes::world_editor()), app),
+        trials.with_state(app.clone()).into(),
         guard.clone(),
         options.limits.waiting_for_model(),
     );
@@ -141,7 +143,9 @@ pub fn characters_router(options: GatewayOptions) -> Router {
 /// Serves these routes, the costly ones under each person's quota.
 fn counted(routes: OpenApiRouter<AppState>, app: &AppState) -> Router {
     let router = Router::from(routes.with_state(app.clone()));
-    router.route_layer(from_fn_with_state(app.clone(), quota::count))
+    router
+        .route_layer(from_fn(send_in_pieces))
+        .route_layer(from_fn_with_state(app.clone(), quota::count))
 }
 
 fn health(role: &str, options: &GatewayOptions) -> Router {
@@ -208,6 +212,7 @@ fn chat_endpoint(app: &AppState) -> Router {
 /// The chat routes, over WebSocket and HTTP.
 pub(crate) fn chat_router(routes: OpenApiRouter<ChatEndpoint>, chat: ChatEndpoint) -> Router {
     Router::from(routes.with_state(chat.clone()))
+        .route_layer(from_fn(send_in_pieces))
         .route_layer(from_fn_with_state(
             chat.auth.clone(),
             last_use::record_request,

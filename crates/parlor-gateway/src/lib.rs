@@ -3,7 +3,7 @@
 //! A request passes through `middleware`, from the outside in: `observe` (records metrics, turns every error into a
 //! problem), `guard` (checks host and origin), a deadline, `drain_body` (so that no client is cut off while
 //! sending), a panic catcher, then its handler in `api`. A handler receives what `extract` has validated, calls a
-//! port, and returns a [`json`] type or a [`Problem`].
+//! port, and returns a [`json`] type or a [`Problem`]. `responses` bounds the memory that large ones take.
 //!
 //! Live events take another path: `live` reads the store's log of changes once, renders each change as a frame once,
 //! and sends the same bytes to every reader.
@@ -13,7 +13,8 @@
 //!    or in [`json`] if several features share it.
 //! 2. Add one line to the table in `api::routes`, and run `make openapi`.
 //! 3. Ask `access` who may see and do what, and add a rule to `tests/blackbox/accounts/access/rules.rs`.
-//! 4. Add a test. The walk over all documented operations finds the route automatically and checks its
+//! 4. If it loads much of a person's data, give it a turn in `responses::turns`.
+//! 5. Add a test. The walk over all documented operations finds the route automatically and checks its
 //!    responses against the schemas.
 //!
 //! Invariants: a caller's mistake is always a [`Problem`] with a stable code, never a 500; a request never waits for
@@ -54,6 +55,7 @@ pub mod problem;
 pub mod proxy;
 mod quota;
 mod removed;
+mod responses;
 mod serve;
 mod state;
 mod uploads;

@@ -1,5 +1,6 @@
 //! Serving a router until it is told to stop.
 
+use crate::responses::stall::StallListener;
 use axum::Router;
 use axum::serve::ListenerExt;
 use std::future::IntoFuture;
@@ -21,8 +22,8 @@ pub async fn serve(
 ) -> io::Result<()> {
     let service = router.into_make_service_with_connect_info::<SocketAddr>();
     // A WebSocket frame must not wait for the peer to acknowledge the previous one.
-    let listener = listener.tap_io(|stream| {
-        if let Err(error) = stream.set_nodelay(true) {
+    let listener = StallListener(listener).tap_io(|watch| {
+        if let Err(error) = watch.stream.set_nodelay(true) {
             tracing::debug!(%error, "TCP_NODELAY can't be set: a connection will be slower");
         }
     });

@@ -17,6 +17,6 @@ pub use completion::CompletionService;
 pub use service::{
     AwaitedAnswer, CaseLeads, CastView, ChatPartner, GivenFact, ImportSummaries, ImportedTalk,
     JoinedChat, LinePage, ListedTalk, PersonaWords, RoomCast, SeatRequest, StoredTalk,
-    SubscriptionEvent, TalkExport, TalkForm, TalkRef, TalkSeat, TalkSubscription, TalkTracer,
-    Talks, TracedTalk,
+    SubscriptionEvent, TalkExport, TalkExportLines, TalkForm, TalkRef, TalkSeat, TalkSubscription,
+    TalkTracer, Talks, TracedTalk,
 };

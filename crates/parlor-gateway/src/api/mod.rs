@@ -40,6 +40,8 @@ use parlor_ports::page::Cursor;
 /// The default and the maximum page size.
 const LIMIT_DEFAULT: u32 = 50;
 const LIMIT_MAX: u32 = 200;
+/// A page of greetings ends early once it has this size.
+const PAGE_BYTES_MAX: usize = 4 << 20;
 
 /// Validates the requested page size.
 fn limit(wanted: Option<u32>) -> Result<u32, Problem> {

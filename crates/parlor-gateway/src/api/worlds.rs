@@ -6,13 +6,20 @@ use crate::extract::{JsonBody, LenientQuery, Path};
 use crate::json::{Character, List, World};
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::problem::Problem;
+use crate::responses::parts::{PartKind, PartWriter, ResponsePart, push_json_item};
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use axum::http::header;
+use axum::response::{IntoResponse, Response};
+use futures::FutureExt;
+use futures::future::ready;
 use parlor_macros::operation;
 use parlor_model as model;
 use parlor_model::world::Pace;
+use parlor_ports::presence::RoleReport;
 use serde::Deserialize;
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The longest pace that can be set while a world runs.
@@ -128,20 +135,67 @@ pub(crate) async fn characters(
     State(app): State<AppState>,
     Path(name): Path<String>,
     LenientQuery(query): LenientQuery<CastQuery>,
-) -> Result<Json<List<Character>>, Problem> {
-    let world = app.world(&name)?;
-    let living = app.living().await?;
-    let present = |c: &model::Character| living.iter().any(|r| r.acts_for(&world.name, &c.slug));
-    if query.brief == Some(true) {
-        let items = world
-            .public_cast()
-            .map(|c| Character::without_persona(&viewer, &world, c, present(c)));
-        return Ok(Json(items.collect()));
-    }
+) -> Result<Response, Problem> {
+    let cast = Arc::new(CastListing {
+        viewer,
+        world: app.world(&name)?,
+        living: app.living().await?,
+        is_brief: query.brief == Some(true),
+    });
 
-    let cast = viewer.cast(&world);
-    let items = cast.map(|c| Character::seen_by(&viewer, &world, c, present(c)));
-    Ok(Json(items.collect()))
+    let body = PartWriter::body(|mut writer| async move {
+        writer.open_list(br#"{"items":["#);
+        let mut start = 0;
+        while start < cast.world.cast.len() {
+            let cast = cast.clone();
+            let write = move || ready(Ok(cast.write_from(start))).boxed();
+            let (part, next) = ResponsePart::make(PartKind::List, write).await?;
+            writer.items(part).await?;
+            start = next;
+        }
+        writer.close_list(br#"],"nextCursor":null}"#);
+        Ok(writer)
+    });
+    Ok(([(header::CONTENT_TYPE, "application/json")], body).into_response())
+}
+
+/// A cast is sent in parts, because people's public characters can be as large as all their cards together.
+struct CastListing {
+    viewer: Viewer,
+    world: Arc<model::World>,
+    living: Vec<RoleReport>,
+    is_brief: bool,
+}
+
+impl CastListing {
+    const PART_BYTES: usize = 64 << 10;
+
+    /// Writes some of the characters from this place in the cast on, and returns the place of the next.
+    fn write_from(&self, mut place: usize) -> (Vec<u8>, usize) {
+        let Self { viewer, world, .. } = self;
+        let mut json = Vec::new();
+        while json.len() < Self::PART_BYTES
+            && let Some(character) = world.cast.get(place)
+        {
+            place += 1;
+            let present = self
+                .living
+                .iter()
+                .any(|role| role.acts_for(&world.name, &character.slug));
+            if self.is_brief && character.is_public() {
+                push_json_item(
+                    &mut json,
+                    &Character::without_persona(viewer, world, character, present),
+                );
+            } else if !self.is_brief && viewer.may_list(character) {
+                push_json_item(
+                    &mut json,
+                    &Character::seen_by(viewer, world, character, present),
+                );
+            }
+        }
+        (json, place)
+    }
 }
 
 /// Pause a world

@@ -4,8 +4,8 @@ use crate::problem::Problem;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use parlor_model::hex::hex;
+use ring::digest::{SHA256, digest};
 use serde::Serialize;
-use sha2::{Digest, Sha256};
 
 /// The number of digest bytes in a tag.
 const TAG_BYTES: usize = 16;
@@ -45,7 +45,7 @@ fn has(headers: &HeaderMap, tag: &HeaderValue) -> bool {
 
 /// A tag that is unique to these bytes.
 fn tag_of(bytes: &[u8]) -> HeaderValue {
-    let tag = format!("\"{}\"", hex(&Sha256::digest(bytes)[..TAG_BYTES]));
+    let tag = format!("\"{}\"", hex(&digest(&SHA256, bytes).as_ref()[..TAG_BYTES]));
     HeaderValue::from_str(&tag).expect("hexadecimal digits and quotes")
 }
 

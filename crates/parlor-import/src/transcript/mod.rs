@@ -23,6 +23,8 @@ const LINES_MAX: usize = 20_000;
 const TEXTS_BYTES_MAX: usize = 16 << 20;
 /// The limit for one text, which is also that of a model's answer.
 const TEXT_CHARS_MAX: usize = 256 << 10;
+/// The limit for the versions of one message together. They are read and sent with it.
+const VERSIONS_BYTES_MAX: usize = 512 << 10;
 /// The limit for the names under which others than the person speak.
 const SPEAKERS_MAX: usize = 200;
 /// How much of a name is read.
@@ -42,11 +44,19 @@ pub enum TranscriptFile {
     SillyTavern,
 }
 
+/// Where a piece of a chat stands in its file.
+#[derive(Debug, Clone, Copy)]
+pub struct PiecePlace {
+    pub is_first: bool,
+    pub is_last: bool,
+}
+
 impl TranscriptFile {
-    pub fn write(self, chat: &ChatTranscript) -> String {
+    /// Writes the part of a file that has this piece of a chat. Only the last piece may have no lines.
+    pub fn write(self, piece: &ChatTranscript, place: PiecePlace) -> String {
         match self {
-            Self::Parlor => own::write(chat),
-            Self::SillyTavern => silly_tavern::write(chat),
+            Self::Parlor => own::write(piece, place),
+            Self::SillyTavern => silly_tavern::write(piece, place),
         }
     }
 
@@ -179,7 +189,7 @@ impl ReadTranscript {
         );
         self.count("Messages without text, which are left out", collected.empty);
         self.count(
-            &format!("Messages that keep only {VERSIONS_MAX} of their versions"),
+            &format!("Messages that keep only their latest versions (at most {VERSIONS_MAX}, with {} KiB)", VERSIONS_BYTES_MAX >> 10),
             collected.shortened,
         );
         self.note_dates();
@@ -230,7 +240,17 @@ fn fit_versions(line: &mut TranscriptLine) -> bool {
     }
     line.versions.retain(|text| !text.trim().is_empty());
 
-    let too_many = line.versions.len().saturating_sub(VERSIONS_MAX);
+    let mut bytes = 0;
+    let fitting = line
+        .versions
+        .iter()
+        .rev()
+        .take(VERSIONS_MAX)
+        .take_while(|text| {
+            bytes += text.len();
+            bytes <= VERSIONS_BYTES_MAX
+        });
+    let too_many = line.versions.len() - fitting.count().max(1).min(line.versions.len());
     line.versions.drain(..too_many);
     let chosen = line.versions.iter().position(|text| *text == line.text);
     line.chosen = chosen.unwrap_or_default();

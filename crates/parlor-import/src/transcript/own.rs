@@ -1,13 +1,34 @@
 //! Parlor's file of one chat: a JSON object whose fields are named as in the export of an account.
 
-use super::{CollectedLines, ReadTranscript, TranscriptError, line_of, name_in};
+use super::{CollectedLines, PiecePlace, ReadTranscript, TranscriptError, line_of, name_in};
 use parlor_model::card::Members;
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use serde_json::{Value, json};
 
 const VERSION: u32 = 1;
 
-pub(super) fn write(chat: &ChatTranscript) -> String {
+pub(super) fn write(piece: &ChatTranscript, place: PiecePlace) -> String {
+    let mut text = if place.is_first {
+        opening(piece)
+    } else {
+        String::new()
+    };
+    for (index, line) in piece.lines.iter().enumerate() {
+        if index > 0 || !place.is_first {
+            text.push(',');
+        }
+        let indented = format!("\n{:#}", message(line)).replace('\n', "\n    ");
+        text.push_str(&indented);
+    }
+
+    if place.is_last {
+        text.push_str("\n  ]\n}\n");
+    }
+    text
+}
+
+/// The file up to the bracket that opens its lines.
+fn opening(chat: &ChatTranscript) -> String {
     let file = json!({
         "format": "parlor-chat",
         "version": VERSION,
@@ -16,9 +37,9 @@ pub(super) fn write(chat: &ChatTranscript) -> String {
         "person": chat.person,
         "note": chat.note,
         "blank": chat.is_blank,
-        "lines": Vec::from_iter(chat.lines.iter().map(message)),
     });
-    format!("{file:#}\n")
+    let object = format!("{file:#}");
+    format!("{},\n  \"lines\": [", object.trim_end_matches(['\n', '}']))
 }
 
 fn message(line: &TranscriptLine) -> Value {

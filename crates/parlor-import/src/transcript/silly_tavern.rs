@@ -2,8 +2,8 @@
 
 use super::speakers::{Appearance, CastHints, SpeakerTally, is_narrator};
 use super::{
-    CollectedLines, ReadTranscript, TEXT_CHARS_MAX, TEXTS_BYTES_MAX, TranscriptError, check_text,
-    line_of, name_in,
+    CollectedLines, PiecePlace, ReadTranscript, TEXT_CHARS_MAX, TEXTS_BYTES_MAX, TranscriptError,
+    check_text, line_of, name_in,
 };
 use crate::chat::silly_tavern::{UNUSED, sent};
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -30,7 +30,7 @@ const CHAT_SETTINGS: [(&str, &str); 6] = [
 /// The keys in `extra` that hold an attachment, or a model's reasoning.
 const ATTACHED: [&str; 6] = ["image", "video", "media", "file", "files", "reasoning"];
 
-pub(super) fn write(chat: &ChatTranscript) -> String {
+pub(super) fn write(chat: &ChatTranscript, place: PiecePlace) -> String {
     let began = chat
         .lines
         .first()
@@ -43,7 +43,7 @@ pub(super) fn write(chat: &ChatTranscript) -> String {
         "chat_metadata": { "note_prompt": chat.note },
     });
     let messages = chat.lines.iter().map(|line| message(chat, line));
-    let rows = [header].into_iter().chain(messages);
+    let rows = place.is_first.then_some(header).into_iter().chain(messages);
     rows.map(|row| row.to_string() + "\n").collect()
 }
 

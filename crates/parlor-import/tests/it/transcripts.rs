@@ -1,7 +1,7 @@
 //! The file of one chat is read whole, or refused with its cause.
 
-use parlor_import::transcript::{ReadTranscript, TranscriptFile, read_transcript};
-use parlor_model::transcript::TranscriptSpeaker;
+use parlor_import::transcript::{PiecePlace, ReadTranscript, TranscriptFile, read_transcript};
+use parlor_model::transcript::{ChatTranscript, TranscriptSpeaker};
 use serde_json::{Value, json};
 
 fn tavern(messages: &[Value]) -> String {
@@ -12,6 +12,23 @@ fn tavern(messages: &[Value]) -> String {
 
 fn by(name: &str, words: &str) -> Value {
     json!({ "name": name, "is_user": name == "Ann", "send_date": 1_717_600_327_000_u64, "mes": words })
+}
+
+fn written_line_by_line(format: TranscriptFile, chat: &ChatTranscript) -> String {
+    let pieces = chat.lines.iter().enumerate().map(|(index, line)| {
+        let piece = ChatTranscript {
+            lines: vec![line.clone()],
+            ..chat.clone()
+        };
+        format.write(
+            &piece,
+            PiecePlace {
+                is_first: index == 0,
+                is_last: index + 1 == chat.lines.len(),
+            },
+        )
+    });
+    pieces.collect()
 }
 
 fn read(file: &str) -> ReadTranscript {
@@ -55,7 +72,7 @@ fn whatever_is_left_out_or_assumed_is_noted() {
             "SillyTavern's own notices, which are left out: 1.",
             "Messages whose time has no zone, and is taken as UTC: 1.",
             "Messages without text, which are left out: 1.",
-            "Messages that keep only 20 of their versions: 1.",
+            "Messages that keep only their latest versions (at most 20, with 512 KiB): 1.",
             "Messages without a readable date, which get that of a neighbour or today's: 1.",
         ]
     );
@@ -206,7 +223,7 @@ fn hidden_lines_keep_their_speakers_and_are_written_as_hidden() {
     assert!(notes.concat().contains("until you restore them: 3."));
 
     for format in [TranscriptFile::Parlor, TranscriptFile::SillyTavern] {
-        let file = format.write(&chat);
+        let file = written_line_by_line(format, &chat);
         assert_eq!(speakers_in(&file), "Orla Ann - Orla");
         assert_eq!(read(&file).chat, chat);
     }
@@ -227,4 +244,19 @@ fn the_settings_of_a_chat_that_are_left_out_are_named() {
         notes[0].contains("left out: scenario, variables."),
         "{notes:?}"
     );
+}
+
+#[test]
+fn a_message_keeps_its_text_and_as_many_of_its_latest_versions_as_fit() {
+    let versions = ["a", "b", "c", "d"].map(|letter| letter.repeat(200_000));
+    let message = json!({ "name": "Orla", "is_user": false, "mes": versions[0], "swipes": versions, "swipe_id": 0 });
+    let ReadTranscript { chat, notes } = read(&tavern(&[message]));
+
+    let line = &chat.lines[0];
+    assert_eq!(
+        Vec::from_iter(line.versions.iter().map(|text| &text[..1])),
+        ["a", "d"]
+    );
+    assert!(line.text == line.versions[line.chosen]);
+    assert!(notes.concat().contains("only their latest versions"));
 }

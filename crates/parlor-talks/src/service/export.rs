@@ -1,18 +1,19 @@
 //! Reads all of a person's talks with all that they know of them, a little at a time.
 
-use crate::{LinePage, StoredTalk, TalkForm, Talks};
+use crate::{StoredTalk, TalkForm, Talks};
 use parlor_model::ConversationId;
 use parlor_model::room::{NamedRoomLine, Room};
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
 use parlor_ports::room_store::RoomLineFilter;
 use std::collections::VecDeque;
+use std::sync::Arc;
 use uuid::Uuid;
 
-const READ_AT_ONCE: u32 = 200;
+/// An export holds these while it waits for its reader, and each may have a long greeting.
+const CHATS_READ_AT_ONCE: u32 = 2;
 
-/// Goes through a person's chats or rooms. After each [`Self::next_talk`], call [`Self::next_lines`] until it returns
-/// none.
+/// Goes through a person's chats or rooms.
 pub struct TalkExport {
     talks: Talks,
     account: Uuid,
@@ -20,19 +21,20 @@ pub struct TalkExport {
     /// Where the next page of chats begins, or `None` if there is no such page.
     more_chats: Option<Cursor>,
     rooms: VecDeque<ConversationId>,
-    current: Option<ExportedLines>,
 }
 
-/// How far the lines of one talk have been read.
-struct ExportedLines {
+/// One talk of an export, and how far its lines have been read. A clone reads the same lines again.
+#[derive(Clone)]
+pub struct TalkExportLines {
+    talks: Talks,
+    account: Uuid,
     /// The talk as the person knows it.
-    known: StoredTalk,
+    pub known: Arc<StoredTalk>,
     /// For a room: the room as it really is.
-    whole: Option<Room>,
+    whole: Option<Arc<Room>>,
     after: u32,
     /// A room's own lines come first, and then the gossip about the person's.
     is_at_gossip: bool,
-    read_ahead: Vec<NamedRoomLine>,
 }
 
 impl Talks {
@@ -44,7 +46,6 @@ impl Talks {
             chats: VecDeque::new(),
             more_chats: None,
             rooms: VecDeque::new(),
-            current: None,
         };
 
         match form {
@@ -62,47 +63,36 @@ impl Talks {
 }
 
 impl TalkExport {
-    /// The next talk, as the person knows it.
-    pub async fn next_talk(&mut self) -> PortResult<Option<StoredTalk>> {
+    pub async fn next_talk(&mut self) -> PortResult<Option<TalkExportLines>> {
         if self.chats.is_empty() && self.more_chats.is_some() {
             self.read_chats(self.more_chats).await?;
         }
         if let Some(chat) = self.chats.pop_front() {
-            self.current = Some(ExportedLines::of(chat.clone(), None));
-            return Ok(Some(chat));
+            return Ok(Some(self.lines_of(chat, None)));
         }
 
         while let Some(id) = self.rooms.pop_front() {
             if let Some(room) = self.talks.store.room(id).await?
-                && let Some(known) = self.open_room(self.talks.with_current_cast(room)).await?
+                && let Some(lines) = self.open_room(self.talks.with_current_cast(room)).await?
             {
-                return Ok(Some(known));
+                return Ok(Some(lines));
             }
         }
         Ok(None)
     }
 
-    /// The next lines of the current talk, oldest first.
-    pub async fn next_lines(&mut self) -> PortResult<Vec<NamedRoomLine>> {
-        match &mut self.current {
-            Some(lines) if !lines.read_ahead.is_empty() => {
-                Ok(std::mem::take(&mut lines.read_ahead))
-            }
-            Some(lines) => lines.read(&self.talks, self.account).await,
-            None => Ok(Vec::new()),
-        }
-    }
-
     async fn read_chats(&mut self, after: Option<Cursor>) -> PortResult<()> {
-        let page = self.talks.chats_of(self.account, None, after, READ_AT_ONCE);
+        let page = self
+            .talks
+            .chats_of(self.account, None, after, CHATS_READ_AT_ONCE);
         let page = page.await?;
         self.chats = page.items.into_iter().map(|listed| listed.talk).collect();
         self.more_chats = page.next;
         Ok(())
     }
 
-    /// Makes a room the current talk. Returns `None` if it only names the person, as somebody else's branch may.
-    async fn open_room(&mut self, room: Room) -> PortResult<Option<StoredTalk>> {
+    /// Returns `None` if the room only names the person, as somebody else's branch may.
+    async fn open_room(&self, room: Room) -> PortResult<Option<TalkExportLines>> {
         let Some(reader) = room.person(self.account) else {
             return Ok(None);
         };
@@ -112,50 +102,42 @@ impl TalkExport {
         }
 
         let known = StoredTalk::from(room.as_known_to(reader));
-        let mut lines = ExportedLines::of(known.clone(), Some(room));
+        let lines = self.lines_of(known, Some(room));
         // Without a record of their seat, only a line can show that they were there.
-        if !is_member {
-            lines.read_ahead = lines.read(&self.talks, self.account).await?;
-            if lines.read_ahead.is_empty() {
-                return Ok(None);
-            }
+        let was_there = is_member || !lines.clone().next_lines().await?.is_empty();
+        Ok(was_there.then_some(lines))
+    }
+
+    fn lines_of(&self, known: StoredTalk, whole: Option<Room>) -> TalkExportLines {
+        TalkExportLines {
+            talks: self.talks.clone(),
+            account: self.account,
+            known: Arc::new(known),
+            whole: whole.map(Arc::new),
+            after: 0,
+            is_at_gossip: false,
         }
-        self.current = Some(lines);
-        Ok(Some(known))
     }
 }
 
-impl ExportedLines {
-    fn of(known: StoredTalk, whole: Option<Room>) -> Self {
-        Self {
-            known,
-            whole,
-            after: 0,
-            is_at_gossip: false,
-            read_ahead: Vec::new(),
-        }
-    }
-
-    async fn read(&mut self, talks: &Talks, account: Uuid) -> PortResult<Vec<NamedRoomLine>> {
-        if let Some(chat) = &self.known.chat {
-            let page = LinePage {
-                after: Some(self.after),
-                before: None,
-                limit: READ_AT_ONCE,
-            };
-            let lines = talks.chat_lines(chat, page).await?;
+impl TalkExportLines {
+    /// The next lines, oldest first. Returns none at the end of the talk.
+    pub async fn next_lines(&mut self) -> PortResult<Vec<NamedRoomLine>> {
+        let account = self.account;
+        let Some(room) = &self.whole else {
+            let chat = &self.known.room;
+            let filter = RoomLineFilter::piece_after(chat.id, self.after);
+            let lines = self.talks.matching_lines(chat, filter).await?;
             self.after = lines.last().map_or(self.after, |line| line.order);
             return Ok(self.known.name_all(lines));
-        }
-        let room = self.whole.as_ref().unwrap_or(&self.known.room);
+        };
 
         loop {
             let filter = RoomLineFilter {
-                after: self.after,
                 gossip_about: self.is_at_gossip.then_some(account),
-                ..RoomLineFilter::first(room.id, READ_AT_ONCE).in_pieces()
+                ..RoomLineFilter::piece_after(room.id, self.after)
             };
-            let mut lines = talks.store.room_lines(filter).await?;
+            let mut lines = self.talks.store.room_lines(filter).await?;
             match lines.last() {
                 Some(last) => self.after = last.order,
                 None if self.is_at_gossip => return Ok(Vec::new()),

@@ -26,7 +26,7 @@ mod witnesses;
 pub use awaited::AwaitedAnswer;
 pub use begin::ChatPartner;
 pub use cast::CastView;
-pub use export::TalkExport;
+pub use export::{TalkExport, TalkExportLines};
 pub use leads::CaseLeads;
 pub use list::ListedTalk;
 pub use personas::PersonaWords;

@@ -264,11 +264,22 @@ impl Talks {
         self.store.room_lines(page.in_room(talk.room.id)).await
     }
 
-    pub(crate) async fn chat_lines(
+    /// The lines of a chat or a room that match a filter.
+    pub(crate) async fn matching_lines(
         &self,
         talk: &Room,
         filter: RoomLineFilter,
     ) -> PortResult<Vec<RoomLine>> {
+        if !talk.is_chat() {
+            return self.store.room_lines(filter).await;
+        }
+        let lines = self.store.matching_session_lines(filter).await?.into_iter();
+        Ok(lines
+            .map(|line| RoomLine::of_chat(line, talk.owner))
+            .collect())
+    }
+
+    async fn chat_lines(&self, chat: &Session, page: LinePage) -> PortResult<Vec<RoomLine>> {
         // A chat's orders have no gaps, so the start of the page can be computed.
         let end = page.before.map(|before| before.min(chat.lines + 1));
         let start = end.map(|end| end.saturating_sub(page.limit + 1));

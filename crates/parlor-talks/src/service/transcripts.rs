@@ -12,7 +12,7 @@ use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker
 use parlor_model::{ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortError;
 use parlor_ports::chat::ImportCost;
-use parlor_ports::room_store::PIECE_LINES;
+use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::NewRoom;
 use parlor_ports::talk::error::{TalkError, TalkResult};
 use parlor_ports::talk::visitor::Visitor;
@@ -31,18 +31,21 @@ pub enum ImportSummaries {
 }
 
 impl Talks {
-    /// One of this person's chats, with its greeting and without its deleted lines.
-    pub async fn transcript(
+    /// The piece of one of this person's chats that follows the order `after`, without deleted lines. The first piece has
+    /// the greeting. Also returns where the next piece begins, if there is one; only the last can be empty.
+    pub async fn transcript_piece(
         &self,
         owner: &Visitor,
         id: ConversationId,
-    ) -> TalkResult<ChatTranscript> {
+        mut after: u32,
+    ) -> TalkResult<(ChatTranscript, Option<u32>)> {
         let wanted = TalkRef::new(id, TalkForm::Chat);
         let talk = self.find(owner.account, wanted).await?;
         let chat = talk.chat.as_ref().ok_or_else(|| wanted.unknown())?;
         let own_name = owner.name.as_deref();
 
         let greeting = match self.worlds.get(&chat.world) {
+            _ if after > 0 => None,
             Some(world) => talk
                 .greeter(&world)
                 .and_then(|me| chat.greeting(&world, me, own_name)),
@@ -56,20 +59,26 @@ impl Talks {
             at: Some(chat.created_at),
             is_hidden: false,
         }));
-        for after in (0..chat.lines).step_by(PIECE_LINES as usize) {
-            let piece = self.store.session_lines(id, after, PIECE_LINES).await?;
+        loop {
+            let filter = RoomLineFilter::piece_after(id, after);
+            let piece = self.store.matching_session_lines(filter).await?;
+            after = piece.last().map_or(chat.lines, |line| line.order);
             let kept = piece.into_iter().filter(|line| !line.changes.deleted);
             lines.extend(kept.map(TranscriptLine::from));
+            if !lines.is_empty() || after >= chat.lines {
+                break;
+            }
         }
 
-        Ok(ChatTranscript {
+        let piece = ChatTranscript {
             title: chat.title.clone(),
             characters: vec![talk.room.name_of(CHARACTER_SEAT).to_string()],
             person: chat.person_name(own_name).unwrap_or(NAMELESS).to_owned(),
             note: chat.options.note.clone(),
             is_blank: chat.options.is_blank,
             lines,
-        })
+        };
+        Ok((piece, (after < chat.lines).then_some(after)))
     }
 
     /// Checks that this person may import a chat now. Call it before their file is read.

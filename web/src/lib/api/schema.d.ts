@@ -10163,7 +10163,7 @@ export interface operations {
                 character_id?: string;
                 /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description Page size, 1 to 200. Defaults to 50. */
+                /** @description Page size, 1 to 200. Defaults to 50. A page ends early once its greetings have 4 MiB. */
                 limit?: number;
             };
             header?: never;
@@ -10810,7 +10810,7 @@ export interface operations {
                 own?: boolean;
                 /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description Page size, 1 to 200. Defaults to 50. */
+                /** @description Page size, 1 to 200. Defaults to 50. A page ends early once its texts have 4 MiB. */
                 limit?: number;
             };
             header?: never;
@@ -23098,7 +23098,7 @@ export interface operations {
                 own?: boolean;
                 /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description Page size, 1 to 200. Defaults to 50. */
+                /** @description Page size, 1 to 200. Defaults to 50. A page ends early once its texts have 4 MiB. */
                 limit?: number;
             };
             header?: never;
@@ -29039,7 +29039,7 @@ export interface operations {
                 character_id?: string;
                 /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description Page size, 1 to 200. Defaults to 50. */
+                /** @description Page size, 1 to 200. Defaults to 50. A page ends early once its greetings have 4 MiB. */
                 limit?: number;
             };
             header?: never;

@@ -10,8 +10,8 @@ pub(crate) mod text;
 pub(crate) mod versions;
 
 use crate::access::Viewer;
-use crate::api::limit;
 use crate::api::pictures::thumbnail_url;
+use crate::api::{PAGE_BYTES_MAX, limit};
 use crate::auth::{NamedPerson, Person};
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::{Path, Query};
@@ -127,10 +127,13 @@ impl GalleryCharacter {
         character: &Character,
     ) -> Result<Self, Problem> {
         let greeted = GreetedPerson::read(app, person).await?;
-        Ok(Self::greeting(app, person, &greeted, world, character))
+        let mut shape = Self::greeting(app, person, &greeted, world, character);
+        let own_card = character.card.as_ref().filter(|_| shape.own);
+        shape.system_prompt = own_card.map(|card| card.fields().description.clone());
+        Ok(shape)
     }
 
-    /// Like [`Self::seen_by`], when it is known already how the person is greeted.
+    /// The character as a list shows them, when it is known already how the person is greeted.
     fn greeting(
         app: &AppState,
         person: Option<&Person>,
@@ -145,7 +148,6 @@ impl GalleryCharacter {
         let moment = world.greeting_at(app.clock.now(), greeted.zone.as_deref());
         let greeted = [greeted.name.as_deref().unwrap_or(NAMELESS).into()];
         let greetings = character.greetings(&greeted, moment).into_iter();
-        let own_card = character.card.as_ref().filter(|_| own);
         let id = character_id(&world.name, &character.slug);
         Self {
             id,
@@ -166,8 +168,21 @@ impl GalleryCharacter {
             own,
             picture: character.picture.then(|| picture_of(id)),
             thumbnail: thumbnail_url(world, character),
-            system_prompt: own_card.map(|card| card.fields().description.clone()),
+            system_prompt: None,
         }
+    }
+
+    /// The size of the texts that can be long.
+    fn text_bytes(&self) -> usize {
+        let greetings = self.greetings.iter().map(|greeting| &greeting.text);
+        let others = [&self.likes, &self.catchphrases].into_iter().flatten();
+        let texts = greetings
+            .chain(others)
+            .chain(&self.greeting)
+            .chain(&self.about);
+        texts
+            .map(|text| size_of::<NumberedGreeting>() + text.len())
+            .sum()
     }
 }
 
@@ -185,7 +200,7 @@ pub(crate) struct GalleryQuery {
     own: Option<bool>,
     /// The `nextCursor` of the previous page.
     cursor: Option<String>,
-    /// Page size, 1 to 200. Defaults to 50.
+    /// Page size, 1 to 200. Defaults to 50. A page ends early once its texts have 4 MiB.
     limit: Option<u32>,
 }
 
@@ -217,13 +232,18 @@ pub(crate) async fn gallery(
     };
     // The cursor is visible to the caller, so it counts only characters they may list.
     let mut rest = all.filter(is_wanted).skip(skip);
-    let page = rest.by_ref().take(limit);
-    let items = page.map(|(world, character)| GalleryCharacter {
-        system_prompt: None,
-        ..GalleryCharacter::greeting(&app, Some(&person), &greeted, world, character)
-    });
-    let items = items.collect();
-    let next_cursor = rest.next().map(|_| (skip + limit).to_string());
+    let mut items = Vec::new();
+    let mut bytes = 0;
+    while items.len() < limit
+        && bytes < PAGE_BYTES_MAX
+        && let Some((world, character)) = rest.next()
+    {
+        let item = GalleryCharacter::greeting(&app, Some(&person), &greeted, world, character);
+        bytes += item.text_bytes();
+        items.push(item);
+    }
+
+    let next_cursor = rest.next().map(|_| (skip + items.len()).to_string());
     Ok(Json(GalleryList { items, next_cursor }))
 }
 

@@ -154,7 +154,7 @@ impl TalkSearch<'_> {
     /// Searches a talk from its end.
     async fn scan(&mut self, talk: &StoredTalk, reader: Uuid) -> Result<(), Problem> {
         let chat = talk.chat.clone();
-        let chat = chat.map(|chat| SessionShape::of(chat, &self.app.worlds, None));
+        let chat = chat.map(|chat| SessionShape::with_greeting(chat, &self.app.worlds, None));
         let mut before = u32::MAX;
         let mut at = talk.room.updated_at;
 

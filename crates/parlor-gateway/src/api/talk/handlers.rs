@@ -17,6 +17,7 @@ use super::stream;
 use crate::auth::Person;
 use crate::extract::{JsonBody, Query};
 use crate::problem::Problem;
+use crate::responses::turns::{file_turn, list_turn};
 use crate::ws::client_frame::{regeneration, typed};
 use crate::ws::line::{LineList, LineShape, RoomLineList, RoomLineShape, ShownLine, with_help};
 use axum::Json;
@@ -112,7 +113,16 @@ pub(crate) async fn lines_json(
     reader: Uuid,
     page: LinePage,
 ) -> Result<Response, Problem> {
-    let lines = door.talks.lines(talk, reader, page).await?;
+    let mut _turn = list_turn().await;
+    let lines = match door.talks.lines_unless_large(talk, reader, page).await? {
+        Some(lines) => lines,
+        None => {
+            drop(_turn);
+            _turn = file_turn().await;
+            door.talks.lines(talk, reader, page).await?
+        }
+    };
+
     let is_full = lines.len() == page.limit as usize;
     let next_after = lines.last().filter(|_| is_full).map(|last| last.line.order);
 

@@ -189,7 +189,7 @@ impl TalkWish {
 pub(crate) struct TalkOptionsShape {
     /// The words of the (first) character that come before line 1; null if there are none.
     #[schema(required = true)]
-    greeting: Option<String>,
+    pub(super) greeting: Option<String>,
     /// Which of the character's `greetings` that is.
     greeting_number: usize,
     /// The author's note; empty if there is none, and for everybody but the owner.

@@ -8,9 +8,10 @@ use chrono::{DateTime, Utc};
 use parlor_model::room::{Room, RoomMember};
 use parlor_model::session::character_id;
 use parlor_model::text::without_invisible;
-use parlor_model::{ConversationStatus, Session, SpeakerRole};
+use parlor_model::{Character, ConversationStatus, Session, SpeakerRole, World};
 use parlor_ports::worlds::Worlds;
 use serde::Serialize;
+use std::sync::Arc;
 use uuid::Uuid;
 
 /// A talk with a character.
@@ -61,15 +62,22 @@ pub(crate) struct SessionShape {
 impl SessionShape {
     /// `person` is the name by which the session's owner is greeted.
     pub(crate) fn of(session: Session, worlds: &Worlds, person: Option<&str>) -> Self {
-        let world = worlds.get(&session.world);
-        let me = world.as_ref().and_then(|world| {
-            let me = world.character(&session.character)?;
-            me.is_for(Some(session.owner)).then_some(me)
-        });
-        let greeting = match &world {
-            Some(world) => me.and_then(|me| session.greeting(world, me, person)),
+        let greeting = match worlds.get(&session.world) {
+            Some(world) => {
+                partner_in(&world, &session).and_then(|me| session.greeting(&world, me, person))
+            }
             None => session.greeting_without_world(person),
         };
+        Self::with_greeting(session, worlds, greeting)
+    }
+
+    pub(crate) fn with_greeting(
+        session: Session,
+        worlds: &Worlds,
+        greeting: Option<String>,
+    ) -> Self {
+        let world = worlds.get(&session.world);
+        let me = world.as_ref().and_then(|world| partner_in(world, &session));
         let chosen = session.options.is_story;
         let cast = me.map(std::slice::from_ref).unwrap_or_default();
         let is_story = world.as_ref().map_or(chosen == Some(true), |world| {
@@ -107,6 +115,16 @@ impl SessionShape {
             SpeakerRole::Ai => self.character.as_deref().unwrap_or(&self.character_slug),
         }
     }
+
+    pub(crate) fn greeting_bytes(&self) -> usize {
+        self.options.greeting.as_ref().map_or(0, String::len)
+    }
+}
+
+/// The session's character, if its owner may still see them.
+fn partner_in<'a>(world: &'a World, session: &Session) -> Option<&'a Arc<Character>> {
+    let me = world.character(&session.character)?;
+    me.is_for(Some(session.owner)).then_some(me)
 }
 
 /// One page of a person's sessions.

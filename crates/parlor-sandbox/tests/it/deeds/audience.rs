@@ -209,9 +209,9 @@ impl<'a> Table<'a> {
             let mut exported = String::new();
             for form in [TalkForm::Chat, TalkForm::Room] {
                 let mut export = talks.export(seat.who.account, form).await.unwrap();
-                while let Some(talk) = export.next_talk().await.unwrap() {
-                    exported += &format!("{talk:?}");
-                    while let lines @ [_, ..] = &export.next_lines().await.unwrap()[..] {
+                while let Some(mut talk) = export.next_talk().await.unwrap() {
+                    exported += &format!("{:?}", talk.known);
+                    while let lines @ [_, ..] = &talk.next_lines().await.unwrap()[..] {
                         exported += &format!("{lines:?}");
                     }
                 }

@@ -1,7 +1,7 @@
 //! Lets an administrator read somebody's chats with characters. Every access is logged with both account ids, but
 //! never with the content.
 
-use super::{ListQuery, chats, list_json};
+use super::{LastLines, ListQuery, list};
 use crate::api::chat::operations::LinesQuery;
 use crate::api::talk::door::TalkDoor;
 use crate::api::talk::handlers::lines_json;
@@ -45,8 +45,15 @@ pub(crate) async fn sessions_of(
     let (account, _) = found.ok_or_else(|| {
         Problem::not_found("unknown_account", "there is no account with this username")
     })?;
-    let page = chats(&app.talks, account.id.0, &query).await?;
-    let list = list_json(&app.talks, page, account.called().as_deref());
+    let name = account.called();
+    let list = list(
+        &app.talks,
+        account.id.0,
+        name.as_deref(),
+        &query,
+        LastLines::LeftOut,
+    )
+    .await?;
     tracing::warn!(admin = %admin.account, account = %account.id,
         "an administrator looked at somebody's list of sessions");
     Ok(Json(list))

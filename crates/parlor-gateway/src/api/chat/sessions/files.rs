@@ -9,21 +9,25 @@ use crate::described::{IntoParams, ToSchema};
 use crate::extract::Query;
 use crate::openapi::errors::IdErrors;
 use crate::problem::{Problem, excerpt};
+use crate::responses::parts::{PartKind, PartWriter, ResponsePart};
 use crate::uploads::{UploadTurn, receive_upload};
 use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use chrono::{DateTime, Utc};
-use parlor_import::transcript::{FILE_BYTES_MAX, ReadTranscript, TranscriptFile, read_transcript};
+use futures::FutureExt;
+use parlor_import::transcript::{
+    FILE_BYTES_MAX, PiecePlace, ReadTranscript, TranscriptFile, read_transcript,
+};
 use parlor_macros::operation;
-use parlor_model::Slug;
 use parlor_model::likeness::look_alike;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::transcript::{ChatTranscript, TranscriptLine};
+use parlor_model::{ConversationId, Slug};
 use parlor_ports::chat::ImportCost;
 use parlor_ports::talk::visitor::Visitor;
-use parlor_talks::{ChatPartner, ImportSummaries, ImportedTalk};
+use parlor_talks::{ChatPartner, ImportSummaries, ImportedTalk, Talks};
 use serde::{Deserialize, Serialize};
 
 const CHAT_LIMIT: BodyLimit = BodyLimit {
@@ -65,13 +69,33 @@ pub(crate) async fn export_session(
     Query(query): Query<ChatExportQuery>,
 ) -> Result<Response, Problem> {
     let owner = door.visitor(&person).await?;
-    let chat = door.talks.transcript(&owner, talk.id).await?;
     let format = match query.format {
         None | Some(ChatFileFormat::Parlor) => TranscriptFile::Parlor,
         Some(ChatFileFormat::SillyTavern) => TranscriptFile::SillyTavern,
     };
+    let file = ChatDownload {
+        talks: door.talks,
+        owner,
+        chat: talk.id,
+        format,
+    };
+    let (
+        first,
+        FilePiece {
+            character,
+            mut next,
+        },
+    ) = file.piece(0).await?;
+    let body = PartWriter::body(|mut writer| async move {
+        writer.part(first).await?;
+        while let Some(after) = next {
+            let (part, piece) = file.piece(after).await?;
+            writer.part(part).await?;
+            next = piece.next;
+        }
+        Ok(writer)
+    });
 
-    let character = Slug::candidates(chat.character(0)).next();
     let character = character.as_ref().map_or("chat", Slug::as_str);
     let day = door.auth.clock.now().date_naive();
     let name = format!(
@@ -82,7 +106,46 @@ pub(crate) async fn export_session(
         (header::CONTENT_TYPE, "application/octet-stream"),
         (header::CONTENT_DISPOSITION, name.as_str()),
     ];
-    Ok((headers, format.write(&chat)).into_response())
+    Ok((headers, body).into_response())
+}
+
+#[derive(Clone)]
+struct ChatDownload {
+    talks: Talks,
+    owner: Visitor,
+    chat: ConversationId,
+    format: TranscriptFile,
+}
+
+/// What is known of a chat once a piece of it has been written.
+struct FilePiece {
+    /// For the file's name.
+    character: Option<Slug>,
+    /// The order after which the next piece begins.
+    next: Option<u32>,
+}
+
+impl ChatDownload {
+    async fn piece(&self, after: u32) -> Result<(ResponsePart, FilePiece), Problem> {
+        let file = self.clone();
+        ResponsePart::make(PartKind::File, move || file.clone().write(after).boxed()).await
+    }
+
+    async fn write(self, after: u32) -> Result<(Vec<u8>, FilePiece), Problem> {
+        let (piece, next) = self
+            .talks
+            .transcript_piece(&self.owner, self.chat, after)
+            .await?;
+        let place = PiecePlace {
+            is_first: after == 0,
+            is_last: next.is_none(),
+        };
+        let character = Slug::candidates(piece.character(0)).next();
+        Ok((
+            self.format.write(&piece, place).into(),
+            FilePiece { character, next },
+        ))
+    }
 }
 
 #[derive(Debug, Deserialize, IntoParams)]

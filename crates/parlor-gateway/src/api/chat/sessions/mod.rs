@@ -7,11 +7,10 @@ mod import_cost;
 use crate::api::talk::door::TalkDoor;
 use crate::api::talk::options::NewSession;
 use crate::api::talk::shapes::{LastWords, SessionList, SessionShape};
-use crate::api::{cursor, limit};
+use crate::api::{PAGE_BYTES_MAX, cursor, limit};
 use crate::auth::{NamedPerson, Person};
 use crate::described::IntoParams;
 use crate::extract::{JsonBody, Query};
-use crate::json::List;
 use crate::problem::Problem;
 use axum::Json;
 use axum::extract::State;
@@ -56,7 +55,7 @@ pub(crate) struct ListQuery {
     character_id: Option<Uuid>,
     /// The `nextCursor` of the previous page.
     cursor: Option<String>,
-    /// Page size, 1 to 200. Defaults to 50.
+    /// Page size, 1 to 200. Defaults to 50. A page ends early once its greetings have 4 MiB.
     limit: Option<u32>,
 }
 
@@ -68,12 +67,58 @@ pub(crate) async fn my_sessions(
     State(door): State<TalkDoor>,
     Query(query): Query<ListQuery>,
 ) -> Result<Json<SessionList>, Problem> {
-    let mut page = chats(&door.talks, person.account.0, &query).await?;
-    door.talks.add_last_lines(&mut page.items).await?;
-    Ok(Json(list_json(&door.talks, page, person.name.as_deref())))
+    let name = person.name.as_deref();
+    list(
+        &door.talks,
+        person.account.0,
+        name,
+        &query,
+        LastLines::Shown,
+    )
+    .await
+    .map(Json)
 }
 
-async fn chats(talks: &Talks, owner: Uuid, query: &ListQuery) -> Result<Page<ListedTalk>, Problem> {
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LastLines {
+    Shown,
+    LeftOut,
+}
+
+/// A page of a person's chats. `name` is the name by which they are greeted.
+async fn list(
+    talks: &Talks,
+    owner: Uuid,
+    name: Option<&str>,
+    query: &ListQuery,
+    last_lines: LastLines,
+) -> Result<SessionList, Problem> {
+    let mut page = chats(talks, owner, query, limit(query.limit)?).await?;
+    if last_lines == LastLines::Shown {
+        talks.add_last_lines(&mut page.items).await?;
+    }
+
+    let mut items = Vec::new();
+    let mut bytes = 0;
+    for listed in page.items {
+        if bytes >= PAGE_BYTES_MAX {
+            // Only the store knows the cursor of the shorter page.
+            page.next = chats(talks, owner, query, items.len() as u32).await?.next;
+            break;
+        }
+        items
+            .extend(shape_of(talks, listed, name).inspect(|shape| bytes += shape.greeting_bytes()));
+    }
+    let next_cursor = page.next.map(|cursor| cursor.to_string());
+    Ok(SessionList { items, next_cursor })
+}
+
+async fn chats(
+    talks: &Talks,
+    owner: Uuid,
+    query: &ListQuery,
+    limit: u32,
+) -> Result<Page<ListedTalk>, Problem> {
     let worlds = talks.worlds.all();
     let with = query.character_id.map(|id| {
         worlds.iter().find_map(|world| {
@@ -87,21 +132,13 @@ async fn chats(talks: &Talks, owner: Uuid, query: &ListQuery) -> Result<Page<Lis
     }
 
     let after = query.cursor.as_deref().map(cursor).transpose()?;
-    let page = talks.chats_of(owner, with.flatten(), after, limit(query.limit)?);
+    let page = talks.chats_of(owner, with.flatten(), after, limit);
     Ok(page.await?)
 }
 
-/// `name` is the name by which the owner is greeted.
-fn list_json(talks: &Talks, page: Page<ListedTalk>, name: Option<&str>) -> SessionList {
-    let List { items, next_cursor } = List::mapped(page, |listed: ListedTalk| {
-        let mut shape = SessionShape::of(listed.talk.chat?, &talks.worlds, name);
-        let last = listed.last.map(|named| named.line);
-        shape.last =
-            last.map(|line| LastWords::of(line.role, shape.speaker(line.role), &line.text));
-        Some(shape)
-    });
-    SessionList {
-        items: items.into_iter().flatten().collect(),
-        next_cursor,
-    }
+fn shape_of(talks: &Talks, listed: ListedTalk, name: Option<&str>) -> Option<SessionShape> {
+    let mut shape = SessionShape::of(listed.talk.chat?, &talks.worlds, name);
+    let last = listed.last.map(|named| named.line);
+    shape.last = last.map(|line| LastWords::of(line.role, shape.speaker(line.role), &line.text));
+    Some(shape)
 }

@@ -22,7 +22,7 @@ use parlor_ports::belongings::{Home, KeptAttempt};
 use parlor_ports::catalogue::OwnedCharacter;
 use parlor_ports::companions::{RunawayRecord, companion_id};
 use serde::Serialize;
-use serde_json::Value;
+use serde_json::value::{RawValue, to_raw_value};
 use uuid::Uuid;
 
 /// Everything that is stored about a person.
@@ -278,7 +278,7 @@ pub(crate) struct ExportedCharacter {
     picture_data: Option<String>,
     /// Their card (version 3), as stored.
     #[schema(value_type = Object)]
-    card: Value,
+    card: Box<RawValue>,
 }
 
 impl ExportedCharacter {
@@ -291,7 +291,8 @@ impl ExportedCharacter {
             name: owned.name,
             picture: owned.picture.then(|| characters::picture_of(id)),
             picture_data: picture.map(data_url),
-            card: serde_json::from_str(&card).unwrap_or(Value::String(card)),
+            card: serde_json::from_str(&card)
+                .unwrap_or_else(|_| to_raw_value(&card).expect("a text is JSON")),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Exports everything stored about a person, streamed in chunks because it can be large.
+//! Exports everything stored about a person, one part at a time because it can be large.
 
 mod json;
 mod playthroughs;
@@ -12,27 +12,27 @@ use crate::api::companions::json::{Notification, Talk};
 use crate::api::talk::options::ExportedSession;
 use crate::api::talk::shapes::ExportedRoom;
 use crate::person_usage::PersonDayUsage;
+use crate::problem::Problem;
+use crate::responses::parts::{BrokenOff, PartKind, PartWriter, ResponsePart, json_items};
 use crate::state::AppState;
 use crate::ws::line::{ExportedLine, RoomLineShape};
 use axum::body::Body;
-use bytes::Bytes;
 use chrono::NaiveDate;
+use futures::FutureExt;
 use json::{
     ExportedAttempt, ExportedCharacter, ExportedCompanion, ExportedFriendship, ExportedHousehold,
     ExportedPersona, ExportedRunaway,
 };
 use parlor_model::AccountId;
 use parlor_model::account::Account as OwnAccount;
+use parlor_ports::PortResult;
 use parlor_ports::belongings::Home;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_ports::store::Store;
-use parlor_ports::{PortError, PortResult};
-use parlor_talks::{TalkForm, Talks};
+use parlor_talks::{TalkExportLines, TalkForm, Talks};
 use serde::Serialize;
-use std::io;
 use std::sync::Arc;
-use tokio::sync::mpsc;
 use uuid::Uuid;
 
 pub(crate) use json::PersonExport;
@@ -40,59 +40,28 @@ pub(crate) use json::PersonExport;
 /// Page sizes for reading lists. Conversations are loaded with all their lines.
 const READ_AT_ONCE: u32 = 200;
 const CONVERSATIONS_AT_ONCE: u32 = 50;
-/// Buffered output is sent once it reaches this size.
-const CHUNK_BYTES: usize = 64 << 10;
-/// Maximum number of chunks queued for a slow client.
-const CHUNKS_MAX: usize = 4;
 
-/// The export as a response body. An error midway aborts the body, so a partial export never looks complete.
+/// The export as a response body.
 pub(crate) async fn body(app: &AppState, account: OwnAccount) -> PortResult<Body> {
     let store = app.store.clone();
     let talks = app.talks.clone();
-    let grants = store.grants(account.id).await?;
+    let grants = store
+        .grants(account.id)
+        .await?
+        .into_iter()
+        .map(Grant::of)
+        .collect();
     let homes = store.homes(account.id).await?;
 
-    let (chunks, mut receiver) = mpsc::channel(CHUNKS_MAX);
-    tokio::spawn(async move {
-        let writer = ExportWriter {
-            store,
-            talks,
-            chunks: chunks.clone(),
-            text: String::new(),
-            is_first: true,
-        };
-        let grants = grants.into_iter().map(Grant::of).collect();
-        if let Err(ExportError::Store(error)) = writer.write(account, grants, homes).await {
-            tracing::warn!(%error, "an export was aborted");
-            // The client may have disconnected too.
-            let _ = chunks.send(Err(io::Error::other("broken off"))).await;
-        }
-    });
-
-    let stream = futures::stream::poll_fn(move |context| receiver.poll_recv(context));
-    Ok(Body::from_stream(stream))
-}
-
-/// Why an export ends early.
-enum ExportError {
-    Store(PortError),
-    Disconnected,
-}
-
-impl From<PortError> for ExportError {
-    fn from(error: PortError) -> Self {
-        Self::Store(error)
-    }
+    Ok(PartWriter::body(|out| {
+        ExportWriter { store, talks, out }.write(account, grants, homes)
+    }))
 }
 
 struct ExportWriter {
     store: Arc<dyn Store>,
     talks: Talks,
-    chunks: mpsc::Sender<io::Result<Bytes>>,
-    /// Output that has not been sent yet.
-    text: String,
-    /// The list being written is still empty.
-    is_first: bool,
+    out: PartWriter,
 }
 
 impl ExportWriter {
@@ -102,14 +71,15 @@ impl ExportWriter {
         account: OwnAccount,
         grants: Vec<Grant>,
         homes: Vec<Home>,
-    ) -> Result<(), ExportError> {
+    ) -> Result<PartWriter, BrokenOff> {
         let owner = account.id;
         let store = self.store.clone();
         let username = account.username.to_string();
-        let account = json(&Account::with_guest(&*store, account).await?);
+        let account = json_items([Account::with_guest(&*store, account).await?]);
 
-        self.text = format!("{{\"account\":{account},\"signIns\":[");
-        grants.iter().for_each(|grant| self.item(grant));
+        self.out
+            .open_list(&[br#"{"account":"#, &*account, br#","signIns":["#].concat());
+        grants.iter().for_each(|grant| self.out.item(grant));
 
         self.begin("payments");
         let payments = |after| store.all_payments(owner, after, READ_AT_ONCE);
@@ -138,12 +108,12 @@ impl ExportWriter {
 
         self.begin("checkIns");
         for kept in store.check_ins(owner.0).await? {
-            self.item(&CheckInShape::from(kept));
+            self.out.item(&CheckInShape::from(kept));
         }
         self.begin("usage");
         let all_time = NaiveDate::default();
         for usage in store.person_usage(Some(owner.0), all_time).await? {
-            self.item(&PersonDayUsage::of(usage, &username));
+            self.out.item(&PersonDayUsage::of(usage, &username));
         }
 
         self.playthroughs(owner.0).await?;
@@ -153,30 +123,32 @@ impl ExportWriter {
         self.begin("sessions");
         self.talks(owner.0, TalkForm::Chat).await?;
 
-        self.text.push_str("]}");
-        self.flush().await
+        self.out.close_list(b"]}");
+        Ok(self.out)
     }
 
-    async fn playthroughs(&mut self, owner: Uuid) -> Result<(), ExportError> {
+    async fn playthroughs(&mut self, owner: Uuid) -> Result<(), BrokenOff> {
         self.begin("playthroughs");
         for (world, playthrough) in self.store.playthroughs_of(owner).await? {
-            self.item(&ExportedPlaythrough::of(&world, playthrough));
+            self.out.item(&ExportedPlaythrough::of(&world, playthrough));
         }
 
         self.begin("saves");
         for save in self.store.saves(owner, None).await? {
-            let world = save.world.clone();
-            let player = WorldPlayer { owner, world };
-            if let Some(content) = self.store.save_content(&player, &save.name).await? {
-                self.item(&ExportedSave::of(save, content));
-                self.flush().await?;
-            }
+            self.large_item(save, move |store, save| async move {
+                let world = save.world.clone();
+                let content = store
+                    .save_content(&WorldPlayer { owner, world }, &save.name)
+                    .await?;
+                Ok(content.map(|content| ExportedSave::of(save, content)))
+            })
+            .await?;
         }
         Ok(())
     }
 
     /// Writes households, companions, their friendships, and runaways: a few hundred items at most.
-    async fn companions(&mut self, owner: AccountId, homes: &[Home]) -> Result<(), ExportError> {
+    async fn companions(&mut self, owner: AccountId, homes: &[Home]) -> Result<(), BrokenOff> {
         let store = self.store.clone();
         let mut households = Vec::new();
         let mut companions = Vec::new();
@@ -198,102 +170,111 @@ impl ExportWriter {
         }
 
         self.begin("households");
-        households.iter().for_each(|one| self.item(one));
+        households.iter().for_each(|one| self.out.item(one));
         self.begin("companions");
-        companions.iter().for_each(|one| self.item(one));
+        companions.iter().for_each(|one| self.out.item(one));
         self.begin("friendships");
-        friendships.iter().for_each(|one| self.item(one));
+        friendships.iter().for_each(|one| self.out.item(one));
         self.begin("runaways");
-        runaways.iter().for_each(|one| self.item(one));
-        self.flush_if_full().await
+        runaways.iter().for_each(|one| self.out.item(one));
+        self.out.flush_if_full().await
     }
 
     /// Writes the person's own characters, with their pictures.
-    async fn characters(&mut self, account: Uuid) -> Result<(), ExportError> {
-        let store = self.store.clone();
-        for owned in store.characters_of(account).await? {
-            let Some(kept) = store.kept_card(&owned.world, &owned.slug).await? else {
-                continue;
-            };
-            let picture = if owned.picture {
-                store.kept_picture(&owned.world, &owned.slug).await?
-            } else {
-                None
-            };
-            self.item(&ExportedCharacter::of(owned, kept.card, picture.as_deref()));
-            self.flush_if_full().await?;
+    async fn characters(&mut self, account: Uuid) -> Result<(), BrokenOff> {
+        for owned in self.store.characters_of(account).await? {
+            self.large_item(owned, |store, owned| async move {
+                let kept = store.kept_card(&owned.world, &owned.slug).await?;
+                let picture = store.kept_picture(&owned.world, &owned.slug).await?;
+                Ok(kept.map(|kept| ExportedCharacter::of(owned, kept.card, picture.as_deref())))
+            })
+            .await?;
         }
         Ok(())
     }
 
-    async fn personas(&mut self, account: Uuid) -> Result<(), ExportError> {
-        for persona in self.store.personas(account).await? {
-            let picture = self.store.persona_picture(account, persona.id).await?;
-            self.item(&ExportedPersona::of(persona, picture));
-            self.flush_if_full().await?;
+    async fn personas(&mut self, account: Uuid) -> Result<(), BrokenOff> {
+        let personas = self.store.personas(account).await?.into_iter();
+        for id in Vec::from_iter(personas.map(|persona| persona.id)) {
+            self.large_item(id, move |store, id| async move {
+                let persona = store.persona(account, id).await?;
+                let picture = store.persona_picture(account, id).await?;
+                Ok(persona.map(|persona| ExportedPersona::of(persona, picture)))
+            })
+            .await?;
         }
         Ok(())
     }
 
     /// Writes what each character remembers of the person, with the notebook entries that the person wrote.
-    async fn memories(&mut self, account: Uuid) -> Result<(), ExportError> {
-        let store = self.store.clone();
-        for (of, memory) in store.memories(account, None).await? {
-            let marks = store
-                .notebook_marks(&of.world, &of.character, &[account])
-                .await?;
-            let mut shape = MemoryShape::of(&self.talks.worlds, &of, &memory);
-            shape.entries = marks
-                .iter()
-                .filter_map(|(_, mark)| EntryShape::of_written(mark))
-                .collect();
-            self.item(&shape);
-            self.flush_if_full().await?;
+    async fn memories(&mut self, account: Uuid) -> Result<(), BrokenOff> {
+        let memories = self.store.memories(account, None).await?.into_iter();
+        for of in Vec::from_iter(memories.map(|(of, _)| of)) {
+            let key = (of, self.talks.worlds.clone());
+            self.large_item(key, move |store, (of, worlds)| async move {
+                let mut shape = MemoryShape::of(&worlds, &of, &store.memory(&of).await?);
+                let marks = store
+                    .notebook_marks(&of.world, &of.character, &[account])
+                    .await?;
+                shape.entries = marks
+                    .iter()
+                    .filter_map(|(_, mark)| EntryShape::of_written(mark))
+                    .collect();
+                Ok(Some(shape))
+            })
+            .await?;
         }
         Ok(())
+    }
+
+    /// Writes the item that `read` finds for this key, if it is still there.
+    async fn large_item<K, T, F>(
+        &mut self,
+        key: K,
+        read: impl Fn(Arc<dyn Store>, K) -> F + Send + Sync + 'static,
+    ) -> Result<(), BrokenOff>
+    where
+        K: Clone + Send + Sync + 'static,
+        T: Serialize,
+        F: Future<Output = PortResult<Option<T>>> + Send + 'static,
+    {
+        let store = self.store.clone();
+        let write = move || {
+            let item = read(store.clone(), key.clone());
+            item.map(|item| Ok((json_items(item?), ()))).boxed()
+        };
+        let (part, ()) = ResponsePart::make(PartKind::File, write).await?;
+        self.out.items(part).await
     }
 
     /// Writes the person's chats, or their rooms.
-    async fn talks(&mut self, account: Uuid, form: TalkForm) -> Result<(), ExportError> {
+    async fn talks(&mut self, account: Uuid, form: TalkForm) -> Result<(), BrokenOff> {
         let mut export = self.talks.export(account, form).await?;
         while let Some(talk) = export.next_talk().await? {
-            match &talk.chat {
-                Some(chat) => self.open_last_list(&ExportedSession::head(chat)),
-                None => self.open_last_list(&ExportedRoom::head(
-                    &talk.room,
+            let head = match &talk.known.chat {
+                Some(chat) => json_items([ExportedSession::head(chat)]),
+                None => json_items([ExportedRoom::head(
+                    &talk.known.room,
                     account,
                     &self.talks.worlds,
-                )),
-            }
+                )]),
+            };
+            // The last field is an empty list, which is left open for the lines.
+            self.out.begin_item();
+            self.out.open_list(&head[..head.len() - "]}".len()]);
+            drop(head);
 
-            loop {
-                let lines = export.next_lines().await?;
-                if lines.is_empty() {
-                    break;
-                }
-                for line in lines {
-                    match form {
-                        TalkForm::Chat => self.item(&ExportedLine::of(&line.line)),
-                        TalkForm::Room => self.item(&RoomLineShape::of(line)),
-                    }
-                }
-                self.flush_if_full().await?;
+            let mut unread = Some(talk);
+            while let Some(lines) = unread {
+                self.out.flush_if_full().await?;
+                let write = move || next_lines(lines.clone(), form).boxed();
+                let (part, rest) = ResponsePart::make(PartKind::File, write).await?;
+                self.out.items(part).await?;
+                unread = rest;
             }
-            self.close_last_list();
+            self.out.close_list(b"]}");
         }
         Ok(())
-    }
-
-    /// Writes an item whose last field is an empty list, and leaves that list open for further items.
-    fn open_last_list(&mut self, head: &impl Serialize) {
-        self.item(head);
-        self.text.truncate(self.text.len() - "]}".len());
-        self.is_first = true;
-    }
-
-    fn close_last_list(&mut self) {
-        self.text.push_str("]}");
-        self.is_first = false;
     }
 
     /// Writes all pages of a list.
@@ -301,7 +282,7 @@ impl ExportWriter {
         &mut self,
         read: impl Fn(Option<Cursor>) -> F,
         show: impl Fn(T) -> U,
-    ) -> Result<(), ExportError>
+    ) -> Result<(), BrokenOff>
     where
         U: Serialize,
         F: Future<Output = PortResult<Page<T>>>,
@@ -310,9 +291,9 @@ impl ExportWriter {
         loop {
             let page = read(after).await?;
             for item in page.items {
-                self.item(&show(item));
+                self.out.item(&show(item));
             }
-            self.flush_if_full().await?;
+            self.out.flush_if_full().await?;
             after = page.next;
             if after.is_none() {
                 return Ok(());
@@ -322,31 +303,20 @@ impl ExportWriter {
 
     /// Closes the current list, and opens the list of the next field.
     fn begin(&mut self, name: &str) {
-        self.text.push_str(&format!("],\"{name}\":["));
-        self.is_first = true;
-    }
-
-    fn item(&mut self, value: &impl Serialize) {
-        if !std::mem::replace(&mut self.is_first, false) {
-            self.text.push(',');
-        }
-        self.text.push_str(&json(value));
-    }
-
-    async fn flush_if_full(&mut self) -> Result<(), ExportError> {
-        if self.text.len() < CHUNK_BYTES {
-            return Ok(());
-        }
-        self.flush().await
-    }
-
-    async fn flush(&mut self) -> Result<(), ExportError> {
-        let chunk = Bytes::from(std::mem::take(&mut self.text));
-        let sent = self.chunks.send(Ok(chunk)).await;
-        sent.map_err(|_| ExportError::Disconnected)
+        self.out.open_list(format!("],\"{name}\":[").as_bytes());
     }
 }
 
-fn json(value: &impl Serialize) -> String {
-    serde_json::to_string(value).expect("its fields are texts, times and numbers")
+/// Writes the next lines of a talk. Also returns what remains of it, unless there were none.
+async fn next_lines(
+    mut talk: TalkExportLines,
+    form: TalkForm,
+) -> Result<(Vec<u8>, Option<TalkExportLines>), Problem> {
+    let lines = talk.next_lines().await?;
+    let rest = (!lines.is_empty()).then_some(talk);
+    let json = match form {
+        TalkForm::Chat => json_items(lines.iter().map(|line| ExportedLine::of(&line.line))),
+        TalkForm::Room => json_items(lines.into_iter().map(RoomLineShape::of)),
+    };
+    Ok((json, rest))
 }

@@ -1,0 +1,184 @@
+//! Writes a response one part at a time. The next part is made only when the reader has taken the one before.
+
+use super::held::HeldBytes;
+use super::turns::{file_turn, list_turn};
+use crate::problem::Problem;
+use axum::body::{Body, Bytes};
+use futures::future::{BoxFuture, ready};
+use futures::{FutureExt, Stream, StreamExt, stream};
+use serde::Serialize;
+use std::io;
+use std::pin::pin;
+use std::sync::Arc;
+use tokio::sync::mpsc;
+
+/// Short texts are collected until they have this size.
+const COLLECTED_BYTES_MAX: usize = 32 << 10;
+/// How many frames are queued for a slow reader.
+const FRAMES_MAX: usize = 4;
+
+/// Why a response ends early.
+pub(crate) enum BrokenOff {
+    Failed(Problem),
+    ReaderGone,
+}
+
+impl<E: Into<Problem>> From<E> for BrokenOff {
+    fn from(error: E) -> Self {
+        Self::Failed(error.into())
+    }
+}
+
+/// Which turn a part is made in.
+#[derive(Clone, Copy)]
+pub(crate) enum PartKind {
+    File,
+    List,
+}
+
+type Remake = Box<dyn Fn() -> BoxFuture<'static, Option<Bytes>> + Send>;
+
+/// A part of a response, with the way to make it again.
+pub(crate) struct ResponsePart {
+    bytes: HeldBytes,
+    remake: Remake,
+}
+
+impl ResponsePart {
+    /// Calls `make` in its turn. That returns the part's bytes, and what the caller needs to go on, which must be small.
+    /// It is called again if the cache drops the bytes before they are sent.
+    pub(crate) async fn make<T: Send + 'static>(
+        kind: PartKind,
+        make: impl Fn() -> BoxFuture<'static, Result<(Vec<u8>, T), Problem>> + Send + Sync + 'static,
+    ) -> Result<(Self, T), Problem> {
+        let make = Arc::new(make);
+        let in_turn = move || {
+            let make = make.clone();
+            async move {
+                let _turn = match kind {
+                    PartKind::File => file_turn().await,
+                    PartKind::List => list_turn().await,
+                };
+                make().await
+            }
+        };
+
+        let (bytes, rest) = in_turn().await?;
+        let part = Self {
+            bytes: HeldBytes::new(bytes.into()),
+            remake: Box::new(move || in_turn().map(|made| Some(made.ok()?.0.into())).boxed()),
+        };
+        Ok((part, rest))
+    }
+}
+
+pub(crate) struct PartWriter {
+    frames: mpsc::Sender<io::Result<Bytes>>,
+    /// Text that has not been sent yet.
+    collected: Vec<u8>,
+    /// True while the JSON list that is being written has no items.
+    is_list_empty: bool,
+}
+
+impl PartWriter {
+    /// A body that `write` writes on a task of its own. If that fails, the body is aborted, so it never looks complete.
+    pub(crate) fn body<F>(write: impl FnOnce(Self) -> F) -> Body
+    where
+        F: Future<Output = Result<Self, BrokenOff>> + Send + 'static,
+    {
+        let (frames, mut receiver) = mpsc::channel(FRAMES_MAX);
+        let writing = write(Self {
+            frames: frames.clone(),
+            collected: Vec::new(),
+            is_list_empty: true,
+        });
+
+        tokio::spawn(async move {
+            let written = tokio::select! {
+                () = frames.closed() => return,
+                written = async { writing.await?.flush().await } => written,
+            };
+            if let Err(BrokenOff::Failed(problem)) = written {
+                tracing::warn!(code = problem.code(), "a download was broken off");
+                // The reader may be gone too.
+                let _ = frames.send(Err(io::Error::other("broken off"))).await;
+            }
+        });
+        Body::from_stream(stream::poll_fn(move |context| receiver.poll_recv(context)))
+    }
+
+    /// Writes a text that ends by opening a JSON list.
+    pub(crate) fn open_list(&mut self, text: &[u8]) {
+        self.collected.extend(text);
+        self.is_list_empty = true;
+    }
+
+    /// Writes a text that begins by closing a JSON list, and so ends an item of the list around that, if there is one.
+    pub(crate) fn close_list(&mut self, text: &[u8]) {
+        self.collected.extend(text);
+        self.is_list_empty = false;
+    }
+
+    /// Adds a small item to the open list.
+    pub(crate) fn item(&mut self, item: &impl Serialize) {
+        self.begin_item();
+        self.collected.extend(json_items([item]));
+    }
+
+    /// Adds a part with [`json_items`] to the open list.
+    pub(crate) async fn items(&mut self, part: ResponsePart) -> Result<(), BrokenOff> {
+        if !part.bytes.is_empty() {
+            self.begin_item();
+        }
+        self.part(part).await
+    }
+
+    pub(crate) fn begin_item(&mut self) {
+        if !std::mem::replace(&mut self.is_list_empty, false) {
+            self.collected.push(b',');
+        }
+    }
+
+    pub(crate) async fn part(&mut self, part: ResponsePart) -> Result<(), BrokenOff> {
+        self.flush().await?;
+        self.send(part.bytes.into_frames(part.remake)).await
+    }
+
+    pub(crate) async fn flush_if_full(&mut self) -> Result<(), BrokenOff> {
+        if self.collected.len() < COLLECTED_BYTES_MAX {
+            return Ok(());
+        }
+        self.flush().await
+    }
+
+    async fn flush(&mut self) -> Result<(), BrokenOff> {
+        let collected = HeldBytes::new(std::mem::take(&mut self.collected).into());
+        self.send(collected.into_frames(|| ready(None))).await
+    }
+
+    async fn send(&self, frames: impl Stream<Item = io::Result<Bytes>>) -> Result<(), BrokenOff> {
+        let mut frames = pin!(frames);
+        while let Some(frame) = frames.next().await {
+            let frame = frame.map_err(|error| Problem::unavailable(error.to_string()))?;
+            let sent = self.frames.send(Ok(frame)).await;
+            sent.map_err(|_| BrokenOff::ReaderGone)?;
+        }
+        Ok(())
+    }
+}
+
+/// Items as JSON with commas between them, for a list whose brackets are written elsewhere.
+pub(crate) fn json_items(items: impl IntoIterator<Item = impl Serialize>) -> Vec<u8> {
+    let mut json = Vec::new();
+    for item in items {
+        push_json_item(&mut json, &item);
+    }
+    json
+}
+
+pub(crate) fn push_json_item(json: &mut Vec<u8>, item: &impl Serialize) {
+    if !json.is_empty() {
+        json.push(b',');
+    }
+    serde_json::to_writer(json, item).expect("its fields are texts, times and numbers");
+}

@@ -1,0 +1,146 @@
+//! Ends a connection whose reader has taken nothing for a while.
+
+use crate::middleware::deadline::STALL_MAX;
+use axum::serve::Listener;
+use std::io::{self, IoSlice};
+use std::net::SocketAddr;
+use std::pin::Pin;
+use std::task::{Context, Poll, ready};
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::time::{Sleep, sleep};
+
+/// Accepts connections that end when they stall.
+pub(crate) struct StallListener(pub(crate) TcpListener);
+
+impl Listener for StallListener {
+    type Io = StallWatch<TcpStream>;
+    type Addr = SocketAddr;
+
+    async fn accept(&mut self) -> (Self::Io, SocketAddr) {
+        let (stream, address) = Listener::accept(&mut self.0).await;
+        #[cfg(target_os = "linux")]
+        limit_unsent_bytes(&stream);
+        (
+            StallWatch {
+                stream,
+                stalled: None,
+            },
+            address,
+        )
+    }
+
+    fn local_addr(&self) -> io::Result<SocketAddr> {
+        self.0.local_addr()
+    }
+}
+
+/// By itself, Linux takes megabytes for a connection, which count against a container's memory. It then accepts no more until
+/// a third of them is read, so a slow reader would look stalled.
+#[cfg(target_os = "linux")]
+fn limit_unsent_bytes(stream: &TcpStream) {
+    const UNSENT_BYTES_MAX: u32 = 128 << 10;
+    if let Err(error) = socket2::SockRef::from(stream).set_tcp_notsent_lowat(UNSENT_BYTES_MAX) {
+        tracing::debug!(%error, "TCP_NOTSENT_LOWAT can't be set: a connection may take more memory");
+    }
+}
+
+/// A stream whose writes fail once it has accepted nothing for [`STALL_MAX`].
+pub(crate) struct StallWatch<S> {
+    pub(crate) stream: S,
+    /// Runs while a write waits.
+    stalled: Option<Pin<Box<Sleep>>>,
+}
+
+impl<S> StallWatch<S> {
+    fn watch(
+        &mut self,
+        written: Poll<io::Result<usize>>,
+        context: &mut Context<'_>,
+    ) -> Poll<io::Result<usize>> {
+        if written.is_ready() {
+            self.stalled = None;
+            return written;
+        }
+
+        let timer = self
+            .stalled
+            .get_or_insert_with(|| Box::pin(sleep(STALL_MAX)));
+        ready!(timer.as_mut().poll(context));
+        Poll::Ready(Err(io::ErrorKind::TimedOut.into()))
+    }
+}
+
+impl<S: AsyncRead + Unpin> AsyncRead for StallWatch<S> {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_read(context, buffer)
+    }
+}
+
+impl<S: AsyncWrite + Unpin> AsyncWrite for StallWatch<S> {
+    fn poll_write(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        bytes: &[u8],
+    ) -> Poll<io::Result<usize>> {
+        let written = Pin::new(&mut self.stream).poll_write(context, bytes);
+        self.watch(written, context)
+    }
+
+    fn poll_write_vectored(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        slices: &[IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        let written = Pin::new(&mut self.stream).poll_write_vectored(context, slices);
+        self.watch(written, context)
+    }
+
+    fn is_write_vectored(&self) -> bool {
+        self.stream.is_write_vectored()
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_flush(context)
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_shutdown(context)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::Duration;
+    use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
+
+    /// Writes ten bytes to a reader that takes one at a time, with pauses of this many seconds.
+    async fn write_to_reader(pause: u64) -> io::Result<()> {
+        let (stream, mut reader) = duplex(1);
+        tokio::spawn(async move {
+            while reader.read_u8().await.is_ok() {
+                sleep(Duration::from_secs(pause)).await;
+            }
+        });
+        StallWatch {
+            stream,
+            stalled: None,
+        }
+        .write_all(&[0; 10])
+        .await
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_slow_reader_is_served_to_the_end_and_a_stalled_one_is_not() {
+        assert!(write_to_reader(29).await.is_ok());
+        assert_eq!(
+            write_to_reader(31).await.unwrap_err().kind(),
+            io::ErrorKind::TimedOut
+        );
+    }
+}
