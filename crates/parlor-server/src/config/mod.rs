@@ -782,7 +782,11 @@ impl Layer {
             | "spare_disk"
             | "rooms_by_mind"
             | "llm_check_every_line"
-            | "v1_fallback" => value.parse::<bool>().ok().map(Value::from),
+            | "v1_fallback" => value
+                .to_ascii_lowercase()
+                .parse::<bool>()
+                .ok()
+                .map(Value::from),
             "allowed_hosts" | "allowed_origins" | "trusted_proxies" | "llm_endpoints"
             | "llm_keys" | "issuer.audience" => {
                 let items = value.split(',').map(str::trim);
@@ -933,6 +937,12 @@ mod tests {
             "postgresql://a:b@h/d"
         );
         assert_eq!(without_driver("sqlite:a+b"), "sqlite:a+b");
+    }
+
+    #[test]
+    fn a_switch_may_be_written_in_capitals() {
+        let layer = Layer::one("PARLOR_REQUIRE_SIGN_IN", "require_sign_in", "TRUE");
+        assert_eq!(layer.values["require_sign_in"].to_bool(), Some(true));
     }
 
     #[test]
