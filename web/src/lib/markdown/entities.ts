@@ -16,3 +16,15 @@ export function decodeEntities(text: string): string {
     return point > 0 && point <= CODE_POINT_MAX ? String.fromCodePoint(point) : written;
   });
 }
+
+/** Writes the markup in these names as character references wherever they occur in the text, so that they are shown as typed. */
+export function withLiteralNames(text: string, names: readonly (string | null | undefined)[]): string {
+  let shown = text;
+  for (const name of names) {
+    // A name without a letter or a digit can't be told from the text's own markup.
+    if (!name || !/[\p{L}\p{N}]/u.test(name)) continue;
+    const literal = name.replace(/[<*_~`[\\]/g, (mark) => `&#${mark.charCodeAt(0)};`);
+    shown = shown.split(name).join(literal);
+  }
+  return shown;
+}

@@ -5,6 +5,7 @@ import { marked, visibleParts } from '../conversations/snippet';
 import { spokenPieces } from '../voice/spoken';
 import { type Block, readBlocks, readTyped, type Span } from './blocks';
 import { type Phrase, phrasesOf } from './emphasis';
+import { withLiteralNames } from './entities';
 import { GrowingText } from './growing';
 import { plainOf } from './plain';
 
@@ -193,5 +194,11 @@ describe('a preview', () => {
 
   it.each(NO_MARKS)('leaves %j as it is', (text) => {
     expect(plainOf(text)).toBe(text);
+  });
+});
+
+describe('a name in a greeting', () => {
+  it.each(['<u>Ann</u>', '*Ann*', '`Ann`', '[Ann](b)', 'Ann & Bo $&'])('is shown as it was typed: %s', (name) => {
+    expect(drawn(withLiteralNames(`*waves* Hello, ${name}!`, [name, null]))).toBe(`em(waves) Hello, ${name}!`);
   });
 });

@@ -1,6 +1,9 @@
 <script lang="ts">
   import { describeError } from '../../lib/api/plain';
+  import { withLiteralNames } from '../../lib/markdown/entities';
+  import { me } from '../../lib/me.svelte';
   import { type AnyTalk, type Company, greetingsOf } from '../../lib/talks/company';
+  import { personas } from '../../lib/you/personas.svelte';
   import Line from './Line.svelte';
   import TalkFace from './TalkFace.svelte';
   import Versions from './Versions.svelte';
@@ -15,7 +18,9 @@
 
   const { faces } = $derived(company);
   const greeter = $derived('others' in faces ? faces.others.find(({ role }) => role === 'ai') : undefined);
-  const text = $derived(talk.details ? talk.details.greeting : company.character?.greeting);
+  const others = $derived('others' in faces ? faces.others.map(({ name }) => name) : []);
+  const greeting = $derived(talk.details ? talk.details.greeting : company.character?.greeting);
+  const text = $derived(withLiteralNames(greeting ?? '', [me.account?.name, personas().in(talk.details)?.name, ...others]));
   const mayChoose = $derived(talk.isOwner && talk.isFresh && talk.state !== 'ended');
   /** A card without a first message opens with silence, which can be chosen too. */
   const numbers = $derived(mayChoose ? [...new Set([0, ...greetingsOf(talk, company).map(({ number }) => number)])] : []);
