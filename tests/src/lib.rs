@@ -18,6 +18,7 @@ mod dice;
 mod dry_run;
 mod events;
 mod exercise;
+pub mod hoarders;
 mod ledger;
 mod log;
 mod markdown;

@@ -108,6 +108,21 @@ impl Server {
         self.child.id()
     }
 
+    /// Forgets the peak of its memory so far, and returns what it has now, in bytes.
+    pub fn reset_peak_memory(&self) -> usize {
+        std::fs::write(format!("/proc/{}/clear_refs", self.pid()), "5").expect("it runs");
+        self.peak_memory()
+    }
+
+    /// The most resident memory that it has had, in bytes.
+    pub fn peak_memory(&self) -> usize {
+        let status =
+            std::fs::read_to_string(format!("/proc/{}/status", self.pid())).expect("it runs");
+        let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
+        let kib = peak.and_then(|peak| peak.trim_end_matches("kB").trim().parse::<usize>().ok());
+        kib.expect("its status has the peak") << 10
+    }
+
     /// Everything that it printed.
     pub fn log(&self) -> String {
         self.log.text()

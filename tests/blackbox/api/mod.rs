@@ -3,6 +3,7 @@
 mod bad_input;
 mod clients;
 mod events;
+mod hoarding;
 mod routes;
 mod uploads;
 mod webhooks;

@@ -2,9 +2,8 @@
 
 use super::{CARD, INN, WORLD, archive, card_of_size, card_with, post, up};
 use futures::future::join_all;
-use parlor_blackbox::{Server, Signed};
+use parlor_blackbox::Signed;
 use serde_json::json;
-use std::fs;
 use zip::CompressionMethod::{Deflated, Stored};
 
 const MIB: usize = 1 << 20;
@@ -12,21 +11,6 @@ const MIB: usize = 1 << 20;
 const ALLOWANCE: usize = 24 * MIB;
 const CHAT: &str = "/me/sessions/import?character=tony-stark";
 const LOREBOOK: &str = "/api/characters/read-lorebook";
-
-fn memory(server: &Server, field: &str) -> usize {
-    let status = fs::read_to_string(format!("/proc/{}/status", server.pid())).unwrap();
-    let line = status
-        .lines()
-        .find_map(|line| line.strip_prefix(field))
-        .unwrap();
-    line.trim_end_matches("kB").trim().parse::<usize>().unwrap() << 10
-}
-
-/// Resets the peak, and returns the memory that the server has now.
-fn idle_memory(server: &Server) -> usize {
-    fs::write(format!("/proc/{}/clear_refs", server.pid()), "5").unwrap();
-    memory(server, "VmRSS:")
-}
 
 /// A route, a body, and the status and a part of the response.
 type Case = (&'static str, Vec<u8>, u16, &'static str);
@@ -43,9 +27,9 @@ async fn assert_in_proportion(cases: Vec<Case>) {
         let (server, api) = up(dir.path()).await;
         ann.id(&api).await;
         let size = body.len();
-        let idle = idle_memory(&server);
+        let idle = server.reset_peak_memory();
         let answer = post(&api, &ann, path, body).await;
-        let taken = memory(&server, "VmHWM:").saturating_sub(idle);
+        let taken = server.peak_memory().saturating_sub(idle);
 
         let report = format!(
             "case {number}: {} KiB took {} MiB, and got {} {:.400}",
@@ -244,6 +228,6 @@ async fn many_large_uploads_at_once_fit_into_512_mib() {
     )
     .await;
     assert!(answers.iter().all(|answer| answer.status == 200));
-    let peak = memory(&server, "VmHWM:") / MIB;
+    let peak = server.peak_memory() / MIB;
     assert!(peak < 512, "{peak} MiB");
 }

@@ -1,0 +1,241 @@
+//! What people have stored can't end the server, however it is used.
+
+use parlor_blackbox::hoarders::{HoardSize, Hoarders, chat_of_lines, swelling_greeting};
+use parlor_blackbox::{Api, Server, Signed, Socket, command, until};
+use reqwest::Method;
+use serde_json::{Value, json};
+use std::path::Path;
+
+const MIB: usize = 1 << 20;
+const SMALL_SERVER: &str = "ops = \"off\"\n[tuning]\ndata_cache_mib = 8\n\
+    [limits]\ncard_mib_for_everybody = 4\npicture_mib_for_everybody = 20\nlines_per_minute = 10000\n";
+const FEW_HOARDERS: HoardSize = HoardSize {
+    accounts: 10,
+    picture_side: 512,
+    picture_bytes: 6 * MIB,
+    collectors: 3,
+    chat_bytes: 2 * MIB,
+    personas: 1,
+};
+
+async fn up(dir: &Path, settings: &str) -> (Server, Api) {
+    std::fs::write(dir.join("parlor.toml"), settings).unwrap();
+    let mut parlor = command(dir);
+    parlor.args([
+        "up",
+        "companions",
+        "--quiet",
+        "--listen=127.0.0.1:0",
+        "--data-dir=data",
+    ]);
+    let mut server = Server::start("parlor up", parlor);
+    let api = server.ready().await.api().await;
+    (server, api)
+}
+
+async fn post(api: &Api, person: &Signed, path: &str, body: impl Into<Vec<u8>>) -> Value {
+    let request = api.request(Method::POST, path).bearer_auth(&person.token);
+    let request = request.header("content-type", "application/json");
+    let answer = Api::send(request.body(body.into())).await;
+    assert!(answer.status.is_success(), "{path}: {:.300}", answer.text);
+    answer.json
+}
+
+async fn delete(api: &Api, person: &Signed, path: &str) {
+    let request = api.request(Method::DELETE, path).bearer_auth(&person.token);
+    Api::send(request).await.expect(204);
+}
+
+async fn import(api: &Api, person: &Signed, chat: impl Into<Vec<u8>>) -> String {
+    let imported = post(
+        api,
+        person,
+        "/me/sessions/import?character=tony-stark",
+        chat,
+    )
+    .await;
+    imported["session"]["id"].as_str().unwrap().to_owned()
+}
+
+#[tokio::test]
+async fn a_full_server_stays_small_beside_stalled_downloads_and_finishes_them_for_slow_readers() {
+    let dir = tempfile::tempdir().unwrap();
+    let (server, api) = up(dir.path(), SMALL_SERVER).await;
+    let hoarders = Hoarders::store(&api, FEW_HOARDERS).await;
+    assert_eq!(hoarders.counts()[1], 3);
+
+    let idle = server.reset_peak_memory();
+    hoarders.use_what_is_stored().await;
+    // If each held its own bytes, they would take 300 MiB.
+    let stalled = hoarders.stall(105).await;
+    let taken = server.peak_memory() - idle;
+    assert!(taken < 120 * MIB, "it took {} MiB", taken / MIB);
+
+    // The cache has long dropped what the first of them were reading.
+    for (slow, request) in stalled.into_iter().zip(hoarders.downloads()).take(7) {
+        let url = slow.url().clone();
+        let whole = request.send().await.unwrap().bytes().await.unwrap();
+        assert!(slow.bytes().await.unwrap() == whole, "{url}");
+    }
+}
+
+#[tokio::test]
+async fn a_download_ends_when_its_reader_stalls() {
+    let dir = tempfile::tempdir().unwrap();
+    let (server, api) = up(dir.path(), "").await;
+    let ann = Signed::up(&api, "ann").await;
+    let line = json!({ "name": "Bo", "is_user": false, "mes": "rain ".repeat(50_000) });
+    let chat = import(&api, &ann, format!("{line}\n").repeat(40)).await;
+
+    let fresh = Api::new(server.address().await);
+    let request = fresh.request(Method::GET, &format!("/me/sessions/{chat}/export"));
+    let request = request
+        .bearer_auth(&ann.token)
+        .timeout(parlor_blackbox::SOON * 2);
+    drop(api);
+    let stalled = request.send().await.unwrap();
+    let port = stalled.url().port().unwrap();
+    until("the server closes the connection", async || {
+        !has_connection_on(port)
+    })
+    .await;
+
+    assert!(stalled.bytes().await.is_err());
+}
+
+/// True if a process has an established connection whose own end has this port.
+fn has_connection_on(port: u16) -> bool {
+    let table = std::fs::read_to_string("/proc/net/tcp").unwrap();
+    table.lines().any(|row| {
+        let columns = Vec::from_iter(row.split_whitespace());
+        columns[1].ends_with(&format!(":{port:04X}")) && columns[3] == "01"
+    })
+}
+
+#[tokio::test]
+async fn a_card_with_swelling_greetings_is_small_after_a_restart_and_can_be_deleted() {
+    let dir = tempfile::tempdir().unwrap();
+    let (server, api) = up(dir.path(), "").await;
+    let ann = Signed::up(&api, "ann").await;
+    let card = json!({ "name": "Bo", "alternate_greetings": vec![swelling_greeting(); 499] });
+    let added = post(&api, &ann, "/api/characters/add-card", card.to_string()).await;
+    assert!(added["warnings"].to_string().contains("insert more than"));
+
+    drop(server);
+    let (_server, api) = up(dir.path(), "").await;
+    let path = format!(
+        "/api/characters/id/{}",
+        added["character"]["id"].as_str().unwrap()
+    );
+    let shown = ann.get(&api, &path).await;
+    assert!(shown.text.len() < MIB);
+    assert_eq!(shown.json["greetings"][498]["text"], "Hello.");
+    delete(&api, &ann, &path).await;
+}
+
+#[tokio::test]
+async fn pages_of_long_greetings_end_early_and_leave_nothing_out() {
+    let dir = tempfile::tempdir().unwrap();
+    let (_server, api) = up(dir.path(), "").await;
+    let ann = Signed::up(&api, "ann").await;
+    for number in 0..20 {
+        let card = json!({ "name": format!("Bo {number}"), "first_mes": "rain ".repeat(50_000) });
+        let added = post(&api, &ann, "/api/characters/add-card", card.to_string()).await;
+        let chat = json!({ "character": added["character"]["id"] });
+        post(&api, &ann, "/me/sessions", chat.to_string()).await;
+    }
+
+    for list in ["/characters?own=true&limit=50", "/me/sessions?limit=50"] {
+        let mut pages = vec![ann.get(&api, list).await.expect(200)];
+        while let Some(cursor) = pages.last().unwrap()["nextCursor"].as_str() {
+            pages.push(
+                ann.get(&api, &format!("{list}&cursor={cursor}"))
+                    .await
+                    .expect(200),
+            );
+        }
+        let items = pages
+            .iter()
+            .flat_map(|page| page["items"].as_array().unwrap());
+        let mut ids = Vec::from_iter(items.map(|item| item["id"].to_string()));
+        assert!(pages.len() > 1 && ids.len() == 20, "{list}");
+        ids.sort();
+        ids.dedup();
+        assert_eq!(ids.len(), 20, "{list}");
+    }
+}
+
+#[tokio::test]
+async fn a_chat_that_is_read_in_pieces_arrives_whole_in_every_form() {
+    let dir = tempfile::tempdir().unwrap();
+    let (server, api) = up(dir.path(), "").await;
+    let ann = Signed::up(&api, "ann").await;
+    let texts = Vec::from_iter((0..12).map(|number| format!("{number}{}", " rain".repeat(30_000))));
+    let rows = texts.iter().map(|text| {
+        format!(
+            "{}\n",
+            json!({ "name": "Bo", "is_user": false, "mes": text })
+        )
+    });
+    let chat = import(&api, &ann, String::from_iter(rows)).await;
+
+    let has_all = |lines: &Value| {
+        let lines = lines.as_array().unwrap().iter();
+        lines
+            .map(|line| line["content"].as_str().unwrap())
+            .eq(&texts)
+    };
+    let get = async |path: &str| ann.get(&api, &path.replace("ID", &chat)).await.expect(200);
+    assert!(has_all(&get("/me/sessions/ID/messages").await["items"]));
+    assert!(has_all(
+        &get("/me/sessions/ID/messages?before=13").await["items"]
+    ));
+    assert!(has_all(&get("/me/sessions/ID/export").await["lines"]));
+    assert!(has_all(&get("/me/export").await["sessions"][0]["lines"]));
+
+    let unknown = uuid::Uuid::from_u128(1);
+    let path = format!(
+        "tony-stark?session={chat}&after={unknown}&token={}",
+        ann.token
+    );
+    let mut socket = Socket::connect(&server.address().await, &path).await;
+    let mut missed = Vec::new();
+    while missed.len() < texts.len() {
+        missed.extend(
+            Some(socket.next().await.unwrap()).filter(|frame| frame["content"].is_string()),
+        );
+    }
+    assert!(has_all(&missed.into()));
+}
+
+#[tokio::test]
+async fn deleting_the_latest_talk_reads_none_of_the_past() {
+    let dir = tempfile::tempdir().unwrap();
+    let (server, api) = up(dir.path(), "").await;
+    let ann = Signed::up(&api, "ann").await;
+    import(&api, &ann, chat_of_lines(200)).await;
+    let talk = post(&api, &ann, "/me/sessions", r#"{"character":"tony-stark"}"#).await;
+    let talk = format!("/me/sessions/{}", talk["id"].as_str().unwrap());
+    post(
+        &api,
+        &ann,
+        &format!("{talk}/messages"),
+        r#"{"content":"I have a parrot called Quill."}"#,
+    )
+    .await;
+    import(&api, &ann, chat_of_lines(200)).await;
+
+    drop(server);
+    let (_server, api) = up(dir.path(), "").await;
+    let has_read_the_past = async || {
+        api.get("/metrics")
+            .await
+            .text
+            .contains("\nparlor_recall_read_bytes_total ")
+    };
+    delete(&api, &ann, &talk).await;
+    assert!(!has_read_the_past().await);
+
+    ann.get(&api, "/me/memories/tony-stark").await.expect(200);
+    assert!(has_read_the_past().await);
+}
