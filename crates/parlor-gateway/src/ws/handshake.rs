@@ -1,10 +1,20 @@
 //! The handshake shared by all WebSockets for people: authentication and frame size limits.
 
 use super::CloseReason;
+use super::socket::WebSocket;
 use crate::access_log;
 use crate::auth::{Auth, Person};
+use crate::problem::Problem;
+use axum::body::Body;
+use axum::extract::FromRequestParts;
 use axum::extract::ws::WebSocketUpgrade;
-use axum::http::{HeaderMap, Method, header};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
+use axum::response::Response;
+use hyper::upgrade::OnUpgrade;
+use hyper_util::rt::TokioIo;
+use tokio_tungstenite::tungstenite::handshake::derive_accept_key;
+use tokio_tungstenite::tungstenite::protocol::{Role, WebSocketConfig};
 
 /// The prefix of the token in `Sec-WebSocket-Protocol`.
 const PROTOCOL_TOKEN: &str = "bearer.";
@@ -24,13 +34,69 @@ pub(crate) fn frame_bytes_max(text_bytes_max: usize) -> usize {
     text_bytes_max * ESCAPED_BYTES_MAX + JSON_OVERHEAD_BYTES
 }
 
-pub(crate) fn bounded(upgrade: WebSocketUpgrade, text_bytes_max: usize) -> WebSocketUpgrade {
-    upgrade
-        .protocols([PROTOCOL])
+pub(crate) fn bounded(text_bytes_max: usize) -> WebSocketConfig {
+    WebSocketConfig::default()
         .read_buffer_size(READ_BUFFER)
         .write_buffer_size(WRITE_BUFFER)
-        .max_message_size(frame_bytes_max(text_bytes_max))
-        .max_frame_size(frame_bytes_max(text_bytes_max))
+        .max_message_size(Some(frame_bytes_max(text_bytes_max)))
+        .max_frame_size(Some(frame_bytes_max(text_bytes_max)))
+}
+
+/// A request for a WebSocket. It takes the place of axum's, whose sockets can't send a message in fragments.
+pub(crate) struct SocketRequest {
+    connection: OnUpgrade,
+    accept_key: String,
+    protocol: Option<HeaderValue>,
+}
+
+impl<S: Send + Sync> FromRequestParts<S> for SocketRequest {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
+        let connection = parts.extensions.get::<OnUpgrade>().cloned();
+        let checked = WebSocketUpgrade::from_request_parts(parts, state).await;
+        let key = parts.headers.get(header::SEC_WEBSOCKET_KEY);
+        let (Some(connection), Ok(checked), Some(key)) = (connection, checked, key) else {
+            return Err(Problem::websocket_required());
+        };
+        Ok(Self {
+            connection,
+            accept_key: derive_accept_key(key.as_bytes()),
+            protocol: checked.protocols([PROTOCOL]).selected_protocol().cloned(),
+        })
+    }
+}
+
+impl SocketRequest {
+    /// Returns the response that opens the socket, which `serve` then gets.
+    pub(crate) fn accept<F: Future<Output = ()> + Send + 'static>(
+        self,
+        config: WebSocketConfig,
+        serve: impl FnOnce(WebSocket) -> F + Send + 'static,
+    ) -> Response {
+        let connection = self.connection;
+        tokio::spawn(async move {
+            // Boxed, so that it takes no space in the task while the connection stays open.
+            let opening = Box::pin(async move {
+                let stream = TokioIo::new(connection.await.ok()?);
+                Some(WebSocket::from_raw_socket(stream, Role::Server, Some(config)).await)
+            });
+            let Some(serving) = opening.await.map(serve).map(Box::pin) else {
+                return;
+            };
+            serving.await;
+        });
+
+        let mut response = Response::builder()
+            .status(StatusCode::SWITCHING_PROTOCOLS)
+            .header(header::CONNECTION, "upgrade")
+            .header(header::UPGRADE, "websocket")
+            .header(header::SEC_WEBSOCKET_ACCEPT, self.accept_key);
+        if let Some(protocol) = self.protocol {
+            response = response.header(header::SEC_WEBSOCKET_PROTOCOL, protocol);
+        }
+        response.body(Body::empty()).expect("the headers are valid")
+    }
 }
 
 /// Authenticates a caller of `route` by header, cookie, or the token in the query.

@@ -4,15 +4,27 @@ use crate::access_log;
 use crate::auth::SignInEnd;
 use crate::limits::ChatLimits;
 use crate::problem::Problem;
-use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket};
+use axum::extract::ws::Utf8Bytes;
 use axum::http::StatusCode;
-use futures::SinkExt;
+use bytes::Bytes;
+use futures::{SinkExt, StreamExt};
+use hyper::upgrade::Upgraded;
+use hyper_util::rt::TokioIo;
 use parlor_ports::PortError;
 use std::time::Duration;
 use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, timeout};
+use tokio_tungstenite::tungstenite::Message;
+use tokio_tungstenite::tungstenite::protocol::CloseFrame;
+use tokio_tungstenite::tungstenite::protocol::frame::Frame;
+use tokio_tungstenite::tungstenite::protocol::frame::coding::{Data, OpCode};
+use tokio_tungstenite::{WebSocketStream, tungstenite};
+
+pub(crate) type WebSocket = WebSocketStream<TokioIo<Upgraded>>;
 
 /// This many consecutive malformed frames close a connection.
 const MALFORMED_MAX: u32 = 20;
+/// A longer message is sent in fragments, because a socket's buffer never shrinks.
+const FRAGMENT_BYTES_MAX: usize = 16 << 10;
 
 /// Why a connection ends.
 pub(crate) enum Ending {
@@ -98,7 +110,7 @@ pub(crate) struct TimedSocket {
 
 /// An event on the socket that the caller must handle.
 pub(crate) enum Incoming {
-    Text(Utf8Bytes),
+    Text(tungstenite::Utf8Bytes),
     /// It is time to check that the client is still there: [`TimedSocket::ping`].
     PingDue,
 }
@@ -122,7 +134,7 @@ impl TimedSocket {
     pub(crate) async fn next(&mut self) -> Result<Incoming, Ending> {
         loop {
             let message = tokio::select! {
-                message = self.socket.recv() => message,
+                message = self.socket.next() => message,
                 _ = self.ping.tick() => return Ok(Incoming::PingDue),
             };
             self.silence = Duration::ZERO;
@@ -132,7 +144,7 @@ impl TimedSocket {
                     return Err(close_reason_for(&error).map_or(Ending::ClientGone, Ending::Close));
                 }
                 Some(Ok(Message::Binary(_))) => return Err(Ending::Close(CloseReason::BINARY)),
-                Some(Ok(Message::Ping(_) | Message::Pong(_))) => {}
+                Some(Ok(Message::Ping(_) | Message::Pong(_) | Message::Frame(_))) => {}
                 Some(Ok(Message::Text(text))) => {
                     self.keep_open();
                     return Ok(Incoming::Text(text));
@@ -154,7 +166,8 @@ impl TimedSocket {
         if self.active_at.elapsed() > self.limits.idle_max {
             return Err(Ending::Close(CloseReason::IDLE));
         }
-        self.send_message(Message::Ping(bytes::Bytes::new())).await
+        let ping = self.socket.send(Message::Ping(Bytes::new()));
+        written_within(self.limits.send_time_max, ping).await
     }
 
     /// Records that the last frame was valid.
@@ -173,24 +186,31 @@ impl TimedSocket {
     }
 
     pub(crate) async fn send(&mut self, frame: Utf8Bytes) -> Result<(), Ending> {
-        self.send_message(Message::Text(frame)).await
+        self.queue(frame).await?;
+        self.flush().await
     }
 
     /// Queues a frame, so that it shares a packet with those that follow. Call [`Self::flush`] after the last.
     pub(crate) async fn queue(&mut self, frame: Utf8Bytes) -> Result<(), Ending> {
-        written_within(
-            self.limits.send_time_max,
-            self.socket.feed(Message::Text(frame)),
-        )
-        .await
+        let feeding = async {
+            let mut rest = Bytes::from(frame);
+            let mut kind = Data::Text;
+            loop {
+                let piece = rest.split_to(rest.len().min(FRAGMENT_BYTES_MAX));
+                let fragment = Frame::message(piece, OpCode::Data(kind), rest.is_empty());
+                // This waits until the socket has taken the fragment before.
+                self.socket.feed(Message::Frame(fragment)).await?;
+                if rest.is_empty() {
+                    return Ok(());
+                }
+                kind = Data::Continue;
+            }
+        };
+        written_within(self.limits.send_time_max, feeding).await
     }
 
     pub(crate) async fn flush(&mut self) -> Result<(), Ending> {
         written_within(self.limits.send_time_max, self.socket.flush()).await
-    }
-
-    async fn send_message(&mut self, message: Message) -> Result<(), Ending> {
-        written_within(self.limits.send_time_max, self.socket.send(message)).await
     }
 
     pub(crate) async fn end(self, ended: Result<(), Ending>) {
@@ -202,7 +222,7 @@ impl TimedSocket {
 
 async fn written_within(
     limit: Duration,
-    writing: impl Future<Output = Result<(), axum::Error>>,
+    writing: impl Future<Output = tungstenite::Result<()>>,
 ) -> Result<(), Ending> {
     match timeout(limit, writing).await {
         Ok(Ok(())) => Ok(()),
@@ -215,22 +235,19 @@ async fn written_within(
 pub(crate) async fn close(mut socket: WebSocket, end: CloseReason, send_time_max: Duration) {
     access_log::closed(end.0, end.1);
     let frame = CloseFrame {
-        code: end.0,
-        reason: Utf8Bytes::from_static(end.1),
+        code: end.0.into(),
+        reason: tungstenite::Utf8Bytes::from_static(end.1),
     };
     let closing = async {
         socket.send(Message::Close(Some(frame))).await.ok()?;
         // Wait for the client to close too, ignoring anything it sends meanwhile.
-        while let Some(Ok(_)) = socket.recv().await {}
+        while let Some(Ok(_)) = socket.next().await {}
         Some(())
     };
     let _ = timeout(send_time_max, closing).await;
 }
 
 /// The close reason for a broken connection, if one can be sent.
-fn close_reason_for(error: &axum::Error) -> Option<CloseReason> {
-    let text = error.to_string().to_lowercase();
-    let is_too_big =
-        text.contains("too long") || text.contains("too large") || text.contains("space limit");
-    is_too_big.then_some(CloseReason::TOO_BIG)
+fn close_reason_for(error: &tungstenite::Error) -> Option<CloseReason> {
+    matches!(error, tungstenite::Error::Capacity(_)).then_some(CloseReason::TOO_BIG)
 }

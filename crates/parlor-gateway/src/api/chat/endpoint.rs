@@ -8,17 +8,15 @@ use crate::api::talk::socket::TalkSocket;
 use crate::auth::{Auth, Person};
 use crate::extract::{Path, Query};
 use crate::limits::{ChatLimits, RequestLimits};
-use crate::problem::Problem;
 use crate::ws::frame::ServerFrame;
-use crate::ws::handshake;
+use crate::ws::handshake::{self, SocketRequest};
 use crate::ws::line::frame_time;
-use crate::ws::socket::{CloseReason, close};
+use crate::ws::socket::{CloseReason, WebSocket, close};
 use axum::Router;
-use axum::extract::ws::rejection::WebSocketUpgradeRejection;
-use axum::extract::ws::{Utf8Bytes, WebSocket, WebSocketUpgrade};
+use axum::extract::ws::Utf8Bytes;
 use axum::extract::{FromRef, State};
 use axum::http::{HeaderMap, Method};
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use axum::routing::get;
 use parlor_model::room::{TalkOptions, TalkSetup};
 use parlor_model::session::character_id;
@@ -110,15 +108,12 @@ async fn upgrade_connection(
     Query(query): Query<ChatQuery>,
     method: Method,
     headers: HeaderMap,
-    upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
+    request: SocketRequest,
 ) -> Response {
-    let Ok(upgrade) = upgrade else {
-        return Problem::websocket_required().into_response();
-    };
     let token = query.token.as_deref();
     let person = handshake::person(&endpoint.auth, ROUTE, (&method, &headers), token).await;
-    let upgrade = handshake::bounded(upgrade, endpoint.text_bytes_max);
-    upgrade.on_upgrade(move |socket| async move {
+    let config = handshake::bounded(endpoint.text_bytes_max);
+    request.accept(config, move |socket| async move {
         match person {
             Ok(person) => endpoint.serve(socket, person, &character, query).await,
             Err(end) => close(socket, end, endpoint.limits.send_time_max).await,

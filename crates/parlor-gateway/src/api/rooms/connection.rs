@@ -8,16 +8,14 @@ use crate::api::talk::shapes::RoomMemberShape;
 use crate::api::talk::socket::TalkSocket;
 use crate::auth::Person;
 use crate::extract::{Path, Query};
-use crate::problem::Problem;
 use crate::state::AppState;
-use crate::ws::handshake;
-use crate::ws::socket::{CloseReason, close};
+use crate::ws::handshake::{self, SocketRequest};
+use crate::ws::socket::{CloseReason, WebSocket, close};
 use axum::Router;
-use axum::extract::ws::rejection::WebSocketUpgradeRejection;
-use axum::extract::ws::{Utf8Bytes, WebSocket, WebSocketUpgrade};
+use axum::extract::ws::Utf8Bytes;
 use axum::extract::{FromRef, State};
 use axum::http::{HeaderMap, Method};
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use axum::routing::get;
 use parlor_model::ConversationId;
 use parlor_ports::talk::error::{TalkError, TalkResult};
@@ -48,16 +46,14 @@ async fn enter(
     Query(query): Query<RoomQuery>,
     method: Method,
     headers: HeaderMap,
-    upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
+    request: SocketRequest,
 ) -> Response {
-    let Ok(upgrade) = upgrade else {
-        return Problem::websocket_required().into_response();
-    };
     let token = query.token.as_deref();
     let person = handshake::person(&app.auth, ROUTE, (&method, &headers), token).await;
 
     let limits = app.limits;
-    handshake::bounded(upgrade, limits.text_bytes_max).on_upgrade(move |socket| async move {
+    let config = handshake::bounded(limits.text_bytes_max);
+    request.accept(config, move |socket| async move {
         match (person, id.parse()) {
             (Ok(person), Ok(id)) => serve(app, socket, person, (id, query)).await,
             (person, ..) => {

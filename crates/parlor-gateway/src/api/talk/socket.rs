@@ -3,8 +3,8 @@
 use super::client::TalkClient;
 use crate::auth::SignInWatch;
 use crate::ws::frame::ServerFrame;
-use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket};
-use axum::extract::ws::{Utf8Bytes, WebSocket};
+use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket, WebSocket};
+use axum::extract::ws::Utf8Bytes;
 use parlor_model::room::NamedRoomLine;
 use parlor_ports::retention::UsedThing;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};

@@ -8,14 +8,15 @@ use crate::limits::ChatLimits;
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
+use crate::ws::handshake::SocketRequest;
+use crate::ws::socket::WebSocket;
 use crate::ws::{CloseReason, close};
-use axum::extract::ws::rejection::WebSocketUpgradeRejection;
-use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
 use axum::response::Response;
 use axum::routing::get;
 use axum::{Json, Router};
+use futures::{SinkExt, StreamExt};
 use parlor_macros::operation;
 use parlor_ports::accounts::GrantFilter;
 use serde::Serialize;
@@ -23,6 +24,8 @@ use std::sync::Arc;
 use std::time::Instant;
 use tokio::sync::Semaphore;
 use tokio::time::{MissedTickBehavior, interval, timeout};
+use tokio_tungstenite::tungstenite::Message;
+use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
@@ -107,9 +110,9 @@ async fn watch(
     person: Result<Person, Problem>,
     State(app): State<AppState>,
     Extension(permits): Extension<Arc<Semaphore>>,
-    upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
+    request: Result<SocketRequest, Problem>,
 ) -> Result<Response, Problem> {
-    let Ok(upgrade) = upgrade else {
+    let Ok(request) = request else {
         person?;
         return Err(Problem::websocket_required());
     };
@@ -120,16 +123,16 @@ async fn watch(
         )
     })?;
 
-    let upgrade = upgrade
+    let config = WebSocketConfig::default()
         .read_buffer_size(FRAME_BYTES_MAX)
         .write_buffer_size(0)
-        .max_message_size(FRAME_BYTES_MAX)
-        .max_frame_size(FRAME_BYTES_MAX);
+        .max_message_size(Some(FRAME_BYTES_MAX))
+        .max_frame_size(Some(FRAME_BYTES_MAX));
     let signed_in = person.map(|person| app.auth.watch(&person));
     let limits = app.limits.chat;
     let shutdown = app.shutdown.clone();
 
-    Ok(upgrade.on_upgrade(move |mut socket| async move {
+    Ok(request.accept(config, move |mut socket| async move {
         let end = match &signed_in {
             Ok(signed_in) => wait_for_end(&mut socket, signed_in, limits, &shutdown).await,
             // Browser scripts can only detect a refusal through the close code.
@@ -157,7 +160,7 @@ async fn wait_for_end(
         tokio::select! {
             () = shutdown.cancelled() => return Some(CloseReason::LEAVING),
             end = signed_in.ended() => return Some(end.into()),
-            heard = socket.recv() => match heard {
+            heard = socket.next() => match heard {
                 Some(Ok(Message::Ping(_) | Message::Pong(_))) => heard_at = Instant::now(),
                 _ => return None,
             },
