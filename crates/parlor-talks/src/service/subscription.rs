@@ -1,6 +1,7 @@
 //! A person's subscription to a talk: the lines that they have missed, and then everything that happens in it.
 
 use crate::{AwaitedAnswer, TalkForm, TalkRef, TalkSeat, Talks};
+use parking_lot::Mutex;
 use parlor_model::Session;
 use parlor_model::room::{NamedRoomLine, Room, SeatNumber};
 use parlor_ports::PortResult;
@@ -10,10 +11,12 @@ use parlor_ports::rooms::LastLine;
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkUpdate};
 use parlor_ports::talk::error::TalkResult;
 use parlor_ports::talk::visitor::Visitor;
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
-use tokio::sync::{Semaphore, SemaphorePermit, mpsc};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit, mpsc};
 use tokio::time::{Instant, sleep_until};
+use uuid::Uuid;
 
 /// A subscription that its room had given up is confirmed once nothing has come in for this long. By then a `leave`, or
 /// the end of the connection, that waited for a frozen process has been read.
@@ -23,6 +26,28 @@ const CONFIRM_AFTER: Duration = Duration::from_millis(250);
 const HELD_BYTES_MAX: usize = 64 << 10;
 /// Limits how many subscribers catch up on more than that at once, since each may be slow to take a piece.
 static CATCHING_UP: Semaphore = Semaphore::const_new(16);
+/// Each account has a share of those turns, so that one person's connections can't keep everybody else waiting.
+const TURNS_PER_ACCOUNT: usize = 2;
+static SHARES: Mutex<BTreeMap<Uuid, Weak<Semaphore>>> = Mutex::new(BTreeMap::new());
+
+type CatchingUpTurn = (OwnedSemaphorePermit, SemaphorePermit<'static>);
+
+async fn turn_to_catch_up(account: Uuid) -> Option<CatchingUpTurn> {
+    let of_share = share_of(account).acquire_owned().await.ok()?;
+    Some((of_share, CATCHING_UP.acquire().await.ok()?))
+}
+
+fn share_of(account: Uuid) -> Arc<Semaphore> {
+    let mut shares = SHARES.lock();
+    if let Some(share) = shares.get(&account).and_then(Weak::upgrade) {
+        return share;
+    }
+
+    let share = Arc::new(Semaphore::new(TURNS_PER_ACCOUNT));
+    shares.retain(|_, share| share.strong_count() > 0);
+    shares.insert(account, Arc::downgrade(&share));
+    share
+}
 
 pub struct TalkSubscription {
     pub seat: Arc<TalkSeat>,
@@ -37,7 +62,7 @@ pub struct TalkSubscription {
 struct Backlog {
     talk: Arc<Room>,
     missed: MissedLines,
-    turn: Option<SemaphorePermit<'static>>,
+    turn: Option<CatchingUpTurn>,
 }
 
 impl Backlog {
@@ -169,7 +194,7 @@ impl TalkSubscription {
             && let Some(filter) = &mut backlog.missed.earlier
         {
             if backlog.turn.is_none() {
-                backlog.turn = CATCHING_UP.acquire().await.ok();
+                backlog.turn = turn_to_catch_up(self.seat.slot().account).await;
             }
             let piece = self
                 .seat
@@ -238,5 +263,22 @@ impl TalkSubscription {
             tracing::debug!(%error, %talk, "missed lines can't be sent yet");
             self.confirm_at = Some(Instant::now() + CONFIRM_AFTER);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures::FutureExt;
+
+    #[test]
+    fn an_account_that_has_its_turns_waits_without_holding_up_others() {
+        let turn = |account| turn_to_catch_up(Uuid::from_u128(account)).now_or_never();
+        let mut taken = Vec::from_iter((0..50).filter_map(|_| turn(1)));
+        assert_eq!(taken.len(), TURNS_PER_ACCOUNT);
+        assert!(turn(2).is_some());
+
+        taken.pop();
+        assert!(turn(1).is_some());
     }
 }
