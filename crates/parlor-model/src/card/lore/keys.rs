@@ -399,12 +399,15 @@ fn compile(text: &str, exact: bool) -> Result<Regex, String> {
         .nfa_size_limit(Some(LORE_PATTERN_BYTES_MAX))
         .hybrid_cache_capacity(LORE_PATTERN_BYTES_MAX);
 
-    let built = Regex::builder()
-        .syntax(syntax)
-        .configure(limits)
-        .build(pattern);
+    let mut builder = Regex::builder();
+    builder.syntax(syntax).configure(limits);
+    let mut built = builder.build(pattern);
+    if (built.as_ref()).is_err_and(|error| error.size_limit().is_some()) {
+        built = builder.build(&with_ascii_words(pattern));
+    }
     built.map_err(|error| match error.syntax_error() {
-        None => "it is too large".to_owned(),
+        None => "it is too large: lower its counts of repetitions, or split it into several keys"
+            .to_owned(),
         Some(_) if pattern.contains("{{") => "macros are not expanded in patterns".to_owned(),
         Some(mistake) => {
             let text = mistake.to_string();
@@ -412,4 +415,29 @@ fn compile(text: &str, exact: bool) -> Result<Regex, String> {
             last.trim_start_matches("error: ").to_owned()
         }
     })
+}
+
+/// Gives `\w` and `\W` the meaning that they have in JavaScript. With the letters of all scripts, each takes a third of
+/// the size that a pattern may have.
+fn with_ascii_words(pattern: &str) -> String {
+    let parts = pattern.split(r"\\");
+    let parts = parts.map(|part| {
+        part.replace(r"\w", "[[:word:]]")
+            .replace(r"\W", "[[:^word:]]")
+    });
+    Vec::from_iter(parts).join(r"\\")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::compile;
+
+    #[test]
+    fn a_pattern_can_repeat_word_characters() {
+        let pattern = compile(r"/\b[\w-]{3,12} the dragon\W\\w/i", false).unwrap();
+        assert!(pattern.is_match(r"Here is Smaug THE dragon!\w"));
+        assert!(!pattern.is_match(r"Al the dragon!\w"));
+
+        assert!(compile(r"^\w+$", false).unwrap().is_match("дракон"));
+    }
 }
