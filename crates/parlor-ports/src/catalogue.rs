@@ -389,16 +389,25 @@ impl PutContext {
 
         let is_over =
             |limit: CatalogueSize, others| limit.limit_exceeded("", others, growth).is_some();
+        let for_cards = CatalogueSize {
+            picture_bytes: u64::MAX,
+            ..quota.all_accounts
+        };
         let remedy = if is_over(WORLD_MAX, self.others) {
             "to remove some characters from this world"
+        } else if is_over(for_cards, self.counted) {
+            "for more room for cards (the setting card_mib_for_everybody under [limits])"
         } else if is_over(quota.all_accounts, self.counted) {
-            "for more room (the settings card_mib_for_everybody and picture_mib_for_everybody under [limits])"
+            "for more room for pictures (the setting picture_mib_for_everybody under [limits])"
         } else {
             return None;
         };
-        Some(format!("the server is full: ask whoever runs it {remedy}"))
+        Some(format!("{SERVER_IS_FULL}: ask whoever runs it {remedy}"))
     }
 }
+
+/// How a refusal begins if only the operator can make room.
+pub const SERVER_IS_FULL: &str = "the server is full";
 
 /// The size of a character before and after it is stored.
 #[derive(Clone, Copy)]

@@ -226,6 +226,12 @@ fn taken() -> Problem {
 }
 
 fn full(why: &str) -> Problem {
+    if why.starts_with(parlor_ports::catalogue::SERVER_IS_FULL) && crate::access_log::may_log() {
+        tracing::warn!(
+            told = why,
+            "a person's character was refused for lack of room"
+        );
+    }
     Problem::conflict("catalogue_full", why)
 }
 
