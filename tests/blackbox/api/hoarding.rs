@@ -1,10 +1,13 @@
 //! What people have stored can't end the server, however it is used.
 
+use futures::future::join_all;
 use parlor_blackbox::hoarders::{HoardSize, Hoarders, chat_of_lines, swelling_greeting};
 use parlor_blackbox::{Api, Server, Signed, Socket, command, until};
-use reqwest::Method;
+use reqwest::{Method, Response};
 use serde_json::{Value, json};
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 const MIB: usize = 1 << 20;
 const SMALL_SERVER: &str = "ops = \"off\"\n[tuning]\ndata_cache_mib = 8\n\
@@ -66,17 +69,38 @@ async fn a_full_server_stays_small_beside_stalled_downloads_and_finishes_them_fo
 
     let idle = server.reset_peak_memory();
     hoarders.use_what_is_stored().await;
-    // If each held its own bytes, they would take 300 MiB.
-    let stalled = hoarders.stall(105).await;
-    let taken = server.peak_memory() - idle;
+    let is_rush_over = AtomicBool::new(false);
+    let slow = hoarders.stall(7).await.into_iter();
+    let slow = join_all(slow.map(|response| read_slowly(response, &is_rush_over)));
+    let rush = async {
+        // If each held its own bytes, they would take 300 MiB.
+        let _stalled = hoarders.stall(105).await;
+        is_rush_over.store(true, Ordering::Relaxed);
+        server.peak_memory() - idle
+    };
+    let (slow, taken) = tokio::join!(slow, rush);
     assert!(taken < 120 * MIB, "it took {} MiB", taken / MIB);
 
-    // The cache has long dropped what the first of them were reading.
-    for (slow, request) in stalled.into_iter().zip(hoarders.downloads()).take(7) {
-        let url = slow.url().clone();
-        let whole = request.send().await.unwrap().bytes().await.unwrap();
-        assert!(slow.bytes().await.unwrap() == whole, "{url}");
+    for (read, request) in slow.into_iter().zip(hoarders.downloads()) {
+        let quick = request.send().await.unwrap();
+        let url = quick.url().clone();
+        assert!(read == quick.bytes().await.unwrap(), "{url}");
     }
+}
+
+/// Reads about 100 kB a second until the rush is over, during which the cache drops its bytes again and again.
+async fn read_slowly(mut response: Response, is_rush_over: &AtomicBool) -> Vec<u8> {
+    let mut read = Vec::new();
+    let mut seconds = tokio::time::interval(Duration::from_secs(1));
+    let mut allowed = 0;
+    while let Some(chunk) = response.chunk().await.unwrap() {
+        read.extend_from_slice(&chunk);
+        while read.len() > allowed && !is_rush_over.load(Ordering::Relaxed) {
+            seconds.tick().await;
+            allowed += 100_000;
+        }
+    }
+    read
 }
 
 #[tokio::test]
@@ -193,19 +217,56 @@ async fn a_chat_that_is_read_in_pieces_arrives_whole_in_every_form() {
     assert!(has_all(&get("/me/sessions/ID/export").await["lines"]));
     assert!(has_all(&get("/me/export").await["sessions"][0]["lines"]));
 
-    let unknown = uuid::Uuid::from_u128(1);
-    let path = format!(
-        "tony-stark?session={chat}&after={unknown}&token={}",
-        ann.token
-    );
-    let mut socket = Socket::connect(&server.address().await, &path).await;
+    let mut socket = Socket::connect(&server.address().await, &from_the_start(&chat, &ann)).await;
     let mut missed = Vec::new();
     while missed.len() < texts.len() {
-        missed.extend(
-            Some(socket.next().await.unwrap()).filter(|frame| frame["content"].is_string()),
-        );
+        missed.push(next_line(&mut socket).await);
     }
     assert!(has_all(&missed.into()));
+}
+
+/// The path that resumes a chat from its beginning.
+fn from_the_start(chat: &str, person: &Signed) -> String {
+    let unknown = uuid::Uuid::from_u128(1);
+    format!(
+        "tony-stark?session={chat}&after={unknown}&token={}",
+        person.token
+    )
+}
+
+async fn next_line(socket: &mut Socket) -> Value {
+    loop {
+        let frame = socket.next().await.unwrap();
+        if frame["content"].is_string() {
+            return frame;
+        }
+    }
+}
+
+#[tokio::test]
+async fn open_sockets_keep_nothing_of_a_long_line() {
+    let dir = tempfile::tempdir().unwrap();
+    let (server, api) = up(dir.path(), SMALL_SERVER).await;
+    let ann = Signed::up(&api, "ann").await;
+    let text = "🦜".repeat(260_000);
+    let line = json!({ "name": "Bo", "is_user": false, "mes": text });
+    let chat = import(&api, &ann, format!("{line}\n{line}\n")).await;
+    let (address, path) = (server.address().await, from_the_start(&chat, &ann));
+
+    let mut sockets = Vec::new();
+    let mut idle = 0;
+    for number in 0..50 {
+        if number == 5 {
+            idle = server.reset_peak_memory();
+        }
+        let mut socket = Socket::connect(&address, &path).await;
+        for _ in 0..2 {
+            assert!(next_line(&mut socket).await["content"] == text);
+        }
+        sockets.push(socket);
+    }
+    let kept = server.reset_peak_memory().saturating_sub(idle);
+    assert!(kept < 30 * MIB, "they keep {} MiB", kept / MIB);
 }
 
 #[tokio::test]

@@ -7,7 +7,7 @@ pub use files::{chat_of_lines, swelling_greeting};
 
 use crate::{Api, Signed};
 use futures::{StreamExt, stream};
-use reqwest::{Method, RequestBuilder, Response};
+use reqwest::{Method, RequestBuilder, Response, StatusCode};
 use serde_json::{Value, json};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -15,6 +15,7 @@ use std::time::Duration;
 /// The uploads that are on their way at once. More would only wait.
 const UPLOADS_AT_ONCE: usize = 4;
 const REQUESTS_AT_ONCE: usize = 100;
+const TRIES_MAX: usize = 10;
 const TIMEOUT: Duration = Duration::from_secs(600);
 
 #[derive(Debug, Clone, Copy)]
@@ -246,9 +247,16 @@ impl Hoarded {
     }
 }
 
+/// Sends a request, and sends it again if it has waited too long for its turn.
 async fn begin(request: RequestBuilder) -> Response {
-    let response = request.send().await.and_then(Response::error_for_status);
-    response.unwrap_or_else(|error| panic!("{error:?}"))
+    for _ in 0..TRIES_MAX {
+        let attempt = request.try_clone().expect("its body is in memory");
+        let response = attempt.send().await.expect("the server answers");
+        if response.status() != StatusCode::SERVICE_UNAVAILABLE {
+            return response.error_for_status().expect("the request succeeds");
+        }
+    }
+    panic!("the server stays too busy for {request:?}");
 }
 
 async fn read(response: Response) {
