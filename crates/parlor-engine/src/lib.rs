@@ -17,6 +17,7 @@
 //! What to notice: a mechanic sees the scene and a plan, and adds to the plan; it never writes to a
 //! store, never speaks, and never knows which world it is in.
 
+pub mod background;
 pub mod bond_graph;
 mod cards;
 pub mod companions;

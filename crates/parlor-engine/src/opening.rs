@@ -57,7 +57,7 @@ impl Engine {
     ) -> Result<OpenedConversation, OpeningError> {
         let dice = Dice::new(self.seed(), key);
         let (from, to) = self.pair(&request, dice)?;
-        let topic = self.topic(request.topic, dice)?;
+        let topic = self.topic(&request, dice)?;
         if request.message.as_deref().map(str::trim) == Some("") {
             return Err(OpeningError::EmptyMessage);
         }
@@ -139,9 +139,13 @@ impl Engine {
         Ok((from, to))
     }
 
-    fn topic(&self, given: Option<String>, dice: Dice) -> Result<Option<String>, OpeningError> {
-        let topic = printable(given.unwrap_or_default()).trim().to_owned();
+    /// A first line that is given says what the conversation is about, so no topic is drawn for it.
+    fn topic(&self, request: &OpeningRequest, dice: Dice) -> Result<Option<String>, OpeningError> {
+        let topic = printable(request.topic.clone().unwrap_or_default())
+            .trim()
+            .to_owned();
         match topic.chars().count() {
+            0 if request.message.is_some() => Ok(None),
             0 => {
                 let drawn = dice.roll("topic").pick(&self.world().topics);
                 Ok(drawn.map(|topic| topic.text.clone()))

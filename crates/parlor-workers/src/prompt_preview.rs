@@ -1,6 +1,7 @@
 //! Previews the prompt for a character's line without calling the dialect: the event that leads to the line is
 //! decided again, and its prompt is returned instead of spoken.
 
+use parlor_engine::background::{WITNESSED_LINES_MAX, background_of};
 use parlor_engine::plot::FactMind;
 use parlor_engine::quarrels::SceneQuarrels;
 use parlor_engine::{Decision, Engine, Scene, WordSource};
@@ -90,6 +91,14 @@ pub async fn rehearse(
     }
 
     let mut prompt = prompt(engine, &scene)?;
+    let world = engine.world();
+    let witnessed = store
+        .witnessed(&world.name, &scene.me.name, WITNESSED_LINES_MAX)
+        .await?;
+    let witnessed = Vec::from_iter(witnessed.into_iter().map(Arc::new));
+    let background = background_of(world, &scene, &scene.conversation, &prompt, &witnessed);
+    prompt.background = Some(Box::new(background));
+
     let posted = PostedFacts::default().of(engine.world(), store).await;
     FactMind::add_to_own_life(engine.world(), &posted, &mut prompt);
     Ok(PromptPreview {

@@ -7,7 +7,7 @@ use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
 use serde_json::{Value, json};
 
-const INSULT: &str = "You ate my purple sandwich. You thief!";
+const INSULT: &str = "You ate my turquoise sandwich. You thief!";
 
 /// A running copy of the Friends.
 struct Couch {
@@ -94,7 +94,7 @@ async fn a_grudge_lasts_until_an_apology(setting: Setting) {
     assert!(prompts.iter().all(|prompt| prompt.contains(INSULT)));
     let prompts = couch.prompts(&provider, "rachel", "joey").await;
     assert!(prompts[0].contains("not on good terms with Ross"));
-    assert!(!prompts.concat().contains("purple"));
+    assert!(!prompts.concat().contains("turquoise"));
 
     couch.talk(ross_says("I'm sorry, Rachel.")).await;
     within(SOON, "the two have made up", || async {

@@ -7,7 +7,7 @@ use parlor_llm::Provider;
 use serde_json::Value;
 
 /// Lets the characters of a test world speak through a model.
-fn voiced(scratch: &Scratch) {
+pub(super) fn voiced(scratch: &Scratch) {
     let source = &scratch.world.source;
     let scripted = std::fs::read_to_string(source).unwrap();
     let voiced = scripted.replace("dialect = \"talk\"", "dialect = \"voice\"");
@@ -18,7 +18,7 @@ fn voiced(scratch: &Scratch) {
 }
 
 /// System text and turns of a request, as one text.
-fn sent(asked: &RecordedRequest) -> String {
+pub(super) fn sent(asked: &RecordedRequest) -> String {
     let messages = asked.body["messages"].as_array().unwrap();
     let texts = messages
         .iter()

@@ -11,7 +11,6 @@
 //! to line comes after the history, and does not affect how much room the history gets.
 
 mod days;
-mod life;
 mod marks;
 mod memories;
 mod note;
@@ -23,6 +22,7 @@ mod trimming;
 use super::card::SpeakerTexts;
 use super::client::ClientLayout;
 use super::data::{self, SpeakerNames};
+use super::life;
 use super::{
     FittedRequest, PERSONA_TOKENS_MIN, PromptLimits, PromptSize, TURN_TOKENS, add_lore, append,
     authored, crisis, deep, fitting, labelled, shaped, system, words,

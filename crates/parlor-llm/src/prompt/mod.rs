@@ -2,8 +2,8 @@
 //!
 //! The system text says who speaks, where, and by which rules; the turns are the conversation as the speaker
 //! remembers it. A card's lore gets about a quarter of the budget. If the total is too long, the card's example
-//! dialogues are dropped first, then the oldest recalled lines, then the oldest lines of the conversation. The line
-//! to answer and the start of the persona are always kept.
+//! dialogues are dropped first, then the oldest recalled lines, then the background, and then the oldest lines of the
+//! conversation. The line to answer and the start of the persona are always kept. The speaker's life gets what is left.
 //!
 //! This applies between characters. Prompts for talking to a person have a different layout (`chat`).
 //!
@@ -20,6 +20,7 @@ mod crisis;
 pub mod data;
 mod facts;
 mod forgery;
+mod life;
 mod quarrels;
 mod shaped;
 pub(super) mod story;
@@ -50,6 +51,12 @@ const NOTES_TOKENS: usize = 64;
 const PERSONA_TOKENS_MIN: usize = 64;
 /// The line to answer is never cut below this many tokens.
 const HEARD_TOKENS_MIN: usize = 128;
+
+/// The speaker's life fills a prompt up to this size, because a world pays for it with every line.
+const FILLED_TOKENS_MAX: usize = 1_400;
+/// Token limit for the lines of the background together. The latest are kept.
+const LAST_CONVERSATION_TOKENS_MAX: usize = 350;
+const NEWS_TOKENS_MAX: usize = 300;
 
 /// How long a request and its reply may be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -125,8 +132,11 @@ struct PromptDraft<'a> {
     deep: Vec<(usize, Lore)>,
     /// Best first, as in the prompt.
     recalled: Vec<&'a Recollection>,
-    /// Oldest first.
+    /// Oldest first, as are the two below.
     memory: Vec<&'a PromptLine>,
+    last_conversation: &'a [Recollection],
+    news: &'a [PromptLine],
+    life: String,
     /// The line to answer, when it had to be cut.
     heard: Option<String>,
     report: PromptSize,
@@ -136,6 +146,11 @@ impl<'a> PromptDraft<'a> {
     fn new(prompt: &'a Prompt, limits: &'a PromptLimits) -> Self {
         let names = SpeakerNames::of(prompt);
         let (lore, report) = fitting(prompt, limits);
+        let background = prompt.background.as_deref();
+        let displaced = background.iter().flat_map(|known| &known.displaced);
+        let last_conversation = background.map_or(&[][..], |known| &known.last_conversation);
+        let news = background.map_or(&[][..], |known| &known.news);
+
         Self {
             prompt,
             limits,
@@ -143,7 +158,14 @@ impl<'a> PromptDraft<'a> {
             deep: lore.into_iter().filter_map(deep).collect(),
             names,
             recalled: prompt.recalled.iter().collect(),
-            memory: prompt.memory.iter().collect(),
+            memory: displaced.chain(&prompt.memory).collect(),
+            last_conversation: latest_within(
+                last_conversation,
+                LAST_CONVERSATION_TOKENS_MAX,
+                |one| cost(&one.line),
+            ),
+            news: latest_within(news, NEWS_TOKENS_MAX, cost),
+            life: String::new(),
             heard: None,
             report,
         }
@@ -156,9 +178,16 @@ impl<'a> PromptDraft<'a> {
         let memory: usize = self.memory.iter().map(|line| cost(line)).sum();
         let examples = self.texts.examples.iter();
         let examples: usize = examples.map(|text| example_cost(text)).sum();
-        let mut over = (self.base() + examples + recalled + memory).saturating_sub(max);
+        let total = self.base() + examples + recalled + self.background_cost() + memory;
+        self.life = life::text(
+            self.prompt,
+            max.min(FILLED_TOKENS_MAX).saturating_sub(total),
+        );
+
+        let mut over = total.saturating_sub(max);
         over = self.drop_examples(over);
         over = self.drop_recalled(over);
+        over = self.drop_background(over);
         over = self.drop_memory(over);
         over = self.cut_persona(over);
         self.cut_heard(over);
@@ -170,11 +199,32 @@ impl<'a> PromptDraft<'a> {
             examples: &[],
             recalled: &[],
             lead_up: &[],
+            last_conversation: &[],
+            news: &[],
             ..self.parts()
         };
         let deep = self.deep.iter();
         let deep = deep.map(|(_, lore)| TURN_TOKENS + LABEL_TOKENS + estimate(&lore.text));
         NOTES_TOKENS + TURN_TOKENS + estimate(&bare.text()) + deep.sum::<usize>()
+    }
+
+    fn background_cost(&self) -> usize {
+        let last = self.last_conversation.iter().map(|one| &one.line);
+        let parts: [usize; 2] = [last.map(cost).sum(), self.news.iter().map(cost).sum()];
+        parts
+            .into_iter()
+            .filter(|tokens| *tokens > 0)
+            .map(|tokens| NOTES_TOKENS + tokens)
+            .sum()
+    }
+
+    fn drop_background(&mut self, over: usize) -> usize {
+        if over == 0 {
+            return 0;
+        }
+        let freed = self.background_cost();
+        (self.last_conversation, self.news) = (&[], &[]);
+        over.saturating_sub(freed)
     }
 
     fn drop_examples(&mut self, mut over: usize) -> usize {
@@ -251,6 +301,9 @@ impl<'a> PromptDraft<'a> {
             examples: &self.texts.examples,
             recalled: &self.recalled,
             lead_up,
+            last_conversation: self.last_conversation,
+            news: self.news,
+            life: &self.life,
             line_chars_max: self.limits.line_chars_max,
         }
     }
@@ -419,6 +472,16 @@ fn labelled(line: &PromptLine, words: &str) -> String {
         MessageKind::Aside => format!("{from} (aside): {words}"),
         MessageKind::Scene => format!("({words})"),
     }
+}
+
+/// The last of the lines, and as many before it as fit into `tokens_max` with it.
+fn latest_within<T>(lines: &[T], tokens_max: usize, cost: impl Fn(&T) -> usize) -> &[T] {
+    let mut tokens = 0;
+    let fitting = lines.iter().rev().take_while(|line| {
+        tokens += cost(line);
+        tokens <= tokens_max
+    });
+    &lines[lines.len().saturating_sub(fitting.count().max(1))..]
 }
 
 /// An upper bound on the tokens that a line adds to a prompt.

@@ -39,6 +39,12 @@ fn describe(grudge: &Grudge, prompt: &Prompt, names: &SpeakerNames) -> String {
     let holder = data::name(&grudge.holder);
     if prompt.chat.is_none() && !is_with_addressee(grudge, prompt) {
         let other = if is_own { offender } else { holder };
+        if prompt
+            .source_of_gossip()
+            .is_some_and(|source| grudge.involves(source))
+        {
+            return format!("You are not on good terms with {other}.");
+        }
         return format!("You are not on good terms with {other}, and keep the reason to yourself.");
     }
 

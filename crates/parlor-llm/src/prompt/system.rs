@@ -32,6 +32,11 @@ pub(super) struct SystemText<'a> {
     pub(super) recalled: &'a [&'a Recollection],
     /// Lines of another conversation that led to this one, oldest first.
     pub(super) lead_up: &'a [&'a PromptLine],
+    /// See [`parlor_model::prompt::PromptBackground`].
+    pub(super) last_conversation: &'a [Recollection],
+    pub(super) news: &'a [PromptLine],
+    /// What the speaker's scripted answers say about its life, as far as it fits.
+    pub(super) life: &'a str,
     pub(super) line_chars_max: u32,
 }
 
@@ -39,10 +44,12 @@ impl SystemText<'_> {
     pub(super) fn text(&self) -> String {
         let heading = "How you talk, from other conversations:";
         let examples = (!self.examples.is_empty()).then(|| self.examples.join("\n\n"));
+        let mut description = persona(self.prompt, &self.texts.persona);
+        description.extend(self.life.lines().map(str::to_owned));
         let parts = [
-            persona(self.prompt, &self.texts.persona),
+            description,
             self.scene(),
-            self.memories(),
+            [self.last_conversation(), self.memories()].concat(),
             headed(heading, Vec::from_iter(examples)),
             self.texts.author.clone(),
             self.rules(),
@@ -85,6 +92,7 @@ impl SystemText<'_> {
         if let Purpose::Gossip(quote) = &prompt.purpose {
             lines.extend(self.gossip(quote));
         }
+        lines.extend(self.news());
         let mood = prompt.mood.and_then(words::mood);
         lines.extend(mood.map(str::to_owned));
         if let Some(bond) = prompt.bond
@@ -117,6 +125,14 @@ impl SystemText<'_> {
         if !others.is_empty() {
             lines.push(format!("Also there: {}.", words::list(&others)));
         }
+        let company = prompt.background.iter().flat_map(|known| &known.company);
+        for other in company.take(NAMES_MAX) {
+            lines.push(format!(
+                "About {}: {}",
+                data::name(&other.name),
+                fact(&other.description)
+            ));
+        }
         lines
     }
 
@@ -132,6 +148,47 @@ impl SystemText<'_> {
         let lead_up = self.lead_up.iter().map(|line| self.listed(line)).collect();
         lines.extend(headed("What was said before that, oldest first:", lead_up));
         lines
+    }
+
+    /// Reminds the teller of gossip what the conversation is about.
+    fn news(&self) -> Vec<String> {
+        let Some(passed_on) = self.news.last() else {
+            return Vec::new();
+        };
+        let who = data::name(&passed_on.from);
+        let heading = format!(
+            "This is gossip, behind {who}'s back. You began it to pass on the last of these lines, which {who} said to you. \
+             Keep to what was really said:"
+        );
+        headed(
+            &heading,
+            self.news.iter().map(|line| self.quoted(line)).collect(),
+        )
+    }
+
+    fn last_conversation(&self) -> Vec<String> {
+        let Some(last) = self.last_conversation.last() else {
+            return Vec::new();
+        };
+        let whom = list_or(&self.names(&self.prompt.to), "them");
+        let when = words::ago(last.at, self.prompt.at.unwrap_or(last.at));
+        let heading =
+            format!("How your last conversation with {whom} ended, {when}. You both remember it:");
+        headed(
+            &heading,
+            self.last_conversation
+                .iter()
+                .map(|one| self.quoted(&one.line))
+                .collect(),
+        )
+    }
+
+    /// A line of another conversation, which may be very long.
+    fn quoted(&self, line: &PromptLine) -> String {
+        format!(
+            "- {}",
+            labelled(line, &self.said(head(&line.text, QUOTE_TOKENS_MAX)))
+        )
     }
 
     fn memories(&self) -> Vec<String> {

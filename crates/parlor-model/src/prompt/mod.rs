@@ -82,6 +82,19 @@ pub struct Recollection {
     pub at: DateTime<Utc>,
 }
 
+/// What a language model is told among characters, besides [`Prompt::memory`]. All lines are oldest first.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct PromptBackground {
+    /// The addressees, each with what everybody knows of them.
+    pub company: Vec<PromptPersona>,
+    /// The lines before [`Prompt::memory`] whose places there are taken by asides.
+    pub displaced: Vec<PromptLine>,
+    /// The end of the speaker's last conversation with the addressee.
+    pub last_conversation: Vec<Recollection>,
+    /// For the teller in a thread of gossip: the lines that led to it. The last is the one that is passed on.
+    pub news: Vec<PromptLine>,
+}
+
 /// Who has heard a line. It is kept apart from the text, in which anybody could type it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct HearingMark {
@@ -199,6 +212,8 @@ pub struct Prompt {
     pub memory: Vec<PromptLine>,
     /// Relevant older lines, best first; at most the world's `recall`.
     pub recalled: Vec<Recollection>,
+    /// `None` for a script, and in a talk with people.
+    pub background: Option<Box<PromptBackground>>,
     /// The active lore from the speaker's lorebook, in prompt order.
     pub lore: Vec<Lore>,
     /// What the texts of the speaker's card provide for each other's macros.
@@ -240,6 +255,7 @@ impl Prompt {
             is_gossip_about_person: false,
             memory: Vec::new(),
             recalled: Vec::new(),
+            background: None,
             lore: Vec::new(),
             macros: None,
             plot: None,
@@ -248,6 +264,14 @@ impl Prompt {
             last: false,
             dice,
             chat: None,
+        }
+    }
+
+    /// Who is gossiped about, if the speaker is the one who passes on what they said.
+    pub fn source_of_gossip(&self) -> Option<&Name> {
+        match &self.purpose {
+            Purpose::Gossip(quote) => Some(&quote.who),
+            _ => Some(&self.background.as_ref()?.news.last()?.from),
         }
     }
 

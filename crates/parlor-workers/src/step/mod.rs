@@ -1,6 +1,7 @@
 //! The step and its I/O: load scenes, decide, speak, settle, commit. A whole batch is loaded with one query and
 //! written in one transaction.
 
+mod background;
 mod batch;
 mod cancellation;
 mod casting;

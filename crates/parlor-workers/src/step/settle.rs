@@ -5,7 +5,9 @@ use super::{DecidedStep, PendingResult, PreparedStep, SpokenStep, StepRunner, sp
 
 impl StepRunner {
     /// Generates the words of a plan.
-    pub(super) async fn find_words(&self, lines: DecidedStep) -> SpokenStep {
+    pub(super) async fn find_words(&self, mut lines: DecidedStep) -> SpokenStep {
+        self.add_background(&mut lines).await;
+
         let delivered = &lines.delivered;
         let running = &lines.running;
         let scene = &lines.scene;
