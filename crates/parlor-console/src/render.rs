@@ -60,8 +60,9 @@ impl Terminal {
                 let heading = made.incident.part_of().map_or_else(String::new, |told| {
                     self.storyline_heading(&told.title, told.part, told.parts)
                 });
-                from.filter(|_| made.state == MoveState::Sent)
-                    .map(|from| heading + &self.owl_post(from, &names, scene, &made.inbox))
+                from.filter(|_| made.state == MoveState::Sent).map(|from| {
+                    heading + &self.owl_post(from, &names, scene, made.outcome(), &made.inbox)
+                })
             }
             Happening::Paced(pace) => Some(self.dim(&format!("── a line every {pace}"))),
         }
@@ -75,11 +76,20 @@ impl Terminal {
         )
     }
 
-    /// Renders a move: who leaves which place, what happened there, and the inbox that they are sent to.
-    pub fn owl_post(self, from: &str, who: &[&str], scene: &str, inbox: &str) -> String {
+    /// Renders a move: who leaves which place, what happened there, what came of it, and the inbox that they are sent to.
+    pub fn owl_post(
+        self,
+        from: &str,
+        who: &[&str],
+        scene: &str,
+        outcome: Option<&str>,
+        inbox: &str,
+    ) -> String {
+        let outcome =
+            outcome.map_or_else(String::new, |text| format!("Outcome: {}\n", plain(text)));
         let who: Vec<_> = who.iter().map(|name| self.name(name)).collect();
         format!(
-            "From: {}\nCharacter: {}\nScene: {}\n{}\nSent To: {}\n",
+            "From: {}\nCharacter: {}\nScene: {}\n{outcome}{}\nSent To: {}\n",
             self.bold(&plain(from)),
             who.join(", "),
             plain(scene),
@@ -255,6 +265,7 @@ mod tests {
             "Pitch",
             &["Harry", "Draco"],
             "A tie; off to read.",
+            None,
             "library-messages",
         );
         let lines: Vec<_> = post.lines().collect();
@@ -268,6 +279,15 @@ mod tests {
         );
         assert!(lines[3].len() > 20 && lines[3].chars().all(|c| c == '='));
         assert_eq!(lines[4..], ["Sent To: library-messages"]);
+
+        let post = terminal.owl_post(
+            "Pitch",
+            &["Harry"],
+            "A tie.",
+            Some("A rematch is agreed."),
+            "hut-messages",
+        );
+        assert!(post.contains("Scene: A tie.\nOutcome: A rematch is agreed.\n="));
     }
 
     #[test]

@@ -164,6 +164,12 @@ impl Move {
         }
     }
 
+    /// What came of the scene, if its sentence doesn't say so. Only a model tells that apart.
+    pub fn outcome(&self) -> Option<&str> {
+        Some(self.incident.consequence.as_str())
+            .filter(|text| self.by == MovedBy::Model && !text.is_empty())
+    }
+
     /// True if the group continues from this move's destination.
     pub fn leads_on(&self) -> bool {
         self.by != MovedBy::Hand && self.left != Some(0)

@@ -560,7 +560,7 @@ async fn made(api: &Api, by: &str) -> u64 {
         .unwrap_or(0)
 }
 
-/// What the model answers: the first two who are here, to the first place; now and then nonsense.
+/// What the model answers: the first two who are here and can go on, to the first place; now and then nonsense.
 fn choice(asked: &AtomicU64, body: &Value) -> String {
     let n = asked.fetch_add(1, Ordering::Relaxed);
     let mut texts = Vec::new();
@@ -572,9 +572,13 @@ fn choice(asked: &AtomicU64, body: &Value) -> String {
         let rest = line.strip_prefix("- ")?;
         rest.split_once(end).map(|(name, _)| name.to_owned())
     };
+    let free = others.split_once("only these can go on: ");
     let go: Vec<_> = here
         .lines()
         .filter_map(|line| item(line, " ("))
+        .filter(|name| {
+            free.is_none_or(|(_, names)| names.split([' ', ',', '.']).any(|one| one == name))
+        })
         .take(2)
         .collect();
     let to: Vec<_> = others.lines().filter_map(|line| item(line, ":")).collect();

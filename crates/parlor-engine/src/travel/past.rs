@@ -1,7 +1,7 @@
 //! Describes to a language model what happened before an arrival, so that a plot can continue.
 
 use super::incident::list;
-use parlor_model::{Move, Name};
+use parlor_model::{Move, Name, Slug};
 use std::fmt::Write;
 
 /// Maximum scenes from elsewhere, per scene in the place's own window.
@@ -9,8 +9,8 @@ const ELSEWHERE: usize = 3;
 const SCENES_MAX: usize = 40;
 
 /// Describes the scene that sent the arrivals here, the place's latest `window` scenes, and what else happened to
-/// those present. `recent` holds the moves that left the place or included one of them, without duplicates, oldest
-/// first. Empty if nothing is known or `window` is 0.
+/// those present. `recent` holds the moves that left the place, or whose scenes one of them witnessed, without duplicates,
+/// oldest first. Empty if nothing is known or `window` is 0.
 pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
     let window = usize::try_from(window).unwrap_or(usize::MAX);
     let mut text = String::new();
@@ -23,7 +23,8 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
         let _ = writeln!(
             text,
             "{who} came here from {}, where this happened: {}",
-            from.name, arrival.incident.text
+            from.name,
+            told(arrival)
         );
     }
 
@@ -39,20 +40,52 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
         text.push_str("What happened here lately, the latest last:\n");
     }
     for made in here {
-        let _ = writeln!(text, "* {}", made.incident.text);
+        let _ = writeln!(text, "* {}", told(made));
     }
 
     let left = SCENES_MAX.saturating_sub(here.len());
     let elsewhere = latest(&elsewhere, window.saturating_mul(ELSEWHERE).min(left));
     if !elsewhere.is_empty() {
-        text.push_str("What happened to them elsewhere lately, the latest last:\n");
+        text.push_str("What they did or saw elsewhere lately, the latest last:\n");
     }
     for made in elsewhere {
         let place = made.from.as_ref().map_or("", |from| from.name.as_str());
         let who = travellers(made);
-        let _ = writeln!(text, "* {who} at {place}: {}", made.incident.text);
+        let _ = writeln!(text, "* {who} at {place}: {}", told(made));
     }
     text
+}
+
+fn told(made: &Move) -> String {
+    let scene = &made.incident.text;
+    made.outcome().map_or_else(
+        || scene.clone(),
+        |outcome| format!("{scene} What came of it: {outcome}"),
+    )
+}
+
+/// True if `who` was at the place of another group's scene when it happened. `own` holds moves, oldest first, among them the
+/// latest `limit` of that character.
+pub fn has_watched(who: &Slug, scene: &Move, own: &[Move], limit: u32) -> bool {
+    let is_theirs = |made: &&Move| {
+        made.characters
+            .iter()
+            .any(|traveller| traveller.slug == *who)
+    };
+    let journey: Vec<_> = own.iter().filter(is_theirs).collect();
+    match journey.iter().rfind(|made| made.sent_at <= scene.sent_at) {
+        Some(came) => {
+            Some(&came.to) == scene.from.as_ref()
+                && came.arrived_at.is_some_and(|at| at <= scene.sent_at)
+        }
+        // They were where their journey began, if all of it is known.
+        None => {
+            journey.len() < limit as usize
+                && journey
+                    .first()
+                    .is_some_and(|first| first.from == scene.from)
+        }
+    }
 }
 
 /// The last `count` of them.

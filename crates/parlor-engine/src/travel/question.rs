@@ -3,7 +3,8 @@
 use super::incident::{fits, list, names, one_line};
 use super::{Departure, Stop};
 use crate::settings::travel::Travel;
-use parlor_model::travel::{Occupant, SCENE_CHARS_MAX, SCENE_WORDS_MAX};
+use parlor_model::text::shorten;
+use parlor_model::travel::{Occupant, PlaceRecord, SCENE_CHARS_MAX, SCENE_WORDS_MAX};
 use parlor_model::world::Place;
 use parlor_model::{Character, Incident, Name};
 use serde::Deserialize;
@@ -50,8 +51,12 @@ impl TravelQuestion {
 
 /// Maximum number of a character's friends that are named to a model.
 const FRIENDS_MAX: usize = 8;
+/// The descriptions of those who are present share this many characters.
+const DESCRIPTIONS_CHARS_MAX: usize = 3_000;
+const DESCRIPTION_CHARS_MAX: usize = 500;
 
-pub fn question_of(stop: &Stop<'_>, travel: &Travel) -> TravelQuestion {
+/// Only those in the record of `stop` may leave. `present` also has those whom another question may send on meanwhile.
+pub fn question_of(stop: &Stop<'_>, present: &PlaceRecord, travel: &Travel) -> TravelQuestion {
     let passing = stop.pass_through();
     let aim = passing.as_ref().map(Departure::aim);
     let open = |place: &&Arc<Place>| match aim {
@@ -62,18 +67,37 @@ pub fn question_of(stop: &Stop<'_>, travel: &Travel) -> TravelQuestion {
 
     let people = stop.people();
     let mut here = format!("You are the mind of {}. Here are:\n", stop.place.name);
-    for (found, character) in &people {
+    let whole_place = Stop {
+        record: present,
+        ..*stop
+    };
+    let everybody = whole_place.people();
+    let chars_max = (DESCRIPTIONS_CHARS_MAX / everybody.len().max(1)).min(DESCRIPTION_CHARS_MAX);
+    for (found, character) in &everybody {
         describe(&mut here, stop, travel, found, character);
+        let description = shorten(&one_line(character.description().into_owned()), chars_max);
+        if !description.is_empty() {
+            let _ = writeln!(here, "  {description}");
+        }
     }
 
     let free: Vec<Name> = match &passing {
         Some(passing) => names(&passing.go),
         None => people.iter().map(|(_, c)| c.name.clone()).collect(),
     };
+    let mut task = task(stop, travel, &open, passing.as_ref());
+    if passing.is_none() && people.len() < everybody.len() {
+        let _ = write!(
+            task,
+            " Anybody can be in the scene, but only these can go on: {}.",
+            list(&free)
+        );
+    }
+
     TravelQuestion {
         setting: setting(stop, travel),
         here,
-        task: task(stop, travel, &open, passing.as_ref()),
+        task,
         schema: schema(travel),
         people: free.into_iter().map(Into::into).collect(),
         places: open.iter().map(|place| place.name.clone()).collect(),
@@ -96,8 +120,10 @@ fn task(
 
     let _ = write!(
         task,
-        "Tell in one sentence of at most {SCENE_WORDS_MAX} words what happens here, and what comes \
-         of it in a few words. Let it follow from what happened before, where that goes on. "
+        "As the scene, tell in one sentence of at most {SCENE_WORDS_MAX} words what happens here. As the consequence, \
+         tell in a short sentence what comes of it: something that is found out, decided or changed. Readers see both, \
+         and later scenes build on them. Keep to what has happened and to what came of it, and take that story a step \
+         further or bring it to an end before you begin another. "
     );
     if stop.people().iter().any(|(_, who)| !who.groups.is_empty()) {
         task.push_str("Let everybody do only what somebody of their kind can do. ");

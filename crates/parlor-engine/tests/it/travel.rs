@@ -452,7 +452,7 @@ fn the_question_to_a_model_includes_friends_history_and_routes() {
         scene("Hut", "Library", "C1", "C1 lost a shoe."),
         came.clone(),
     ];
-    let asked = map.with_stop(&arrival, |stop| question_of(stop, &map.travel));
+    let asked = map.with_stop(&arrival, |stop| question_of(stop, stop.record, &map.travel));
     assert!(
         asked
             .setting
@@ -463,7 +463,7 @@ fn the_question_to_a_model_includes_friends_history_and_routes() {
         "likes: books; friends: C",
         "C1 came here from Library, where this happened: A book bit C1.\n",
         "What happened here lately, the latest last:\n* The stairs moved.\n",
-        "What happened to them elsewhere lately, the latest last:\n* C1 at Hut: C1 lost a shoe.\nOther places:\n",
+        "What they did or saw elsewhere lately, the latest last:\n* C1 at Hut: C1 lost a shoe.\nOther places:\n",
         "- Pitch:  One goes there by way of Hut.\n",
         "- Hut:  One only passes there, on the way to others.\n",
     ] {

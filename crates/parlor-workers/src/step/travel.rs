@@ -13,13 +13,15 @@ use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, ArrivalOutcome, Departure, Stop, TravelChoice, TravelQuestion};
 use parlor_model::travel::PlaceRecord;
 use parlor_model::world::{Pace, Place};
-use parlor_model::{Dice, Effects, Envelope, EventId, Incident, MovedBy, World};
+use parlor_model::{Dice, Effects, Envelope, EventId, Incident, Move, MovedBy, World};
+use parlor_ports::PortResult;
 use parlor_ports::decision::{DecisionModel, DecisionRequest};
 use parlor_ports::store::CommitOutcome;
 use parlor_ports::stored_enum::StoredEnum;
 use parlor_ports::travel::{PastRequest, PlaceRequest};
 use parlor_runtime::RunningWorld;
 use parlor_telemetry::metric;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -362,7 +364,8 @@ impl StepRunner {
         decision_model: Arc<dyn DecisionModel>,
     ) -> PendingDecision {
         let (world, place) = (stop.world, stop.place);
-        let (free, reservation) = self.reservations.of(&world.name, &place.slug, stop.record);
+        let present = stop.record;
+        let (free, reservation) = self.reservations.of(&world.name, &place.slug, present);
         let stop = Stop {
             record: &free,
             ..*stop
@@ -373,11 +376,11 @@ impl StepRunner {
                 _reservation: Some(Arc::new(reservation)),
                 ..arrival
             },
-            asked: travel::question_of(&stop, travel),
+            asked: travel::question_of(&stop, present, travel),
             past: PastRequest {
                 world: world.name.clone(),
                 place: place.slug.clone(),
-                people: free.here.iter().map(|here| here.slug.clone()).collect(),
+                people: present.here.iter().map(|here| here.slug.clone()).collect(),
                 limit: world.memory.window.min(REMEMBERED_MAX),
             },
             decision_model,
@@ -408,15 +411,40 @@ impl StepRunner {
         let Some(made) = arrival.event.arriving().filter(|_| past.limit > 0) else {
             return String::new();
         };
-        let recent = self
-            .store()
-            .recent_moves(past)
-            .await
-            .unwrap_or_else(|error| {
-                tracing::debug!(%error, "a place decides without what happened before");
-                Vec::new()
-            });
+        let recent = self.witnessed_moves(past).await.unwrap_or_else(|error| {
+            tracing::debug!(%error, "a place decides without what happened before");
+            Vec::new()
+        });
         travel::past(made, &recent, past.limit)
+    }
+
+    /// The latest moves from a place, and those whose scenes the people there took part in or watched, oldest first.
+    async fn witnessed_moves(&self, past: &PastRequest) -> PortResult<Vec<Move>> {
+        let own = self.store().recent_moves(past).await?;
+        let visited = own
+            .iter()
+            .filter_map(|made| Some(&made.from.as_ref()?.slug));
+        let visited: BTreeSet<_> = visited.filter(|place| **place != past.place).collect();
+
+        let mut moves = own.clone();
+        for place in visited {
+            let there = PastRequest {
+                place: place.clone(),
+                people: Vec::new(),
+                ..past.clone()
+            };
+            let mut scenes = self.store().recent_moves(&there).await?;
+            scenes.retain(|scene| {
+                own.iter().all(|known| known.id != scene.id)
+                    && past
+                        .people
+                        .iter()
+                        .any(|who| travel::has_watched(who, scene, &own, past.limit))
+            });
+            moves.extend(scenes);
+        }
+        moves.sort_by_key(|made| made.sent_at);
+        Ok(moves)
     }
 
     /// Writes moves. Returns `None` for those whose guard did not hold, which must be retried. On the last attempt

@@ -183,7 +183,10 @@ impl WatchTarget {
                 let heading = moved.storyline.map_or_else(String::new, |told| {
                     terminal.storyline_heading(&told.title, told.part, told.parts)
                 });
-                say(&(heading + &terminal.owl_post(&from, &who, &moved.scene, &moved.queue)))?;
+                let outcome = Some(moved.consequence.as_str())
+                    .filter(|text| moved.by == "model" && !text.is_empty());
+                say(&(heading
+                    + &terminal.owl_post(&from, &who, &moved.scene, outcome, &moved.queue)))?;
             }
         }
         Ok(self.count_one())
@@ -202,6 +205,8 @@ struct MoveEvent {
     from: Option<String>,
     characters: Vec<String>,
     scene: String,
+    consequence: String,
+    by: String,
     storyline: Option<parlor_model::travel::StorylineProgress>,
     queue: String,
     state: String,

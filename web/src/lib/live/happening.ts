@@ -60,3 +60,6 @@ export function parse(event: string, data: string): Happening | null {
       return null;
   }
 }
+
+/** What came of a move's scene. It is empty unless a model told it, since a script says it within the scene. */
+export const outcomeOf = (move: Move): string => (move.by === 'model' ? move.consequence : '');

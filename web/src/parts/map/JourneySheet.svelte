@@ -1,6 +1,7 @@
 <script lang="ts">
   import { describeError } from '../../lib/api/plain';
   import { fullTime, plural, timeOfDay } from '../../lib/format';
+  import { outcomeOf } from '../../lib/live/happening';
   import { askJourney, type Journey } from '../../lib/map/places';
   import Face from '../Face.svelte';
   import Notice from '../Notice.svelte';
@@ -46,7 +47,7 @@
             <span class="place">{leg.from}</span>
             <time class="soft figure" datetime={leg.at} title={fullTime(leg.at)}>{timeOfDay(leg.at)}</time>
           </p>
-          {#if leg.scene}<p class="speech">{leg.scene}</p>{/if}
+          {#if leg.scene}<p class="speech">{leg.scene} <i>{outcomeOf(leg)}</i></p>{/if}
           {#if leg.state === 'sent' && index === legs.length - 1}<p class="soft onway">on the way</p>{/if}
         </li>
         {#if index === legs.length - 1}

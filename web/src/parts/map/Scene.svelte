@@ -1,7 +1,7 @@
 <script lang="ts">
   import { casts } from '../../lib/casts.svelte';
   import { fullTime, names, timeOfDay } from '../../lib/format';
-  import type { Move } from '../../lib/live/happening';
+  import { type Move, outcomeOf } from '../../lib/live/happening';
   import { worlds } from '../../lib/worlds.svelte';
   import Face from '../Face.svelte';
 
@@ -24,6 +24,7 @@
     <p class="storyline"><b>{title}</b> <span class="soft">· part {part} of {parts}</span></p>
   {/if}
   <p class="speech what">{move.scene}</p>
+  {#if outcomeOf(move)}<p class="speech outcome">{outcomeOf(move)}</p>{/if}
   {#if move.from && move.characters.length > 0}
     <p class="soft leaves">
       <span class="faces">
@@ -73,6 +74,11 @@
     line-height: 1.36;
     text-wrap: pretty;
   }
+  .outcome {
+    font-style: italic;
+    text-wrap: pretty;
+  }
+
   .leaves {
     display: flex;
     align-items: center;

@@ -1,1 +1,0 @@
-import"./index-BdbW_4L8.js";import{t as e}from"./Sheet-Du0IIou.js";import{t}from"./QuarrelList-CQu3Zg4.js";function n(n,r){e(n,{title:`Who is cross with whom`,about:`An insult is remembered until one of the two apologises.`,get onclose(){return r.onclose},children:(e,n)=>{t(e,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};

@@ -1,1 +1,0 @@
-import{$n as e,En as t,er as n,qn as r}from"./index-BdbW_4L8.js";import{t as i}from"./Wall-Dngmuav.js";function a(a,o){n(o,!0);{let e=r(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return t(e)}})}e()}export{a as default};
