@@ -203,11 +203,13 @@ pub(super) fn options(config: &Config) -> ClientOptions {
     }
 }
 
-/// The models that characters of a world speak through; empty where everybody is scripted.
+/// The models that the characters of a world speak through, including the bots that are still to come; empty where everybody is scripted.
 fn named(world: &World, settings: &Settings, keys: &ProviderKeys) -> Vec<NamedModel> {
     let default = spec(settings, keys).unwrap_or_default();
     let mut models: Vec<NamedModel> = Vec::new();
-    for character in world.cast.iter().filter(|_| !is_off(settings)) {
+    let bot = world.has_bots().then(|| world.bot(&world.name, None));
+    let speakers = world.cast.iter().map(Arc::as_ref).chain(&bot);
+    for character in speakers.filter(|_| !is_off(settings)) {
         let dialect = world.dialects.get(&character.dialect);
         let Some(dialect) = dialect.filter(|dialect| dialect.kind == DialectKind::Llm) else {
             continue;
