@@ -8,3 +8,4 @@ mod costs;
 mod failures;
 mod prompt;
 mod reasoning;
+mod story;

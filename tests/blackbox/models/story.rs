@@ -1,0 +1,216 @@
+//! What a model has written among characters comes back to it.
+
+use super::prompt::{sent, voiced};
+use parlor_blackbox::{Scratch, Server, Setting, command, until};
+use parlor_fake_provider::{FAKE_KEY, FakeProvider};
+use parlor_llm::Provider;
+use serde_json::{Value, json};
+use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+const SPILL: &str = "I broke your lamp and blamed the cat.";
+
+fn llm_flag(provider: &FakeProvider) -> String {
+    format!("--llm={}", provider.spec(Provider::OpenAi, "test-model"))
+}
+
+fn prompts_of(provider: &FakeProvider, speaker: &str) -> Vec<String> {
+    let prompts = provider.requests().iter().map(sent).collect::<Vec<_>>();
+    let is_theirs = |prompt: &String| prompt.contains(&format!("You are {speaker}, a character"));
+    prompts.into_iter().filter(is_theirs).collect()
+}
+
+async fn up(dir: &Path, world: &str, provider: &FakeProvider, args: &[&str]) -> Server {
+    let mut parlor = command(dir);
+    parlor.args([
+        "up",
+        world,
+        "--listen=127.0.0.1:0",
+        "--data-dir=data",
+        &llm_flag(provider),
+    ]);
+    parlor.args(args).env("OPENAI_API_KEY", FAKE_KEY);
+    let mut server = Server::start("parlor up", parlor);
+    server.ready().await;
+    server
+}
+
+#[tokio::test]
+async fn a_speaker_gets_the_end_of_the_pairs_last_conversation_and_nobody_else_does() {
+    let provider = FakeProvider::start().await;
+    provider.reply_counting("That is remark {} of mine.");
+    let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
+    voiced(&scratch);
+    let server = scratch.up(&["--pace", "0", &llm_flag(&provider)]).await;
+    let api = server.api().await;
+    let talk = async |from, to| {
+        let id = api
+            .start(&scratch.world.name, &json!({ "from": from, "to": to }))
+            .await;
+        api.closed(&id).await;
+        api.lines(&id).await
+    };
+
+    let first = talk("ross", "rachel").await;
+    talk("joey", "ross").await;
+    talk("rachel", "ross").await;
+
+    let last_words = first[9]["text"].as_str().unwrap();
+    let has_them = |prompt: &&String| {
+        prompt.contains("How your last conversation with Ross") && prompt.contains(last_words)
+    };
+    assert_eq!(
+        prompts_of(&provider, "Rachel")
+            .iter()
+            .filter(has_them)
+            .count(),
+        5
+    );
+    assert!(!prompts_of(&provider, "Joey").concat().contains(last_words));
+}
+
+#[tokio::test]
+async fn a_gossip_keeps_the_news_for_the_whole_thread() {
+    let provider = FakeProvider::start().await;
+    provider.reply_counting("You will never guess number {}.");
+    let scratch = Scratch::with_gossip(Setting::Embedded, 1.0).await;
+    voiced(&scratch);
+    let world = std::fs::read_to_string(&scratch.world.source).unwrap();
+    std::fs::write(&scratch.world.source, world.replace("max = 10", "max = 4")).unwrap();
+    let server = scratch.up(&["--pace", "0", &llm_flag(&provider)]).await;
+    let api = server.api().await;
+    let wish = json!({ "from": "ross", "to": "rachel", "message": SPILL });
+    let id = api.start(&scratch.world.name, &wish).await;
+    assert_eq!(api.closed(&id).await["topic"], Value::Null);
+    api.quiet(&scratch.world.name).await;
+
+    let reminder = "You began it to pass on the last of these lines, which Ross said to you.";
+    let reminded = prompts_of(&provider, "Rachel");
+    let reminded = Vec::from_iter(reminded.iter().filter(|prompt| prompt.contains(reminder)));
+    assert!(
+        matches!(&reminded[..], [only] if only.contains(SPILL)),
+        "{reminded:#?}"
+    );
+    for confidant in ["Joey", "Chandler"] {
+        let gossip = prompts_of(&provider, confidant)
+            .into_iter()
+            .filter(|prompt| prompt.contains("You talk to Rachel"));
+        assert!(!String::from_iter(gossip).contains(SPILL));
+    }
+}
+
+#[tokio::test]
+async fn a_friends_prompt_has_five_real_lines_and_their_life_within_its_size() {
+    let provider = FakeProvider::start().await;
+    let count = AtomicUsize::new(0);
+    let padding = " and then there was the matter of the coffee".repeat(4);
+    provider
+        .reply_with(move |_| format!("Remark {}{padding}.", count.fetch_add(1, Ordering::Relaxed)));
+    let dir = tempfile::tempdir().unwrap();
+    let server = up(
+        dir.path(),
+        "friends",
+        &provider,
+        &["--no-start", "--pace=20ms", "--seed=1"],
+    )
+    .await;
+    let api = server.api().await;
+    for _ in 0..3 {
+        let id = api
+            .start("friends", &json!({ "from": "ross", "to": "rachel" }))
+            .await;
+        api.closed(&id).await;
+    }
+
+    let prompts = [
+        prompts_of(&provider, "Ross"),
+        prompts_of(&provider, "Rachel"),
+    ]
+    .concat();
+    let with_asides = prompts
+        .iter()
+        .filter(|prompt| prompt.contains("(aside)") && prompt.contains("This is the last line"));
+    let turns =
+        Vec::from_iter(with_asides.filter_map(|prompt| Some(prompt.split_once("</rules>")?.1)));
+    let real_lines =
+        |turns: &&str| turns.matches("Remark").count() - turns.matches("(aside)").count();
+    assert!(
+        !turns.is_empty() && turns.iter().map(real_lines).all(|lines| lines == 5),
+        "{turns:#?}"
+    );
+
+    assert!(
+        prompts[0].contains("Your life, in your own words")
+            && prompts[0].contains("About Rachel: ")
+    );
+    assert!(
+        prompts
+            .iter()
+            .all(|prompt| parlor_llm::tokens::estimate(prompt) <= 1_500)
+    );
+}
+
+#[tokio::test]
+async fn what_comes_of_a_scene_reaches_the_next_place_and_the_owl_post() {
+    const VILLAGE: &str = r#"
+        world = { name = "village" }
+        routing = { inbox = "place" }
+        mechanics.travel = { max_moves = 4, groups = 1, mind = "teller" }
+        dialects.teller = { kind = "llm", fallback = "mumble" }
+        dialects.mumble = { kind = "gibberish" }
+        places = [{ name = "Mill" }, { name = "Harbour" }, { name = "Inn" }]
+        characters = [
+            { name = "Ada", place = "mill", dialect = "teller", persona = "A miller who trusts nobody." },
+            { name = "Bo", place = "mill", dialect = "teller" },
+        ]
+    "#;
+    // Ada goes to the harbour and comes back. Bo has watched that, and takes the news to the inn.
+    const MOVES: [[&str; 3]; 4] = [
+        ["Ada", "Harbour", "The thief is the baker."],
+        ["Ada", "Mill", "The boat is gone."],
+        ["Bo", "Inn", "The door is locked."],
+        ["Bo", "Mill", "The beer is sour."],
+    ];
+    let provider = FakeProvider::start().await;
+    let count = AtomicUsize::new(0);
+    provider.reply_with(move |_| {
+        let [who, to, outcome] = MOVES[count.fetch_add(1, Ordering::Relaxed).min(3)];
+        json!({ "go": [who], "to": to, "scene": "A cat looks on.", "consequence": outcome })
+            .to_string()
+    });
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("village.toml"), VILLAGE).unwrap();
+    let server = up(dir.path(), "village.toml", &provider, &["--pace=10ms"]).await;
+    until("the last outcome is printed", async || {
+        server.printed("Outcome: The beer is sour.")
+    })
+    .await;
+
+    let prompts = Vec::from_iter(provider.requests().iter().map(sent));
+    assert!(prompts[0].contains("A miller who trusts nobody."));
+    assert!(prompts[1].contains("What came of it: The thief is the baker."));
+    assert!(
+        prompts[3].contains("The thief is the baker.") && !prompts[3].contains("The boat is gone.")
+    );
+}
+
+#[tokio::test]
+async fn the_banner_names_the_model_through_which_bots_will_speak() {
+    const BABBLE: &str = r#"
+        world = { name = "babble" }
+        mechanics.bots = { count = 2, dialect = "voice" }
+        dialects.voice = { kind = "llm", fallback = "mumble" }
+        dialects.mumble = { kind = "gibberish" }
+    "#;
+    let provider = FakeProvider::start().await;
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("babble.toml"), BABBLE).unwrap();
+    let server = up(dir.path(), "babble.toml", &provider, &[]).await;
+
+    let banner = server.log_with("  next ").await;
+    assert!(
+        banner.contains("dialects   openai:test-model")
+            && banner.contains("spends     babble: up to"),
+        "{banner}"
+    );
+}
