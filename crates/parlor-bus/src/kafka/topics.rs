@@ -2,20 +2,24 @@
 
 use super::config::ANSWER_MAX;
 use super::core::{KafkaState, blocking};
-use super::fault;
+use super::{fault, watch};
 use crate::texts::undeclared;
 use parlor_model::Slug;
 use parlor_model::world::Topology;
 use parlor_ports::{PortError, PortResult};
+use rdkafka::Offset;
 use rdkafka::admin::{AdminOptions, NewTopic, TopicReplication};
 use rdkafka::consumer::Consumer;
 use rdkafka::error::RDKafkaErrorCode as Code;
+use std::collections::HashMap;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Maximum number of topics created in one request.
 const AT_ONCE: usize = 500;
 const CREATE_MAX: Duration = Duration::from_secs(30);
+/// How often new partitions are asked whether they are ready.
+const READY_POLL: Duration = Duration::from_millis(25);
 /// Kafka's limit on the length of a topic name.
 const NAME_BYTES_MAX: usize = 249;
 
@@ -33,6 +37,7 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
     let replication = core.settings.replication;
     let options = options();
     let mut missing = Vec::new();
+    let mut created = HashMap::new();
     for some in names.chunks(AT_ONCE) {
         let topics: Vec<_> = some
             .iter()
@@ -48,6 +53,9 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
         let results = core.admin.create_topics(&topics, &options).await;
         for result in results.map_err(|error| fault::of(&context, &error))? {
             match result {
+                Ok(name) if name != topology.dead_letters => {
+                    created.insert(name, partitions);
+                }
                 Ok(_) | Err((_, Code::TopicAlreadyExists)) => {}
                 Err((name, code)) if is_forbidden(code) => {
                     if !exists(core, &name)
@@ -72,8 +80,29 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
         );
         return Err(PortError::terminal(&context, why));
     }
+    if !created.is_empty() {
+        wait_for_leaders(core, created).await;
+    }
     core.topics.lock().remember(topology);
     Ok(())
+}
+
+/// Waits until every partition of these new topics answers. A busy broker reports a topic as created before that, and
+/// records that are sent meanwhile can be reported as delivered although they were never written.
+async fn wait_for_leaders(core: &KafkaState, partitions: HashMap<String, i32>) {
+    let inspector = Arc::clone(&core.inspector);
+    let began = Instant::now();
+    let asking = blocking(move || {
+        loop {
+            match watch::offsets_at(&inspector, &partitions, Offset::End) {
+                Err(_) if began.elapsed() < ANSWER_MAX => std::thread::sleep(READY_POLL),
+                answer => return answer,
+            }
+        }
+    });
+    if let Err(error) = asking.await {
+        tracing::warn!(bus = "kafka", %error, "new topics don't answer yet");
+    }
 }
 
 /// Whether permission was denied. Kafka checks that before it looks for the topic, so the topic may or may not exist.

@@ -35,8 +35,8 @@ pub(super) async fn inboxes(
 
 fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStatus>> {
     let partitions = partitions(core, names)?;
-    let low = offsets_at(core, &partitions, Offset::Beginning)?;
-    let high = offsets_at(core, &partitions, Offset::End)?;
+    let low = offsets_at(&core.inspector, &partitions, Offset::Beginning)?;
+    let high = offsets_at(&core.inspector, &partitions, Offset::End)?;
 
     let mut by_group: HashMap<String, Vec<(&str, i32)>> = HashMap::new();
     let mut strays = Vec::new();
@@ -86,8 +86,8 @@ fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStat
 }
 
 /// Resolves `offset` (the beginning or the end) for every partition of these topics.
-fn offsets_at(
-    core: &KafkaState,
+pub(super) fn offsets_at(
+    inspector: &BaseConsumer,
     partitions: &HashMap<String, i32>,
     offset: Offset,
 ) -> KafkaResult<OffsetMap> {
@@ -97,7 +97,7 @@ fn offsets_at(
         return Ok(HashMap::new());
     }
 
-    let found = core.inspector.offsets_for_times(list, ANSWER_MAX)?;
+    let found = inspector.offsets_for_times(list, ANSWER_MAX)?;
     for element in found.elements() {
         element.error()?;
     }
