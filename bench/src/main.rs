@@ -9,6 +9,7 @@ mod day;
 mod dialects;
 mod embedded;
 mod generation;
+mod hoarding;
 mod hop;
 mod journeys;
 mod llm;
@@ -81,6 +82,8 @@ enum Item {
     Witness,
     /// Saving, loading and answering among a thousand playthroughs
     Playthroughs,
+    /// Memory of a server that 500 accounts have filled wastefully, beside 200 stalled downloads
+    Hoarding,
     /// How often the line that answers a question is recalled, and how fast; needs --locomo
     Memory,
     /// Very many bots, in one process and on RabbitMQ
@@ -297,6 +300,7 @@ async fn measure(
 ) -> anyhow::Result<()> {
     match item {
         Item::Year => year::measure(setting, report, options.year_every.into()).await,
+        Item::Hoarding => hoarding::measure(setting, report).await,
         Item::Dialects => dialects::measure(setting, report),
         Item::Start => start::measure(setting, report).await,
         Item::Embedded => embedded::measure(setting, report).await,
