@@ -158,6 +158,16 @@ pub fn tail(text: &str, bytes_max: usize) -> &str {
     &text[text.ceil_char_boundary(text.len().saturating_sub(bytes_max))..]
 }
 
+/// Removes the blank rows around a text. If it has several rows, the first keeps its indentation. `None` for a blank text.
+pub(crate) fn trimmed(text: &str) -> Option<String> {
+    let text = text.trim_end();
+    let mut start = text.len() - text.trim_start().len();
+    if text[start..].contains('\n') {
+        start = text[..start].rfind('\n').map_or(0, |at| at + 1);
+    }
+    (!text.is_empty()).then(|| text[start..].to_owned())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

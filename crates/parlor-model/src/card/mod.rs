@@ -37,7 +37,6 @@ pub use picture::{Media, Picture};
 pub use png::{BASE64, into_png, plain_picture};
 pub use search::{SearchWord, search_key};
 pub use text::CardText;
-pub(crate) use words::trimmed;
 
 use crate::json_extent::JsonExtent;
 use crate::name::{NAME_CHARS_MAX, Slug};

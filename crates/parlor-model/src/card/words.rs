@@ -2,6 +2,7 @@
 
 use super::{Card, CardFields, MacroValues};
 use crate::dice::Dice;
+use crate::text::trimmed;
 
 /// What separates example dialogues, in lower case.
 const EXAMPLE_START: &str = "<start>";
@@ -71,16 +72,6 @@ impl Card {
         }
         examples
     }
-}
-
-/// Removes the blank rows around a text. If it has several rows, the first keeps its indentation. `None` for a blank text.
-pub(crate) fn trimmed(text: &str) -> Option<String> {
-    let text = text.trim_end();
-    let mut start = text.len() - text.trim_start().len();
-    if text[start..].contains('\n') {
-        start = text[..start].rfind('\n').map_or(0, |at| at + 1);
-    }
-    (!text.is_empty()).then(|| text[start..].to_owned())
 }
 
 fn filled(filling: &MacroValues, part: &str, text: &str, original: Option<&str>) -> Option<String> {

@@ -3,8 +3,9 @@
 use super::{Prompt, Purpose};
 use crate::card::limits::LORE_TOKENS_MAX;
 use crate::card::lore::{ActiveEntry, Book, Lore, LoreContext, LorePlace, LoreTrigger, active};
-use crate::card::{CardFields, MacroValues, trimmed};
+use crate::card::{CardFields, MacroValues};
 use crate::chat_task::ChatTask;
+use crate::text::trimmed;
 
 impl MacroValues {
     /// The macro values for the line that `prompt` asks for.

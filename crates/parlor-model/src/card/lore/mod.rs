@@ -27,9 +27,10 @@ pub use decorators::{Decorators, without_decorators};
 pub use entry::{Logic, LoreEntry, LoreTrigger};
 
 use super::CardError;
+use super::MacroValues;
 use super::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
 use super::members::Members;
-use super::{MacroValues, trimmed};
+use crate::text::trimmed;
 use entry::EntrySettings;
 use keys::{KeysBuilder, LoreKeys};
 use unused::UnusedSettings;
