@@ -223,13 +223,13 @@ mod tests {
     }
 
     #[test]
-    fn a_value_that_exceeds_the_budget_stays_beside_small_ones() {
+    fn a_value_larger_than_the_budget_is_not_evicted_by_a_small_one() {
         let puts = [(1, 30_000), (2, 500_000), (3, 1_000)];
         assert_eq!(ids_after(&puts), [2, 3]);
     }
 
     #[test]
-    fn a_value_is_made_once_and_freed_with_its_place() {
+    fn a_cached_value_is_computed_once_and_freed_when_its_handle_is_dropped() {
         let place = Cached::default();
         let value = Arc::downgrade(&place.get_or(|| (1, 0)));
         assert_eq!(*place.get_or(|| (2, 0)), 1);

@@ -137,7 +137,7 @@ fn has_connection_on(port: u16) -> bool {
 }
 
 #[tokio::test]
-async fn a_card_with_swelling_greetings_is_small_after_a_restart_and_can_be_deleted() {
+async fn macro_expansion_in_a_stored_card_is_capped_and_the_card_can_be_deleted() {
     let dir = tempfile::tempdir().unwrap();
     let (server, api) = up(dir.path(), "").await;
     let ann = Signed::up(&api, "ann").await;
@@ -244,7 +244,7 @@ async fn next_line(socket: &mut Socket) -> Value {
 }
 
 #[tokio::test]
-async fn open_sockets_keep_nothing_of_a_long_line() {
+async fn idle_websockets_free_their_memory_after_sending_a_long_line() {
     let dir = tempfile::tempdir().unwrap();
     let (server, api) = up(dir.path(), SMALL_SERVER).await;
     let ann = Signed::up(&api, "ann").await;

@@ -164,6 +164,7 @@ async fn what_comes_of_a_scene_reaches_the_next_place_and_the_owl_post() {
             { name = "Bo", place = "mill", dialect = "teller" },
         ]
     "#;
+
     // Ada goes to the harbour and comes back. Bo has watched that, and takes the news to the inn.
     const MOVES: [[&str; 3]; 4] = [
         ["Ada", "Harbour", "The thief is the baker."],
@@ -171,6 +172,7 @@ async fn what_comes_of_a_scene_reaches_the_next_place_and_the_owl_post() {
         ["Bo", "Inn", "The door is locked."],
         ["Bo", "Mill", "The beer is sour."],
     ];
+
     let provider = FakeProvider::start().await;
     let count = AtomicUsize::new(0);
     provider.reply_with(move |_| {
@@ -178,6 +180,7 @@ async fn what_comes_of_a_scene_reaches_the_next_place_and_the_owl_post() {
         json!({ "go": [who], "to": to, "scene": "A cat looks on.", "consequence": outcome })
             .to_string()
     });
+
     let dir = tempfile::tempdir().unwrap();
     std::fs::write(dir.path().join("village.toml"), VILLAGE).unwrap();
     let server = up(dir.path(), "village.toml", &provider, &["--pace=10ms"]).await;

@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_reader_goes_on_where_it_was_after_the_cache_has_dropped_its_bytes() {
+    async fn a_download_resumes_at_its_offset_after_its_bytes_are_evicted() {
         let read = read_across_an_eviction(large(2), large(2)).await;
         assert!(read.unwrap() == large(2));
     }
