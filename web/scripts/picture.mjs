@@ -10,7 +10,7 @@ const browser = await openBrowser();
 try {
   const page = await visit(browser, server.url, { viewport: { width: 1280, height: 720 } });
   await page.locator('.mark.live').waitFor();
-  await server.start({ from: 'ross', to: 'rachel', topic: 'the rent', message: 'You paid the rent in boots, Rachel. You maniac!' });
+  await server.start({ from: 'ross', to: 'rachel', topic: 'the rent', message: 'You have the depth of a saucer, Rachel. You spoiled brat!' });
   await page.getByRole('list', { name: 'Quarrels' }).waitFor();
   await until('some lines', async () => (await lines(page).count()) >= LINES_SHOWN);
   await drawn(page);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { faultsOf, live, openBrowser, QUIET, Server, SIZES, visit, worldFile } from './support.mjs';
 
-const INSULT = 'You ate my <b>sandwich</b>. You thief!';
+const INSULT = 'You idiot! You and your <b>hat</b>.';
 
 let server;
 let browser;

@@ -173,6 +173,7 @@ mod tests {
             sentiment,
             heard_from: Vec::new(),
             fallback: false,
+            quarrel: None,
             created_at: at.parse().unwrap(),
         }
     }

@@ -6,6 +6,7 @@ use crate::mechanics::bots::Bots;
 use crate::mechanics::grudges::Grudges;
 use crate::mechanics::{self, Mechanic};
 use crate::plan::{Decision, Plan, PlannedLine, SettledLine, WordSource};
+use crate::quarrels;
 use crate::rooms::RoomRules;
 use crate::scene::Scene;
 use crate::sentiment;
@@ -153,7 +154,12 @@ impl Engine {
         effects: &mut Effects,
     ) {
         let closes = line.is_last(exchanges_max);
-        let message = Arc::new(message_of(&mut line, scene.envelope.id, words, now));
+        let mut message = message_of(&mut line, scene.envelope.id, words, now);
+        if self.grudges.is_some() {
+            message.quarrel = Some(quarrels::effect_of(&message, line.prompt()));
+        }
+        let message = Arc::new(message);
+
         let mut audience = Vec::with_capacity(1 + message.to.len());
         audience.push(message.from.clone());
         audience.extend(message.to.iter().filter(|to| **to != message.from).cloned());
@@ -359,6 +365,7 @@ fn message_of(
         role: SpeakerRole::Ai,
         heard_from: std::mem::take(&mut line.heard_from),
         fallback: words.marks.fallback,
+        quarrel: None,
         created_at: now,
     }
 }

@@ -209,6 +209,7 @@ mod tests {
             role: SpeakerRole::Ai,
             heard_from: Vec::new(),
             fallback: false,
+            quarrel: None,
             created_at: now - TimeDelta::minutes(minutes_ago),
         }
     }

@@ -71,6 +71,14 @@ impl PlannedLine {
         }
     }
 
+    /// The prompt for its words, unless they are given.
+    pub(crate) fn prompt(&self) -> Option<&Prompt> {
+        match &self.words {
+            WordSource::Given(_) => None,
+            WordSource::Prompt(prompt) => Some(prompt),
+        }
+    }
+
     /// The count of exchanges once the line is said; an aside doesn't count.
     pub fn exchange(&self) -> u32 {
         let counts = self.kind != MessageKind::Aside;

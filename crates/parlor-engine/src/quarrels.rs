@@ -1,27 +1,54 @@
 //! Who is cross with whom, derived from the lines that characters have said to each other.
 //!
-//! An insult gives its addressee a grudge against its speaker. An apology by either of the two ends their quarrel. Both
-//! have heard these lines, so a character's quarrels hold nothing that it has not witnessed.
+//! Whoever is wronged holds a grudge: the addressee of an insult, or the speaker of an accusation. An apology by either of
+//! the two ends their quarrel. Both have heard these lines, so a character's quarrels hold nothing that it has not
+//! witnessed.
 
 use crate::treatment::{Conduct, Treatment};
 use chrono::{DateTime, Utc};
-use parlor_model::quarrel::{Grudge, Quarrel};
-use parlor_model::{ConversationId, ConversationKind, Message, MessageId, MessageKind, Name};
+use parlor_model::quarrel::{Grudge, Quarrel, QuarrelTurn};
+use parlor_model::{
+    ConversationId, ConversationKind, Message, MessageId, MessageKind, Name, Prompt, QuarrelEffect,
+};
 use std::sync::Arc;
 
 /// With more quarrels than this, the one that changed longest ago is forgotten.
 const QUARRELS_MAX: usize = 256;
+
+/// What a line that has just been said does to a quarrel. If a dialect has found its words for a `prompt`, the turn that the
+/// dice chose decides. Only the words that a program or an author has supplied are read.
+pub(crate) fn effect_of(message: &Message, prompt: Option<&Prompt>) -> QuarrelEffect {
+    let Some(prompt) = prompt else {
+        return effect_of_words(message);
+    };
+    match prompt.quarrels.turn {
+        Some(QuarrelTurn::Start) => QuarrelEffect::Accusation,
+        Some(QuarrelTurn::Apologise) => QuarrelEffect::Apology,
+        _ => QuarrelEffect::Neutral,
+    }
+}
+
+fn effect_of_words(message: &Message) -> QuarrelEffect {
+    let conduct = Conduct::of_line(message);
+    if conduct.is_apology {
+        QuarrelEffect::Apology
+    } else if conduct.treatment == Some(Treatment::Hostile) {
+        QuarrelEffect::Insult
+    } else {
+        QuarrelEffect::Neutral
+    }
+}
 
 /// A line that begins, continues or ends a quarrel.
 #[derive(Debug, Clone)]
 pub struct QuarrelLine {
     message: Arc<Message>,
     addressee: Name,
-    is_apology: bool,
+    effect: QuarrelEffect,
 }
 
 impl QuarrelLine {
-    /// `None` unless one character insults or apologises to one other.
+    /// `None` unless one character insults, accuses or apologises to one other.
     pub fn of(message: &Arc<Message>) -> Option<Self> {
         let is_between_two = matches!(
             message.conversation_kind,
@@ -34,13 +61,28 @@ impl QuarrelLine {
             return None;
         }
 
-        let conduct = Conduct::of_line(message);
-        let is_insult = conduct.treatment == Some(Treatment::Hostile);
-        (is_insult || conduct.is_apology).then(|| Self {
+        // A line that was stored without its effect keeps the meaning that it had then.
+        let effect = message.quarrel.unwrap_or_else(|| effect_of_words(message));
+        (effect != QuarrelEffect::Neutral).then(|| Self {
             message: message.clone(),
             addressee: addressee.clone(),
-            is_apology: conduct.is_apology,
+            effect,
         })
+    }
+
+    /// The grudge that the line would begin.
+    fn into_grudge(self) -> Grudge {
+        let speaker = self.message.from.clone();
+        let (holder, offender) = match self.effect {
+            QuarrelEffect::Accusation => (speaker, self.addressee),
+            _ => (self.addressee, speaker),
+        };
+        Grudge {
+            holder,
+            offender,
+            cause: self.message.clone(),
+            latest: self.message,
+        }
     }
 }
 
@@ -69,23 +111,22 @@ impl QuarrelBook {
         let known = found.map(|at| &self.0[at]);
         let is_open = known.is_some_and(|quarrel| quarrel.apology.is_none());
         let is_newer = known.is_none_or(|quarrel| is_after(&line.message, quarrel));
-        if !is_newer || (line.is_apology && !is_open) {
+        let is_apology = line.effect == QuarrelEffect::Apology;
+        if !is_newer || (is_apology && !is_open) {
             return;
         }
 
         let before = found.map(|at| self.0.remove(at)).filter(|_| is_open);
         let mut grudges = before.map(|quarrel| quarrel.grudges).unwrap_or_default();
         let mut apology = None;
-        if line.is_apology {
+        if is_apology {
             apology = Some(line.message);
-        } else if let Some(held) = grudges.iter_mut().find(|it| it.holder == line.addressee) {
-            held.latest = line.message;
         } else {
-            grudges.push(Grudge {
-                holder: line.addressee,
-                insult: line.message.clone(),
-                latest: line.message,
-            });
+            let new = line.into_grudge();
+            match grudges.iter_mut().find(|held| held.holder == new.holder) {
+                Some(held) => held.latest = new.latest,
+                None => grudges.push(new),
+            }
         }
 
         if self.0.len() == QUARRELS_MAX {
@@ -126,7 +167,7 @@ impl QuarrelBook {
 
 /// True if a line was said after all the lines of a quarrel. Within a conversation, lines can have the same time.
 fn is_after(line: &Message, quarrel: &Quarrel) -> bool {
-    let insults = quarrel.grudges.iter().map(|grudge| &grudge.latest);
-    let mut lines = insults.chain(&quarrel.apology);
+    let latest = quarrel.grudges.iter().map(|grudge| &grudge.latest);
+    let mut lines = latest.chain(&quarrel.apology);
     lines.all(|known| (known.created_at, known.order) < (line.created_at, line.order))
 }

@@ -94,6 +94,19 @@ pub enum SpeakerRole {
     User,
 }
 
+/// What a line does to the quarrel between its speaker and its addressee. It is decided when the line is said, and stored
+/// with it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum QuarrelEffect {
+    Neutral,
+    /// The speaker wrongs the addressee, who then holds a grudge.
+    Insult,
+    /// The speaker flares up over something that the addressee has done, and holds a grudge for it.
+    Accusation,
+    /// It ends their quarrel, if they have one.
+    Apology,
+}
+
 /// One line said in a conversation.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -120,6 +133,9 @@ pub struct Message {
     pub heard_from: Vec<Name>,
     /// True if the requested dialect failed and another one spoke instead.
     pub fallback: bool,
+    /// `None` in a world without grudges, and for a line from before data format 26. Only the store has it.
+    #[serde(skip)]
+    pub quarrel: Option<QuarrelEffect>,
     pub created_at: DateTime<Utc>,
 }
 

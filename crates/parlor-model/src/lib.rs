@@ -80,7 +80,8 @@ pub use companion::{
     Activity, Companion, Difficulty, Household, Mood, NewCompanion, PastConversation, Tie,
 };
 pub use conversation::{
-    Conversation, ConversationKind, ConversationStatus, Message, MessageKind, SpeakerRole,
+    Conversation, ConversationKind, ConversationStatus, Message, MessageKind, QuarrelEffect,
+    SpeakerRole,
 };
 pub use crisis::{Crisis, CrisisHelp, Danger, Pain, Tact};
 pub use dice::{Dice, Roll};

@@ -4,42 +4,35 @@ use crate::conversation::Message;
 use crate::name::Name;
 use std::sync::Arc;
 
-/// Sentences that always begin a quarrel. A model that is to lose its temper is asked to use one, because most of the
-/// insults that it invents are not recognised.
-pub const OUTBURSTS: [&str; 5] = [
-    "How dare you!",
-    "Shame on you!",
-    "I've had enough of you!",
-    "I'm so mad at you!",
-    "Who do you think you are?",
-];
-
-/// One character's resentment of something that another has said to them.
+/// One character's resentment of something that another has said or done to them.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Grudge {
-    /// Who was insulted (display name).
+    /// Who was wronged (display name).
     pub holder: Name,
-    /// The first insult. The grudge is held against its speaker.
-    pub insult: Arc<Message>,
-    /// The latest insult by the same speaker, which may be the first.
+    /// Who is to blame, and will apologise (display name).
+    pub offender: Name,
+    /// The line that began it: the offender's insult, or the holder's accusation.
+    pub cause: Arc<Message>,
+    /// The latest line that added to it, which may be the first.
     pub latest: Arc<Message>,
 }
 
 impl Grudge {
-    pub fn against(&self) -> &Name {
-        &self.insult.from
-    }
-
     /// True if `name` holds the grudge or has caused it.
     pub fn involves(&self, name: &str) -> bool {
-        self.holder == name || self.insult.from == name
+        self.holder == name || self.offender == name
+    }
+
+    /// True if it began with the holder's own words.
+    pub fn began_with_accusation(&self) -> bool {
+        self.cause.from == self.holder
     }
 }
 
 /// The latest quarrel between two characters.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Quarrel {
-    /// One grudge, or two if each has insulted the other. The older comes first.
+    /// One grudge, or two if each has wronged the other. The older comes first.
     pub grudges: Vec<Grudge>,
     /// The line with which they made up. `None` while the quarrel lasts.
     pub apology: Option<Arc<Message>>,
@@ -48,10 +41,12 @@ pub struct Quarrel {
 /// What a line does about a quarrel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum QuarrelTurn {
-    /// The speaker loses their temper, which begins a quarrel.
+    /// The speaker loses their temper over something that the addressee has done, which begins a quarrel.
     Start,
     /// The speaker confronts the addressee with an insult from an earlier conversation.
     Reproach,
+    /// The speaker reminds the addressee of what they accused them of in an earlier conversation.
+    Remind,
     /// The speaker is cold to the addressee.
     Sulk,
     /// The speaker notices that the addressee is cross with them, and doesn't apologise yet.
@@ -74,6 +69,6 @@ pub struct PromptQuarrels {
 impl PromptQuarrels {
     /// The speaker's grudge against another character (display name).
     pub fn against(&self, other: &str) -> Option<&Grudge> {
-        self.grudges.iter().find(|grudge| grudge.against() == other)
+        self.grudges.iter().find(|grudge| grudge.offender == other)
     }
 }

@@ -218,6 +218,7 @@ mod tests {
             sentiment,
             heard_from: Vec::new(),
             fallback: false,
+            quarrel: None,
             created_at: now() - TimeDelta::days(days_ago),
         };
         (message, vec!["Rachel".into(), "Ross".into()])

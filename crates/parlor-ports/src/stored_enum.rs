@@ -2,7 +2,8 @@
 
 use parlor_model::feed::PostKind;
 use parlor_model::{
-    ConversationKind, ConversationStatus, MessageKind, MoveState, MovedBy, SpeakerRole,
+    ConversationKind, ConversationStatus, MessageKind, MoveState, MovedBy, QuarrelEffect,
+    SpeakerRole,
 };
 
 pub trait StoredEnum: Sized {
@@ -55,6 +56,12 @@ stored_enums! {
     SpeakerRole {
         Ai = 0 "ai",
         User = 1 "user",
+    }
+    QuarrelEffect {
+        Neutral = 0 "neutral",
+        Insult = 1 "insult",
+        Accusation = 2 "accusation",
+        Apology = 3 "apology",
     }
     MoveState {
         Sent = 0 "sent",

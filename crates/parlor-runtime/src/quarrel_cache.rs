@@ -123,7 +123,7 @@ impl QuarrelCache {
         let since = self.rules.remembered_since(now);
         let mut own = self.book.lock().of(&me.name, here, since);
         own.grudges
-            .retain(|grudge| is_remembered(world, &grudge.insult));
+            .retain(|grudge| is_remembered(world, &grudge.cause));
         own
     }
 
@@ -132,7 +132,7 @@ impl QuarrelCache {
         let mut all = self.book.lock().all(self.rules.remembered_since(now));
         all.retain_mut(|quarrel| {
             let grudges = &mut quarrel.grudges;
-            grudges.retain(|grudge| is_remembered(world, &grudge.insult));
+            grudges.retain(|grudge| is_remembered(world, &grudge.cause));
             !grudges.is_empty()
         });
         all
@@ -140,11 +140,11 @@ impl QuarrelCache {
 }
 
 /// False if one of the two has left the cast, or if the line was said under their name before they joined it.
-fn is_remembered(world: &World, insult: &Message) -> bool {
-    let mut names = insult.to.iter().chain([&insult.from]);
+fn is_remembered(world: &World, cause: &Message) -> bool {
+    let mut names = cause.to.iter().chain([&cause.from]);
     names.all(|name| {
         let character = world.named(name);
-        character.is_some_and(|character| world.may_remember(character, insult))
+        character.is_some_and(|character| world.may_remember(character, cause))
     })
 }
 
@@ -171,7 +171,7 @@ async fn lines_back_to(
     }
 }
 
-/// The insults and apologies among `lines`, oldest first.
+/// Those of `lines` that begin, continue or end a quarrel, oldest first.
 fn quarrel_lines(lines: Vec<Message>) -> Vec<QuarrelLine> {
     let lines = lines.into_iter().rev().map(Arc::new);
     lines.filter_map(|line| QuarrelLine::of(&line)).collect()

@@ -161,6 +161,7 @@ fn say(talk: &Conversation, order: u32, roll: &mut Roll) -> Effects {
         sentiment: roll.unit() * 2.0 - 1.0,
         heard_from: Vec::new(),
         fallback: false,
+        quarrel: None,
         created_at: SystemClock.now(),
     };
     Effects {

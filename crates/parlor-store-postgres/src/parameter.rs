@@ -5,7 +5,7 @@ use parlor_model::account::Username;
 use parlor_model::feed::PostKind;
 use parlor_model::{
     AccountId, ConversationId, ConversationKind, ConversationStatus, EventId, MessageId,
-    MessageKind, MovedBy, Name, RunId, Slug, SpeakerRole,
+    MessageKind, MovedBy, Name, QuarrelEffect, RunId, Slug, SpeakerRole,
 };
 use parlor_ports::keys::KeyDigest;
 use parlor_ports::stored_enum::StoredEnum;
@@ -57,7 +57,7 @@ bound_as! {
     Self: |item: &'a i64, &'a Uuid| item;
     &'a [u8]: |digest: &'a KeyDigest| &digest.0;
     &'static str: |kind: ConversationKind, ConversationStatus, MessageKind| kind.word();
-    &'static str: |kind: SpeakerRole, MovedBy, PostKind| kind.word();
+    &'static str: |kind: SpeakerRole, MovedBy, PostKind, QuarrelEffect| kind.word();
 }
 
 impl<T: SqlParameter> SqlParameter for Option<T> {

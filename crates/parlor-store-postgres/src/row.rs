@@ -22,7 +22,8 @@ pub(crate) const CONVERSATION_COLUMNS: usize = 11;
 macro_rules! message_columns {
     () => {
         "m.id, m.conversation_id, m.parent_id, m.conversation_kind, m.line_order, m.sender, \
-         m.recipients, m.body, m.kind, m.role, m.sentiment, m.heard_from, m.fallback, m.created_at"
+         m.recipients, m.body, m.kind, m.role, m.sentiment, m.heard_from, m.fallback, m.created_at, \
+         m.quarrel"
     };
 }
 pub(crate) use {conversation_columns, message_columns};

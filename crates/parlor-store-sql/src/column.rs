@@ -12,7 +12,7 @@ use parlor_model::world::Topic;
 use parlor_model::{
     AccountId, Activity, ConversationId, ConversationKind, ConversationStatus, Difficulty,
     LatencyBreakdown, LineChanges, LineKey, MessageId, MessageKind, Mood, Move, MoveState, MovedBy,
-    Name, PastConversation, RunId, Slug, SpeakerRole, Tie,
+    Name, PastConversation, QuarrelEffect, RunId, Slug, SpeakerRole, Tie,
 };
 use parlor_ports::accounts::{GrantKind, PasswordHash, PublicKey};
 use parlor_ports::archive::Month;
@@ -173,6 +173,7 @@ decode_columns! {
     Activity, Difficulty, Month, Mood => |column| column.text()?.parse().map_err(SqlError::unreadable);
     WebhookKind => |column| Ok(Self::of_word(&column.text()?));
     ConversationKind, ConversationStatus, MessageKind, MoveState, MovedBy, SpeakerRole => |column| column.variant();
+    QuarrelEffect => |column| column.variant();
     Vec<Name>, Vec<String>, Vec<i64> => |column| column.list('\n');
     Vec<Slug> => |column| column.list(' ');
 

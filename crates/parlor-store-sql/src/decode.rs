@@ -59,7 +59,7 @@ decode_fields! {
     DeadLetter: id, world, inbox, reason, at, headers, body;
     FeedCounts: following, followers, posts;
     Message: id, conversation_id, parent_id, conversation_kind, order, from, to, text, kind, role, sentiment,
-        heard_from, fallback, created_at;
+        heard_from, fallback, created_at, quarrel;
     Occupant: slug, tired, since, arriving;
     StoreCounts: active, conversations;
     Volume: lines, words;

@@ -198,6 +198,7 @@ mod tests {
             from: "Ross".into(),
             to: vec!["Joey".into()],
             heard_from: Vec::new(),
+            quarrel: None,
             role: SpeakerRole::Ai,
             fallback: false,
             text: format!("line {n}"),

@@ -65,6 +65,11 @@ pub(crate) fn variant<T: StoredEnum>(row: &Row<'_>, column: usize) -> rusqlite::
     T::of_code(code).ok_or(Error::IntegralValueOutOfRange(column, code))
 }
 
+fn optional_variant<T: StoredEnum>(row: &Row<'_>, column: usize) -> rusqlite::Result<Option<T>> {
+    let code: Option<i64> = row.get(column)?;
+    code.map(|_| variant(row, column)).transpose()
+}
+
 pub(crate) fn first<T: FromSql>(row: &Row<'_>) -> rusqlite::Result<T> {
     row.get(0)
 }
@@ -208,12 +213,12 @@ pub(crate) const CONTEXT: &str = "c.id, c.parent, c.kind";
 /// The columns that [`message`] reads, of `messages AS m`, always first in a row. [`MESSAGE_SEQ`], [`MESSAGE_ID`]
 /// and [`MESSAGE_AUDIENCE`] are indexes into them.
 pub(crate) const MESSAGE: &str = "m.seq, m.id, m.audience, m.ord, m.kind, m.role, m.fallback, \
-     m.sentiment, m.created_at, m.speaker, m.addressees, m.heard_from, m.text";
+     m.sentiment, m.created_at, m.speaker, m.addressees, m.heard_from, m.text, m.quarrel";
 pub(crate) const MESSAGE_SEQ: usize = 0;
 pub(crate) const MESSAGE_ID: usize = 1;
 pub(crate) const MESSAGE_AUDIENCE: usize = 2;
 /// The number of those columns.
-pub(crate) const MESSAGE_COLUMNS: usize = 13;
+pub(crate) const MESSAGE_COLUMNS: usize = 14;
 
 /// A message from the columns [`MESSAGE`].
 pub(crate) fn message(row: &Row<'_>, place: MessageContext) -> rusqlite::Result<Message> {
@@ -232,6 +237,7 @@ pub(crate) fn message(row: &Row<'_>, place: MessageContext) -> rusqlite::Result<
         to: names(row, 10)?,
         heard_from: names(row, 11)?,
         text: row.get(12)?,
+        quarrel: optional_variant(row, 13)?,
     })
 }
 

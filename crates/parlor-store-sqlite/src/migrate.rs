@@ -58,6 +58,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0056_outlines"),
     migration!("0057_collections"),
     migration!("0058_suspensions"),
+    migration!("0059_quarrels"),
 ];
 
 /// In a new database nobody has deleted anything yet.

@@ -6,7 +6,8 @@ use parlor_model::account::Username;
 use parlor_model::feed::PostKind;
 use parlor_model::{
     AccountId, Activity, ConversationId, ConversationKind, ConversationStatus, Difficulty, EventId,
-    MessageId, MessageKind, Mood, MoveState, MovedBy, Name, RunId, Slug, SpeakerRole,
+    MessageId, MessageKind, Mood, MoveState, MovedBy, Name, QuarrelEffect, RunId, Slug,
+    SpeakerRole,
 };
 use parlor_ports::stored_enum::StoredEnum;
 use rusqlite::types::{ToSqlOutput, Value};
@@ -54,7 +55,7 @@ bound_as! {
     |id: AccountId, ConversationId, EventId, MessageId, RunId| id.0.bound();
     |time: DateTime<Utc>| Ok(time.timestamp_micros().into());
     |kind: ConversationKind, ConversationStatus, MessageKind, SpeakerRole| Ok(kind.code().into());
-    |kind: MoveState, MovedBy, PostKind| Ok(kind.code().into());
+    |kind: MoveState, MovedBy, PostKind, QuarrelEffect| Ok(kind.code().into());
 }
 
 impl<T: SqlParameter + ?Sized> SqlParameter for &T {

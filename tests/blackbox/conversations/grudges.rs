@@ -7,7 +7,7 @@ use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
 use serde_json::{Value, json};
 
-const INSULT: &str = "You ate my turquoise sandwich. You thief!";
+const INSULT: &str = "You idiot! You and your turquoise hat.";
 
 /// A running copy of the Friends.
 struct Couch {
@@ -16,7 +16,8 @@ struct Couch {
     world: String,
 }
 
-/// Copies the Friends under a name of their own. They don't gossip, so that only the test's conversations take place.
+/// Copies the Friends under a name of their own. They neither gossip nor flare up, so that only the test's conversations
+/// and quarrels take place. Nobody apologises unasked.
 async fn friends(setting: Setting) -> Scratch {
     let mut scratch = Scratch::new(setting).await;
     let name = scratch.world.name.clone();
@@ -26,7 +27,9 @@ async fn friends(setting: Setting) -> Scratch {
 
     let file = scratch.dir().join(&name).join(format!("{name}.toml"));
     let text = std::fs::read_to_string(&file).unwrap();
-    std::fs::write(&file, text.replace("probability = 0.10", "probability = 0")).unwrap();
+    let text = text.replace("probability = 0.10", "probability = 0");
+    let text = text.replace("flare_up = 0.04", "flare_up = 0");
+    std::fs::write(&file, text.replace("make_up = 0.2", "make_up = 0")).unwrap();
     scratch.world.source = file.display().to_string();
     scratch.world.queue_prefix = format!("{name}.q-");
     scratch
@@ -69,14 +72,57 @@ fn ross_says(message: &str) -> Value {
     json!({ "from": "ross", "to": "rachel", "topic": "lunch", "message": message })
 }
 
-async fn a_grudge_lasts_until_an_apology(setting: Setting) {
-    let scratch = friends(setting).await;
+async fn with_model(scratch: &Scratch, reply: &'static str) -> FakeProvider {
     let provider = FakeProvider::start().await;
-    provider.reply_counting("I count {} clouds.");
+    provider.reply_counting(reply);
     let spec = provider.spec(Provider::OpenAi, "gpt-test");
     scratch.configure(&format!("llm = \"{spec}\"\n"));
     let key = format!("{}={FAKE_KEY}\n", Provider::OpenAi.key_variable());
     std::fs::write(scratch.dir().join(".env"), key).unwrap();
+    provider
+}
+
+/// The model says the same kind of line throughout, whose words would read as an insult.
+async fn the_dice_decide_a_models_quarrel(setting: Setting) {
+    let scratch = friends(setting).await;
+    let file = &scratch.world.source;
+    let text = std::fs::read_to_string(file).unwrap();
+    let text = text.replace("flare_up = 0", "flare_up = 1");
+    std::fs::write(file, text.replace("make_up = 0", "make_up = 1")).unwrap();
+    let provider = with_model(&scratch, "You killed it {} times last night, you monster!").await;
+
+    let mut couch = Couch::start(&scratch).await;
+    let lines = couch.talk(json!({ "from": "ross", "to": "rachel" })).await;
+    couch.server.terminate().await;
+
+    let couch = Couch::start(&scratch).await;
+    let quarrel = couch.quarrel().await;
+    assert_eq!(quarrel["holders"], json!(["Ross"]));
+    assert_eq!(quarrel["insults"], json!([lines[2]]));
+
+    let prompts = couch.prompts(&provider, "rachel", "ross").await;
+    assert!(prompts[0].contains("Ross holds a grudge against you, and gave the reason"));
+    assert!(prompts[4].contains("apologise to Ross"));
+    within(SOON, "Rachel has apologised", || async {
+        (couch.quarrel().await["apology"]["from"] == "Rachel").then_some(())
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn the_dice_begin_and_end_a_models_quarrel_whatever_its_words() {
+    the_dice_decide_a_models_quarrel(Setting::Embedded).await;
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test-all"]
+async fn the_dice_decide_a_quarrel_with_separate_roles_on_postgresql() {
+    the_dice_decide_a_models_quarrel(Setting::Split).await;
+}
+
+async fn a_grudge_lasts_until_an_apology(setting: Setting) {
+    let scratch = friends(setting).await;
+    let provider = with_model(&scratch, "I count {} clouds.").await;
 
     let mut couch = Couch::start(&scratch).await;
     couch.talk(ross_says(INSULT)).await;

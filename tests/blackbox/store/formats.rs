@@ -25,6 +25,7 @@
 //! From format 23 on berta has a default persona and two characters called Orla, one with an earlier version and a thumbnail.
 //! From format 24 on cleo has solved `lodge.toml` with evidence, and a game has switched a fact and set a standing for her.
 //! From format 25 on dario is suspended.
+//! From format 26 on Edda has flared up at Finn in a world `couch`, in words that mean nothing.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -499,4 +500,14 @@ async fn a_stored_suspension_holds_for_its_account_alone() {
         .filter_map(|line| Some(line.split_once("  user  suspended ")?.0))
         .collect();
     assert_eq!(suspended, ["dario"]);
+}
+
+#[tokio::test]
+async fn a_stored_line_keeps_what_it_did_to_a_quarrel() {
+    let dir = unpacked("format-26");
+    let _ = ended(parlor(&dir, "migrate")).await.well();
+    let store = rusqlite::Connection::open(dir.path().join("parlor.db")).unwrap();
+    let accusers = "SELECT group_concat(speaker) FROM messages WHERE quarrel = 2";
+    let accusers: String = store.query_row(accusers, [], |row| row.get(0)).unwrap();
+    assert_eq!(accusers, "Edda");
 }

@@ -230,7 +230,7 @@ impl AnswerBook {
         if let Some((_, other)) = &point.given
             && let Some(grudge) = prompt.quarrels.against(other)
         {
-            values.push(("recalled", in_quotes(&grudge.insult.text).into_owned()));
+            values.push(("recalled", in_quotes(&grudge.cause.text).into_owned()));
         }
         let values: Vec<_> = values.iter().map(|(it, words)| (*it, &**words)).collect();
 

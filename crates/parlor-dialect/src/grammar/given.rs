@@ -4,7 +4,8 @@ use super::Grammar;
 use super::words::{keyword_of, noun_of};
 use crate::phrases::{addressees, heard, in_a_sentence, in_quotes};
 use parlor_model::dice::Roll;
-use parlor_model::{Message, Name, Prompt, PromptLine, Purpose};
+use parlor_model::quarrel::Grudge;
+use parlor_model::{Name, Prompt, PromptLine, Purpose};
 use std::borrow::Cow;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -82,12 +83,12 @@ impl<'a> Facts<'a> {
             PromptSymbol::Like => roll.pick(&speaker.likes).map(|words| in_a_sentence(words)),
             PromptSymbol::Other => self.other().map(Cow::Borrowed),
             PromptSymbol::Recalled => {
-                let insult = self.insult().map(|insult| &insult.text);
-                let text = insult.or_else(|| Some(&self.recalled()?.text))?;
+                let cause = self.grudge().map(|grudge| &grudge.cause.text);
+                let text = cause.or_else(|| Some(&self.recalled()?.text))?;
                 Some(in_quotes(text))
             }
             PromptSymbol::RecalledWho => {
-                let offender = self.insult().map(|insult| &insult.from);
+                let offender = self.grudge().map(|grudge| &grudge.offender);
                 let name = offender.or_else(|| Some(&self.recalled()?.from))?;
                 Some(Cow::Borrowed(name.as_str()))
             }
@@ -109,12 +110,10 @@ impl<'a> Facts<'a> {
             .find(|word| Some(word) != now.as_ref())
     }
 
-    /// The insult that the line is about, if it is part of a quarrel.
-    fn insult(&self) -> Option<&'a Message> {
+    /// The grudge that the line is about, if it is part of a quarrel.
+    fn grudge(&self) -> Option<&'a Grudge> {
         let quarrels = &self.prompt.quarrels;
-        let grudge = quarrels.grudges.first();
-        let grudge = grudge.filter(|_| quarrels.turn.is_some())?;
-        Some(&grudge.insult)
+        quarrels.grudges.first().filter(|_| quarrels.turn.is_some())
     }
 
     /// The most relevant older line.

@@ -7,9 +7,10 @@ use parlor_model::Prompt;
 use parlor_model::quarrel::QuarrelTurn;
 
 /// The cue for each turn of a quarrel.
-pub(super) const QUARREL_CUES: [(&str, QuarrelTurn); 7] = [
+pub(super) const QUARREL_CUES: [(&str, QuarrelTurn); 8] = [
     ("quarrel-start", QuarrelTurn::Start),
     ("grudge", QuarrelTurn::Reproach),
+    ("quarrel-remind", QuarrelTurn::Remind),
     ("quarrel-sulk", QuarrelTurn::Sulk),
     ("quarrel-guilt", QuarrelTurn::Guilt),
     ("quarrel-apology", QuarrelTurn::Apologise),

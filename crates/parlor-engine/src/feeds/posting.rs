@@ -110,6 +110,7 @@ impl Engine {
             sentiment,
             heard_from: Vec::new(),
             fallback: false,
+            quarrel: None,
             created_at: now,
         };
 

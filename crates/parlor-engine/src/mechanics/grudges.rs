@@ -1,6 +1,6 @@
 //! **Grudges** (`[mechanics.grudges]`): a quarrel outlasts its conversation. [`crate::quarrels`] derives who is cross
 //! with whom. This mechanic adds the speaker's quarrels to each prompt, and rolls the dice for what the line does about
-//! them. A dialect only finds the words, and those words then decide whether a quarrel has begun or ended.
+//! them. A dialect only finds the words.
 
 use super::Mechanic;
 use crate::plan::{Plan, WordSource};
@@ -12,24 +12,24 @@ use parlor_model::{Prompt, Purpose, World};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A quarrel is always the subject for this many lines after an insult, and at the start of each later conversation.
+/// A quarrel is always the subject for this many lines after it has begun, and at the start of each later conversation.
 const CONFRONTATION_LINES: u32 = 3;
 /// Nobody apologises before this line of a conversation, so that a quarrel is seen before it ends.
 const APOLOGY_FROM_LINE: u32 = 5;
 
-/// A character who is insulted holds a grudge, in later conversations too, until one of the two apologises.
+/// A character who is wronged holds a grudge, in later conversations too, until the other apologises.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Grudges {
-    /// The chance, for each reply, that a character loses their temper and begins a quarrel, from 0 to 1. With 0,
-    /// only the insults that they say anyway begin one.
+    /// The chance, for each reply, that a character loses their temper over something that the other has done, from 0
+    /// to 1. With 0, only an insult that a program supplies begins a quarrel.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub flare_up: f64,
-    /// The chance that a scripted line is about a quarrel and not about the topic, from 0 to 1. The lines right
-    /// after an insult always are, and so are the first lines of the pair's later conversations.
+    /// The chance that a scripted line is about a quarrel and not about the topic, from 0 to 1. The first lines of
+    /// a quarrel always are, and so are the first lines of the pair's later conversations.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub bring_up: f64,
-    /// The chance, for each reply, that a character apologises for an insult from an earlier conversation, from 0 to 1.
+    /// The chance, for each reply, that the offender apologises for a quarrel from an earlier conversation, from 0 to 1.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub make_up: f64,
     /// The number of days after which a grudge is forgotten without an apology.
@@ -78,7 +78,7 @@ fn relevance(grudge: &Grudge, prompt: &Prompt) -> (bool, bool) {
 }
 
 impl Grudges {
-    /// The time of the oldest insult that is still resented at `now`.
+    /// The time of the oldest wrong that is still resented at `now`.
     pub fn remembered_since(&self, now: DateTime<Utc>) -> DateTime<Utc> {
         now - TimeDelta::days(self.days.into())
     }
@@ -118,9 +118,9 @@ impl Grudges {
         grudges: &[Grudge],
         is_last: bool,
     ) -> Option<QuarrelTurn> {
-        let is_holder = grudges.iter().any(|grudge| grudge.holder == scene.me.name);
+        let own = grudges.iter().find(|grudge| grudge.holder == scene.me.name);
         let is_offender = grudges.iter().any(|grudge| grudge.holder != scene.me.name);
-        let coldness = if is_holder {
+        let coldness = if own.is_some() {
             QuarrelTurn::Sulk
         } else {
             QuarrelTurn::Guilt
@@ -129,7 +129,7 @@ impl Grudges {
             return Some(coldness);
         }
 
-        // An insult that has just been said is answered like any angry line.
+        // An insult or an accusation that has just been said is answered like any angry line.
         let heard = scene.heard.as_ref().map(|heard| heard.id);
         if grudges.iter().any(|grudge| Some(grudge.latest.id) == heard) {
             return None;
@@ -137,16 +137,19 @@ impl Grudges {
 
         let here = scene.conversation.id;
         let latest = grudges.iter().map(|grudge| &grudge.latest);
-        let insulted_here = latest.filter(|insult| insult.conversation_id == here);
-        let insulted_at = insulted_here.map(|insult| insult.order).max();
-        let is_old = insulted_at.is_none();
-        let is_at_its_height = prompt.order <= insulted_at.unwrap_or(0) + CONFRONTATION_LINES;
+        let said_here = latest.filter(|line| line.conversation_id == here);
+        let flared_at = said_here.map(|line| line.order).max();
+        let is_old = flared_at.is_none();
+        let is_at_its_height = prompt.order <= flared_at.unwrap_or(0) + CONFRONTATION_LINES;
 
         let may_apologise = is_old && is_offender && prompt.order >= APOLOGY_FROM_LINE;
         if may_apologise && prompt.dice.chance("grudges/apologise", self.make_up) {
             Some(QuarrelTurn::Apologise)
-        } else if is_old && is_holder && prompt.order < CONFRONTATION_LINES {
-            Some(QuarrelTurn::Reproach)
+        } else if let Some(own) = own.filter(|_| is_old && prompt.order < CONFRONTATION_LINES) {
+            Some(match own.began_with_accusation() {
+                true => QuarrelTurn::Remind,
+                false => QuarrelTurn::Reproach,
+            })
         } else if is_at_its_height {
             Some(coldness)
         } else {

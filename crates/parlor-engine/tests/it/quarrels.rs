@@ -4,20 +4,19 @@ use crate::stage::{FRIENDS, Stage, now, world};
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::quarrels::{QuarrelBook, QuarrelLine};
 use parlor_engine::{Decision, WordSource};
-use parlor_model::quarrel::{OUTBURSTS, QuarrelTurn};
+use parlor_model::quarrel::QuarrelTurn;
 use parlor_model::{
-    ConversationId, ConversationKind, Message, MessageId, MessageKind, SpeakerRole,
+    ConversationId, ConversationKind, Message, MessageId, MessageKind, QuarrelEffect, SpeakerRole,
 };
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use uuid::Uuid;
 
-const INSULT: &str = "You ate my sandwich. You thief!";
+const INSULT: &str = "You are a pompous idiot!";
 const EARLIER: ConversationId = ConversationId(Uuid::nil());
 const EVER: DateTime<Utc> = DateTime::UNIX_EPOCH;
 
-/// The line with this `order` in an earlier conversation.
+/// The line with this `order` in an earlier conversation. It has no stored effect, so its words are read.
 fn said(order: u32, from: &str, to: &str, text: &str) -> Arc<Message> {
     Arc::new(Message {
         id: MessageId(Uuid::from_u128(order.into())),
@@ -33,6 +32,7 @@ fn said(order: u32, from: &str, to: &str, text: &str) -> Arc<Message> {
         sentiment: 0.0,
         heard_from: Vec::new(),
         fallback: false,
+        quarrel: None,
         created_at: now(),
     })
 }
@@ -49,7 +49,7 @@ fn book_of(lines: &[Arc<Message>]) -> QuarrelBook {
 fn grudges_of(book: &QuarrelBook, name: &str) -> Vec<(String, String)> {
     let grudges = book.of(name, EARLIER, EVER).grudges.into_iter();
     grudges
-        .map(|grudge| (grudge.holder.to_string(), grudge.insult.text.clone()))
+        .map(|grudge| (grudge.holder.to_string(), grudge.cause.text.clone()))
         .collect()
 }
 
@@ -82,16 +82,35 @@ fn each_of_two_resents_the_first_insult_and_nobody_else_is_involved() {
     assert_eq!(grudges_of(&book, "Rachel"), []);
 }
 
+/// Like `said`, with the effect that was decided for it.
+fn decided(order: u32, from: &str, to: &str, text: &str, effect: QuarrelEffect) -> Arc<Message> {
+    let mut line = said(order, from, to, text);
+    Arc::make_mut(&mut line).quarrel = Some(effect);
+    line
+}
+
 #[test]
-fn an_insult_or_an_outburst_begins_a_quarrel() {
-    let insults = [
+fn a_stored_effect_counts_and_the_words_do_not() {
+    use QuarrelEffect::{Accusation, Apology, Neutral};
+    let mut lines = vec![
+        decided(1, "Joey", "Ross", INSULT, Neutral),
+        decided(2, "Ross", "Joey", "That was my sandwich.", Accusation),
+        decided(3, "Joey", "Ross", "I'm sorry.", Neutral),
+    ];
+    let held = [("Ross".to_owned(), "That was my sandwich.".to_owned())];
+    assert_eq!(grudges_of(&book_of(&lines), "Joey"), held);
+
+    lines.push(decided(4, "Joey", "Ross", "Have mine.", Apology));
+    assert_eq!(grudges_of(&book_of(&lines), "Joey"), []);
+}
+
+#[test]
+fn an_insult_begins_a_quarrel() {
+    for text in [
         "You're a pompous, insufferable know-it-all, and nobody can stand you.",
         "You're a spoiled brat who has never worked a day in her life.",
         "You're a terrible actor and a worse friend.",
-    ];
-    let outbursts = OUTBURSTS.map(|words| format!("You have the depth of a teaspoon. {words}"));
-    let outbursts = outbursts.iter().map(String::as_str);
-    for text in insults.into_iter().chain(outbursts) {
+    ] {
         assert!(begins_quarrel(text), "{text}");
     }
     assert!(!begins_quarrel("That was a terrible film."));
@@ -166,7 +185,16 @@ fn an_old_grudge_is_forgotten() {
 
 /// The turn of each line of a conversation that `from` opens with `to`, after Ross has insulted Joey.
 fn turns(from: &str, to: &str, grudges: &Value) -> Vec<Option<QuarrelTurn>> {
-    let book = book_of(&[said(1, "Ross", "Joey", INSULT)]);
+    turns_after(said(1, "Ross", "Joey", INSULT), from, to, grudges)
+}
+
+fn turns_after(
+    cause: Arc<Message>,
+    from: &str,
+    to: &str,
+    grudges: &Value,
+) -> Vec<Option<QuarrelTurn>> {
+    let book = book_of(&[cause]);
     let mechanics = json!({ "exchange_limit": { "max": 6 }, "grudges": grudges });
     let mut stage = Stage::new(world(&FRIENDS, mechanics), 7);
     let id = stage.start(from, to, 1);
@@ -214,7 +242,7 @@ fn the_next_conversation_begins_and_ends_with_the_quarrel() {
 }
 
 #[test]
-fn a_third_character_hears_a_complaint_and_may_be_insulted_next() {
+fn a_third_character_hears_a_complaint_and_may_be_accused_next() {
     use QuarrelTurn::{Complain, Start};
     let touchy = json!({ "bring_up": 1, "flare_up": 1 });
     assert_eq!(
@@ -232,23 +260,35 @@ fn a_third_character_hears_a_complaint_and_may_be_insulted_next() {
 }
 
 #[test]
-fn the_friends_lines_begin_and_end_quarrels_where_they_are_meant_to() {
-    let banter = include_str!("../../../../worlds/friends.banter.json");
-    let banter: BTreeMap<String, Vec<String>> = serde_json::from_str(banter).unwrap();
-    let spoken = banter.iter().filter(|(name, _)| name.contains('@'));
-
-    let mut wrong = Vec::new();
-    for (name, rules) in spoken {
-        let is_start = name.contains("quarrel-start");
-        let is_about_quarrel = name.contains("quarrel") || name.contains("grudge");
-        for rule in rules {
-            let text = rule.replace("#you#", "Joey").replace("#recalled#", INSULT);
-            if ends_quarrel(&text) != name.contains("quarrel-apology")
-                || (is_about_quarrel && begins_quarrel(&text) != is_start)
-            {
-                wrong.push(format!("{name}: {rule}"));
-            }
-        }
-    }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+fn whoever_flared_up_holds_the_grudge_and_the_other_apologises() {
+    use QuarrelTurn::{Apologise, Guilt, Remind, Sulk};
+    let cause = decided(
+        1,
+        "Joey",
+        "Ross",
+        "You took my fries!",
+        QuarrelEffect::Accusation,
+    );
+    let sorry = json!({ "bring_up": 0, "make_up": 1 });
+    assert_eq!(
+        turns_after(cause, "ross", "joey", &sorry)[..5],
+        [
+            Some(Guilt),
+            Some(Remind),
+            Some(Guilt),
+            None,
+            Some(Apologise)
+        ]
+    );
+    let cause = decided(
+        1,
+        "Joey",
+        "Ross",
+        "You took my fries!",
+        QuarrelEffect::Accusation,
+    );
+    assert_eq!(
+        turns_after(cause, "joey", "ross", &sorry)[..5],
+        [Some(Remind), Some(Guilt), Some(Sulk), None, None]
+    );
 }

@@ -21,9 +21,13 @@ const QUARRELS_LISTED_MAX: usize = 24;
 #[derive(Debug, Serialize, ToSchema)]
 #[schema(as = Quarrel)]
 pub(crate) struct QuarrelShape {
-    /// The first insult by one of them, or by each, oldest first. Its addressee holds a grudge against its speaker.
+    /// The line with which each grudge began, oldest first: an insult, or an accusation. There are two if each has wronged
+    /// the other.
     #[schema(value_type = Vec<Message>)]
     insults: Vec<model::Message>,
+    /// For each of these lines, who holds the grudge against the other: the addressee of an insult, or the speaker of an
+    /// accusation.
+    holders: Vec<String>,
     /// What they were talking about at the time of the first of these.
     #[schema(required = true)]
     topic: Option<String>,
@@ -60,16 +64,21 @@ pub(crate) async fn world_quarrels(
 
 async fn shape_of(app: &AppState, quarrel: Quarrel) -> Result<QuarrelShape, Problem> {
     let conversation = match quarrel.grudges.first() {
-        Some(grudge) => {
-            app.store
-                .conversation(grudge.insult.conversation_id)
-                .await?
-        }
+        Some(grudge) => app.store.conversation(grudge.cause.conversation_id).await?,
         None => None,
     };
-    let insults = quarrel.grudges.into_iter().map(|grudge| grudge.insult);
+    let grudges = quarrel.grudges.into_iter();
+    let (insults, holders) = grudges
+        .map(|grudge| {
+            (
+                Arc::unwrap_or_clone(grudge.cause),
+                grudge.holder.to_string(),
+            )
+        })
+        .unzip();
     Ok(QuarrelShape {
-        insults: insults.map(Arc::unwrap_or_clone).collect(),
+        insults,
+        holders,
         topic: conversation.and_then(|conversation| conversation.topic),
         apology: quarrel.apology.map(Arc::unwrap_or_clone),
     })

@@ -160,6 +160,7 @@ pub(crate) fn message(conversation: ConversationId, order: u32) -> Message {
         sentiment: -0.25,
         heard_from: vec!["Joey".into()],
         fallback: false,
+        quarrel: None,
         created_at: noon(),
     }
 }

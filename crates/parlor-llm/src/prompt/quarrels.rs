@@ -4,11 +4,11 @@ use super::data::{self, SpeakerNames};
 use super::words;
 use crate::tokens::head;
 use parlor_model::Prompt;
-use parlor_model::quarrel::{Grudge, OUTBURSTS, QuarrelTurn};
+use parlor_model::quarrel::{Grudge, QuarrelTurn};
 
-/// How many grudges are described, and how much of each insult is quoted.
+/// How many grudges are described, and how much is quoted of the line that began each.
 const GRUDGES_DESCRIBED_MAX: usize = 3;
-const INSULT_TOKENS_MAX: usize = 60;
+const CAUSE_TOKENS_MAX: usize = 60;
 
 /// The sentences about the speaker's quarrels, and what the line is to do about them.
 pub(super) fn rows(prompt: &Prompt, names: &SpeakerNames) -> Vec<String> {
@@ -31,11 +31,11 @@ fn is_with_addressee(grudge: &Grudge, prompt: &Prompt) -> bool {
     prompt.chat.is_none() && prompt.to.iter().any(|name| grudge.involves(name))
 }
 
-/// Among characters, an insult is quoted only to the other party. Passing it on to a third is the business of gossip,
+/// Among characters, the cause is quoted only to the other party. Passing it on to a third is the business of gossip,
 /// which records where a line came from.
 fn describe(grudge: &Grudge, prompt: &Prompt, names: &SpeakerNames) -> String {
     let is_own = grudge.holder == prompt.speaker.name;
-    let offender = data::name(grudge.against());
+    let offender = data::name(&grudge.offender);
     let holder = data::name(&grudge.holder);
     if prompt.chat.is_none() && !is_with_addressee(grudge, prompt) {
         let other = if is_own { offender } else { holder };
@@ -48,35 +48,33 @@ fn describe(grudge: &Grudge, prompt: &Prompt, names: &SpeakerNames) -> String {
         return format!("You are not on good terms with {other}, and keep the reason to yourself.");
     }
 
-    let said_at = grudge.insult.created_at;
+    let said_at = grudge.cause.created_at;
     let when = words::ago(said_at, prompt.at.unwrap_or(said_at));
-    let insult = data::quoted(head(&grudge.insult.text, INSULT_TOKENS_MAX), names);
-    if is_own {
-        format!("You hold a grudge against {offender}, who said to you {when}: \"{insult}\"")
-    } else {
-        format!("{holder} holds a grudge against you, because you said {when}: \"{insult}\"")
-    }
+    let cause = data::quoted(head(&grudge.cause.text, CAUSE_TOKENS_MAX), names);
+    let grudge = match (is_own, grudge.began_with_accusation()) {
+        (true, false) => format!("You hold a grudge against {offender}, who said to you"),
+        (false, false) => format!("{holder} holds a grudge against you, because you said"),
+        (true, true) => format!("You hold a grudge against {offender}, and gave the reason"),
+        (false, true) => format!("{holder} holds a grudge against you, and gave the reason"),
+    };
+    format!("{grudge} {when}: \"{cause}\"")
 }
 
 fn direction(prompt: &Prompt) -> Option<String> {
     let you = data::addressee(prompt, "them");
     match prompt.quarrels.turn {
-        Some(QuarrelTurn::Start) => {
-            let outburst = prompt.dice.roll("outburst").pick(&OUTBURSTS)?;
-            Some(format!(
-                "In this line, lose your temper over something that {you} has said or done. End with \"{outburst}\" \
-                 or its translation."
-            ))
-        }
+        Some(QuarrelTurn::Start) => Some(format!(
+            "In this line, lose your temper over something that {you} has said or done to you, and say what it is."
+        )),
         Some(QuarrelTurn::Apologise) => Some(format!(
-            "You are tired of this quarrel. In this line, apologise to {you} and make no excuse. Say \"I'm sorry.\" \
-             or its translation as a sentence of its own."
+            "You are tired of this quarrel. In this line, apologise to {you} for what you said or did, and make no excuse."
         )),
         Some(QuarrelTurn::Forgive) => Some(format!(
-            "You and {you} had a quarrel, and {you} has just apologised."
+            "You and {you} had a quarrel, and {you} has just apologised. Accept that in your own way."
         )),
         _ if concerns_addressee(prompt) => Some(
-            "The two of you have not made up. Let that show, whatever the topic is.".to_owned(),
+            "The two of you have not made up, and don't yet. Let that show, whatever the topic is."
+                .to_owned(),
         ),
         _ => None,
     }

@@ -53,7 +53,7 @@ pub const SHARED_QUESTIONS: [(&str, &str); 83] = [
     ("really", "Really? Are you sure?"),
     ("more", "Tell me more, or another question about what the character has just said."),
     ("opinion", "What do you think of #other#? The key about-SLUG answers this for one character."),
-    ("cross-with", "Used instead of opinion and about-SLUG while the character holds a grudge against #other#. #recalled# is the insult."),
+    ("cross-with", "Used instead of opinion and about-SLUG while the character holds a grudge against #other#. #recalled# is the line that began the quarrel, which either of the two may have said."),
     ("about-me", "What do you think of me? Can we be friends?"),
     ("thanks", "Thank you."),
     ("sorry", "An apology."),

@@ -14,7 +14,7 @@ use sqlx::Error;
 /// in the batch.
 pub(crate) const CHANGES_MAX: i64 = 65_536;
 
-/// The part of a write that every line needs: $1 to $35.
+/// The part of a write that every line needs: $1 to $36.
 macro_rules! lines {
     () => {
         "
@@ -41,26 +41,26 @@ WITH found AS MATERIALIZED (
 ), said AS (
     INSERT INTO messages (conversation_id, position, created_at, id, seq, xact, world, parent_id,
         conversation_kind, line_order, sender, recipients, body, kind, role, sentiment, heard_from,
-        fallback, audience, legs)
+        fallback, audience, legs, quarrel)
     SELECT u.conversation_id, coalesce(found.message_count, 0) + u.place_in, u.created_at, u.id,
         batch.base + u.place, batch.xact, u.world, u.parent_id, u.conversation_kind, u.line_order,
         u.sender, u.recipients::text[], u.body, u.kind, u.role, u.sentiment, u.heard_from::text[],
-        u.fallback, u.audience::text[], u.legs
+        u.fallback, u.audience::text[], u.legs, u.quarrel
     FROM batch, unnest($11::uuid[], $12::bigint[], $13::timestamptz[], $14::uuid[], $15::bigint[],
         $16::text[], $17::uuid[], $18::text[], $19::bigint[], $20::text[], $21::text[], $22::text[],
         $23::text[], $24::text[], $25::float8[], $26::text[], $27::bool[], $28::text[],
-        $29::bigint[])
+        $29::bigint[], $30::text[])
         AS u (conversation_id, place_in, created_at, id, place, world, parent_id,
             conversation_kind, line_order, sender, recipients, body, kind, role, sentiment,
-            heard_from, fallback, audience, legs)
+            heard_from, fallback, audience, legs, quarrel)
         LEFT JOIN found ON found.id = u.conversation_id
 ), bundled AS (
     INSERT INTO outbox_bundles (id, world, due_at, taken_at, size, rows)
-    SELECT batch.base + u.n - 1, u.world, u.due_at, $30, u.size, u.rows
-    FROM batch, unnest($31::text[], $32::timestamptz[], $33::bigint[], $34::text[])
+    SELECT batch.base + u.n - 1, u.world, u.due_at, $31, u.size, u.rows
+    FROM batch, unnest($32::text[], $33::timestamptz[], $34::bigint[], $35::text[])
         WITH ORDINALITY AS u (world, due_at, size, rows, n)
 ), emptied AS (
-    DELETE FROM outbox_bundles b USING batch WHERE b.id = ANY ($35::bigint[])
+    DELETE FROM outbox_bundles b USING batch WHERE b.id = ANY ($36::bigint[])
 )"
     };
 }
@@ -81,10 +81,10 @@ const WRITE: &str = concat!(
     SELECT u.id, batch.base + u.place, u.world, u.kind, u.parent_id, u.status,
         u.participants::text[], u.topic, u.exchanges, u.carried, u.message_count, u.aside_count,
         u.messages_since, u.messages_until, batch.xact, u.created_at, u.ended_at
-    FROM batch, unnest($36::uuid[], $37::bigint[], $38::text[], $39::text[], $40::uuid[],
-        $41::text[], $42::text[], $43::text[], $44::bigint[], $45::bigint[], $46::bigint[],
-        $47::bigint[], $48::timestamptz[], $49::timestamptz[], $50::timestamptz[],
-        $51::timestamptz[])
+    FROM batch, unnest($37::uuid[], $38::bigint[], $39::text[], $40::text[], $41::uuid[],
+        $42::text[], $43::text[], $44::text[], $45::bigint[], $46::bigint[], $47::bigint[],
+        $48::bigint[], $49::timestamptz[], $50::timestamptz[], $51::timestamptz[],
+        $52::timestamptz[])
         AS u (id, place, world, kind, parent_id, status, participants, topic, exchanges, carried,
             message_count, aside_count, messages_since, messages_until, created_at, ended_at)
     ON CONFLICT (id) DO NOTHING
@@ -93,24 +93,24 @@ const WRITE: &str = concat!(
     INSERT INTO happenings (xact, seq, world, what, conversation_id, conversation, carried,
         logged_at)
     SELECT batch.xact, batch.base + u.place, u.world, u.what, u.id, u.conversation::json,
-        u.carried, $30
-    FROM batch, unnest($52::bigint[], $53::text[], $54::text[], $55::uuid[], $56::text[],
-        $57::bigint[]) AS u (place, world, what, id, conversation, carried)
+        u.carried, $31
+    FROM batch, unnest($53::bigint[], $54::text[], $55::text[], $56::uuid[], $57::text[],
+        $58::bigint[]) AS u (place, world, what, id, conversation, carried)
 ), parked AS (
     INSERT INTO outbox (id, world, inbox, due_at, parked, taken_at, kind, conversation_id,
         recipient, occurred_at, traceparent, data)
-    SELECT u.id, u.world, u.inbox, u.due_at, true, $30, u.kind, u.conversation_id, u.recipient,
+    SELECT u.id, u.world, u.inbox, u.due_at, true, $31, u.kind, u.conversation_id, u.recipient,
         u.occurred_at, u.traceparent, u.data
-    FROM batch, unnest($58::uuid[], $59::text[], $60::text[], $61::timestamptz[], $62::text[],
-        $63::uuid[], $64::text[], $65::timestamptz[], $66::text[], $67::text[])
+    FROM batch, unnest($59::uuid[], $60::text[], $61::text[], $62::timestamptz[], $63::text[],
+        $64::uuid[], $65::text[], $66::timestamptz[], $67::text[], $68::text[])
         AS u (id, world, inbox, due_at, kind, conversation_id, recipient, occurred_at, traceparent,
             data)
     ON CONFLICT (id) DO UPDATE SET inbox = excluded.inbox, due_at = excluded.due_at,
         parked = excluded.parked, taken_at = excluded.taken_at
 ), cleared AS (
-    DELETE FROM outbox USING batch WHERE id = ANY ($68::uuid[]) AND NOT parked
+    DELETE FROM outbox USING batch WHERE id = ANY ($69::uuid[]) AND NOT parked
 ), replaced AS (
-    DELETE FROM outbox USING batch WHERE id = ANY ($69::uuid[])
+    DELETE FROM outbox USING batch WHERE id = ANY ($70::uuid[])
 )
 SELECT (SELECT base FROM batch), (SELECT count(*) FROM opened),
     (SELECT coalesce(array_agg(message_count ORDER BY id), '{}') FROM found)"
@@ -189,7 +189,7 @@ pub(crate) struct OutboxPart {
     pub(crate) replaces: Vec<EventId>,
 }
 
-/// $36 to $51.
+/// $37 to $52.
 fn bind_opened<'q>(query: Query<'q>, opened: &[(&LedgerEntry, i64)]) -> Query<'q> {
     let all = || opened.iter().map(|(entry, _)| &entry.conversation);
     bind!(
@@ -232,7 +232,7 @@ fn bind_changed<'q>(query: Query<'q>, changed: &[&LedgerEntry]) -> Query<'q> {
     )
 }
 
-/// $11 to $29.
+/// $11 to $30.
 fn bind_said<'q>(query: Query<'q>, ledger: &Ledger<'_>) -> Query<'q> {
     let said = &ledger.said;
     let all = || said.iter().map(|s| s.message);
@@ -257,10 +257,11 @@ fn bind_said<'q>(query: Query<'q>, ledger: &Ledger<'_>) -> Query<'q> {
         array(all().map(|m| m.fallback)),
         array(said.iter().map(|s| array_text(s.audience))),
         array(said.iter().map(|s| s.latency.map(|latency| latency.pack()))),
+        array(all().map(|m| m.quarrel)),
     )
 }
 
-/// $52 to $57.
+/// $53 to $58.
 fn bind_happened<'q>(query: Query<'q>, happened: &[LoggedChange]) -> Query<'q> {
     bind!(
         query,
@@ -273,7 +274,7 @@ fn bind_happened<'q>(query: Query<'q>, happened: &[LoggedChange]) -> Query<'q> {
     )
 }
 
-/// $58 to $67.
+/// $59 to $68.
 fn bind_parked<'q>(query: Query<'q>, parked: &[&OutboxRow]) -> Query<'q> {
     let all = || parked.iter().map(|row| &*row.envelope);
     bind!(
@@ -291,7 +292,7 @@ fn bind_parked<'q>(query: Query<'q>, parked: &[&OutboxRow]) -> Query<'q> {
     )
 }
 
-/// $31 to $35.
+/// $32 to $36.
 fn bind_bundles<'q>(query: Query<'q>, outbox: &OutboxPart) -> Query<'q> {
     let bundles = &outbox.bundles;
     bind!(

@@ -65,6 +65,7 @@ pub(crate) fn say_at(talk: &Conversation, order: u32, created_at: DateTime<Utc>)
         sentiment: 0.0,
         heard_from: Vec::new(),
         fallback: false,
+        quarrel: None,
         created_at,
     };
     Effects {

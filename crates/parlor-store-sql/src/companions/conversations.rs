@@ -48,10 +48,10 @@ statements! {
         WHERE {conversation_id = ANY ($1)|conversation = (SELECT seq FROM conversations WHERE id = $1)} ORDER BY place";
     /// The times tell PostgreSQL which partitions to read.
     LINES = "SELECT id, conversation_id, parent_id, conversation_kind, line_order, sender, recipients, body, kind, role,
-            sentiment, heard_from, fallback, created_at
+            sentiment, heard_from, fallback, created_at, quarrel
         FROM messages WHERE conversation_id = ANY ($1) AND created_at BETWEEN $2 AND $3 ORDER BY conversation_id, position"
         => sqlite: "SELECT m.id, c.id, parent, c.kind, ord, speaker, addressees, text, m.kind, role,
-            sentiment, heard_from, fallback, m.created_at
+            sentiment, heard_from, fallback, m.created_at, quarrel
         FROM conversations c JOIN messages m ON m.conversation = c.seq WHERE c.id = $1 ORDER BY m.seq";
 }
 

@@ -33,8 +33,8 @@ const INSERT_CONVERSATION: &str = "INSERT INTO conversations (seq, id, world, ki
      VALUES ((SELECT max(conversation, ifnull((SELECT max(seq) FROM conversations), 0)) + 1 FROM removed_positions), \
      ?1, ?2, ?3, ?4, ?5, ?6, 0, ?7, ?8, ?9, ?10, ?11) ON CONFLICT (id) DO NOTHING";
 const INSERT_MESSAGE: &str = "INSERT INTO messages (seq, conversation, world, id, kind, ord, role, \
-     fallback, sentiment, created_at, speaker, addressees, audience, heard_from, text, legs) \
-     VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16)";
+     fallback, sentiment, created_at, speaker, addressees, audience, heard_from, text, legs, quarrel) \
+     VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17)";
 const INSERT_SENDING: &str = "INSERT OR REPLACE INTO outbox (id, world, due_at, taken_at, inbox, \
      conversation, recipient, sent_at, traceparent, kind, data) \
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)";
@@ -467,6 +467,7 @@ fn say(
         said.heard_from,
         message.text,
         said.latency,
+        message.quarrel,
     ])?;
     Ok(Some((order, position)))
 }

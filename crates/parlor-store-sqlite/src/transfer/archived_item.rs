@@ -73,6 +73,7 @@ const TABLES: [(&str, &[ColumnPair]); 8] = [
             ("heard_from", "heard_from", Names),
             ("text", "body", Same),
             ("legs", "legs", Same),
+            ("quarrel", "quarrel", Word("quarrel")),
         ],
     ),
     (

@@ -27,7 +27,7 @@ FROM dump.conversations AS c;
 CREATE TEMP VIEW from_messages AS
 SELECT place AS seq, c.seq AS conversation, code(m.kind, 'message') AS kind, line_order AS ord, code(role, 'role') AS role,
     sender AS speaker, names(recipients) AS addressees, names(audience) AS audience, names(heard_from) AS heard_from,
-    body AS text, m.*
+    body AS text, code(quarrel, 'quarrel') AS quarrel, m.*
 FROM dump.messages AS m JOIN dump.places ON is_message = 1 AND row = m.rowid
     JOIN main.conversations AS c ON c.id = as_blob(conversation_id);
 

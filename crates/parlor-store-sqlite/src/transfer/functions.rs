@@ -9,7 +9,7 @@ use rusqlite::{Connection, Error};
 use uuid::Uuid;
 
 /// The words that numeric codes stand for ([`crate::codec`]), by category.
-const WORDS: [(&str, &[&str]); 9] = [
+const WORDS: [(&str, &[&str]); 10] = [
     (
         "conversation",
         &["duet", "side", "group", "scene", "feed", "session"],
@@ -17,6 +17,7 @@ const WORDS: [(&str, &[&str]); 9] = [
     ("status", &["ACTIVE", "CLOSED"]),
     ("message", &["line", "aside", "scene"]),
     ("role", &["ai", "user"]),
+    ("quarrel", &["neutral", "insult", "accusation", "apology"]),
     (
         "happening",
         &["opened", "closed", "resumed", "paused", "paced", "moved"],

@@ -34,7 +34,7 @@ FROM conversations AS c JOIN spans ON conversation = c.seq;
 CREATE TEMP VIEW postgres_messages AS
 SELECT place AS seq, iif(m.seq < 1 << 62, 1, NULL) AS xact, c.id AS conversation_id, position, c.parent AS parent_id,
     word(c.kind, 'conversation') AS conversation_kind, ord AS line_order, speaker AS sender, addressees AS recipients,
-    text AS body, word(m.kind, 'message') AS kind, word(role, 'role') AS role, m.*
+    text AS body, word(m.kind, 'message') AS kind, word(role, 'role') AS role, word(quarrel, 'quarrel') AS quarrel, m.*
 FROM messages AS m JOIN conversations AS c ON c.seq = m.conversation JOIN positions AS p ON p.seq = m.seq
     JOIN places ON places.seq = m.seq;
 

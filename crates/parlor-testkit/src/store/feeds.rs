@@ -43,6 +43,7 @@ pub(super) fn post(author: &str, n: u32) -> NewPost {
         sentiment: 0.5,
         heard_from: Vec::new(),
         fallback: false,
+        quarrel: None,
         created_at: at(i64::from(n)),
     };
     NewPost {

@@ -78,6 +78,7 @@ pub(super) fn line(conversation: &Conversation, order: u32) -> NewMessage {
             sentiment: -0.25,
             heard_from: Vec::new(),
             fallback: false,
+            quarrel: None,
             created_at: at(i64::from(order) * 1_000),
         }),
         audience: conversation.participants.clone().into(),

@@ -2,6 +2,7 @@
 
 use super::fixture::{all_messages, apply, conversation, line, open, say, scene, stored};
 use chrono::DateTime;
+use parlor_model::QuarrelEffect::{Accusation, Neutral};
 use parlor_model::{
     Conversation, ConversationKind, Effects, EventId, MessageId, MessageKind, SpeakerRole,
 };
@@ -132,6 +133,7 @@ pub async fn every_kind_and_field_is_kept(store: Arc<dyn Store>) {
             message.sentiment = [-1.0, 0.0, 0.4215][messages.len()];
             message.heard_from = vec!["Joey".into(); messages.len()];
             message.to = vec!["Rachel".into(); messages.len()];
+            message.quarrel = [Some(Accusation), None, Some(Neutral)][messages.len()];
             messages.push(new);
         }
         let expected: Vec<_> = messages.iter().map(|new| new.message.clone()).collect();

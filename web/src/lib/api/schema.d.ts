@@ -6973,7 +6973,15 @@ export interface components {
             /** @description The items. */
             items: {
                 apology: components["schemas"]["Message"] | null;
-                /** @description The first insult by one of them, or by each, oldest first. Its addressee holds a grudge against its speaker. */
+                /**
+                 * @description For each of these lines, who holds the grudge against the other: the addressee of an insult, or the speaker of an
+                 *     accusation.
+                 */
+                holders: string[];
+                /**
+                 * @description The line with which each grudge began, oldest first: an insult, or an accusation. There are two if each has wronged
+                 *     the other.
+                 */
                 insults: components["schemas"]["Message"][];
                 /** @description What they were talking about at the time of the first of these. */
                 topic: string | null;
@@ -8290,7 +8298,15 @@ export interface components {
         /** @description The latest quarrel between two characters. */
         Quarrel: {
             apology: components["schemas"]["Message"] | null;
-            /** @description The first insult by one of them, or by each, oldest first. Its addressee holds a grudge against its speaker. */
+            /**
+             * @description For each of these lines, who holds the grudge against the other: the addressee of an insult, or the speaker of an
+             *     accusation.
+             */
+            holders: string[];
+            /**
+             * @description The line with which each grudge began, oldest first: an insult, or an accusation. There are two if each has wronged
+             *     the other.
+             */
             insults: components["schemas"]["Message"][];
             /** @description What they were talking about at the time of the first of these. */
             topic: string | null;

@@ -10,21 +10,29 @@ export async function fetchQuarrels(world: string): Promise<Quarrel[]> {
   return (await ask(client.GET('/api/worlds/{world}/quarrels', { params: { path: { world } } }))).items;
 }
 
-/** The two who quarrel: first the one who was insulted first. */
-export function partiesOf({ insults }: Quarrel): [string, string] {
-  return [insults[0]?.to[0] ?? '', insults[0]?.from ?? ''];
+/** The two who quarrel: first the one who was wronged first. */
+export function partiesOf({ insults: [line], holders: [holder = ''] }: Quarrel): [string, string] {
+  return [holder, (line?.from === holder ? line.to[0] : line?.from) ?? ''];
 }
 
 export function headline(quarrel: Quarrel): string {
-  const [insulted, offender] = partiesOf(quarrel);
-  if (quarrel.apology) return `${insulted} and ${offender} have made up`;
-  return quarrel.insults.length > 1 ? `${insulted} and ${offender} are cross with each other` : `${insulted} is cross with ${offender}`;
+  const [wronged, offender] = partiesOf(quarrel);
+  if (quarrel.apology) return `${wronged} and ${offender} have made up`;
+  return quarrel.insults.length > 1 ? `${wronged} and ${offender} are cross with each other` : `${wronged} is cross with ${offender}`;
 }
 
 /** The quarrels as the lines that have been shown tell them, so that the page gives nothing away. */
 export function asRead(quarrels: readonly Quarrel[], isUnread: (line: string) => boolean): Quarrel[] {
   return quarrels
-    .map(({ insults, apology, topic }) => ({ topic, insults: insults.filter(({ id }) => !isUnread(id)), apology: apology && !isUnread(apology.id) ? apology : null }))
+    .map(({ insults, holders, apology, topic }) => {
+      const isShown = insults.map(({ id }) => !isUnread(id));
+      return {
+        topic,
+        insults: insults.filter((_, at) => isShown[at]),
+        holders: holders.filter((_, at) => isShown[at]),
+        apology: apology && !isUnread(apology.id) ? apology : null,
+      };
+    })
     .filter(({ insults }) => insults.length > 0);
 }
 

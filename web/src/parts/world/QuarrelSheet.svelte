@@ -6,6 +6,6 @@
   let { quarrels, onclose }: { quarrels: readonly Quarrel[]; onclose: () => void } = $props();
 </script>
 
-<Sheet title="Who is cross with whom" about="An insult is remembered until one of the two apologises." {onclose}>
+<Sheet title="Who is cross with whom" about="Whoever is wronged stays cross until there is an apology." {onclose}>
   <QuarrelList {quarrels} />
 </Sheet>

@@ -1,1 +1,0 @@
-import"./index-DtDUpHPd.js";import{t as e}from"./Sheet-CnpZwRD.js";import{t}from"./QuarrelList-D6ADwc1.js";function n(n,r){e(n,{title:`Who is cross with whom`,about:`An insult is remembered until one of the two apologises.`,get onclose(){return r.onclose},children:(e,n)=>{t(e,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};
