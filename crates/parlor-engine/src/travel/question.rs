@@ -3,7 +3,6 @@
 use super::incident::{fits, list, names, one_line};
 use super::{Departure, Stop};
 use crate::settings::travel::Travel;
-use parlor_model::text::shorten;
 use parlor_model::travel::{Occupant, PlaceRecord, SCENE_CHARS_MAX, SCENE_WORDS_MAX};
 use parlor_model::world::Place;
 use parlor_model::{Character, Incident, Name};
@@ -75,7 +74,7 @@ pub fn question_of(stop: &Stop<'_>, present: &PlaceRecord, travel: &Travel) -> T
     let chars_max = (DESCRIPTIONS_CHARS_MAX / everybody.len().max(1)).min(DESCRIPTION_CHARS_MAX);
     for (found, character) in &everybody {
         describe(&mut here, stop, travel, found, character);
-        let description = shorten(&one_line(character.description().into_owned()), chars_max);
+        let description = stop.world.description_within(character, chars_max);
         if !description.is_empty() {
             let _ = writeln!(here, "  {description}");
         }
@@ -171,8 +170,7 @@ fn describe(
     let is_tired = here.tired >= travel.tired_after;
     let tired = if is_tired { ", tired" } else { "" };
     let name = &character.name;
-    let likes = character.likes.join(", ");
-    let _ = write!(text, "- {name} (home: {home}{news}{tired}) likes: {likes}");
+    let _ = write!(text, "- {name} (home: {home}{news}{tired})");
     if !character.groups.is_empty() {
         let _ = write!(text, "; is: {}", character.groups.join(", "));
     }

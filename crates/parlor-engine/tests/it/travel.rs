@@ -460,7 +460,8 @@ fn the_question_to_a_model_includes_friends_history_and_routes() {
     );
     let text = asked.text(&past(&came, &recent, 2));
     for part in [
-        "likes: books; friends: C",
+        "; friends: C",
+        "Likes: books.",
         "C1 came here from Library, where this happened: A book bit C1.\n",
         "What happened here lately, the latest last:\n* The stairs moved.\n",
         "What they did or saw elsewhere lately, the latest last:\n* C1 at Hut: C1 lost a shoe.\nOther places:\n",

@@ -4,15 +4,12 @@ use super::card::SpeakerTexts;
 use super::data::SpeakerNames;
 use super::{authored, data, facts, labelled, quarrels, shaped, words};
 use crate::tokens::head;
+use parlor_model::world::DescribedTo;
 use parlor_model::{Name, Prompt, PromptLine, Purpose, Quote, Recollection};
 use std::fmt::Write;
 
-/// Maximum number of likes or catchphrases listed.
-const LIST_MAX: usize = 8;
 /// Maximum number of people listed by name.
 const NAMES_MAX: usize = 12;
-/// Token limit for one like or catchphrase.
-const ITEM_TOKENS_MAX: usize = 16;
 /// Token limit for the line quoted in gossip.
 const QUOTE_TOKENS_MAX: usize = 256;
 /// Token limit for a title, a topic, a place or a world's description.
@@ -252,28 +249,13 @@ impl SystemText<'_> {
 
 /// Who the speaker is: the text of the persona, and what the world file adds.
 pub(super) fn persona(prompt: &Prompt, text: &str) -> Vec<String> {
-    let speaker = &prompt.speaker;
-    let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
-    if let Some(traits) = words::traits(&speaker.traits) {
-        lines.push(format!("You are {traits}."));
-    }
-    if !speaker.wants.is_empty() {
-        lines.push(format!(
-            "What you want: {}",
-            authored::text(prompt, &speaker.wants)
-        ));
-    }
-    if !speaker.likes.is_empty() {
-        lines.push(format!(
-            "You like: {}.",
-            several(prompt, &speaker.likes, "; ")
-        ));
-    }
-    if !speaker.catchphrases.is_empty() && !prompt.is_gentle() {
-        let sayings = several(prompt, &speaker.catchphrases, " / ");
-        lines.push(format!("Sayings of yours, to be used rarely: {sayings}"));
-    }
-    lines
+    let reader = match prompt.is_gentle() {
+        true => DescribedTo::GentleSpeaker,
+        false => DescribedTo::Speaker,
+    };
+    let details = prompt.speaker.details(reader).into_iter();
+    let details = details.map(|detail| authored::text(prompt, &detail));
+    text.lines().map(str::to_owned).chain(details).collect()
 }
 
 /// Formats an externally supplied note about the scene.
@@ -294,15 +276,6 @@ fn list_or(names: &[String], nobody: &str) -> String {
         [] => nobody.to_owned(),
         _ => words::list(names),
     }
-}
-
-fn several(prompt: &Prompt, texts: &[String], between: &str) -> String {
-    let lines: Vec<String> = texts
-        .iter()
-        .take(LIST_MAX)
-        .map(|text| head(&authored::text(prompt, text), ITEM_TOKENS_MAX).to_owned())
-        .collect();
-    lines.join(between)
 }
 
 /// The world's description.

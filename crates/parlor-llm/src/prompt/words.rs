@@ -1,55 +1,6 @@
 //! Describes numbers in words, because a model understands "you are furious" better than -0.8.
 
 use chrono::{DateTime, NaiveDate, NaiveTime, Utc};
-use std::collections::BTreeMap;
-
-/// The poles of the Big Five traits: the description of a high score, then of a low one.
-const POLES: [(&str, &str, &str); 5] = [
-    (
-        "openness",
-        "curious and inventive",
-        "cautious and set in your ways",
-    ),
-    (
-        "conscientiousness",
-        "organised and thorough",
-        "careless and spontaneous",
-    ),
-    (
-        "extraversion",
-        "outgoing and talkative",
-        "reserved and quiet",
-    ),
-    (
-        "agreeableness",
-        "warm and accommodating",
-        "critical and stubborn",
-    ),
-    (
-        "neuroticism",
-        "nervous and easily hurt",
-        "calm and hard to rattle",
-    ),
-];
-
-/// Describes a character's notable traits: "very curious and inventive, rather reserved and quiet". Traits from 0.4
-/// to 0.6 are average and omitted. `None` if none remain.
-pub(super) fn traits(traits: &BTreeMap<String, f64>) -> Option<String> {
-    let words: Vec<String> = POLES
-        .iter()
-        .filter_map(|(name, much, little)| {
-            let value = *traits.get(*name)?;
-            match value {
-                v if v >= 0.8 => Some(format!("very {much}")),
-                v if v > 0.6 => Some(format!("rather {much}")),
-                v if v <= 0.2 => Some(format!("very {little}")),
-                v if v < 0.4 => Some(format!("rather {little}")),
-                _ => None,
-            }
-        })
-        .collect();
-    (!words.is_empty()).then(|| words.join(", "))
-}
 
 /// Describes a mood from -1 to 1. `None` for a neutral one, which might contradict the persona.
 pub(super) fn mood(mood: f64) -> Option<&'static str> {
@@ -135,17 +86,5 @@ mod tests {
         ] {
             assert_eq!(told(seconds), words);
         }
-    }
-
-    #[test]
-    fn only_notable_traits_are_described() {
-        let of = |pairs: &[(&str, f64)]| {
-            traits(&pairs.iter().map(|(n, v)| ((*n).to_owned(), *v)).collect())
-        };
-        assert_eq!(of(&[("openness", 0.5), ("mischief", 1.0)]), None);
-        assert_eq!(
-            of(&[("extraversion", 0.1), ("openness", 0.7)]).as_deref(),
-            Some("rather curious and inventive, very reserved and quiet")
-        );
     }
 }

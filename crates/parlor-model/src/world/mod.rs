@@ -4,6 +4,7 @@
 pub mod answers;
 mod bots;
 mod cards;
+mod description;
 pub mod file;
 mod greeting;
 mod index;
@@ -22,6 +23,7 @@ pub mod vocabulary;
 
 pub use crate::card::Style;
 pub use crate::pace::{InvalidPace, Pace};
+pub use description::DescribedTo;
 pub use file::{Memory, PeopleMemory, Trigger};
 pub use greeting::GreetingMoment;
 pub use index::CastIndex;

@@ -20,8 +20,8 @@ use uuid::Uuid;
 const AT_ONCE: usize = 16;
 /// Longest line, in characters.
 const LINE_CHARS_MAX: usize = 400;
-/// Maximum number of characters of a persona that are sent to the model.
-const PERSONA_CHARS_MAX: usize = 600;
+/// Maximum number of characters of a description that are sent to the model.
+const DESCRIPTION_CHARS_MAX: usize = 600;
 /// An opinion at least this strong counts as for or against a topic.
 const FIRM: f64 = 0.1;
 
@@ -123,10 +123,9 @@ impl Producer {
         let mut setting = format!("{SETTING}\n\nWho they are:\n");
         for participant in &conversation.participants {
             let character = self.character(participant);
-            let persona = character
-                .map(|found| found.description())
-                .unwrap_or_default();
-            let persona: String = persona.chars().take(PERSONA_CHARS_MAX).collect();
+            let description = character.map_or_else(String::new, |found| {
+                self.world.description_within(found, DESCRIPTION_CHARS_MAX)
+            });
             let side = match participant.opinion {
                 opinion if opinion >= FIRM => "for it",
                 opinion if opinion <= -FIRM => "against it",
@@ -134,9 +133,11 @@ impl Producer {
             };
             let name = &participant.name;
             let mood = participant.before;
-            let persona = tidy(&persona);
             // Writing to a string can't fail.
-            let _ = writeln!(setting, "- {name}: {persona} Feels {mood}, and is {side}.");
+            let _ = writeln!(
+                setting,
+                "- {name}: {description} Feels {mood}, and is {side}."
+            );
         }
 
         let mut text = format!("They talk about: {}\n\nThe drafts:\n", conversation.topic);
