@@ -15,6 +15,7 @@ mod marks;
 mod memories;
 mod note;
 mod outline;
+mod own_life;
 mod personas;
 mod story;
 mod trimming;

@@ -95,6 +95,15 @@ pub struct PromptBackground {
     pub news: Vec<PromptLine>,
 }
 
+/// The end of a conversation that the speaker had with another character.
+#[derive(Debug, Clone, PartialEq)]
+pub struct PromptConversation {
+    /// The other character (display name).
+    pub with: Name,
+    /// Oldest first.
+    pub lines: Vec<Recollection>,
+}
+
 /// Who has heard a line. It is kept apart from the text, in which anybody could type it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct HearingMark {
@@ -160,6 +169,8 @@ pub struct ChatPrompt {
     /// The index in [`Prompt::memory`] of the line to answer, if others have been said since.
     pub answered: Option<usize>,
     pub memories: PromptMemories,
+    /// What the speaker has last said and heard among the characters of its world, the most important first.
+    pub latest_conversations: Vec<PromptConversation>,
     pub calendar: StoryCalendar,
     /// Used to recognise the earlier lines that a scripted dialect must not bring up again.
     pub crisis_phrases: Option<Arc<CrisisHelp>>,

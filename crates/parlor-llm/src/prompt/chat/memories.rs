@@ -7,13 +7,12 @@
 
 use super::days::MemoryGroup;
 use super::{ChatLayout, marks, trimming};
-use crate::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, data, words};
+use crate::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, data};
 use crate::tokens::{estimate, head};
 use parlor_model::LineKey;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::past_talks::asks_something;
 use parlor_model::prompt::{MemorySource, PromptPartKind, RecalledLine};
-use parlor_model::story_date::StoryDate;
 use parlor_ports::dialect::MemoryRoom;
 use std::collections::{BTreeMap, HashSet};
 
@@ -30,8 +29,6 @@ const ROW_TOKENS: usize = 16;
 const HISTORY_STEPS: [usize; 3] = [12, 60, 100];
 /// Tokens for the headings and today's date.
 const HEADINGS_TOKENS: usize = 40;
-/// Token limit for a line that is remembered from the world's own conversations.
-const RECOLLECTION_TOKENS_MAX: usize = 80;
 
 pub(crate) struct FittedMemories {
     /// The remembered lines in the system text.
@@ -219,7 +216,7 @@ impl ChatLayout<'_> {
         spare.max((self.room_beside(self.history_tokens) / 2).saturating_sub(summary))
     }
 
-    fn called(&self, name: &str) -> String {
+    pub(super) fn called(&self, name: &str) -> String {
         match name {
             NAMELESS if self.prompt.to == [NAMELESS] => self.whom(),
             NAMELESS => "somebody else".to_owned(),
@@ -231,8 +228,9 @@ impl ChatLayout<'_> {
         let memories = &self.chat.memories;
         let room = self.memory_room();
         let summary = self.summary();
-        let recollections = self.recollections();
-        let mut dropped = self.prompt.recalled.len() - recollections.len();
+        let recalled = self.recollections();
+        let mut dropped = self.prompt.recalled.len() - recalled.len();
+        let recollections = [recalled, self.latest_conversations()].concat();
         let taken = estimate(&summary)
             + recollections
                 .iter()
@@ -303,29 +301,5 @@ impl ChatLayout<'_> {
             }
             summary => format!("\n\nWhat you remember of {}:\n{summary}", self.whom()),
         }
-    }
-
-    /// Formats what the character recalls from its world's own conversations.
-    fn recollections(&self) -> Vec<String> {
-        let prompt = self.prompt;
-        let mut room = self.memory_tokens / if self.chat.in_session { 3 } else { 1 };
-        let fitting = prompt.recalled.iter().filter_map(|recalled| {
-            let who = match recalled.line.from == prompt.speaker.name {
-                true => "you".to_owned(),
-                false => self.called(&recalled.line.from),
-            };
-            let now = prompt
-                .at
-                .filter(|_| *self.chat.calendar.today() == StoryDate::Real);
-            let ago = now.map(|now| words::ago(recalled.at, now));
-            let ago = ago.filter(|ago| ago != words::JUST_NOW);
-            let ago = ago.unwrap_or_else(|| "earlier".to_owned());
-            let words = data::quoted(&recalled.line.text, &self.names);
-            let words = head(&words, RECOLLECTION_TOKENS_MAX);
-            let part = format!("You remember that {who} said {ago}: \"{words}\"");
-            room = room.checked_sub(estimate(&part) + 1)?;
-            Some(part)
-        });
-        fitting.collect()
     }
 }

@@ -10,6 +10,7 @@ mod care;
 mod continuation;
 mod danger;
 mod heard;
+mod own_life;
 mod personas;
 mod pieces;
 mod plot;
@@ -140,6 +141,10 @@ impl Answerer {
         };
 
         let prompt = &mut prepared.prompt;
+        if !prompt.is_gentle() {
+            let latest = self.latest_conversations(&world, &talk).await?;
+            prompt.chat.get_or_insert_default().latest_conversations = latest;
+        }
         turn::restore_order(context, prompt, &mut history.lines);
         plot::place_narration(prompt, &history.lines, &narration);
         prompt.guarded_names = context.guarded_names(&world);
