@@ -55,9 +55,16 @@ const DESCRIPTIONS_CHARS_MAX: usize = 3_000;
 const DESCRIPTION_CHARS_MAX: usize = 500;
 
 /// Only those in the record of `stop` may leave. `present` also has those whom another question may send on meanwhile.
-pub fn question_of(stop: &Stop<'_>, present: &PlaceRecord, travel: &Travel) -> TravelQuestion {
-    let passing = stop.pass_through();
-    let aim = passing.as_ref().map(Departure::aim);
+/// With a `storyline`, its next move is settled, and the model only tells the scene.
+pub fn question_of(
+    stop: &Stop<'_>,
+    present: &PlaceRecord,
+    travel: &Travel,
+    storyline: Option<&(Departure, Incident)>,
+) -> TravelQuestion {
+    let settled = storyline.map(|(departure, _)| departure.clone());
+    let settled = settled.or_else(|| stop.pass_through());
+    let aim = settled.as_ref().map(Departure::aim);
     let open = |place: &&Arc<Place>| match aim {
         Some(aim) => aim.slug == place.slug,
         None => place.slug != stop.place.slug && stop.way_to(place).is_some(),
@@ -80,12 +87,13 @@ pub fn question_of(stop: &Stop<'_>, present: &PlaceRecord, travel: &Travel) -> T
         }
     }
 
-    let free: Vec<Name> = match &passing {
-        Some(passing) => names(&passing.go),
+    let free: Vec<Name> = match &settled {
+        Some(settled) => names(&settled.go),
         None => people.iter().map(|(_, c)| c.name.clone()).collect(),
     };
-    let mut task = task(stop, travel, &open, passing.as_ref());
-    if passing.is_none() && people.len() < everybody.len() {
+    let mut task = task(stop, travel, &open, settled.as_ref());
+    task.extend(storyline.and_then(|(_, scene)| storyline_note(scene)));
+    if settled.is_none() && people.len() < everybody.len() {
         let _ = write!(
             task,
             " Anybody can be in the scene, but only these can go on: {}.",
@@ -103,13 +111,13 @@ pub fn question_of(stop: &Stop<'_>, present: &PlaceRecord, travel: &Travel) -> T
     }
 }
 
-/// The end of the question: the possible destinations, and what the model is to decide. `passing` is the departure of
-/// a group that is only passing through.
+/// The end of the question: the possible destinations, and what the model is to decide. `settled` is the departure of
+/// a group that is only passing through, or is in a storyline.
 fn task(
     stop: &Stop<'_>,
     travel: &Travel,
     open: &[&Arc<Place>],
-    passing: Option<&Departure>,
+    settled: Option<&Departure>,
 ) -> String {
     let mut task = "Other places:\n".to_owned();
     for place in open {
@@ -127,12 +135,12 @@ fn task(
     if stop.people().iter().any(|(_, who)| !who.groups.is_empty()) {
         task.push_str("Let everybody do only what somebody of their kind can do. ");
     }
-    let _ = match passing {
-        Some(passing) => write!(
+    let _ = match settled {
+        Some(settled) => write!(
             task,
-            "{} are only passing through: they go on together to {}.",
-            list(&names(&passing.go)),
-            passing.aim().name
+            "It is settled who goes on: {}, to {}.",
+            list(&names(&settled.go)),
+            settled.aim().name
         ),
         None => write!(
             task,
@@ -142,6 +150,21 @@ fn task(
         ),
     };
     task
+}
+
+/// Tells the model which part of a storyline its scene is. `None` on a detour, where the scene is free.
+fn storyline_note(scene: &Incident) -> Option<String> {
+    let told = scene.part_of()?;
+    let duty = match told.part {
+        part if part == told.parts => "It ends that story",
+        1 => "It begins that story, which may grow out of what has happened",
+        _ => "That story goes on after it",
+    };
+    Some(format!(
+        "\nThis scene is part {} of {} of the story \"{}\". {duty}. The author's draft for it: {}\n\
+         Tell it in your own words, and change whatever contradicts what has happened.",
+        told.part, told.parts, told.title, scene.text
+    ))
 }
 
 fn setting(stop: &Stop<'_>, travel: &Travel) -> String {
@@ -219,6 +242,29 @@ impl TravelChoice {
         } else {
             Err(format!("/scene has more than {SCENE_WORDS_MAX} words"))
         }
+    }
+
+    /// The next move of a storyline, with the model's scene in place of the written one. `None` if its characters can't
+    /// all leave any more.
+    pub fn in_storyline(
+        &self,
+        stop: &Stop<'_>,
+        travel: &Travel,
+        (departure, written): &(Departure, Incident),
+    ) -> Option<(Departure, Incident)> {
+        let people = stop.people();
+        let is_here = |who: &Arc<Character>| people.iter().any(|(here, _)| here.slug == who.slug);
+        let has_room = stop.group_max(travel, &departure.to) >= departure.go.len();
+        if !has_room || !departure.go.iter().all(is_here) {
+            return None;
+        }
+
+        let incident = Incident {
+            text: one_line(self.scene.clone()),
+            consequence: one_line(self.consequence.clone()),
+            ..written.clone()
+        };
+        Some((departure.clone(), incident))
     }
 
     /// Applies the choice to the place's current state: those who are still there leave, up to the room at the next

@@ -34,6 +34,12 @@ struct OpenStoryline<'a> {
 }
 
 impl Stop<'_> {
+    /// The next move of the storyline that the arriving group is in, or else the first of one that begins here.
+    pub fn storyline(&self, travel: &Travel) -> Option<(Departure, Incident)> {
+        self.continue_storyline(travel)
+            .or_else(|| self.begin_storyline(travel))
+    }
+
     /// Begins a storyline with characters who are here, if the dice say so. They then leave instead of those whom
     /// the rules chose. None begins while a group is passing through, or directly after another has ended.
     pub fn begin_storyline(&self, travel: &Travel) -> Option<(Departure, Incident)> {

@@ -452,7 +452,9 @@ fn the_question_to_a_model_includes_friends_history_and_routes() {
         scene("Hut", "Library", "C1", "C1 lost a shoe."),
         came.clone(),
     ];
-    let asked = map.with_stop(&arrival, |stop| question_of(stop, stop.record, &map.travel));
+    let asked = map.with_stop(&arrival, |stop| {
+        question_of(stop, stop.record, &map.travel, None)
+    });
     assert!(
         asked
             .setting

@@ -380,7 +380,7 @@ impl DecisionModel for Undecided {
 }
 
 #[tokio::test]
-async fn a_model_is_told_who_is_what_and_is_not_asked_while_a_storyline_is_open() {
+async fn a_storyline_goes_on_as_written_where_the_model_fails() {
     let country = Country::new(&load(VILLAGE).unwrap(), 7).await;
     let model = Arc::new(Undecided::default());
     let runner = country.runner();
@@ -394,7 +394,8 @@ async fn a_model_is_told_who_is_what_and_is_not_asked_while_a_storyline_is_open(
     let moves = country.play(&runner, 3).await;
     assert_eq!(moves[2].incident.part_of().unwrap().part, 3);
     let questions = model.0.lock().unwrap();
-    assert_eq!(questions.len(), 1);
+    assert_eq!(questions.len(), 3);
+    assert!(questions[2].contains("This scene is part 3 of"));
     assert!(questions[0].contains("; is: dog"), "{}", questions[0]);
 }
 

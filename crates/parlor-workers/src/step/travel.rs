@@ -44,6 +44,8 @@ pub(super) struct ArrivalStep {
     event: Arc<Envelope>,
     /// What a model chose.
     choice: Option<TravelChoice>,
+    /// The move of a storyline for which the model was asked to tell the scene.
+    storyline: Option<Arc<(Departure, Incident)>>,
     /// How often a model was asked.
     asked: u32,
     /// The model returned nothing usable.
@@ -71,6 +73,7 @@ impl ArrivalStep {
             delivered: delivered.clone(),
             event: delivered.event(),
             choice: None,
+            storyline: None,
             asked: 0,
             undecided: false,
             _reservation: None,
@@ -297,14 +300,14 @@ impl StepRunner {
             ArrivalOutcome::Send(departure) => Some(departure),
         };
 
-        // A storyline that is under way is told to its end without the model, which could contradict it.
-        let continued = departure
+        let chosen = arrival
+            .choice
             .as_ref()
-            .and_then(|_| stop.continue_storyline(travel));
-        let choice = arrival.choice.as_ref();
-        let chosen = choice.and_then(|choice| choice.at(&stop, travel));
+            .and_then(|choice| match &arrival.storyline {
+                Some(storyline) => choice.in_storyline(&stop, travel, storyline),
+                None => choice.at(&stop, travel),
+            });
         if let (Some(_), Some(decision_model)) = (&departure, self.decision_model(&world.name))
-            && continued.is_none()
             && chosen.is_none()
             && !arrival.undecided
             && arrival.asked < ASKED_MAX
@@ -313,12 +316,11 @@ impl StepRunner {
             return defer(DeferredWork::Arrival(pending));
         }
 
-        let onward = match (departure, continued, chosen) {
-            (None, ..) => None,
-            (Some(_), Some(continued), _) => Some((continued, MovedBy::Script)),
+        let onward = match (departure, chosen) {
+            (None, _) => None,
             // The model's choice wins over the rules, if any of it still applies.
-            (Some(_), None, Some(chosen)) => Some((chosen, MovedBy::Model)),
-            (Some(departure), None, None) => {
+            (Some(_), Some(chosen)) => Some((chosen, MovedBy::Model)),
+            (Some(departure), None) => {
                 let scripted = script(&running, &stop, travel, departure, &mut arrival).await;
                 Some((scripted, MovedBy::Script))
             }
@@ -371,12 +373,15 @@ impl StepRunner {
             ..*stop
         };
 
+        let storyline = stop.storyline(travel);
         PendingDecision {
+            asked: travel::question_of(&stop, present, travel, storyline.as_ref()),
             arrival: ArrivalStep {
+                choice: None,
+                storyline: storyline.map(Arc::new),
                 _reservation: Some(Arc::new(reservation)),
                 ..arrival
             },
-            asked: travel::question_of(&stop, present, travel),
             past: PastRequest {
                 world: world.name.clone(),
                 place: place.slug.clone(),
@@ -500,7 +505,7 @@ impl StepRunner {
     }
 }
 
-/// What happens without a model: a storyline begins, or else `departure` sets out after a single scene.
+/// What happens without a model: a storyline goes on or begins, or else `departure` sets out after a single scene.
 async fn script(
     running: &RunningWorld,
     stop: &Stop<'_>,
@@ -508,8 +513,8 @@ async fn script(
     departure: Departure,
     arrival: &mut ArrivalStep,
 ) -> (Departure, Incident) {
-    if let Some(begun) = stop.begin_storyline(travel) {
-        return begun;
+    if let Some(told) = stop.storyline(travel) {
+        return told;
     }
     let incident = match stop.written_incident(travel, &departure) {
         Some(written) => written,
