@@ -13,7 +13,7 @@ use parlor_engine::settings::rooms::Rooms;
 use parlor_model as model;
 use parlor_model::Name;
 use parlor_model::world::{Access, ExchangeKind, InboxKind, Pace};
-use parlor_ports::model_connector::{ModelConnector, takes_model};
+use parlor_ports::model_connector::ModelConnector;
 use parlor_ports::page::Page;
 use parlor_ports::stored_enum::StoredEnum;
 use serde::{Deserialize, Serialize};
@@ -640,7 +640,7 @@ impl World {
             },
             aliases: world.trigger.aliases.clone(),
             model: models.model_of(world),
-            takes_model: takes_model(world),
+            takes_model: world.takes_model(),
             own_life: models
                 .own_life(world, pace.duration())
                 .map(|life| OwnLifeState::of(life, world, models.model_of(world))),

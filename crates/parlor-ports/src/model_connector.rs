@@ -2,7 +2,6 @@
 
 use crate::usage::DailyLimits;
 use async_trait::async_trait;
-use parlor_model::world::DialectKind;
 use parlor_model::{Slug, World};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -144,15 +143,6 @@ pub struct ModelTrial {
     /// `None` if it answered, but with nothing that a character could say.
     pub reply: Option<String>,
     pub elapsed: Duration,
-}
-
-/// True if a model, where there is one, speaks for somebody in the cast.
-pub fn takes_model(world: &World) -> bool {
-    let mut dialects = world
-        .cast
-        .iter()
-        .filter_map(|c| world.dialects.get(&c.dialect));
-    dialects.any(|dialect| dialect.kind == DialectKind::Llm)
 }
 
 /// Whether a world's own life uses its model: all that characters say and do among themselves.

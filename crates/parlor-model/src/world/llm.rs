@@ -5,7 +5,7 @@
     reason = "editors show these comments, and brackets name a table"
 )]
 
-use super::World;
+use super::{DialectKind, World};
 use crate::sampling::Sampling;
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -40,6 +40,10 @@ pub struct Llm {
     /// The maximum number of calls per day. Default: no limit.
     #[schemars(with = "u64")]
     pub calls_per_day_max: Option<u64>,
+    /// The maximum number of calls per day for the world's own life, which is scripted from then on. Answers to people
+    /// don't count. Default: no limit.
+    #[schemars(with = "u64")]
+    pub own_life_calls_per_day_max: Option<u64>,
     /// The maximum number of tokens per day, input and output together. Default: no limit.
     #[schemars(with = "u64")]
     pub tokens_per_day_max: Option<u64>,
@@ -75,6 +79,7 @@ impl Default for Llm {
             model: None,
             on_failure: OnFailure::default(),
             calls_per_day_max: None,
+            own_life_calls_per_day_max: None,
             tokens_per_day_max: None,
             context_tokens_max: None,
             reply_tokens_max: None,
@@ -110,7 +115,71 @@ impl Llm {
     }
 }
 
+/// What a world uses a language model for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ModelTask {
+    /// It speaks for a character or a bot.
+    Speech,
+    /// It decides who travels where, and what happens.
+    Travel,
+}
+
+/// One use of a language model in a world.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ModelUser<'a> {
+    pub task: ModelTask,
+    /// The model that the world's file names for it. `None` means the server's.
+    pub model: Option<&'a str>,
+}
+
 impl World {
+    /// Everybody who uses a model where there is one: characters, the bots that are still to come, and the mind of the
+    /// places. The banner, the page and the API all go by this.
+    pub fn model_users(&self) -> impl Iterator<Item = ModelUser<'_>> {
+        let cast = self.cast.iter();
+        let cast = cast.map(|who| {
+            (
+                ModelTask::Speech,
+                who.dialect.as_str(),
+                who.model.as_deref(),
+            )
+        });
+        let bots = self
+            .has_bots()
+            .then(|| (ModelTask::Speech, self.dialect_of_bots(), None));
+        let mind = self
+            .mechanics
+            .get("travel")
+            .and_then(|travel| travel["mind"].as_str());
+        let mind = mind.map(|dialect| (ModelTask::Travel, dialect, None));
+
+        cast.chain(bots)
+            .chain(mind)
+            .filter_map(|(task, dialect, own)| {
+                let dialect = self
+                    .dialects
+                    .get(dialect)
+                    .filter(|it| it.kind == DialectKind::Llm)?;
+                let model = own
+                    .or(dialect.model.as_deref())
+                    .or(self.llm.model.as_deref());
+                Some(ModelUser { task, model })
+            })
+    }
+
+    /// True if a model, where there is one, speaks for somebody.
+    pub fn takes_model(&self) -> bool {
+        self.model_users()
+            .any(|user| user.task == ModelTask::Speech)
+    }
+
+    /// True if the world has a dialect of kind `llm`, even if nobody speaks it yet.
+    pub fn has_model_dialect(&self) -> bool {
+        self.dialects
+            .values()
+            .any(|dialect| dialect.kind == DialectKind::Llm)
+    }
+
     /// The models that the file names for the world, a dialect or a character. They are untrusted input: the code
     /// that calls models decides which of them are allowed.
     pub fn named_models(&self) -> BTreeSet<&str> {

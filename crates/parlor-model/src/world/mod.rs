@@ -27,7 +27,7 @@ pub use description::DescribedTo;
 pub use file::{Memory, PeopleMemory, Trigger};
 pub use greeting::GreetingMoment;
 pub use index::CastIndex;
-pub use llm::{Llm, OnFailure};
+pub use llm::{Llm, ModelTask, ModelUser, OnFailure};
 pub use place::Place;
 pub use route::{Binding, ExchangeKind, InboxKind, Routing, Template, TemplateError, Topology};
 pub use schedule::{DEFAULT_BATCH, Schedule};

@@ -22,7 +22,7 @@ use parlor_macros::outlined;
 use parlor_model::{Clock, World};
 use parlor_ports::model_connector::{
     ConnectError, ConnectObstacle, DefaultModel, LocalProvider, ModelConnector, ModelLimits,
-    ModelStatus, ModelTrial, OwnLife, ProviderAccess, TypicalAnswer, takes_model,
+    ModelStatus, ModelTrial, OwnLife, ProviderAccess, TypicalAnswer,
 };
 use parlor_ports::usage::DailyLimits;
 use parlor_workers::StepRunner;
@@ -144,7 +144,7 @@ impl LiveConnector {
         let model = model.map_err(unusable)?;
 
         let worlds = self.runner.worlds().all();
-        let world = worlds.iter().find(|world| models::uses_model(world));
+        let world = worlds.iter().find(|world| world.takes_model());
         let world = world.or(worlds.first());
         let world = world.ok_or_else(|| ConnectError::Invalid("open a world first".to_owned()))?;
 
@@ -246,7 +246,7 @@ impl ModelConnector for LiveConnector {
             Some((provider.to_string(), variable.to_owned()))
         });
         let worlds = self.runner.worlds().all();
-        let scripted = worlds.iter().filter(|world| !takes_model(world));
+        let scripted = worlds.iter().filter(|world| !world.takes_model());
 
         ModelStatus {
             model: spec.named().map(|named| DefaultModel {

@@ -9,9 +9,8 @@ use parlor_llm::{
     ClientOptions, Clients, DEFAULT_MODEL, ModelSpec, Models, NamedModel, Provider, ProviderKeys,
     ScriptedWorlds, UsageMeter, Wrap,
 };
-use parlor_model::world::DialectKind;
+use parlor_model::world::{ModelTask, ModelUser};
 use parlor_model::{Clock, Dice, SystemClock, World};
-use parlor_ports::model_connector::takes_model;
 use parlor_ports::store::Store;
 use parlor_runtime::ids::random_id;
 use std::sync::Arc;
@@ -203,19 +202,16 @@ pub(super) fn options(config: &Config) -> ClientOptions {
     }
 }
 
-/// The models that the characters of a world speak through, including the bots that are still to come; empty where everybody is scripted.
-fn named(world: &World, settings: &Settings, keys: &ProviderKeys) -> Vec<NamedModel> {
+/// The distinct models that these users of a world call. It is empty where all is scripted.
+fn called_by<'a>(
+    users: impl Iterator<Item = ModelUser<'a>>,
+    settings: &Settings,
+    keys: &ProviderKeys,
+) -> Vec<NamedModel> {
     let default = spec(settings, keys).unwrap_or_default();
     let mut models: Vec<NamedModel> = Vec::new();
-    let bot = world.has_bots().then(|| world.bot(&world.name, None));
-    let speakers = world.cast.iter().map(Arc::as_ref).chain(&bot);
-    for character in speakers.filter(|_| !is_off(settings)) {
-        let dialect = world.dialects.get(&character.dialect);
-        let Some(dialect) = dialect.filter(|dialect| dialect.kind == DialectKind::Llm) else {
-            continue;
-        };
-        let texts = [&character.model, &dialect.model, &world.llm.model];
-        let spec = match texts.into_iter().flatten().next() {
+    for user in users.filter(|_| !is_off(settings)) {
+        let spec = match user.model {
             Some(text) => text.parse().unwrap_or_default(),
             None => default.clone(),
         };
@@ -225,20 +221,18 @@ fn named(world: &World, settings: &Settings, keys: &ProviderKeys) -> Vec<NamedMo
     models
 }
 
-pub fn uses_model(world: &World) -> bool {
-    world.dialects.values().any(|d| d.kind == DialectKind::Llm)
+/// The models that the characters and bots of a world speak through.
+fn named(world: &World, settings: &Settings, keys: &ProviderKeys) -> Vec<NamedModel> {
+    let speakers = world
+        .model_users()
+        .filter(|user| user.task == ModelTask::Speech);
+    called_by(speakers, settings, keys)
 }
 
-/// True if a model speaks for somebody in the cast, or decides where they travel.
+/// True if a model speaks for somebody in the world, or decides where they travel.
 pub(super) fn serves_own_life(world: &World, settings: &Settings, keys: &ProviderKeys) -> bool {
-    let mind = world
-        .mechanics
-        .get("travel")
-        .and_then(|travel| world.dialects.get(travel["mind"].as_str()?));
-    let decides = mind.is_some_and(|mind| {
-        mind.model.is_some() || world.llm.model.is_some() || has_default(settings, keys)
-    });
-    decides && !is_off(settings) || of_world(world, settings, keys).is_some()
+    let models = called_by(world.model_users(), settings, keys);
+    models.iter().any(|model| !lacks_key(model, keys))
 }
 
 fn has_default(settings: &Settings, keys: &ProviderKeys) -> bool {
@@ -283,8 +277,9 @@ pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Re
 
 /// Describes the models in use, for the banner.
 pub fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys) -> String {
+    let users = || worlds.iter().flat_map(|world| world.model_users());
     let mut texts: Vec<String> = Vec::new();
-    for model in worlds.iter().flat_map(|w| named(w, settings, keys)) {
+    for model in called_by(users(), settings, keys) {
         let name = model.name();
         let variable = model.provider().key_variable();
         let text = match keys.origin_of(&model) {
@@ -304,9 +299,7 @@ pub fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys)
             "scripted   (it stays so: no character has a dialect of kind llm with a model)"
                 .to_owned()
         }
-        [] if is_off(settings) || !worlds.iter().any(|world| takes_model(world)) => {
-            "scripted".to_owned()
-        }
+        [] if is_off(settings) || users().next().is_none() => "scripted".to_owned(),
         [] => {
             let variable = Provider::Gemini.key_variable();
             format!("scripted   (set {variable} or --llm, and a language model speaks)")
@@ -317,23 +310,8 @@ pub fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys)
 
 /// Everything in a valid world that is worth a warning.
 pub fn warnings(world: &World) -> Vec<String> {
-    endless(world)
-        .map(str::to_owned)
-        .into_iter()
-        .chain(world.remarks())
+    let remarks = world.remarks().into_iter();
+    remarks
         .chain(parlor_gateway::alias_warnings(world))
         .collect()
-}
-
-/// The warning for a world that would call a language model forever, whichever model it is. `None` if something
-/// limits the calls.
-pub fn endless(world: &World) -> Option<&'static str> {
-    let llm = &world.llm;
-    let has_budget = llm.calls_per_day_max.is_some() || llm.tokens_per_day_max.is_some();
-    // A world with unreadable settings is invalid, which is reported elsewhere.
-    let ends = parlor_engine::mechanics::come_to_an_end(world).unwrap_or(true);
-    (uses_model(world) && !has_budget && !ends).then_some(
-        "a language model speaks in it, and nothing ends that: set [mechanics.exchange_limit] (or max_moves \
-         for journeys), or calls_per_day_max under [llm]",
-    )
 }

@@ -8,7 +8,6 @@ use parlor_console::bar::{DRAWN_EVERY, ProgressBar};
 use parlor_console::output::say;
 use parlor_dialect::registry;
 use parlor_llm::UsageMeter;
-use parlor_model::world::DialectKind;
 use parlor_model::{AccountId, Clock, Companion, SystemClock, World};
 use parlor_ports::companions::{GenerationRun, NewCompanionRun, RunStatus, RunTotals};
 use parlor_ports::presence::RoleStatus;
@@ -139,8 +138,7 @@ fn authors(
     meter: &Arc<UsageMeter>,
     clock: &Arc<dyn Clock>,
 ) -> anyhow::Result<Authors> {
-    let mut dialects = world.dialects.values();
-    if !dialects.any(|dialect| dialect.kind == DialectKind::Llm) {
+    if !world.has_model_dialect() {
         return Ok(Authors::new());
     }
     let models = models::assemble(config, ModelUse::BySettings, meter, clock.clone())?;

@@ -117,7 +117,7 @@ fn named<'w>(models: &Models, worlds: &'w [Arc<World>]) -> (Vec<ModelOfWorld<'w>
     if !default.is_none() {
         specs.insert(default.to_string(), (default.clone(), worlds.first()));
     }
-    for world in worlds.iter().filter(|world| models::uses_model(world)) {
+    for world in worlds.iter().filter(|world| world.has_model_dialect()) {
         for text in world.named_models() {
             match models.named(text) {
                 Ok(spec) if spec.is_none() => {}
