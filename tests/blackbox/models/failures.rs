@@ -263,21 +263,14 @@ async fn a_call_ends_when_its_conversation_is_closed() {
     assert!(api.lines(&talk).await.is_empty());
 }
 
-/// A play without an exchange limit: it would go on for ever. What it prints is read on this thread, and the
+/// A play with the highest exchange limit, which would go on for days. What it prints is read on this thread, and the
 /// provider answers on another.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_play_ends_when_its_output_is_closed_or_at_the_call_limit() {
     let stage = Stage::new("", "").await;
     let file = &stage.scratch.world.source;
     let world = std::fs::read_to_string(file).unwrap();
-    std::fs::write(
-        file,
-        world.replace("[mechanics.exchange_limit]\nmax = 10\n", ""),
-    )
-    .unwrap();
-    let warned = stage.scratch.parlor(&["check", file]).await;
-    assert_eq!(warned.code, Some(0));
-    assert!(warned.err.contains("warning"), "{}", warned.err);
+    std::fs::write(file, world.replace("max = 10\n", "max = 1000000\n")).unwrap();
 
     let stopped = stage
         .scratch

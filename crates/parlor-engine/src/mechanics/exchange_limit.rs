@@ -11,7 +11,7 @@ use parlor_model::World;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A hard stop for every conversation.
+/// A hard stop for every conversation. A world with a dialect of kind "llm" has it even without this table.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExchangeLimit {
@@ -24,6 +24,19 @@ pub struct ExchangeLimit {
 
 fn default_max() -> u32 {
     10
+}
+
+impl ExchangeLimit {
+    /// The limit of a world that sets none. A conversation with a language model must end, because each line is paid for.
+    pub(super) fn implied_by(world: &World) -> Option<Self> {
+        let is_needed = world.has_model_dialect() && !world.mechanics.contains_key(Self::NAME);
+        is_needed.then(|| Self { max: default_max() })
+    }
+}
+
+/// True if the conversations of a world end by themselves.
+pub fn conversations_end(world: &World) -> bool {
+    world.mechanics.contains_key(ExchangeLimit::NAME) || ExchangeLimit::implied_by(world).is_some()
 }
 
 impl MechanicSettings for ExchangeLimit {

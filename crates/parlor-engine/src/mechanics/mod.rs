@@ -102,17 +102,13 @@ pub(crate) fn of(world: &World) -> Result<Vec<Box<dyn Mechanic>>, EngineError> {
     if let Some(unknown) = names.find(|name| !ALL.iter().any(|e| e.file.name == **name)) {
         return Err(EngineError::UnknownMechanic(unknown.clone()));
     }
-    let mut mechanics = Vec::new();
+
+    let mut mechanics: Vec<Box<dyn Mechanic>> = Vec::new();
+    if let Some(limit) = exchange_limit::ExchangeLimit::implied_by(world) {
+        mechanics.push(Box::new(limit));
+    }
     for entry in ALL {
         mechanics.extend(settings::read(world, entry.file.name, entry.build)?.flatten());
     }
     Ok(mechanics)
-}
-
-/// True if a world's activity ends by itself: conversations at an exchange limit, journeys after a maximum number of
-/// moves. Never fails for a checked world.
-pub fn come_to_an_end(world: &World) -> Result<bool, EngineError> {
-    let limit = settings::of::<exchange_limit::ExchangeLimit>(world)?;
-    let travel = settings::of::<settings::travel::Travel>(world)?;
-    Ok(travel.map_or(limit.is_some(), |travel| travel.max_moves.is_some()))
 }

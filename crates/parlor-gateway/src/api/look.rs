@@ -9,6 +9,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use chrono::TimeDelta;
+use parlor_engine::mechanics::exchange_limit::conversations_end;
 use parlor_macros::operation;
 use parlor_model::world::WhenWatched;
 use parlor_model::{Conversation, ConversationId, ConversationKind, ConversationStatus, World};
@@ -118,7 +119,7 @@ async fn start_or_replay(
     let is_due =
         last.is_none_or(|last| now - last.created_at >= START_GAP_MIN && !last.is_active());
     // Bots start conversations by themselves, and without an exchange limit this one would never end.
-    let would_end = world.mechanics.contains_key("exchange_limit") && !world.has_bots();
+    let would_end = conversations_end(world) && !world.has_bots();
     if may_begin && is_due && would_end {
         let request = StartRequest {
             key: key_after(app, world, last).await?,

@@ -5,10 +5,10 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use parlor_model::World;
 use parlor_model::encoding::{Utf8Reader, has_bom};
 use parlor_runtime::WorldRuntime;
-use parlor_workers::replay::file::{ANGER_IS_AIMED, VERSION};
+use parlor_workers::replay::file::{ANGER_IS_AIMED, MODELS_HAVE_A_LIMIT, VERSION};
 use parlor_workers::replay::{PromptNotes, Recorder, Recording, RecordingHeader};
 use parlor_worlds::WithFiles;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::fs::File;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
@@ -37,11 +37,19 @@ pub(crate) fn header_in(path: &Path) -> anyhow::Result<Option<RecordingHeader>> 
 
 /// Applies the rules of a recording's version to a world, if they differ from the current ones.
 pub(crate) fn as_recorded(world: Arc<World>, version: u32) -> Arc<World> {
-    if version >= ANGER_IS_AIMED {
+    if version >= VERSION {
         return world;
     }
+
     let mut world = Arc::unwrap_or_clone(world);
-    let gossip = world.mechanics.get_mut("gossip");
+    if version < MODELS_HAVE_A_LIMIT && world.has_model_dialect() {
+        let limit = world.mechanics.entry("exchange_limit".to_owned());
+        limit.or_insert(json!({ "max": u32::MAX }));
+    }
+    let gossip = world
+        .mechanics
+        .get_mut("gossip")
+        .filter(|_| version < ANGER_IS_AIMED);
     if let Some(gossip) = gossip.and_then(Value::as_object_mut) {
         gossip.entry("anger_by").or_insert("words".into());
     }

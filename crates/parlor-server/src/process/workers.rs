@@ -5,7 +5,7 @@ use crate::process::server::Server;
 use anyhow::{Context, bail};
 use futures::FutureExt;
 use parlor_gateway::RoleTrigger;
-use parlor_model::world::TriggerStart;
+use parlor_model::world::{Access, TriggerStart};
 use parlor_model::{Character, Place, Slug, World};
 use parlor_ports::bus::Bus;
 use parlor_ports::director::DirectorError;
@@ -213,6 +213,7 @@ impl Server {
             return;
         }
 
+        let starts = starts.in_world(world);
         let always = world.trigger.start == TriggerStart::Always || starts == Starts::Endless;
         // A world with a schedule waits for its scheduled times.
         if world.trigger.start == TriggerStart::Cron || (!always && starts == Starts::None) {
@@ -291,9 +292,19 @@ impl Starts {
         }
     }
 
+    /// What this means in `world`. The one conversation at the start is for visitors, so a world that is closed to them has
+    /// none.
+    fn in_world(self, world: &World) -> Self {
+        let starts_on_request = world.trigger.start == TriggerStart::Http && !world.travels();
+        match self {
+            Self::One if starts_on_request && world.access != Access::Open => Self::None,
+            _ => self,
+        }
+    }
+
     /// Describes for people what a world will do by itself.
     pub fn in_words(self, world: &World) -> String {
-        match (self, world.trigger.start) {
+        match (self.in_world(world), world.trigger.start) {
             _ if world.has_chat() => {
                 "they wait for somebody to sign up and talk, at /chat or /rooms".to_owned()
             }

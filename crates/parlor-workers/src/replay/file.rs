@@ -9,11 +9,13 @@ use std::io::{BufRead, Read};
 
 /// The recording version that this program writes; it also reads earlier ones. A new version marks rules under which
 /// the same world and dice give a different result. A recording made under older rules is replayed and continued
-/// under those rules ([`ANGER_IS_AIMED`]).
-pub const VERSION: u32 = 2;
+/// under those rules ([`ANGER_IS_AIMED`], [`MODELS_HAVE_A_LIMIT`]).
+pub const VERSION: u32 = 3;
 /// From this version on, gossip is triggered by what is said against someone; before it, by how negative the words
 /// were.
 pub const ANGER_IS_AIMED: u32 = 2;
+/// From this version on, a world with a dialect of kind `llm` has an exchange limit even if its file sets none.
+pub const MODELS_HAVE_A_LIMIT: u32 = 3;
 /// Longest line that is read, in bytes: a header holds a world's files.
 const LINE_BYTES_MAX: u64 = 64 << 20;
 /// Maximum number of entries that are read.
