@@ -40,14 +40,17 @@ pub(super) enum BudgetShare {
     OwnLife,
     Summaries,
     Embeddings,
+    /// The calls of `OwnLife` once more, counted apart from those for people and against a limit of their own.
+    OwnLifeAlone,
 }
 
 impl BudgetShare {
-    pub(super) const ALL: [Self; 4] = [
+    pub(super) const ALL: [Self; 5] = [
         Self::People,
         Self::OwnLife,
         Self::Summaries,
         Self::Embeddings,
+        Self::OwnLifeAlone,
     ];
 
     pub(super) fn of(request: &ModelRequest) -> Self {
@@ -62,6 +65,7 @@ impl BudgetShare {
     pub(super) fn part(self) -> BudgetPart {
         match self {
             Self::People | Self::OwnLife => BudgetPart::Lines,
+            Self::OwnLifeAlone => BudgetPart::OwnLife,
             Self::Summaries => BudgetPart::Summaries,
             Self::Embeddings => BudgetPart::Embeddings,
         }
@@ -340,10 +344,14 @@ impl DailyBudget {
         let extent = match self.share {
             BudgetShare::People => "",
             BudgetShare::OwnLife => ", but for the people's share",
+            BudgetShare::OwnLifeAlone => " as far as its own life goes",
             BudgetShare::Summaries => " as far as summaries go",
             BudgetShare::Embeddings => " as far as embeddings go",
         };
         let remedy = match self.world {
+            _ if self.share == BudgetShare::OwnLifeAlone => {
+                "raise own_life_calls_per_day_max under [llm]"
+            }
             Some(_) => "raise calls_per_day_max or tokens_per_day_max under [llm]",
             None => "raise llm_calls_per_day_max or llm_tokens_per_day_max",
         };

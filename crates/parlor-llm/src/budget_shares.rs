@@ -10,7 +10,7 @@ use parlor_ports::usage::{DailyLimits, UsageStore};
 use std::sync::Arc;
 
 /// The budgets of one world, or of the server, in the order of [`BudgetShare::ALL`].
-pub(super) struct BudgetShares([DailyBudget; 4]);
+pub(super) struct BudgetShares([DailyBudget; 5]);
 
 impl BudgetShares {
     /// Creates budgets without limits. Without a `world` they are the server's.
@@ -23,12 +23,24 @@ impl BudgetShares {
         Self(BudgetShare::ALL.map(budget))
     }
 
-    pub(super) fn set_limits(&self, limits: DailyLimits) {
-        self.0.iter().for_each(|budget| budget.set_limits(limits));
+    /// Sets the limits for all calls, and those for own life alone.
+    pub(super) fn set_limits(&self, all: DailyLimits, own_life: DailyLimits) {
+        for (share, budget) in BudgetShare::ALL.into_iter().zip(&self.0) {
+            budget.set_limits(if share == BudgetShare::OwnLifeAlone {
+                own_life
+            } else {
+                all
+            });
+        }
     }
 
-    pub(super) fn of(&self, share: BudgetShare) -> &DailyBudget {
-        &self.0[share as usize]
+    /// The budgets that pay for a call of this share.
+    pub(super) fn paying_for(&self, share: BudgetShare) -> impl Iterator<Item = &DailyBudget> {
+        let alone = (share == BudgetShare::OwnLife).then_some(BudgetShare::OwnLifeAlone);
+        alone
+            .into_iter()
+            .chain([share])
+            .map(|share| &self.0[share as usize])
     }
 
     /// See [`DailyBudget::flush`].
@@ -55,7 +67,7 @@ impl<'a> CallTickets<'a> {
     /// # Errors
     /// The error of the first budget that refuses.
     pub(super) async fn admit(
-        budgets: [&'a DailyBudget; 2],
+        budgets: &[&'a DailyBudget],
         calls: u64,
         tokens: u64,
     ) -> Result<Self, ModelError> {
@@ -64,7 +76,7 @@ impl<'a> CallTickets<'a> {
             day: NaiveDate::default(),
             calls,
         };
-        for budget in budgets {
+        for &budget in budgets {
             let ticket = budget.admit(tickets.calls, tokens).await?;
             tickets.day = ticket.day;
             tickets.calls = ticket.calls;

@@ -57,7 +57,8 @@ impl UsageMeter {
 
     /// Sets what all worlds together may spend in a day. What they have already spent today counts.
     pub fn limit_server(&self, limits: DailyLimits) {
-        self.server_budget.set_limits(limits);
+        self.server_budget
+            .set_limits(limits, DailyLimits::default());
     }
 
     /// The budget of `world`, which all its models share.
@@ -71,7 +72,7 @@ impl UsageMeter {
         };
         let mut budgets = self.budgets.lock();
         let budget = budgets.entry(world.name.clone()).or_insert_with(new);
-        budget.set_limits(DailyLimits::of(world));
+        budget.set_limits(DailyLimits::of(world), DailyLimits::of_own_life(world));
         budget.clone()
     }
 

@@ -122,11 +122,12 @@ impl MeteredModel {
         tokens_in: u64,
     ) -> Result<CallTickets<'_>, ModelError> {
         let share = BudgetShare::of(request);
-        let budgets = [self.budget.of(share), self.meter.server_budget.of(share)];
+        let of_server = self.meter.server_budget.paying_for(share);
+        let budgets: Vec<_> = self.budget.paying_for(share).chain(of_server).collect();
         loop {
             let tokens = tokens_in + u64::from(request.written_tokens_max());
             let least = request.room.reduced_to(0);
-            match CallTickets::admit(budgets, calls.into(), tokens).await {
+            match CallTickets::admit(&budgets, calls.into(), tokens).await {
                 Err(error) if error.kind == ModelFault::BudgetSpent && least != request.room => {
                     request.room = least;
                 }

@@ -34,6 +34,8 @@ pub struct BudgetDay {
 pub enum BudgetPart {
     /// All that characters say and decide.
     Lines,
+    /// What they say and decide among themselves. It also counts as `Lines`.
+    OwnLife,
     Summaries,
     Embeddings,
 }
@@ -43,6 +45,7 @@ impl BudgetPart {
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Lines => "lines",
+            Self::OwnLife => "own_life",
             Self::Summaries => "summaries",
             Self::Embeddings => "embeddings",
         }
@@ -95,7 +98,15 @@ impl DailyLimits {
         }
     }
 
-    /// The limits for a world's own life. The last quarter of the budget is reserved for people.
+    /// The limit that a world sets for its own life alone.
+    pub fn of_own_life(world: &World) -> Self {
+        Self {
+            calls_max: world.llm.own_life_calls_per_day_max,
+            tokens_max: None,
+        }
+    }
+
+    /// The share of these limits for a world's own life. The last quarter of the budget is reserved for people.
     #[must_use]
     pub fn for_own_life(self) -> Self {
         self.map(|max| max - max / 4)
@@ -105,7 +116,7 @@ impl DailyLimits {
     #[must_use]
     pub fn for_part(self, part: BudgetPart) -> Self {
         match part {
-            BudgetPart::Lines | BudgetPart::Embeddings => self,
+            BudgetPart::Lines | BudgetPart::OwnLife | BudgetPart::Embeddings => self,
             BudgetPart::Summaries => self.map(summary_share),
         }
     }

@@ -56,7 +56,8 @@ pub(super) fn of(
 /// The most that a world's own life can spend, by the world's limits and the server's.
 fn daily_limits(world: &World, slot: &ModelSlot) -> DailyLimits {
     let of_server = slot.current().config.settings.daily_limits();
-    DailyLimits::of(world).within(of_server).for_own_life()
+    let shared = DailyLimits::of(world).within(of_server).for_own_life();
+    shared.within(DailyLimits::of_own_life(world))
 }
 
 /// Describes the model calls that a world makes by itself; `None` if it can't make any.
@@ -97,9 +98,11 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
 
     let tokens_max = daily_limits(world, &parts.models).tokens_max;
     let limit = match (life.calls_per_day_max.map(grouped), tokens_max.map(grouped)) {
-        (Some(calls), _) => format!("at most {calls} a day, and the rest is kept for people"),
+        (Some(calls), _) => format!("at most {calls} a day, and scripted after that"),
         (None, Some(tokens)) => format!("at most {tokens} tokens a day"),
-        (None, None) => "no daily limit (llm_calls_per_day_max sets one)".to_owned(),
+        (None, None) => {
+            "no daily limit (own_life_calls_per_day_max under [llm] sets one)".to_owned()
+        }
     };
     Some(format!("{name}: {rate}; {limit}"))
 }

@@ -86,6 +86,7 @@ fn with_models(
     if let Some(running) = parts.registry.worlds().get(&world.name) {
         let llm = &mut Arc::make_mut(&mut world).llm;
         llm.calls_per_day_max = running.llm.calls_per_day_max;
+        llm.own_life_calls_per_day_max = running.llm.own_life_calls_per_day_max;
         llm.tokens_per_day_max = running.llm.tokens_per_day_max;
     }
 
