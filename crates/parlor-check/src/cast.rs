@@ -30,8 +30,13 @@ impl CheckedCast {
     }
 }
 
-/// Checks the cast. A faulty character is left out if the later checks could not work with it.
-pub(super) fn check(context: &CheckContext<'_>, tables: &[CharacterTable]) -> CheckedCast {
+/// Checks the cast. A faulty character is left out if the later checks could not work with it. `dialect` is that of the
+/// characters who name none.
+pub(super) fn check(
+    context: &CheckContext<'_>,
+    tables: &[CharacterTable],
+    dialect: Option<&str>,
+) -> CheckedCast {
     let mut names = HashSet::with_capacity(tables.len());
     let mut cast = CheckedCast {
         characters: Vec::with_capacity(tables.len()),
@@ -48,6 +53,7 @@ pub(super) fn check(context: &CheckContext<'_>, tables: &[CharacterTable]) -> Ch
             context,
             index,
             table,
+            world_dialect: dialect,
         };
         let written = (table.name.as_str(), table.slug.as_deref());
         let at = |key: &str| entry.at(key);
@@ -141,6 +147,7 @@ struct CastEntry<'a> {
     context: &'a CheckContext<'a>,
     index: usize,
     table: &'a CharacterTable,
+    world_dialect: Option<&'a str>,
 }
 
 impl CastEntry<'_> {
@@ -184,8 +191,12 @@ impl CastEntry<'_> {
         Diagnosis::new(message, another_slug(&self.table.name, is_free))
     }
 
-    /// The dialect that the character names, or the world's only one.
+    /// The dialect that the character names, or the world's default, or its only one.
     fn dialect(&self) -> String {
+        if let (None, Some(default)) = (&self.table.dialect, self.world_dialect) {
+            return default.to_owned();
+        }
+
         let dialects = &self.context.dialects;
         match (&self.table.dialect, dialects.as_slice()) {
             (Some(name), _) => {
@@ -202,8 +213,11 @@ impl CastEntry<'_> {
                     shorten(&self.table.name),
                     list(dialects.iter().map(String::as_str))
                 );
-                self.context
-                    .report_with_help(at, message, "add the line dialect = \"..\"");
+                self.context.report_with_help(
+                    at,
+                    message,
+                    "add the line dialect = \"..\", here or for everybody under [world]",
+                );
                 DEFAULT_DIALECT.to_owned()
             }
         }

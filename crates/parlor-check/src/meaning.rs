@@ -30,7 +30,10 @@ impl CheckContext<'_> {
         let pace = self.pace(file.world.pace.as_deref());
         let retention = self.retention(file.world.retention.as_deref());
         let dialects = dialects::check(self, &file.dialects);
-        let mut cast = cast::check(self, &file.characters);
+        if let Some(name) = &file.world.dialect {
+            self.has_dialect(name, "/world/dialect", "'dialect'");
+        }
+        let mut cast = cast::check(self, &file.characters, file.world.dialect.as_deref());
 
         if file.characters.len() == 1 && file.routing.answers.is_none() {
             let alone = "there is only 1 [[characters]], but at least 2 are needed";
@@ -83,6 +86,7 @@ impl CheckContext<'_> {
             memory: file.memory,
             mechanics: file.mechanics,
             dialects,
+            dialect: file.world.dialect,
             llm: file.llm,
             crisis: file.crisis.help.then(|| crisis_phrases.clone()),
             crisis_phrases,

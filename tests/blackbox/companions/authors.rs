@@ -9,8 +9,6 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 const PEOPLE: u64 = 40;
-const SCRIPTED: &str = "[dialects.chatter]                # a line for every turn, filled with the topic\nkind = \"template\"";
-const WRITTEN: &str = "[dialects.chatter]\nkind = \"llm\"\nfallback = \"drafts\"\n\n[dialects.drafts]\nkind = \"template\"";
 const BUNDLED_SOURCE: &str = "source = \"chatlings.topics\"";
 
 /// What the provider says: as many lines as are wanted, or three topics.
@@ -35,11 +33,8 @@ fn ask(town: &Town, provider: &FakeProvider) {
 
 /// The bundled world, in which a model writes.
 fn written_world(town: &Town, more: &[(&str, &str)]) -> String {
-    let path = town.changed_world(&[&[(SCRIPTED, WRITTEN)], more].concat());
-    let world = std::fs::read_to_string(&path).unwrap();
-    let world = world.replace("[[characters]]", "[[characters]]\ndialect = \"chatter\"");
-    std::fs::write(&path, world).unwrap();
-    path
+    let switch = ("dialect = \"chatter\"", "dialect = \"voice\"");
+    town.changed_world(&[&[switch], more].concat())
 }
 
 async fn run(town: &Town, world: &str) -> Value {

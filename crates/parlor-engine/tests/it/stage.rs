@@ -39,6 +39,7 @@ pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Ar
         title: "Toy".into(),
         about: String::new(),
         background: None,
+        dialect: None,
         seed: Some(7),
         access: Access::Open,
         pace: None,

@@ -73,6 +73,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
         title: "Central Perk".to_owned(),
         about: "Friends who can't let a remark go.".to_owned(),
         background: None,
+        dialect: None,
         seed: Some(7),
         access,
         pace: None,

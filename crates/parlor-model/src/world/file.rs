@@ -118,6 +118,9 @@ pub struct WorldTable {
     /// story's own ("the third day of Frost"), or "none". Default: "real", which is the server's date.
     #[schemars(with = "String")]
     pub date: Option<String>,
+    /// How the characters talk who name no dialect: a name under [dialects]. Default: the world's only dialect.
+    #[schemars(with = "String")]
+    pub dialect: Option<String>,
     /// Whether only your game's backend may write and load the `data` of a save. Set it if players have their own tokens.
     pub reserve_save_data: bool,
     /// Seed of the dice: the same seed gives the same conversations. Default: a new one each run,
@@ -322,7 +325,7 @@ pub struct CharacterTable {
     /// Things they often say.
     #[schemars(length(max = 1000))]
     pub catchphrases: Vec<String>,
-    /// How they talk: a name under [dialects]. Default: the world's only dialect.
+    /// How they talk: a name under [dialects]. Default: the dialect under [world].
     #[schemars(with = "String")]
     pub dialect: Option<String>,
     /// For a dialect of kind "llm": which model speaks for this character, as in [llm]. Default: the

@@ -79,6 +79,8 @@ pub struct World {
     pub mechanics: BTreeMap<String, serde_json::Value>,
     /// Text generators by name.
     pub dialects: BTreeMap<String, DialectSpec>,
+    /// The dialect of those who name none, if the file sets one.
+    pub dialect: Option<String>,
     /// The language model behind dialects of kind `llm`.
     pub llm: Llm,
     /// Help for people who speak of killing or harming themselves; `None` if turned off.

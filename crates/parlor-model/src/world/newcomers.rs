@@ -11,8 +11,8 @@ use std::sync::Arc;
 
 impl World {
     /// The character that a card becomes in this world, found at `address`. It speaks the card's dialect if the
-    /// world has it; otherwise the world's language model, if any; otherwise the dialect of the first character in
-    /// the cast.
+    /// world has it; otherwise the one that the world names for everybody, or its language model, or the dialect of the
+    /// first character in the cast.
     pub fn newcomer(&self, slug: Slug, address: Slug, card: &Arc<Card>) -> Character {
         let own = card.own();
         let named = own.dialect.filter(|name| self.dialects.contains_key(name));
@@ -31,8 +31,8 @@ impl World {
         let mut dialects = self.dialects.iter();
         let model = dialects.find(|(_, spec)| spec.kind == DialectKind::Llm);
         let own_cast = self.cast.iter().find(|c| c.origin == Origin::World);
-        model
-            .map(|(name, _)| name)
+        (self.dialect.as_ref())
+            .or(model.map(|(name, _)| name))
             .or_else(|| own_cast.map(|character| &character.dialect))
             .map_or_else(|| DEFAULT_DIALECT.to_owned(), Clone::clone)
     }

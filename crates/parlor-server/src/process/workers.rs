@@ -18,6 +18,7 @@ use parlor_workers::worker::cast::{CastFilter, CastRole};
 use parlor_workers::worker::character::{Concurrency, RoleFactory};
 use parlor_workers::worker::place::place_role;
 use parlor_workers::{BotApiRole, BotService, RelayHandle, StepRunner};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -313,7 +314,7 @@ impl Starts {
             (Self::None, _) => "nothing begins until it is asked for".to_owned(),
             (_, TriggerStart::Cron) => format!(
                 "they talk at the times of [schedule]; at once by: parlor generate {}",
-                world.name
+                as_argument(world)
             ),
             _ if world.travels() => "they set out, or go on from where they were".to_owned(),
             (Self::Endless, _) | (_, TriggerStart::Always) => {
@@ -324,5 +325,24 @@ impl Starts {
                     .to_owned()
             }
         }
+    }
+}
+
+/// What a command line calls a world: its file, or the name of a bundled one.
+fn as_argument(world: &World) -> String {
+    let Some(file) = &world.edition.file else {
+        return world.name.to_string();
+    };
+
+    let here = std::env::current_dir().unwrap_or_default();
+    let path = Path::new(file);
+    let path = path
+        .strip_prefix(here)
+        .unwrap_or(path)
+        .display()
+        .to_string();
+    match path.contains(' ') {
+        true => format!("\"{path}\""),
+        false => path,
     }
 }

@@ -34,7 +34,7 @@ const SETTING: &str = "You write what small companions of one person say among t
 impl Producer {
     /// Adjusts the options for runs that call models: small parts with long leases.
     pub(super) fn options(&self, options: GenerationOptions) -> GenerationOptions {
-        if (self.authors)().is_empty() {
+        if !self.world.takes_model() || (self.authors)().is_empty() {
             return options;
         }
         GenerationOptions {
