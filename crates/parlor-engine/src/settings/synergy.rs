@@ -1,7 +1,8 @@
 //! **Synergy** (`[mechanics.synergy]`): the companions on their owner's chosen team get on better. In a
-//! conversation, each member's opinion is pulled toward the members' average.
+//! conversation, each member's opinion is pulled toward the members' average, and now and then the team talks alone.
 
 use super::MechanicSettings;
+use parlor_model::Dice;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -13,6 +14,9 @@ pub struct Synergy {
     /// (all the way).
     #[schemars(range(min = 0.0, max = 1.0))]
     pub pull: f64,
+    /// The chance that a conversation is among members of the team alone, from 0 to 1.
+    #[schemars(range(min = 0.0, max = 1.0))]
+    pub together: f64,
     /// The maximum number of companions in a team.
     #[schemars(range(min = 2, max = 20))]
     pub places: u8,
@@ -22,6 +26,7 @@ impl Default for Synergy {
     fn default() -> Self {
         Self {
             pull: 0.2,
+            together: 0.0,
             places: 3,
         }
     }
@@ -32,6 +37,24 @@ impl MechanicSettings for Synergy {
 }
 
 impl Synergy {
+    /// Those of the `free` companions who may take part in a conversation: the team, if it talks alone this time.
+    pub fn candidates(
+        &self,
+        free: &[usize],
+        in_team: impl Fn(usize) -> bool,
+        dice: Dice,
+    ) -> Vec<usize> {
+        let team: Vec<usize> = free
+            .iter()
+            .copied()
+            .filter(|index| in_team(*index))
+            .collect();
+        match team.len() >= 2 && dice.chance("team", self.together) {
+            true => team,
+            false => free.to_vec(),
+        }
+    }
+
     /// Adjusts the opinions of the team members, whose indexes `in_team` identifies.
     pub fn settle(&self, opinions: &mut [f64], in_team: impl Fn(usize) -> bool) {
         let members = Vec::from_iter((0..opinions.len()).filter(|index| in_team(*index)));

@@ -441,6 +441,13 @@ fn a_team_has_fewer_conflicts() {
     }
     assert_eq!(conflicts(&setting, &household), 0);
     assert!(before > 300);
+
+    for companion in &mut household.companions[2..] {
+        companion.team_slot = None;
+    }
+    assert!(conflicts(&setting, &household) > 100);
+    let together = Setting::new("[mechanics.synergy]\npull = 1.0\ntogether = 1.0");
+    assert_eq!(conflicts(&together, &household), 0);
 }
 
 #[test]
