@@ -97,6 +97,9 @@ pub struct Bots {
     /// The dialect of bots that don't choose their own: a name under [dialects]. Default: the first one.
     #[schemars(with = "String")]
     pub dialect: Option<String>,
+    /// Lists of sentences. A bot's persona has one from each list, drawn from the seed and its name.
+    #[schemars(length(max = 10))]
+    pub personas: Vec<Vec<String>>,
     /// When a message that a bot has taken counts as done: "manual" (when its work is stored: nothing is
     /// lost) or "auto" (at once: a killed process loses what it was handling, and the loss is counted).
     pub acknowledge: Acknowledge,
@@ -119,6 +122,7 @@ impl Default for Bots {
             lease_seconds: 10,
             patience_seconds: 60,
             dialect: None,
+            personas: Vec::new(),
             acknowledge: Acknowledge::Manual,
             effort_ms: 0,
         }

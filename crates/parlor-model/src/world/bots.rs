@@ -3,8 +3,10 @@
 use super::file::DEFAULT_DIALECT;
 use super::{Binding, Character, InboxKind, Origin, Topology, World};
 use crate::conversation::Conversation;
+use crate::dice::Dice;
 use crate::name::{Name, Slug};
 use std::sync::Arc;
+use uuid::Uuid;
 
 impl World {
     /// True if bots can join and leave this world.
@@ -18,8 +20,20 @@ impl World {
         Character {
             dialect: named.unwrap_or_else(|| self.dialect_of_bots()).to_owned(),
             origin: Origin::Registered,
+            persona: self.persona_of_bot(name),
             ..Character::new(name.clone(), name.to_string())
         }
+    }
+
+    /// Draws one sentence from each of the world's lists. Every process draws the same ones for a name.
+    fn persona_of_bot(&self, name: &Slug) -> String {
+        let bots = self.mechanics.get("bots");
+        let lists = bots.and_then(|bots| bots["personas"].as_array());
+        let mut roll = Dice::new(self.seed.unwrap_or_default(), Uuid::nil()).roll(name.as_str());
+
+        let lists = lists.into_iter().flatten();
+        let sentences = lists.filter_map(|list| roll.pick(list.as_array()?)?.as_str());
+        Vec::from_iter(sentences).join(" ")
     }
 
     /// The bot with this name, driven by an external program. It has its own inbox even if other bots do not,
@@ -27,6 +41,7 @@ impl World {
     pub fn foreign_bot(&self, name: &Slug) -> Character {
         Character {
             inbox: self.foreign_inbox(name, true),
+            persona: String::new(),
             ..self.bot(name, None)
         }
     }

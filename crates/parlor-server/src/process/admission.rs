@@ -71,6 +71,7 @@ impl WorldAdmission {
         let limits = [world.memory.tokens_max, settings.memory_tokens_max];
         world.memory.tokens_max = limits.into_iter().flatten().min();
         world.memory.lore_scan_depth = world.memory.lore_scan_depth.or(settings.lore_scan_depth);
+        world.seed = settings.seed.or(world.seed);
         world.trigger.when_watched = settings.when_watched.unwrap_or(world.trigger.when_watched);
         Ok(world.indexed())
     }
