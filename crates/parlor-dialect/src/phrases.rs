@@ -3,9 +3,13 @@
 use parlor_model::text::shorten;
 use parlor_model::{Prompt, Purpose};
 use std::borrow::Cow;
+use unicode_segmentation::UnicodeSegmentation;
 
 /// Maximum length of other people's words inside a line, in characters.
 pub(crate) const QUOTE_CHARS_MAX: usize = 90;
+/// A single sentence is quoted whole up to this length.
+const SENTENCE_CHARS_MAX: usize = 240;
+const QUOTE_MARKS: [char; 6] = ['"', '“', '”', '„', '«', '»'];
 
 /// The line that is answered, commented on or passed on; for an opening, the topic.
 pub(crate) fn heard(prompt: &Prompt) -> Option<&str> {
@@ -25,14 +29,47 @@ pub(crate) fn addressees(prompt: &Prompt) -> Option<Cow<'_, str>> {
     }
 }
 
-/// Prepares text for use inside double quotes: shortens it and makes its own quotes single.
+/// Prepares text for use inside double quotes. A long text, or one with a quotation of its own, is reduced to whole
+/// sentences. Only if it has none to offer is it cut, and its quotes made single.
 pub(crate) fn in_quotes(text: &str) -> Cow<'_, str> {
-    let bare = text.trim().trim_end_matches([',', ';', ':']);
-    if bare.contains(['"', '“', '”']) || bare.chars().nth(QUOTE_CHARS_MAX).is_some() {
-        Cow::Owned(shorten(bare, QUOTE_CHARS_MAX).replace(['"', '“', '”'], "'"))
-    } else {
-        Cow::Borrowed(bare)
+    match quotable(text) {
+        Some(sentences) => Cow::Borrowed(sentences),
+        None => Cow::Owned(shorten(text.trim(), QUOTE_CHARS_MAX).replace(QUOTE_MARKS, "'")),
     }
+}
+
+/// The longest run of whole sentences in `text` that is short enough to quote, or else one longer sentence. Sentences
+/// that contain a quotation, or are part of one, don't count.
+pub(crate) fn quotable(text: &str) -> Option<&str> {
+    let text = text.trim().trim_end_matches([',', ';', ':']);
+    let chars = |words: &str| words.chars().count();
+    if !text.contains(QUOTE_MARKS) && chars(text) <= QUOTE_CHARS_MAX {
+        return Some(text);
+    }
+
+    let mut runs = Vec::new();
+    let mut starts = Vec::new();
+    let mut is_inside = false;
+    let mut follows_quotation = false;
+    for (at, sentence) in text.split_sentence_bound_indices() {
+        let marks = sentence.matches(QUOTE_MARKS).count();
+        // After "…!" the same sentence may go on, in lower case.
+        let goes_on = follows_quotation && sentence.starts_with(char::is_lowercase);
+        follows_quotation = is_inside || marks > 0;
+        is_inside ^= marks % 2 == 1;
+        if follows_quotation || goes_on {
+            starts.clear();
+            continue;
+        }
+
+        let run_from = |start: usize| text[start..at + sentence.len()].trim();
+        starts.retain(|start| chars(run_from(*start)) <= QUOTE_CHARS_MAX);
+        starts.push(at);
+        runs.push(run_from(starts[0]));
+    }
+
+    runs.retain(|run| chars(run) <= SENTENCE_CHARS_MAX && run.contains(char::is_alphanumeric));
+    runs.into_iter().max_by_key(|run| chars(run))
 }
 
 /// Prepares text for use inside a sentence: removes its trailing punctuation, and shortens it.
@@ -42,5 +79,28 @@ pub(crate) fn in_a_sentence(text: &str) -> Cow<'_, str> {
         Cow::Borrowed(bare)
     } else {
         Cow::Owned(shorten(bare, QUOTE_CHARS_MAX))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_quote_is_whole_sentences_without_a_quotation() {
+        let long = "She says that the shy one is going to the museum with him, and that nobody may ever hear of it.";
+        for (text, quote) in [
+            ("No. Never!", Some("No. Never!")),
+            (&format!("Listen. {long} Really."), Some(long)),
+            (
+                "Ross said \"Go away. Now!\" and left. Can you believe it? Me neither.",
+                Some("Can you believe it? Me neither."),
+            ),
+            ("Er sagte „Nein.“ Das war gemein.", Some("Das war gemein.")),
+            ("Ross said \"Go away.\"", None),
+            (&"on and ".repeat(50), None),
+        ] {
+            assert_eq!(quotable(text), quote, "{text}");
+        }
     }
 }

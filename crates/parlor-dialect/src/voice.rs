@@ -1,6 +1,7 @@
 //! Wraps a dialect with its fallback, and enforces the format of a line.
 
 use crate::gibberish::Gibberish;
+use crate::phrases::quotable;
 use async_trait::async_trait;
 use parlor_llm::dialect::LlmDialect;
 use parlor_llm::is_for_client;
@@ -119,7 +120,7 @@ impl DialectWithFallback {
     fn is_silent(&self, prompt: &Prompt) -> bool {
         match &self.first {
             FirstChoice::Scripted(dialect) => {
-                prompt.is_gossip_about_person || !is_fit(&**dialect, prompt)
+                discreet_gossip(prompt).is_some() || !is_fit(&**dialect, prompt)
             }
             FirstChoice::Llm(llm) => {
                 !llm.speaks_for(&prompt.speaker)
@@ -170,14 +171,15 @@ fn gentle(prompt: &Prompt) -> Option<Utterance> {
     answer.map(Utterance::new)
 }
 
-/// The line that replaces scripted gossip about a person. A script can't tell whether their words are fit to be
-/// passed on, so it mentions only with whom it has talked.
+/// The line that replaces scripted gossip with nothing to quote: it mentions only with whom the speaker has talked. A
+/// script can't tell whether a person's words are fit to be passed on, and a character's may have no whole sentence of
+/// their own.
 fn discreet_gossip(prompt: &Prompt) -> Option<Utterance> {
     let Purpose::Gossip(quote) = &prompt.purpose else {
         return None;
     };
     let line = || Utterance::new(format!("I have just been talking with {}.", quote.who));
-    prompt.is_gossip_about_person.then(line)
+    (prompt.is_gossip_about_person || quotable(&quote.text).is_none()).then(line)
 }
 
 /// Awaits the line, with a timeout if the person is in crisis.

@@ -156,13 +156,11 @@ fn gossip_names_and_quotes_the_source() {
     let mut gossip = 0;
     for (purpose, line) in &said {
         if let Purpose::Gossip(quote) = purpose {
-            let start: String = quote.text.chars().take(15).collect();
             assert!(line.text.contains(quote.who.as_str()), "{}", line.text);
-            assert!(
-                line.text.contains(start.trim_end()) || quote.text.contains('"'),
-                "{}",
-                line.text
-            );
+            let quoted = line.text.split('"').nth(1).expect(&line.text);
+            let (before, _) = quote.text.split_once(quoted).expect(&line.text);
+            assert!(before.matches('"').count() % 2 == 0, "{}", line.text);
+            assert!(quoted.ends_with(['.', '!', '?', '\'']), "{}", line.text);
             gossip += 1;
         }
     }

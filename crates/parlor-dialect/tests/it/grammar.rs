@@ -199,10 +199,8 @@ fn a_heard_line_is_not_expanded_as_grammar() {
 #[test]
 fn a_heard_line_cant_break_the_line() {
     let rules = json!({"reply": "\"#heard#\""});
-    assert_eq!(
-        say(rules.clone(), "a\r\nb\u{1b}[2J \"c\""),
-        "\"a b [2J 'c'\""
-    );
+    assert_eq!(say(rules.clone(), "a\r\nb\u{1b}[2J"), "\"a b [2J\"");
+    assert_eq!(say(rules.clone(), "b \"c\""), "\"b 'c'\"");
     assert!(say(rules, &"x ".repeat(100_000)).chars().count() < 120);
 }
 
