@@ -9,6 +9,7 @@ pub mod activity;
 pub mod bots;
 pub mod companions;
 pub mod director;
+pub mod first_lines;
 pub mod indexer;
 pub mod jobs;
 pub mod play;

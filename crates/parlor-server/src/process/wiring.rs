@@ -26,6 +26,7 @@ use parlor_ports::store::Store;
 use parlor_ports::worlds::WorldList;
 use parlor_talks::talk::hub::ConnectionCounter;
 use parlor_talks::talk::parts::TalkParts;
+use parlor_workers::first_lines::FirstLines;
 use parlor_workers::replay::Recorder;
 use parlor_workers::retention::RetentionPolicy;
 use parlor_workers::{Relay, RelayHandle, StepRunner};
@@ -126,6 +127,8 @@ pub struct ProcessKind<'a> {
     pub no_migrate: bool,
     /// Records the run of its only world.
     pub record: Option<&'a Path>,
+    /// Begins with a conversation, in which nobody is to repeat a line.
+    pub has_opening: bool,
     /// Lets faults be switched on.
     pub has_faults: bool,
     /// Dialects that replace the worlds' dialects of the same names.
@@ -188,6 +191,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         runner: steps.runner.clone(),
         models: models.clone(),
         own_dialects: purpose.own_dialects,
+        first_lines: purpose.has_opening.then(FirstLines::default),
         retention: retention.clone(),
         closes: purpose.sweeps,
         follows: match purpose.record {

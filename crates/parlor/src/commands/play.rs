@@ -1,11 +1,9 @@
 //! `parlor play`: plays a conversation, or hours of a world, on the terminal without a server.
 
-pub(super) mod fresh;
 mod time_lapse;
 
 use crate::args::{PlayArgs, TranscriptFormat};
 use anyhow::{Context, bail};
-use fresh::FirstLines;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
@@ -18,6 +16,7 @@ pub(super) use parlor_server::process::steps::simulated_store;
 use parlor_server::process::{models, recording, wiring};
 use parlor_store_sqlite::SqliteOptions;
 use parlor_workers::StepRunner;
+use parlor_workers::first_lines::FirstLines;
 use parlor_workers::play::{play, play_travel};
 use std::path::Path;
 use std::sync::Arc;

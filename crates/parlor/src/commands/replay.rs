@@ -1,6 +1,5 @@
 //! `parlor replay`: replays a recorded run without any model, or forks it from one of its messages.
 
-use super::play::fresh::FirstLines;
 use super::play::{PLAY, show, simulated_store};
 use crate::args::{ReplayArgs, TranscriptFormat};
 use anyhow::{Context, bail};
@@ -16,6 +15,7 @@ use parlor_server::early_end::EarlyEnd;
 use parlor_server::process::{models, recording, wiring};
 use parlor_store_sqlite::SqliteOptions;
 use parlor_workers::StepRunner;
+use parlor_workers::first_lines::FirstLines;
 use parlor_workers::replay::{Playback, Player, PromptNotes, Recorder, Recording};
 use std::sync::Arc;
 use std::time::Duration;

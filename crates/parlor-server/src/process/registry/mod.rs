@@ -20,6 +20,7 @@ use parlor_ports::store::Store;
 use parlor_ports::world_records::WorldOutline;
 use parlor_ports::worlds::Worlds;
 use parlor_runtime::WorldRuntime;
+use parlor_workers::first_lines::FirstLines;
 use parlor_workers::retention::RetentionPolicy;
 use parlor_workers::{Casting, StepRunner, bots};
 use parlor_worlds::WorldLocation;
@@ -54,6 +55,8 @@ pub(crate) struct RegistryOptions {
     pub(crate) models: Arc<ModelSlot>,
     /// Dialects that replace the worlds' dialects of the same names.
     pub(crate) own_dialects: BuiltDialects,
+    /// Set if the process begins with a conversation for somebody to read.
+    pub(crate) first_lines: Option<FirstLines>,
     pub(crate) retention: RetentionPolicy,
     /// Whether this process closes the conversations of characters who leave; one process per store is enough.
     pub(crate) closes: bool,
@@ -218,7 +221,11 @@ impl WorldRegistry {
     pub(crate) fn runtime_of(&self, world: Arc<World>) -> anyhow::Result<WorldRuntime> {
         let seed = self.seed_of(&world);
         let pace = runtime::pace_of(&self.options.admission.settings, &world);
+        let opens = !(world.has_chat() || world.has_bots() || world.travels());
         let mut runtime = runtime::runtime(world, seed, pace, self.options.models.models())?;
+        if let Some(first_lines) = self.options.first_lines.as_ref().filter(|_| opens) {
+            runtime = first_lines.avoid_in(runtime);
+        }
         runtime.dialects.extend(self.options.own_dialects.clone());
         Ok(runtime)
     }

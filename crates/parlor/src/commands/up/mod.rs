@@ -44,6 +44,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         sweeps: true,
         no_migrate: args.no_migrate,
         record: args.record.as_deref(),
+        has_opening: !args.no_start,
         has_faults: args.faults,
         ..ProcessKind::default()
     };

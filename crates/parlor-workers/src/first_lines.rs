@@ -1,0 +1,172 @@
+//! Prevents repeats among the first lines that a reader sees. A character only avoids the lines that it remembers, but the
+//! reader has the whole transcript.
+
+use async_trait::async_trait;
+use parking_lot::Mutex;
+use parlor_model::{Character, ConversationId, Name, Prompt};
+use parlor_ports::PortResult;
+use parlor_ports::dialect::{ChatModel, Dialect, Utterance};
+use parlor_ports::store::{Change, Happening};
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+use tokio::sync::mpsc;
+use uuid::Uuid;
+
+/// How many lines are kept distinct, as long as the dialects have enough variety. It is more than a conversation of the
+/// Friends has with its gossip.
+const FRESH_LINES: usize = 96;
+/// How often a repeated line is drawn again. After that, it is drawn as often again with the heard
+/// line cleared.
+const DRAWS: u8 = 12;
+/// A speaker who uses this many words in a row for a second time repeats themselves, even if the rest differs.
+const REPEATED_WORDS: usize = 5;
+
+/// The first lines of a play or of a server, each with its speaker.
+#[derive(Clone, Default)]
+pub struct FirstLines(Arc<Mutex<Vec<(Name, String)>>>);
+
+impl FirstLines {
+    /// Makes the scripts of a world avoid these lines among characters, and add to them.
+    pub fn avoid_in(&self, mut runtime: WorldRuntime) -> WorldRuntime {
+        for dialect in runtime.dialects.values_mut() {
+            *dialect = Arc::new(FreshDialect {
+                inner: dialect.clone(),
+                said: self.clone(),
+            });
+        }
+        runtime
+    }
+
+    /// Adds a line that was spoken from a recording.
+    pub fn note(&self, change: &Change) {
+        if let Happening::Message(message) = &change.what {
+            self.add(&message.from, &message.text);
+        }
+    }
+
+    fn add(&self, speaker: &Name, text: &str) {
+        let mut lines = self.0.lock();
+        if lines.len() < FRESH_LINES {
+            lines.push((speaker.clone(), text.to_owned()));
+        }
+    }
+
+    fn is_full(&self) -> bool {
+        self.0.lock().len() >= FRESH_LINES
+    }
+
+    fn allows(&self, prompt: &Prompt, text: &str) -> bool {
+        let topic = prompt.topic.as_deref();
+        let words = own_words(text, topic);
+        let is_repeat = |(speaker, said): &(Name, String)| {
+            let earlier = own_words(said, topic);
+            let is_said = |run| earlier.windows(REPEATED_WORDS).any(|known| known == run);
+            said == text
+                || (*speaker == prompt.speaker.name && words.windows(REPEATED_WORDS).any(is_said))
+        };
+        !self.0.lock().iter().any(is_repeat)
+    }
+}
+
+/// The words of a line, without the topic and without quotations, which anybody may say twice.
+fn own_words(text: &str, topic: Option<&str>) -> Vec<String> {
+    let mut own = String::from_iter(text.split('"').step_by(2)).to_lowercase();
+    if let Some(topic) = topic.filter(|topic| !topic.is_empty()) {
+        own = own.replace(&topic.to_lowercase(), " ");
+    }
+    let words = own.split_whitespace();
+    let words = words.map(|word| word.trim_matches(|c: char| !c.is_alphanumeric()));
+    words
+        .filter(|word| !word.is_empty())
+        .map(str::to_owned)
+        .collect()
+}
+
+struct FreshDialect {
+    inner: Arc<dyn Dialect>,
+    said: FirstLines,
+}
+
+impl FreshDialect {
+    /// True if a script says this line to another character. Asking a model again would cost money.
+    fn is_scripted(&self, prompt: &Prompt) -> bool {
+        prompt.chat.is_none()
+            && (!self.inner.is_slow()
+                || self.inner.keeps_own_life_scripted()
+                || prompt.conversation.is_some_and(ConversationId::is_scripted))
+    }
+
+    /// Draws a line that has not been said yet. Returns `None` if every draw is a repeat.
+    async fn draw_again(&self, prompt: &Prompt) -> PortResult<Option<Utterance>> {
+        let mut again = prompt.clone();
+        for draw in 0..2 * DRAWS {
+            again.dice = prompt
+                .dice
+                .about(Uuid::new_v5(&prompt.dice.event(), &[draw]));
+            if let Some(heard) = again.memory.last_mut().filter(|_| draw == DRAWS) {
+                heard.text.clear();
+            }
+            let line = self.inner.speak(&again).await?;
+            if self.said.allows(prompt, &line.text) {
+                return Ok(Some(line));
+            }
+        }
+        Ok(None)
+    }
+}
+
+#[async_trait]
+impl Dialect for FreshDialect {
+    async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
+        let mut line = self.inner.speak(prompt).await?;
+        if !self.is_scripted(prompt) || self.said.is_full() {
+            return Ok(line);
+        }
+
+        if !self.said.allows(prompt, &line.text) {
+            line = self.draw_again(prompt).await?.unwrap_or(line);
+        }
+        self.said.add(&prompt.speaker.name, &line.text);
+        Ok(line)
+    }
+
+    async fn speak_in_pieces(
+        &self,
+        prompt: &Prompt,
+        pieces: &mpsc::Sender<String>,
+    ) -> PortResult<Utterance> {
+        self.inner.speak_in_pieces(prompt, pieces).await
+    }
+
+    fn is_slow(&self) -> bool {
+        self.inner.is_slow()
+    }
+
+    fn keeps_own_life_scripted(&self) -> bool {
+        self.inner.keeps_own_life_scripted()
+    }
+
+    fn consoles(&self, prompt: &Prompt) -> bool {
+        self.inner.consoles(prompt)
+    }
+
+    fn needs_memories(&self, speaker: &Character, line: &str) -> bool {
+        self.inner.needs_memories(speaker, line)
+    }
+
+    fn understands(&self, prompt: &Prompt, person: &Name) -> bool {
+        self.inner.understands(prompt, person)
+    }
+
+    fn looks_back(&self) -> Option<u32> {
+        self.inner.looks_back()
+    }
+
+    fn shows_feelings(&self) -> bool {
+        self.inner.shows_feelings()
+    }
+
+    fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {
+        self.inner.chat_model(speaker)
+    }
+}
