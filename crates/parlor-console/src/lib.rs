@@ -6,6 +6,7 @@ pub mod output;
 pub mod reader;
 pub mod render;
 pub mod sse;
+pub mod threads;
 
 /// How a command ended. The exit status is 0 for success, 1 if it found problems, and 2 if it returned an error.
 pub enum ExitStatus {

@@ -7,6 +7,7 @@ use anyhow::{Context, bail};
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
+use parlor_console::threads::ThreadOrder;
 use parlor_engine::opening::OpeningRequest;
 use parlor_model::{Character, MoveState, World};
 use parlor_ports::store::{Change, Happening};
@@ -77,11 +78,12 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     if args.format == TranscriptFormat::Text {
         eprintln!("{} · seed {seed}", world.title);
     }
+    let mut printer = PlayPrinter::new(args.format);
     let mut print = |change: &Change| {
         if let Some(recorder) = &mut recorder {
             recorder.write(std::slice::from_ref(change), &world.name);
         }
-        end.printed(show(&change.what, args.format));
+        end.printed(printer.print(&change.what));
     };
 
     let name = &world.name;
@@ -116,6 +118,41 @@ fn check_is_unused(path: &Path) -> anyhow::Result<()> {
 
 /// The command named in the header of a play's recording.
 pub(super) const PLAY: &str = "play";
+
+/// Prints a play. As text, gossip follows the conversation that it comes from. Whatever is still held back is printed when
+/// this is dropped, so a play that ends early loses no line.
+pub(super) struct PlayPrinter {
+    format: TranscriptFormat,
+    order: ThreadOrder,
+}
+
+impl PlayPrinter {
+    pub(super) fn new(format: TranscriptFormat) -> Self {
+        Self {
+            format,
+            order: ThreadOrder::default(),
+        }
+    }
+
+    pub(super) fn print(&mut self, what: &Happening) -> anyhow::Result<()> {
+        if self.format != TranscriptFormat::Text {
+            return show(what, self.format);
+        }
+        let due = self.order.add(what.clone());
+        due.iter().try_for_each(|what| show(what, self.format))
+    }
+}
+
+impl Drop for PlayPrinter {
+    fn drop(&mut self) {
+        // The reader may have gone.
+        let _ = self
+            .order
+            .rest()
+            .iter()
+            .try_for_each(|what| show(what, self.format));
+    }
+}
 
 pub(super) fn show(what: &Happening, format: TranscriptFormat) -> anyhow::Result<()> {
     match (format, what) {

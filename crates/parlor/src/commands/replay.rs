@@ -1,7 +1,7 @@
 //! `parlor replay`: replays a recorded run without any model, or forks it from one of its messages.
 
-use super::play::{PLAY, show, simulated_store};
-use crate::args::{ReplayArgs, TranscriptFormat};
+use super::play::{PLAY, PlayPrinter, simulated_store};
+use crate::args::ReplayArgs;
 use anyhow::{Context, bail};
 use parlor_console::ExitStatus;
 use parlor_console::output::{as_argument, unwritable};
@@ -69,7 +69,7 @@ impl ReplayContext<'_> {
         };
 
         let mut printer = Printer {
-            format: args.format,
+            play: PlayPrinter::new(args.format),
             last: args.until.as_ref().and(playback.until),
             end: &self.end,
             over: false,
@@ -166,7 +166,7 @@ impl ReplayContext<'_> {
 
 /// Prints what happens, up to a message.
 struct Printer<'a> {
-    format: TranscriptFormat,
+    play: PlayPrinter,
     last: Option<MessageId>,
     end: &'a EarlyEnd,
     over: bool,
@@ -175,7 +175,7 @@ struct Printer<'a> {
 impl Printer<'_> {
     fn print(&mut self, change: &Change) {
         if !self.over {
-            self.end.printed(show(&change.what, self.format));
+            self.end.printed(self.play.print(&change.what));
         }
         if let Happening::Message(message) = &change.what {
             self.over |= Some(message.id) == self.last;

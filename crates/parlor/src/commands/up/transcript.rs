@@ -1,8 +1,9 @@
 //! Prints what is said while a server runs.
 
 use parlor_console::render::Terminal;
+use parlor_console::threads::ThreadOrder;
 use parlor_ports::page::Cursor;
-use parlor_ports::store::Store;
+use parlor_ports::store::{Happening, Store};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -13,22 +14,29 @@ const POLL_EVERY: Duration = Duration::from_millis(100);
 /// The maximum number of changes read per query.
 const CHANGES_MAX: u32 = 256;
 
-/// Prints what happens, as it happens.
-pub(crate) async fn transcript(
-    store: Arc<dyn Store>,
+/// Prints what happens, as it happens. Gossip follows the conversation that it comes from.
+pub(crate) async fn transcript(store: Arc<dyn Store>, from: Cursor, shutdown: CancellationToken) {
+    let mut order = ThreadOrder::default();
+    if follow(&*store, from, &mut order, &shutdown).await.is_ok() {
+        // The terminal may have been closed.
+        let _ = print(&order.rest());
+    }
+}
+
+/// Prints until the server stops. Fails if nothing more can be printed.
+async fn follow(
+    store: &dyn Store,
     mut from: Cursor,
-    shutdown: CancellationToken,
-) {
-    let terminal = Terminal::stdout();
+    order: &mut ThreadOrder,
+    shutdown: &CancellationToken,
+) -> anyhow::Result<()> {
     let mut commits = store.commits();
     while !shutdown.is_cancelled() {
         match store.changes(from, CHANGES_MAX).await {
             Ok(changes) if !changes.is_empty() => {
                 for change in changes {
                     from = change.cursor;
-                    if terminal.print(&change.what).is_err() {
-                        return;
-                    }
+                    print(&order.add(change.what))?;
                 }
                 continue;
             }
@@ -37,9 +45,16 @@ pub(crate) async fn transcript(
         }
 
         tokio::select! {
-            () = shutdown.cancelled() => return,
-            changed = commits.changed() => if changed.is_err() { return },
+            () = shutdown.cancelled() => break,
+            changed = commits.changed() => if changed.is_err() { break },
             () = tokio::time::sleep(POLL_EVERY) => {}
         }
     }
+    Ok(())
+}
+
+fn print(happenings: &[Happening]) -> anyhow::Result<()> {
+    happenings
+        .iter()
+        .try_for_each(|what| Terminal::stdout().print(what))
 }
