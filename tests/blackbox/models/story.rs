@@ -1,6 +1,8 @@
 //! What a model has written among characters comes back to it.
 
 use super::prompt::{sent, voiced};
+use crate::talks::options::OwnTalk;
+use crate::talks::rooms::Guest;
 use parlor_blackbox::{Scratch, Server, Setting, command, until};
 use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
@@ -10,7 +12,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 const SPILL: &str = "I broke your lamp and blamed the cat.";
 
-fn llm_flag(provider: &FakeProvider) -> String {
+pub(super) fn llm_flag(provider: &FakeProvider) -> String {
     format!("--llm={}", provider.spec(Provider::OpenAi, "test-model"))
 }
 
@@ -20,7 +22,7 @@ fn prompts_of(provider: &FakeProvider, speaker: &str) -> Vec<String> {
     prompts.into_iter().filter(is_theirs).collect()
 }
 
-async fn up(dir: &Path, world: &str, provider: &FakeProvider, args: &[&str]) -> Server {
+pub(super) async fn up(dir: &Path, world: &str, provider: &FakeProvider, args: &[&str]) -> Server {
     let mut parlor = command(dir);
     parlor.args([
         "up",
@@ -198,22 +200,80 @@ async fn what_comes_of_a_scene_reaches_the_next_place_and_the_owl_post() {
 }
 
 #[tokio::test]
-async fn the_banner_names_the_model_through_which_bots_will_speak() {
-    const BABBLE: &str = r#"
-        world = { name = "babble" }
-        mechanics.bots = { count = 2, dialect = "voice" }
-        dialects.voice = { kind = "llm", fallback = "mumble" }
+async fn a_character_brings_its_own_latest_conversation_into_a_talk_with_a_person() {
+    let provider = FakeProvider::start().await;
+    provider.reply_counting("That is remark {} of mine.");
+    let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
+    voiced(&scratch);
+    let world = std::fs::read_to_string(&scratch.world.source).unwrap();
+    std::fs::write(&scratch.world.source, world + "\n[mechanics.rooms]\n").unwrap();
+    let server = scratch.up(&["--pace", "0", &llm_flag(&provider)]).await;
+    let api = server.api().await;
+    let wish = json!({ "from": "ross", "to": "rachel", "message": SPILL });
+    let id = api.start(&scratch.world.name, &wish).await;
+    api.closed(&id).await;
+
+    let ann = Guest::up(&api, "Ann").await;
+    for (character, knows) in [("rachel", true), ("joey", false)] {
+        let before = provider.requests().len();
+        let chat = OwnTalk::begin(&api, &ann, "session", character, json!({})).await;
+        chat.say("What was all that about?").await;
+        let prompts = String::from_iter(provider.requests()[before..].iter().map(sent));
+        assert!(prompts.contains("What was all that about?"));
+        assert_eq!(prompts.contains(SPILL), knows, "{prompts}");
+    }
+}
+
+#[tokio::test]
+async fn a_model_tells_every_part_of_a_storyline() {
+    const VILLAGE: &str = r#"
+        world = { name = "village" }
+        routing = { inbox = "place" }
+        dialects.teller = { kind = "llm", fallback = "mumble" }
         dialects.mumble = { kind = "gibberish" }
+        places = [{ name = "Mill" }, { name = "Harbour" }]
+        characters = [
+            { name = "Ada", place = "mill", dialect = "teller" },
+            { name = "Bo", place = "harbour", dialect = "teller" },
+        ]
+
+        [mechanics.travel]
+        max_moves = 2
+        groups = 1
+        mind = "teller"
+
+        [[mechanics.travel.storylines]]
+        title = "The lost key"
+        chance = 1.0
+        who = { a = ["ada", "bo"] }
+        scenes = [{ part = 1, lines = ["{a} loses a key."] }, { part = 2, lines = ["{a} finds it."] }]
     "#;
     let provider = FakeProvider::start().await;
-    let dir = tempfile::tempdir().unwrap();
-    std::fs::write(dir.path().join("babble.toml"), BABBLE).unwrap();
-    let server = up(dir.path(), "babble.toml", &provider, &[]).await;
+    provider.reply_with(|request| {
+        let prompt = sent(request);
+        let settled = prompt.split_once("It is settled who goes on: ").unwrap().1;
+        let (who, to) = settled
+            .split_once('.')
+            .unwrap()
+            .0
+            .split_once(", to ")
+            .unwrap();
+        let outcome = format!("The gull flies to the {to}.");
+        json!({ "go": [who], "to": to, "scene": "A gull has the key.", "consequence": outcome })
+            .to_string()
+    });
 
-    let banner = server.log_with("  next ").await;
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("village.toml"), VILLAGE).unwrap();
+    let server = up(dir.path(), "village.toml", &provider, &["--pace=10ms"]).await;
+    let printed = server.log_with("Story: The lost key (part 2 of 2)").await;
+    assert!(printed.contains("Scene: A gull has the key.") && !printed.contains("loses a key"));
+
+    let prompts = Vec::from_iter(provider.requests().iter().map(sent));
+    assert_eq!(prompts.len(), 2);
+    assert!(prompts[0].contains("part 1 of 2") && prompts[0].contains("loses a key."));
     assert!(
-        banner.contains("dialects   openai:test-model")
-            && banner.contains("spends     babble: up to"),
-        "{banner}"
+        prompts[1].contains("It ends that story")
+            && prompts[1].contains("What came of it: The gull flies")
     );
 }
