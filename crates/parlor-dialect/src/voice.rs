@@ -63,6 +63,9 @@ impl DialectWithFallback {
         };
         let mut line = scripted_line(prompt, said);
         line.marks.fallback = marked;
+        let takes_turn = |fallback: &Arc<dyn Dialect>| fallback.takes_turn(prompt);
+        line.misses_turn =
+            prompt.quarrels.turn.is_some() && !self.fallback.as_ref().is_some_and(takes_turn);
         Ok(line)
     }
 

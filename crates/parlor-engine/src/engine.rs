@@ -18,7 +18,7 @@ use parlor_model::text::printable;
 use parlor_model::{
     Conversation, ConversationKind, ConversationStatus, Dice, Effects, Envelope, EventBody,
     EventId, Guard, Message, MessageId, MessageKind, Name, NewMessage, OutboxRow, Prompt, Purpose,
-    SpeakerRole, Utterance, World,
+    QuarrelEffect, SpeakerRole, Utterance, World,
 };
 use std::sync::Arc;
 use std::time::Duration;
@@ -154,9 +154,13 @@ impl Engine {
         effects: &mut Effects,
     ) {
         let closes = line.is_last(exchanges_max);
+        let misses_turn = words.misses_turn;
         let mut message = message_of(&mut line, scene.envelope.id, words, now);
         if self.grudges.is_some() {
-            message.quarrel = Some(quarrels::effect_of(&message, line.prompt()));
+            message.quarrel = Some(match misses_turn {
+                true => QuarrelEffect::Neutral,
+                false => quarrels::effect_of(&message, line.prompt()),
+            });
         }
         let message = Arc::new(message);
 

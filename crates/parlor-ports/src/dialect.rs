@@ -48,6 +48,11 @@ pub trait Dialect: Send + Sync {
         false
     }
 
+    /// True if a scripted dialect has a line for the turn of a quarrel that `prompt` asks for.
+    fn takes_turn(&self, _prompt: &Prompt) -> bool {
+        false
+    }
+
     /// True if a scripted dialect answers this line from what the person has said before. It is given memories only in
     /// that case, so most of its answers need no store query.
     fn needs_memories(&self, _speaker: &Character, _line: &str) -> bool {

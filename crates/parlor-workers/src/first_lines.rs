@@ -115,6 +115,7 @@ impl FreshDialect {
     }
 }
 
+#[warn(clippy::missing_trait_methods)]
 #[async_trait]
 impl Dialect for FreshDialect {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
@@ -156,6 +157,10 @@ impl Dialect for FreshDialect {
 
     fn understands(&self, prompt: &Prompt, person: &Name) -> bool {
         self.inner.understands(prompt, person)
+    }
+
+    fn takes_turn(&self, prompt: &Prompt) -> bool {
+        self.inner.takes_turn(prompt)
     }
 
     fn looks_back(&self) -> Option<u32> {

@@ -120,6 +120,30 @@ async fn the_dice_decide_a_quarrel_with_separate_roles_on_postgresql() {
     the_dice_decide_a_models_quarrel(Setting::Split).await;
 }
 
+#[tokio::test]
+async fn a_fallback_without_lines_for_a_quarrel_neither_begins_nor_ends_one() {
+    let scratch = friends(Setting::Embedded).await;
+    let file = &scratch.world.source;
+    let text = std::fs::read_to_string(file).unwrap();
+    let text = text
+        .replace("flare_up = 0", "flare_up = 1")
+        .replace("make_up = 0", "make_up = 1");
+    let text = text.replace("fallback = \"banter\"", "fallback = \"mumble\"");
+    std::fs::write(file, text + "\n[dialects.mumble]\nkind = \"gibberish\"\n").unwrap();
+
+    let couch = Couch::start(&scratch).await;
+    couch.talk(ross_says(INSULT)).await;
+    couch.talk(json!({ "from": "ross", "to": "rachel" })).await;
+    couch.talk(json!({ "from": "joey", "to": "rachel" })).await;
+    let path = format!("/api/worlds/{}/quarrels", couch.world);
+    let quarrels = couch.api.get(&path).await.expect(200)["items"].take();
+    assert_eq!(quarrels.as_array().unwrap().len(), 1);
+    assert_eq!(
+        (&quarrels[0]["holders"], &quarrels[0]["apology"]),
+        (&json!(["Rachel"]), &Value::Null)
+    );
+}
+
 async fn a_grudge_lasts_until_an_apology(setting: Setting) {
     let scratch = friends(setting).await;
     let provider = with_model(&scratch, "I count {} clouds.").await;

@@ -513,6 +513,10 @@ impl Dialect for AnsweringDialect {
         HeardLine::of(&self.book, prompt, person).is_none_or(|heard| heard.is_understood())
     }
 
+    fn takes_turn(&self, prompt: &Prompt) -> bool {
+        self.script.takes_turn(prompt)
+    }
+
     fn looks_back(&self) -> Option<u32> {
         self.script.looks_back()
     }

@@ -211,13 +211,7 @@ impl Grammar {
     }
 
     fn origin(&self, prompt: &Prompt, facts: &Facts<'_>) -> Option<SymbolId> {
-        let occasions: &[Occasion] = match (&prompt.purpose, prompt.last) {
-            (Purpose::Reply, true) => &[Occasion::Last, Occasion::Reply],
-            (Purpose::Reply, false) => &[Occasion::Reply],
-            (Purpose::Open, _) => &[Occasion::Open],
-            (Purpose::Gossip(_), _) => &[Occasion::Gossip, Occasion::Open],
-            (Purpose::Aside, _) => &[Occasion::Aside, Occasion::Reply],
-        };
+        let occasions = occasions_of(prompt);
         if let Some(entrance) = self.quarrel_entrance(prompt, occasions) {
             return Some(entrance);
         }
@@ -359,6 +353,17 @@ impl Grammar {
     }
 }
 
+/// The occasions whose rules fit a prompt, the best first.
+fn occasions_of(prompt: &Prompt) -> &'static [Occasion] {
+    match (&prompt.purpose, prompt.last) {
+        (Purpose::Reply, true) => &[Occasion::Last, Occasion::Reply],
+        (Purpose::Reply, false) => &[Occasion::Reply],
+        (Purpose::Open, _) => &[Occasion::Open],
+        (Purpose::Gossip(_), _) => &[Occasion::Gossip, Occasion::Open],
+        (Purpose::Aside, _) => &[Occasion::Aside, Occasion::Reply],
+    }
+}
+
 /// The cues matched in the line plus all built-in ones, in priority order.
 fn with_built_in(found: &LineAnalysis) -> Vec<CueId> {
     let mut cues = found.cues.clone();
@@ -410,5 +415,10 @@ impl Dialect for Grammar {
 
     fn consoles(&self, prompt: &Prompt) -> bool {
         self.consolation(prompt).is_some()
+    }
+
+    fn takes_turn(&self, prompt: &Prompt) -> bool {
+        self.quarrel_entrance(prompt, occasions_of(prompt))
+            .is_some()
     }
 }

@@ -14,14 +14,15 @@ use serde::{Deserialize, Serialize};
 
 /// A quarrel is always the subject for this many lines after it has begun, and at the start of each later conversation.
 const CONFRONTATION_LINES: u32 = 3;
-/// Nobody apologises before this line of a conversation, so that a quarrel is seen before it ends.
+/// Nobody apologises before this line of a conversation, so that a quarrel is seen before it ends. In a short conversation
+/// it is earlier, because each of the two must have a chance before the last line.
 const APOLOGY_FROM_LINE: u32 = 5;
 
 /// A character who is wronged holds a grudge, in later conversations too, until the other apologises.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Grudges {
-    /// The chance, for each reply, that a character loses their temper over something that the other has done, from 0
+    /// The chance, for each reply but the first and the last, that a character loses their temper over something that the other has done, from 0
     /// to 1. With 0, only an insult that a program supplies begins a quarrel.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub flare_up: f64,
@@ -29,7 +30,8 @@ pub struct Grudges {
     /// a quarrel always are, and so are the first lines of the pair's later conversations.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub bring_up: f64,
-    /// The chance, for each reply, that the offender apologises for a quarrel from an earlier conversation, from 0 to 1.
+    /// The chance that the offender apologises for a quarrel from an earlier conversation, from 0 to 1. It applies to their
+    /// replies from the fifth line on (earlier in a short conversation), but not to the last line.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub make_up: f64,
     /// The number of days after which a grudge is forgotten without an apology.
@@ -54,9 +56,12 @@ impl MechanicSettings for Grudges {
 
 impl Mechanic for Grudges {
     fn decide(&self, _world: &World, scene: &Scene, plan: &mut Plan) {
-        let exchanges_max = plan.exchanges_max;
+        let last_but_two = plan
+            .exchanges_max
+            .map_or(u32::MAX, |max| max.saturating_sub(2));
+        let apology_from = APOLOGY_FROM_LINE.min(last_but_two);
         for line in &mut plan.lines {
-            let is_last = line.is_last(exchanges_max);
+            let is_last = line.is_last(plan.exchanges_max);
             let WordSource::Prompt(prompt) = &mut line.words else {
                 continue;
             };
@@ -65,7 +70,7 @@ impl Mechanic for Grudges {
             grudges.sort_by_key(|grudge| relevance(grudge, prompt));
             prompt.quarrels.grudges = grudges;
             if matches!(prompt.purpose, Purpose::Open | Purpose::Reply) {
-                prompt.quarrels.turn = self.turn(scene, prompt, is_last);
+                prompt.quarrels.turn = self.turn(scene, prompt, is_last, apology_from);
             }
         }
     }
@@ -84,7 +89,13 @@ impl Grudges {
     }
 
     /// What a line does about the speaker's quarrels, which `prompt` lists by relevance.
-    fn turn(&self, scene: &Scene, prompt: &Prompt, is_last: bool) -> Option<QuarrelTurn> {
+    fn turn(
+        &self,
+        scene: &Scene,
+        prompt: &Prompt,
+        is_last: bool,
+        apology_from: u32,
+    ) -> Option<QuarrelTurn> {
         let heard = scene.heard.as_ref().map(|heard| heard.id);
         if heard.is_some() && heard == scene.quarrels.apology {
             return Some(QuarrelTurn::Forgive);
@@ -94,7 +105,7 @@ impl Grudges {
         let addressee = prompt.to.first()?;
         let shared = grudges.partition_point(|grudge| grudge.involves(addressee));
         if shared > 0 {
-            return self.turn_in_quarrel(scene, prompt, &grudges[..shared], is_last);
+            return self.turn_in_quarrel(scene, prompt, &grudges[..shared], is_last, apology_from);
         }
 
         let dice = prompt.dice;
@@ -117,6 +128,7 @@ impl Grudges {
         prompt: &Prompt,
         grudges: &[Grudge],
         is_last: bool,
+        apology_from: u32,
     ) -> Option<QuarrelTurn> {
         let own = grudges.iter().find(|grudge| grudge.holder == scene.me.name);
         let is_offender = grudges.iter().any(|grudge| grudge.holder != scene.me.name);
@@ -142,7 +154,7 @@ impl Grudges {
         let is_old = flared_at.is_none();
         let is_at_its_height = prompt.order <= flared_at.unwrap_or(0) + CONFRONTATION_LINES;
 
-        let may_apologise = is_old && is_offender && prompt.order >= APOLOGY_FROM_LINE;
+        let may_apologise = is_old && is_offender && prompt.order >= apology_from;
         if may_apologise && prompt.dice.chance("grudges/apologise", self.make_up) {
             Some(QuarrelTurn::Apologise)
         } else if let Some(own) = own.filter(|_| is_old && prompt.order < CONFRONTATION_LINES) {

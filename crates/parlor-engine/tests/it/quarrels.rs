@@ -288,7 +288,7 @@ fn whoever_flared_up_holds_the_grudge_and_the_other_apologises() {
         QuarrelEffect::Accusation,
     );
     assert_eq!(
-        turns_after(cause, "joey", "ross", &sorry)[..5],
-        [Some(Remind), Some(Guilt), Some(Sulk), None, None]
+        turns_after(cause, "joey", "ross", &sorry)[..4],
+        [Some(Remind), Some(Guilt), Some(Sulk), Some(Apologise)]
     );
 }

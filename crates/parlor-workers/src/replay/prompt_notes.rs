@@ -77,6 +77,10 @@ impl Dialect for NotingDialect {
         self.dialect.keeps_own_life_scripted()
     }
 
+    fn takes_turn(&self, prompt: &Prompt) -> bool {
+        self.dialect.takes_turn(prompt)
+    }
+
     fn looks_back(&self) -> Option<u32> {
         self.dialect.looks_back()
     }
