@@ -80,7 +80,8 @@ fn displaced_by_asides<'a>(scene: &Scene, lines: &[&'a Arc<Message>]) -> Vec<&'a
         .collect()
 }
 
-/// The last lines of the latest conversation that the speaker had with one addressee before this one.
+/// The last lines of the latest conversation that the speaker had with one addressee before this one. Scripted
+/// conversations begin whenever somebody watches, so they count only if the two have had no other.
 fn end_of_last_conversation<'a>(
     conversation: &Conversation,
     to: &[Name],
@@ -92,21 +93,19 @@ fn end_of_last_conversation<'a>(
     let is_from_to = |line: &Message, from: &Name, to: &Name| {
         line.from == *from && line.to == std::slice::from_ref(to)
     };
-    let mut earlier = lines.iter().copied().filter(|line| {
+    let earlier = lines.iter().copied().filter(|line| {
         line.conversation_id != conversation.id
             && line.created_at <= conversation.created_at
             && (is_from_to(line, one, other) || is_from_to(line, other, one))
     });
 
-    let Some(last) = earlier.next() else {
-        return Vec::new();
-    };
-    let before = earlier.filter(|line| line.conversation_id == last.conversation_id);
-    [last]
-        .into_iter()
-        .chain(before)
-        .take(LAST_LINES_MAX)
-        .collect()
+    let mut ids = earlier.clone().map(|line| line.conversation_id);
+    let last = ids
+        .clone()
+        .find(|id| !id.is_scripted())
+        .or_else(|| ids.next());
+    let end = earlier.filter(|line| Some(line.conversation_id) == last);
+    end.take(LAST_LINES_MAX).collect()
 }
 
 /// For the teller in a side thread: the line that it passes on, and those that led up to it. The thread's first prompt has

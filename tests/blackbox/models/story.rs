@@ -277,3 +277,41 @@ async fn a_model_tells_every_part_of_a_storyline() {
             && prompts[1].contains("What came of it: The gull flies")
     );
 }
+
+#[tokio::test]
+async fn a_bystander_brings_what_it_has_overheard_into_a_talk_with_a_person() {
+    const YARD: &str = r#"
+        world = { name = "yard", dialect = "voice" }
+        mechanics = { exchange_limit = { max = 2 }, aside = { by = "quill", all = true }, rooms = {} }
+        dialects.voice = { kind = "llm", fallback = "mumble" }
+        dialects.mumble = { kind = "gibberish" }
+        characters = [{ name = "Ada" }, { name = "Bo" }, { name = "Quill" }]
+    "#;
+    let provider = FakeProvider::start().await;
+    provider.reply_counting("That is remark {} of mine.");
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("yard.toml"), YARD).unwrap();
+    let server = up(
+        dir.path(),
+        "yard.toml",
+        &provider,
+        &["--pace=0", "--no-start"],
+    )
+    .await;
+    let api = server.api().await;
+    let id = api
+        .start(
+            "yard",
+            &json!({ "from": "ada", "to": "bo", "message": SPILL }),
+        )
+        .await;
+    api.closed(&id).await;
+    api.quiet("yard").await;
+
+    let ann = Guest::up(&api, "Ann").await;
+    let chat = OwnTalk::begin(&api, &ann, "session", "quill", json!({})).await;
+    chat.say("What was all that about?").await;
+    let prompts = String::from_iter(provider.requests().iter().map(sent));
+    let (_, overheard) = prompts.split_once("You overheard Bo and Ada").unwrap();
+    assert!(overheard.contains(SPILL));
+}

@@ -95,11 +95,11 @@ pub struct PromptBackground {
     pub news: Vec<PromptLine>,
 }
 
-/// The end of a conversation that the speaker had with another character.
+/// The end of a conversation between two characters, as far as the speaker has witnessed it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct PromptConversation {
-    /// The other character (display name).
-    pub with: Name,
+    /// Who took part besides the speaker (display names). There are two if the speaker only overheard it.
+    pub others: Vec<Name>,
     /// Oldest first.
     pub lines: Vec<Recollection>,
 }

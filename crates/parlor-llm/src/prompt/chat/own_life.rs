@@ -27,23 +27,44 @@ impl ChatLayout<'_> {
         fitting.collect()
     }
 
-    /// Formats the character's latest conversations. They share half of the room for memories, and lose their oldest lines
-    /// first.
+    /// Formats the character's latest conversations. They share two thirds of the room for memories. Each leaves a third of
+    /// what it finds to those after it, and loses its oldest lines first.
     pub(super) fn latest_conversations(&self) -> Vec<String> {
-        let mut room = self.memory_tokens / 2;
-        let conversations = self.chat.latest_conversations.iter();
-        let fitting = conversations.filter_map(|it| self.conversation_within(it, &mut room));
+        let mut room = self.memory_tokens * 2 / 3;
+        let conversations = &self.chat.latest_conversations;
+        let fitting = (1..)
+            .zip(conversations)
+            .filter_map(|(number, conversation)| {
+                let share = if number < conversations.len() {
+                    room * 2 / 3
+                } else {
+                    room
+                };
+                let text = self.conversation_within(conversation, share)?;
+                room = room.saturating_sub(estimate(&text));
+                Some(text)
+            });
         fitting.collect()
     }
 
     fn conversation_within(
         &self,
         conversation: &PromptConversation,
-        room: &mut usize,
+        room: usize,
     ) -> Option<String> {
+        let others: Vec<_> = conversation
+            .others
+            .iter()
+            .map(|name| data::name(name))
+            .collect();
+        let verb = if others.len() > 1 {
+            "overheard"
+        } else {
+            "talked with"
+        };
         let heading = format!(
-            "You talked with {} {}, outside this chat. Bring it up only where it fits. It ended like this:",
-            data::name(&conversation.with),
+            "You {verb} {} {}, outside this chat. Bring it up only where it fits. The last that you heard:",
+            words::list(&others),
             self.when(conversation.lines.last()?.at)
         );
         let mut left = room.checked_sub(estimate(&heading) + 1)?;
@@ -59,7 +80,6 @@ impl ChatLayout<'_> {
             return None;
         }
 
-        *room = left;
         rows.push(heading);
         rows.reverse();
         Some(rows.join("\n"))

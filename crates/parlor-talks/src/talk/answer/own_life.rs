@@ -5,17 +5,17 @@ use super::heard::HeardTalk;
 use parlor_engine::background::WITNESSED_LINES_MAX;
 use parlor_engine::scene::prompt_line;
 use parlor_model::prompt::PromptConversation;
-use parlor_model::{ConversationKind, Message, MessageKind, Recollection, World};
+use parlor_model::{ConversationKind, Message, MessageKind, Name, Recollection, World};
 use parlor_ports::PortResult;
 
 /// How many lines are kept of the end of a conversation.
 const LINES_MAX: usize = 12;
+/// How far gossip is followed back to where it began.
+const GOSSIP_DEPTH_MAX: usize = 8;
 
 impl Answerer {
-    /// The character's latest conversation, and then its latest thread of gossip if that went on afterwards.
-    ///
-    /// Gossip that goes back to a person's line is left out, because the listeners may be other people. A mystery's
-    /// suspects bring nothing along, because what they tell each other could give the case away.
+    /// The conversations that the character has lately witnessed, the most important first. A mystery's suspects bring
+    /// none, because what they tell each other could give the case away.
     pub(super) async fn latest_conversations(
         &self,
         world: &World,
@@ -29,41 +29,59 @@ impl Answerer {
         let mut lines = store
             .witnessed(&world.name, &talk.me.name, WITNESSED_LINES_MAX)
             .await?;
-        lines.retain(|line| is_own_line(world, talk, line));
+        lines.retain(|line| {
+            line.kind == MessageKind::Line
+                && world.may_remember(talk.me, line)
+                && talk.lines.iter().all(|heard| heard.text != line.text)
+        });
 
-        let duet = lines
-            .iter()
-            .find(|line| line.conversation_kind == ConversationKind::Duet);
-        let began_at = duet.and_then(|last| {
-            let first = lines
-                .iter()
-                .rfind(|line| line.conversation_id == last.conversation_id);
-            first.map(|first| first.created_at)
-        });
-        let mut gossip = lines.iter().find(|line| {
-            line.conversation_kind == ConversationKind::Side && Some(line.created_at) >= began_at
-        });
-        if let Some(parent) = gossip.and_then(|line| line.parent_id) {
-            let parent = store.conversation(parent).await?;
-            gossip = gossip.filter(|_| parent.is_some_and(|it| it.kind == ConversationKind::Duet));
+        let mut conversations = Vec::new();
+        for last in last_lines(&lines, &talk.me.name) {
+            if self.began_among_characters(last).await? {
+                conversations.push(ending_with(last, &lines, &talk.me.name));
+            }
         }
+        Ok(conversations)
+    }
 
-        let ends = duet.into_iter().chain(gossip);
-        Ok(ends.map(|last| ending_with(last, &lines, talk)).collect())
+    /// False for gossip that goes back to a person's line, which other people must not hear of in this way.
+    async fn began_among_characters(&self, line: &Message) -> PortResult<bool> {
+        let (mut kind, mut parent) = (line.conversation_kind, line.parent_id);
+        for _ in 0..GOSSIP_DEPTH_MAX {
+            let Some(id) = parent else { break };
+            let Some(earlier) = self.parts.store().conversation(id).await? else {
+                return Ok(false);
+            };
+            (kind, parent) = (earlier.kind, earlier.parent_id);
+        }
+        Ok(kind == ConversationKind::Duet)
     }
 }
 
-/// True if the character said a line to another character or heard it from one, and it isn't part of the talk itself.
-fn is_own_line(world: &World, talk: &HeardTalk<'_>, line: &Message) -> bool {
-    let me = &talk.me.name;
-    line.kind == MessageKind::Line
-        && matches!(line.to.as_slice(), [to] if to == me || line.from == *me)
-        && world.may_remember(talk.me, line)
-        && talk.lines.iter().all(|heard| heard.text != line.text)
+/// The last line of each conversation that is worth knowing: the character's latest, its latest that did not begin only
+/// because somebody watched, its latest gossip, and the latest that it has overheard. `lines` are newest first.
+fn last_lines<'a>(lines: &'a [Message], me: &Name) -> Vec<&'a Message> {
+    let takes_part = |line: &&Message| line.from == *me || line.to.contains(me);
+    let own = |kind| {
+        lines
+            .iter()
+            .filter(takes_part)
+            .filter(move |line| line.conversation_kind == kind)
+    };
+
+    let found = [
+        own(ConversationKind::Duet).next(),
+        own(ConversationKind::Duet).find(|line| !line.conversation_id.is_scripted()),
+        own(ConversationKind::Side).next(),
+        lines.iter().find(|line| !takes_part(line)),
+    ];
+    let mut found: Vec<_> = found.into_iter().flatten().collect();
+    found.dedup_by_key(|line| line.id);
+    found
 }
 
-/// The conversation whose last line is `last`. `lines` are newest first.
-fn ending_with(last: &Message, lines: &[Message], talk: &HeardTalk<'_>) -> PromptConversation {
+/// The conversation whose last line is `last`.
+fn ending_with(last: &Message, lines: &[Message], me: &Name) -> PromptConversation {
     let own = lines
         .iter()
         .filter(|line| line.conversation_id == last.conversation_id);
@@ -74,9 +92,9 @@ fn ending_with(last: &Message, lines: &[Message], talk: &HeardTalk<'_>) -> Promp
     let mut lines: Vec<_> = own.take(LINES_MAX).map(recollection).collect();
     lines.reverse();
 
-    let other = last.to.iter().find(|name| **name != talk.me.name);
+    let names = std::iter::once(&last.from).chain(&last.to);
     PromptConversation {
-        with: other.unwrap_or(&last.from).clone(),
+        others: names.filter(|name| *name != me).cloned().collect(),
         lines,
     }
 }
