@@ -3,6 +3,7 @@
 use crate::described::ToSchema;
 use chrono::{DateTime, NaiveDate, NaiveTime, TimeDelta, Utc};
 use parlor_model::Slug;
+use parlor_model::World;
 use parlor_ports::PortResult;
 use parlor_ports::usage::{
     BudgetKey, BudgetPart, DailyLimits, ModelFailure, UsageEntry, UsageStore,
@@ -141,6 +142,10 @@ pub struct Budget {
     pub calls: Share,
     /// Tokens read and written.
     pub tokens: Share,
+    /// Requests for the world's own life, if it has a limit for them alone.
+    #[serde(rename = "ownLifeCalls")]
+    #[schema(required = true)]
+    pub own_life_calls: Option<Share>,
 }
 
 /// What all worlds together may spend and have spent today.
@@ -174,6 +179,25 @@ pub struct UsageFilter<'a> {
     pub today: NaiveDate,
 }
 
+/// The daily limits that a world's file sets.
+#[derive(Debug, Clone)]
+pub struct WorldLimits {
+    pub name: Slug,
+    all: DailyLimits,
+    own_life: DailyLimits,
+}
+
+impl WorldLimits {
+    /// A world whose file is unknown has no limits.
+    pub fn of(name: Slug, file: Option<&World>) -> Self {
+        Self {
+            name,
+            all: file.map(DailyLimits::of).unwrap_or_default(),
+            own_life: file.map(DailyLimits::of_own_life).unwrap_or_default(),
+        }
+    }
+}
+
 /// The first day of a period of `days` days that ends today.
 pub fn first_day(today: NaiveDate, days: u32) -> NaiveDate {
     let back = TimeDelta::days(i64::from(days.saturating_sub(1)));
@@ -189,16 +213,17 @@ pub(crate) fn money(micros: u64) -> f64 {
     micros as f64 / 1e6
 }
 
-/// Reads the calls and the tokens of a day's budget for lines: a world's, or else the server's.
+/// Reads the calls and the tokens of a day's budget: a world's, or else the server's.
 async fn read_budget(
     store: &(dyn UsageStore + '_),
     world: Option<&Slug>,
+    part: BudgetPart,
     day: NaiveDate,
     limits: DailyLimits,
 ) -> PortResult<(Share, Share)> {
     let of = BudgetKey {
         world: world.cloned(),
-        part: BudgetPart::Lines,
+        part,
         day,
     };
     let spent = store.spent(&of).await?;
@@ -213,7 +238,7 @@ async fn read_budget(
 /// Reads all of the usage, and today's budgets for `worlds` and for the server.
 pub async fn report(
     store: &(dyn UsageStore + '_),
-    worlds: &[(Slug, DailyLimits)],
+    worlds: &[WorldLimits],
     server_limits: DailyLimits,
     filter: UsageFilter<'_>,
 ) -> PortResult<UsageReport> {
@@ -221,21 +246,25 @@ pub async fn report(
     let entries = store.usage(filter.world, from).await?;
 
     let mut budgets = Vec::new();
-    for (world, limits) in worlds {
-        if filter.world.is_some_and(|only| only != world) {
+    for world in worlds {
+        if filter.world.is_some_and(|only| *only != world.name) {
             continue;
         }
-        let (calls, tokens) = read_budget(store, Some(world), filter.today, *limits).await?;
+        let read = |part, limits| read_budget(store, Some(&world.name), part, filter.today, limits);
+        let (calls, tokens) = read(BudgetPart::Lines, world.all).await?;
+        let (own_life_calls, _) = read(BudgetPart::OwnLife, world.own_life).await?;
         budgets.push(Budget {
-            world: world.to_string(),
+            world: world.name.to_string(),
             day: filter.today,
             calls,
             tokens,
+            own_life_calls: own_life_calls.max.is_some().then_some(own_life_calls),
         });
     }
     let mut server_budget = None;
     if !server_limits.is_none() {
-        let (calls, tokens) = read_budget(store, None, filter.today, server_limits).await?;
+        let (calls, tokens) =
+            read_budget(store, None, BudgetPart::Lines, filter.today, server_limits).await?;
         server_budget = Some(ServerBudget { calls, tokens });
     }
 

@@ -1,7 +1,7 @@
 //! A world makes no calls to a model that nobody has asked for.
 
 use super::prompt::sent;
-use super::story::{llm_flag, up};
+use super::story::{copy_of, llm_flag, up};
 use crate::talks::options::OwnTalk;
 use crate::talks::rooms::Guest;
 use parlor_blackbox::{command, ended, until};
@@ -24,14 +24,6 @@ async fn counting_provider() -> FakeProvider {
     let provider = FakeProvider::start().await;
     provider.reply_counting("That is remark {} of mine.");
     provider
-}
-
-/// Copies a bundled world into `dir`, and returns the path of its file from there.
-async fn copy_of(bundled: &str, dir: &Path) -> &'static str {
-    let mut new = command(dir);
-    new.args(["new", "copy", "--copy", bundled]);
-    ended(new).await.well();
-    "copy/copy.toml"
 }
 
 fn switch_dialect(file: &Path, from: &str) {
@@ -95,6 +87,8 @@ async fn conversations_end_and_only_they_use_up_the_limit_for_own_life() {
     }
     assert_eq!(lines_by_model().await, 10);
     assert_eq!(lines_by_model().await, 2);
+    let usage = api.get("/api/usage").await.expect(200);
+    assert_eq!(usage["budgets"][0]["ownLifeCalls"]["left"], 0);
     assert!(
         chat.say("Good night.")
             .await
@@ -155,4 +149,22 @@ async fn the_banner_names_the_model_of_bots_and_each_has_a_persona() {
         },
     )
     .await;
+}
+
+#[tokio::test]
+async fn the_api_does_not_call_a_world_scripted_that_keeps_going_with_a_model() {
+    let provider = counting_provider().await;
+    let dir = tempfile::tempdir().unwrap();
+    let server = up(dir.path(), "friends", &provider, &["--keep-going"]).await;
+    let world = server
+        .api()
+        .await
+        .get("/api/worlds/friends")
+        .await
+        .expect(200);
+    let life = &world["ownLife"];
+    assert!(
+        life["usesModel"] == true && life["scriptedWhenWatched"] == false,
+        "{life}"
+    );
 }

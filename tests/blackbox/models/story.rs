@@ -3,7 +3,7 @@
 use super::prompt::{sent, voiced};
 use crate::talks::options::OwnTalk;
 use crate::talks::rooms::Guest;
-use parlor_blackbox::{Scratch, Server, Setting, command, until};
+use parlor_blackbox::{Scratch, Server, Setting, command, ended, until};
 use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
 use serde_json::{Value, json};
@@ -35,6 +35,14 @@ pub(super) async fn up(dir: &Path, world: &str, provider: &FakeProvider, args: &
     let mut server = Server::start("parlor up", parlor);
     server.ready().await;
     server
+}
+
+/// Copies a bundled world into `dir`, and returns the path of its file from there.
+pub(super) async fn copy_of(bundled: &str, dir: &Path) -> &'static str {
+    let mut new = command(dir);
+    new.args(["new", "copy", "--copy", bundled]);
+    ended(new).await.well();
+    "copy/copy.toml"
 }
 
 #[tokio::test]
@@ -109,17 +117,17 @@ async fn a_friends_prompt_has_five_real_lines_and_their_life_within_its_size() {
     provider
         .reply_with(move |_| format!("Remark {}{padding}.", count.fetch_add(1, Ordering::Relaxed)));
     let dir = tempfile::tempdir().unwrap();
-    let server = up(
-        dir.path(),
-        "friends",
-        &provider,
-        &["--no-start", "--pace=20ms", "--seed=1"],
-    )
-    .await;
+    let file = copy_of("friends", dir.path()).await;
+    let world = std::fs::read_to_string(dir.path().join(file)).unwrap();
+    let without_gossip = world.replace("probability = 0.10", "probability = 0");
+    let with_asides = without_gossip.replace("probability = 0.25", "probability = 1");
+    std::fs::write(dir.path().join(file), with_asides).unwrap();
+
+    let server = up(dir.path(), file, &provider, &["--no-start", "--pace=20ms"]).await;
     let api = server.api().await;
     for _ in 0..3 {
         let id = api
-            .start("friends", &json!({ "from": "ross", "to": "rachel" }))
+            .start("copy", &json!({ "from": "ross", "to": "rachel" }))
             .await;
         api.closed(&id).await;
     }

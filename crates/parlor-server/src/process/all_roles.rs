@@ -11,6 +11,7 @@ use parlor_talks::Talks;
 use parlor_talks::chat::ChatParts;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use tokio::net::TcpListener;
 
 /// The roles of a process that has them all, before they are started.
@@ -35,6 +36,8 @@ impl Server {
         starts: Starts,
     ) -> anyhow::Result<AllRoles> {
         faults::begin(self);
+        let keeps_going = &self.parts.models.switches.keeps_going;
+        keeps_going.store(starts == Starts::Endless, Ordering::Relaxed);
 
         let store = self.parts.store.clone();
         let ending = self.shutdown().cancelled_owned();

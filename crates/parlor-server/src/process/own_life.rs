@@ -10,6 +10,7 @@ use parlor_model::text::grouped;
 use parlor_model::world::{TriggerStart, WhenWatched};
 use parlor_ports::model_connector::{OwnLife, OwnLifeMode};
 use parlor_ports::usage::DailyLimits;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 /// How long a fast model takes for a call, which is the minimum time per line at any pace.
@@ -30,8 +31,13 @@ pub(super) fn of(
         return None;
     }
 
+    // Where one conversation follows the other, none is left for a visitor to begin without the model.
+    let keeps_going = slot.switches.keeps_going.load(Ordering::Relaxed)
+        || world.trigger.start == TriggerStart::Always;
     let mode = match slot.switches.mode(&world.name, &current.config) {
-        OwnLifeMode::AsStarted if world.trigger.when_watched == WhenWatched::Model => {
+        OwnLifeMode::AsStarted
+            if keeps_going || world.trigger.when_watched == WhenWatched::Model =>
+        {
             OwnLifeMode::Model
         }
         mode => mode,

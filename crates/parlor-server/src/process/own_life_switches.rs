@@ -10,6 +10,7 @@ use parlor_ports::model_connector::OwnLifeMode;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
+use std::sync::atomic::AtomicBool;
 use std::{fs, io};
 
 pub(crate) struct OwnLifeSwitches {
@@ -17,6 +18,8 @@ pub(crate) struct OwnLifeSwitches {
     chosen: RwLock<BTreeMap<String, OwnLifeChoice>>,
     /// The worlds that were opened on the page.
     opened: RwLock<BTreeSet<Slug>>,
+    /// True if the server was told to begin one conversation after the other.
+    pub(super) keeps_going: AtomicBool,
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -41,6 +44,7 @@ impl OwnLifeSwitches {
             path,
             chosen: RwLock::new(chosen),
             opened: RwLock::default(),
+            keeps_going: AtomicBool::new(false),
         }
     }
 

@@ -9,10 +9,10 @@ use parlor_console::render::Terminal;
 use parlor_gateway::person_usage::{self, PersonDayUsage};
 use parlor_gateway::usage::{
     self, Budget, CrisisHelpShown, DayUsage, LatestFailure, Share, UsageFilter, UsageReport,
+    WorldLimits,
 };
 use parlor_model::text::grouped;
-use parlor_model::{Clock, Slug, SystemClock};
-use parlor_ports::usage::DailyLimits;
+use parlor_model::{Clock, SystemClock};
 use parlor_server::config::Config;
 use std::collections::BTreeMap;
 
@@ -84,8 +84,7 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
     let only = match &args.world {
         Some(name) => {
             let known = known_world::find(&*store, name).await?;
-            let limits = known.file.as_deref().map(DailyLimits::of);
-            Some((known.name, limits.unwrap_or_default()))
+            Some(WorldLimits::of(known.name, known.file.as_deref()))
         }
         None => None,
     };
@@ -95,7 +94,7 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
     };
 
     let wanted = UsageFilter {
-        world: only.as_ref().map(|(name, _)| name),
+        world: only.as_ref().map(|only| &only.name),
         days: args.days,
         today: SystemClock.now().date_naive(),
     };
@@ -155,10 +154,10 @@ fn cost(known: f64, has_unpriced: bool) -> String {
 }
 
 /// The bundled worlds, with their limits.
-fn bundled() -> Vec<(Slug, DailyLimits)> {
+fn bundled() -> Vec<WorldLimits> {
     let worlds = parlor_worlds::bundled_names().into_iter();
     let worlds = worlds.filter_map(|name| parlor_worlds::load(name).ok());
-    let limits = worlds.map(|world| (world.name.clone(), DailyLimits::of(&world)));
+    let limits = worlds.map(|world| WorldLimits::of(world.name.clone(), Some(&world)));
     limits.collect()
 }
 
@@ -197,6 +196,16 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
             share(&budget.calls),
             share(&budget.tokens),
         ));
+    }
+    for budget in &report.budgets {
+        let own_life = budget.own_life_calls.as_ref();
+        if let Some(calls) = own_life.filter(|calls| one_world || calls.spent > 0) {
+            let world = terminal.bold(&budget.world);
+            lines.push(format!(
+                "own life of {world} today (UTC): calls {}",
+                share(calls)
+            ));
+        }
     }
     if let Some(budget) = &report.server_budget {
         lines.push(format!(
@@ -344,6 +353,7 @@ mod tests {
                     max: None,
                     left: None,
                 },
+                own_life_calls: None,
             }],
             crisis_help: [3, 1_000]
                 .map(|times| CrisisHelpShown {

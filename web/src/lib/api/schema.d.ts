@@ -4335,6 +4335,7 @@ export interface components {
              * @example 2026-01-31
              */
             day: string;
+            ownLifeCalls: components["schemas"]["Share"] | null;
             /** @description Tokens read and written. */
             tokens: components["schemas"]["Share"];
             /** @description The world's slug. */

@@ -8,9 +8,14 @@
   const ROWS_MAX = 100;
   let report = $state.raw<UsageReport | null>(null);
   let failure = $state<string | null>(null);
+  const ofOwnLife = $derived(
+    (report?.budgets ?? []).flatMap(({ world, ownLifeCalls }) =>
+      ownLifeCalls && ownLifeCalls.spent > 0 ? [{ world: `${world}, among the characters`, calls: ownLifeCalls, tokens: { spent: 0, max: null, left: null } }] : [],
+    ),
+  );
   /** Budgets that limit something. */
   const budgets = $derived(
-    [...(report?.serverBudget ? [{ ...report.serverBudget, world: 'All worlds together' }] : []), ...(report?.budgets ?? [])]
+    [...(report?.serverBudget ? [{ ...report.serverBudget, world: 'All worlds together' }] : []), ...(report?.budgets ?? []), ...ofOwnLife]
       .filter(({ calls, tokens }) => calls.max !== null || tokens.max !== null),
   );
   const rows = $derived(report?.items.slice(0, ROWS_MAX) ?? []);

@@ -13,7 +13,7 @@ use crate::usage::{self, UsageFilter, UsageReport};
 use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
-use parlor_ports::usage::{DAYS_MAX, DailyLimits};
+use parlor_ports::usage::DAYS_MAX;
 use serde::Deserialize;
 use uuid::Uuid;
 
@@ -56,7 +56,7 @@ pub(crate) async fn model_usage(
     let served = app.worlds.all();
     let worlds: Vec<_> = served
         .iter()
-        .map(|world| (world.name.clone(), DailyLimits::of(world)))
+        .map(|world| usage::WorldLimits::of(world.name.clone(), Some(world)))
         .collect();
     let wanted = UsageFilter {
         world: only.as_ref().map(|world| &world.name),
