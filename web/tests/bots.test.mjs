@@ -76,6 +76,8 @@ test('one turns the pages of the directory and finds a bot by its name', async (
 test('a program from outside is marked, and seen off when it leaves', async () => {
   const page = await visit(browser, bots());
   await rows(page).first().waitFor();
+  // The marks last only a few seconds, which a busy machine can miss, so the page's time stands still.
+  await page.clock.setFixedTime(Date.now());
   const { key } = await server.post('/api/bots', { type: 'register', name: 'aaa-parrot' });
   const row = rows(page).filter({ hasText: 'aaa-parrot' });
   await row.getByText('its own words').waitFor();
@@ -83,6 +85,7 @@ test('a program from outside is marked, and seen off when it leaves', async () =
   await server.post('/api/bots', { type: 'leave', key });
   await row.getByText('gone').waitFor();
   await picture(page, 'bots-gone');
+  await page.clock.setFixedTime(Date.now() + 60_000);
   await row.waitFor({ state: 'detached' });
   assert.deepEqual(page.faults, []);
   await page.context().close();
