@@ -42,7 +42,7 @@ impl Stop<'_> {
 
     /// Begins a storyline with characters who are here, if the dice say so. They then leave instead of those whom
     /// the rules chose. None begins while a group is passing through, or directly after another has ended.
-    pub fn begin_storyline(&self, travel: &Travel) -> Option<(Departure, Incident)> {
+    fn begin_storyline(&self, travel: &Travel) -> Option<(Departure, Incident)> {
         let arrival = self.arrival;
         let is_busy = arrival.bound_for.is_some() || arrival.incident.storyline.is_some();
         if travel.storylines.is_empty() || is_busy {

@@ -2,7 +2,7 @@
 //! description, cut to the room that they have.
 
 use super::{Character, World};
-use crate::text::shorten;
+use crate::text::{shorten, tidy};
 use std::collections::BTreeMap;
 
 /// How many likes, dislikes or catchphrases are listed, and how long each may be.
@@ -63,10 +63,11 @@ impl World {
     /// Describes a character to a narrator, on one line of at most `chars_max` characters. The persona is shortened if it
     /// must be. Its details and its life follow, as far as they fit in whole sentences.
     pub fn description_within(&self, character: &Character, chars_max: usize) -> String {
-        let mut text = shorten(
-            &one_line(&character.description()),
-            chars_max.saturating_sub(1),
-        );
+        let persona = match character.description().trim() {
+            "" => String::new(),
+            persona => tidy(persona.to_owned()),
+        };
+        let mut text = shorten(&persona, chars_max.saturating_sub(1));
         let mut room = chars_max.saturating_sub(text.chars().count());
 
         let life = self.visiting.answers.life_of(character).into_iter();
@@ -76,7 +77,7 @@ impl World {
             .into_iter()
             .chain(life)
         {
-            let row = one_line(&row);
+            let row = tidy(row);
             if let Some(left) = room.checked_sub(row.chars().count() + 1) {
                 room = left;
                 text = format!("{text} {row}");
@@ -84,11 +85,6 @@ impl World {
         }
         text.trim_start().to_owned()
     }
-}
-
-fn one_line(text: &str) -> String {
-    let words = text.split(|c: char| c.is_whitespace() || c.is_control());
-    Vec::from_iter(words.filter(|word| !word.is_empty())).join(" ")
 }
 
 fn listed(items: &[String], between: &str) -> Option<String> {
