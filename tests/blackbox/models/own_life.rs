@@ -56,7 +56,7 @@ async fn a_closed_world_begins_no_conversation_unasked() {
 }
 
 #[tokio::test]
-async fn conversations_end_and_only_they_use_up_the_limit_for_own_life() {
+async fn the_own_life_limit_counts_conversations_but_not_answers_to_people() {
     let provider = counting_provider().await;
     let dir = tempfile::tempdir().unwrap();
     std::fs::write(dir.path().join("inn.toml"), INN.replace("session", "open")).unwrap();
@@ -98,7 +98,7 @@ async fn conversations_end_and_only_they_use_up_the_limit_for_own_life() {
 }
 
 #[tokio::test]
-async fn chatlings_get_a_model_only_by_their_switch() {
+async fn chatlings_call_a_model_only_after_the_worlds_dialect_is_changed() {
     let provider = counting_provider().await;
     let dir = tempfile::tempdir().unwrap();
     let file = copy_of("chatlings", dir.path()).await;

@@ -208,7 +208,7 @@ async fn what_comes_of_a_scene_reaches_the_next_place_and_the_owl_post() {
 }
 
 #[tokio::test]
-async fn a_character_brings_its_own_latest_conversation_into_a_talk_with_a_person() {
+async fn a_chat_prompt_includes_only_the_characters_own_latest_conversation() {
     let provider = FakeProvider::start().await;
     provider.reply_counting("That is remark {} of mine.");
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
@@ -233,7 +233,7 @@ async fn a_character_brings_its_own_latest_conversation_into_a_talk_with_a_perso
 }
 
 #[tokio::test]
-async fn a_model_tells_every_part_of_a_storyline() {
+async fn a_model_writes_each_scene_of_a_storyline_from_its_draft() {
     const VILLAGE: &str = r#"
         world = { name = "village" }
         routing = { inbox = "place" }
@@ -287,7 +287,7 @@ async fn a_model_tells_every_part_of_a_storyline() {
 }
 
 #[tokio::test]
-async fn a_bystander_brings_what_it_has_overheard_into_a_talk_with_a_person() {
+async fn a_chat_prompt_includes_what_the_character_has_overheard() {
     const YARD: &str = r#"
         world = { name = "yard", dialect = "voice" }
         mechanics = { exchange_limit = { max = 2 }, aside = { by = "quill", all = true }, rooms = {} }

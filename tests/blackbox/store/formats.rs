@@ -503,7 +503,7 @@ async fn a_stored_suspension_holds_for_its_account_alone() {
 }
 
 #[tokio::test]
-async fn a_stored_line_keeps_what_it_did_to_a_quarrel() {
+async fn a_store_of_format_26_keeps_the_quarrel_effects_of_its_lines() {
     let dir = unpacked("format-26");
     let _ = ended(parlor(&dir, "migrate")).await.well();
     let store = rusqlite::Connection::open(dir.path().join("parlor.db")).unwrap();

@@ -90,7 +90,7 @@ fn decided(order: u32, from: &str, to: &str, text: &str, effect: QuarrelEffect) 
 }
 
 #[test]
-fn a_stored_effect_counts_and_the_words_do_not() {
+fn a_lines_stored_quarrel_effect_overrides_its_words() {
     use QuarrelEffect::{Accusation, Apology, Neutral};
     let mut lines = vec![
         decided(1, "Joey", "Ross", INSULT, Neutral),
@@ -260,18 +260,15 @@ fn a_third_character_hears_a_complaint_and_may_be_accused_next() {
 }
 
 #[test]
-fn whoever_flared_up_holds_the_grudge_and_the_other_apologises() {
+fn the_accuser_holds_the_grudge_and_the_accused_apologises() {
+    use QuarrelEffect::Accusation;
     use QuarrelTurn::{Apologise, Guilt, Remind, Sulk};
-    let cause = decided(
-        1,
-        "Joey",
-        "Ross",
-        "You took my fries!",
-        QuarrelEffect::Accusation,
-    );
+    let cause = decided(1, "Joey", "Ross", "You took my fries!", Accusation);
     let sorry = json!({ "bring_up": 0, "make_up": 1 });
+
+    let accused_opens = turns_after(cause.clone(), "ross", "joey", &sorry);
     assert_eq!(
-        turns_after(cause, "ross", "joey", &sorry)[..5],
+        accused_opens[..5],
         [
             Some(Guilt),
             Some(Remind),
@@ -280,15 +277,10 @@ fn whoever_flared_up_holds_the_grudge_and_the_other_apologises() {
             Some(Apologise)
         ]
     );
-    let cause = decided(
-        1,
-        "Joey",
-        "Ross",
-        "You took my fries!",
-        QuarrelEffect::Accusation,
-    );
+
+    let accuser_opens = turns_after(cause, "joey", "ross", &sorry);
     assert_eq!(
-        turns_after(cause, "joey", "ross", &sorry)[..4],
+        accuser_opens[..4],
         [Some(Remind), Some(Guilt), Some(Sulk), Some(Apologise)]
     );
 }
