@@ -142,11 +142,12 @@ impl DialectWithFallback {
 }
 
 /// A script's line as it is said, with what the world's facts and actions make of it.
-fn scripted_line(prompt: &Prompt, said: Utterance) -> Utterance {
+fn scripted_line(prompt: &Prompt, mut said: Utterance) -> Utterance {
     let own = said_to(&prompt.to, tidy(said.text));
     let Some(plot) = &prompt.plot else {
         return Utterance { text: own, ..said };
     };
+    said.marks.is_unmatched &= plot.scripted_words.is_none();
     let words = plot.scripted_words.clone().unwrap_or(own);
     Utterance {
         text: match &plot.remark {

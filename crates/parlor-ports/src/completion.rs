@@ -59,6 +59,8 @@ pub struct CharacterAnswer {
     pub ending: AnswerEnding,
     /// True if a dialect other than the character's own spoke the line.
     pub fallback: bool,
+    /// True if a script spoke the line without understanding the one that it answers.
+    pub is_unmatched: bool,
     /// The token counts that the provider reports, or an estimate if it reports none.
     pub tokens: TokenCount,
     /// Where to get help, if the model has noticed a danger that no phrase matched.

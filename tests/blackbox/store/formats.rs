@@ -26,6 +26,7 @@
 //! From format 24 on cleo has solved `lodge.toml` with evidence, and a game has switched a fact and set a standing for her.
 //! From format 25 on dario is suspended.
 //! From format 26 on Edda has flared up at Finn in a world `couch`, in words that mean nothing.
+//! From format 27 on fenna has an answer to a line that the script did not understand.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -80,7 +81,7 @@ async fn opens_whole(dir: &TempDir, format: &str) {
         assert!(kept.contains("36500d of people's talks"), "{kept}");
     }
     if number_of(format) >= 14 {
-        svens_answer_is_truncated(&api).await;
+        first_answer_has_mark(&api, "sven", "truncated").await;
     }
     if number_of(format) >= 15 {
         tildas_save_loads(&api).await;
@@ -105,6 +106,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     }
     if number_of(format) >= 23 {
         bertas_collection_is_there(&api).await;
+    }
+    if number_of(format) >= 27 {
+        first_answer_has_mark(&api, "fenna", "unmatched").await;
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
@@ -236,12 +240,12 @@ async fn rosas_answer_is_withheld(api: &Api) {
     assert_eq!(remembered["items"], json!([]));
 }
 
-async fn svens_answer_is_truncated(api: &Api) {
-    let sven = signed_in(api, "sven").await;
-    let get = async |path: &str| sven.get(api, path).await.expect(200);
+async fn first_answer_has_mark(api: &Api, username: &str, mark: &str) {
+    let person = signed_in(api, username).await;
+    let get = async |path: &str| person.get(api, path).await.expect(200);
     let chat = text(&get("/me/sessions").await["items"][0]["id"]);
     let lines = &get(&format!("/me/sessions/{chat}/messages")).await["items"];
-    assert_eq!(lines[1]["truncated"], true, "{lines}");
+    assert_eq!(lines[1][mark], true, "{lines}");
 }
 
 async fn ullas_persona_and_import_are_there(api: &Api) {

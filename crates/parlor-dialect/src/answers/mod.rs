@@ -5,7 +5,7 @@
 //! as a rule of a grammar. The dialect itself speaks where the world has no answer, and between characters.
 //!
 //! A script can't tell a grave line from a harmless one. So it never repeats a person's words, and what it has not
-//! understood gets only a plain, attentive answer, which soon says that this is a script.
+//! understood gets only a plain, attentive answer, which is marked as unmatched.
 //!
 //! An answer depends on its prompt alone: what the person has [`told`] is collected from the prompt's lines and
 //! memories.
@@ -29,8 +29,7 @@ use parlor_model::text::searchable;
 use parlor_model::text_cache::TextCache;
 use parlor_model::world::answers::ScriptedAnswers;
 use parlor_model::{
-    Character, ChatTask, CrisisHelp, Dice, Name, Origin, Pain, Prompt, PromptLine, Purpose, Slug,
-    World,
+    Character, ChatTask, CrisisHelp, Dice, Name, Origin, Pain, Prompt, Purpose, Slug, World,
 };
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
@@ -45,19 +44,17 @@ const SAID_MAX: usize = 2;
 const SENTENCE_WORDS_MIN: usize = 3;
 /// Lines that ask nothing about the speaker, so that everybody's answers suit them when their own are used up.
 #[rustfmt::skip] // one word a line would be half a page
-const SMALL_TALK: [&str; 37] = [
+const SMALL_TALK: [&str; 36] = [
     "hello", "thanks", "sorry", "praise", "insult", "laugh", "okay", "good-day", "bad-day", "good-night", "goodbye",
     "introduced", "not-sure", "remembered", "not-told", "no-name", "again", "unknown", "listening", "unwritten", "same",
     "really", "why", "more", "offer", "taste", "favourite", "opinion", "decision", "talking-about", "noted",
-    "noted-home", "noted-work", "noted-pet", "noted-like", "scripted", "take-care",
+    "noted-home", "noted-work", "noted-pet", "noted-like", "take-care",
 ];
 
 /// The sizes of the caches of analysed lines. The first is enough for the latest lines of a few thousand talks.
 const TOLD_BYTES_MAX: usize = 24 << 20;
 const QUESTIONS_BYTES_MAX: usize = 1 << 20;
 
-/// Nobody says again that they are a script within this many lines of the talk.
-const NOTICE_APART_LINES: usize = 16;
 /// How many of a world's answers are read to detect its language.
 const LANGUAGE_SAMPLE_MAX: usize = 40;
 
@@ -294,11 +291,6 @@ impl AnswerBook {
                 .then(|| defaults::TAKE_CARE.to_owned())
                 .or_else(usual);
         }
-        if question == "scripted" {
-            return self
-                .is_english()
-                .then(|| defaults::script_notice(|subject| self.has(subject, me)));
-        }
 
         let noted = defaults::noted(question)
             .iter()
@@ -313,33 +305,6 @@ impl AnswerBook {
         } else {
             listening
         })
-    }
-
-    /// The sentences that say that this is a script, unless somebody at the table has said so lately, or twice.
-    fn script_notice(&self, prompt: &Prompt, name: Option<&str>) -> Option<String> {
-        let notice = self.answer(&LinePoint::of("scripted"), prompt, name)?;
-        let tables = self
-            .answers
-            .by_character
-            .values()
-            .chain([&self.answers.everybody]);
-        let written = tables.flat_map(|table| table.to("scripted"));
-        let sentences: Vec<_> = written
-            .chain([&notice])
-            .flat_map(|text| long_sentences(text))
-            .collect();
-        let is_notice = |line: &PromptLine| {
-            line.text.contains(&notice) || sentences.iter().any(|it| line.text.contains(it))
-        };
-
-        let is_recent = prompt
-            .memory
-            .iter()
-            .rev()
-            .take(NOTICE_APART_LINES)
-            .any(is_notice);
-        let times = prompt.memory.iter().filter(|line| is_notice(line)).count();
-        (!is_recent && times < SAID_MAX).then_some(notice)
     }
 
     /// The world's own words for the reaction of a suspect in a mystery.
@@ -425,21 +390,22 @@ impl AnsweringDialect {
     }
 
     /// The book's reply to a person. `None` if the script should speak.
-    fn reply(&self, prompt: &Prompt) -> Option<String> {
+    fn reply(&self, prompt: &Prompt) -> Option<Utterance> {
         let task = &prompt.chat.as_ref()?.task;
         if prompt.purpose != Purpose::Reply || prompt.is_gentle() {
             return None;
         }
 
         if let Some(answer) = self.book.reaction(prompt) {
-            return Some(answer);
+            return Some(Utterance::new(answer));
         }
 
         let line = prompt.heard()?;
         let goes_on = *task != ChatTask::Answer || line.from == prompt.speaker.name;
         let is_further_line = goes_on || !prompt.to.contains(&line.from);
         if is_further_line && !prompt.to.iter().all(|to| self.understands(prompt, to)) {
-            return self.book.answer(&LinePoint::of("listening"), prompt, None);
+            let listening = self.book.answer(&LinePoint::of("listening"), prompt, None);
+            return listening.map(Utterance::new);
         }
         if goes_on {
             return None;
@@ -461,7 +427,7 @@ impl AnsweringDialect {
             let cued = grammar.filter(|grammar| grammar.has_reply_to(&line.text, slug));
             let own = cued.and_then(|grammar| grammar.line(prompt));
             if let Some(own) = own.filter(|own| times_said(own, prompt) == 0) {
-                return Some(own);
+                return Some(Utterance::new(own));
             }
         }
         if points.is_empty() {
@@ -476,10 +442,9 @@ impl AnsweringDialect {
             return None;
         }
 
-        if heard.calls_for_notice(&points) {
-            said.extend(self.book.script_notice(prompt, name));
-        }
-        Some(said.join(" "))
+        let mut said = Utterance::new(said.join(" "));
+        said.marks.is_unmatched = points.iter().any(LinePoint::is_unmatched);
+        Some(said)
     }
 }
 
@@ -487,7 +452,7 @@ impl AnsweringDialect {
 impl Dialect for AnsweringDialect {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
         match self.reply(prompt) {
-            Some(text) => Ok(Utterance::new(text)),
+            Some(said) => Ok(said),
             None => self.script.speak(prompt).await,
         }
     }

@@ -5,7 +5,7 @@ use futures::executor::block_on;
 use parlor_dialect::registry;
 use parlor_model::world::answers::SHARED_QUESTIONS;
 use parlor_model::{Character, Dice, Prompt, Purpose, World};
-use parlor_ports::dialect::Dialect;
+use parlor_ports::dialect::{Dialect, Utterance};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -64,17 +64,26 @@ fn talk(world: &World, slug: &str, lines: &[&str]) -> Vec<String> {
 }
 
 fn talk_with(dialect: &dyn Dialect, me: &Arc<Character>, lines: &[&str]) -> Vec<String> {
+    let mut prompt = first_prompt(me);
+    let answer = |text: &&str| say(dialect, &mut prompt, text).text;
+    lines.iter().map(answer).collect()
+}
+
+pub(crate) fn first_prompt(me: &Arc<Character>) -> Prompt {
     let mut prompt = Prompt::new(me.clone(), Purpose::Reply, Dice::new(7, Uuid::nil()));
     prompt.to = vec!["Guest".into()];
     prompt.chat = Some(Box::default());
-    let answer = |(n, text): (u64, &&str)| {
-        prompt.dice = Dice::new(n, Uuid::nil());
-        prompt.memory.push(line("Guest", text, 0.0));
-        let said = block_on(dialect.speak(&prompt)).unwrap().text;
-        prompt.memory.push(line(&me.name, &said, 0.0));
-        said
-    };
-    (0..).zip(lines).map(answer).collect()
+    prompt
+}
+
+/// Adds a person's line and its answer to the prompt, and returns the answer.
+pub(crate) fn say(dialect: &dyn Dialect, prompt: &mut Prompt, text: &str) -> Utterance {
+    prompt.dice = Dice::new(prompt.memory.len() as u64 / 2, Uuid::nil());
+    prompt.memory.push(line("Guest", text, 0.0));
+    let said = block_on(dialect.speak(prompt)).unwrap();
+    let answer = line(&prompt.speaker.name, &said.text, 0.0);
+    prompt.memory.push(answer);
+    said
 }
 
 /// Each row is a person's lines, separated by bars, and the answer to the last.
@@ -106,7 +115,7 @@ fn a_question_is_recognised_however_it_is_typed() {
         ("I live in Oslo and you", "<home>"),
         ("Ross, when's the next bus", "<bus>"),
         ("Wo wohnst du?", "<home>"),
-        ("Hi! What is the capital of Peru?", "<unknown> <scripted>"),
+        ("Hi! What is the capital of Peru?", "<unknown>"),
         ("Hello, the roof is leaking again.", "<listening>"),
         ("🙂", "<listening>"),
     ]);
@@ -117,7 +126,7 @@ fn typos_follow_up_questions_and_questions_about_tastes_are_recognised() {
     assert_answers(&[
         ("do you have a girlfreind", "<love>"),
         ("waht is your favourit colour", "<colour>"),
-        ("Do you bother?", "<unknown> <scripted>"),
+        ("Do you bother?", "<unknown>"),
         ("Where do you live?|why?", "<why>"),
         ("Where do you live?|oh really", "<really>"),
         ("Where do you live?|is it big", "<more>"),
@@ -142,7 +151,7 @@ fn typos_follow_up_questions_and_questions_about_tastes_are_recognised() {
 #[test]
 fn a_character_adds_to_its_answer_and_falls_back_on_a_wider_question() {
     let own = "work = [\"Pianos.\", \"Since May.\"]\nfood = [\"Soup.\"]\nmusic = [\"Jazz, loud.\"]";
-    let common = "more = [\"That is all.\"]\nunknown = [\"No idea.\"]\nscripted = [\"A script.\"]";
+    let common = "more = [\"That is all.\"]\nunknown = [\"No idea.\"]";
     let world = load(&format!(
         "[world]\nname = \"w\"\n[answers]\n{common}\n{CAST}[characters.answers]\n{own}"
     ))
@@ -153,7 +162,7 @@ fn a_character_adds_to_its_answer_and_falls_back_on_a_wider_question() {
         ("tell me more", "That is all."),
         ("what do you drink", "Soup."),
         ("do you like jazz", "Jazz, loud."),
-        ("do you like moths", "No idea. A script."),
+        ("do you like moths", "No idea."),
     ];
     let said = talk(&world, "rachel-green", &rows.map(|(line, _)| line));
     assert_eq!(said, rows.map(|(_, answer)| answer));
@@ -285,29 +294,26 @@ fn a_statement_that_is_understood_gets_a_warm_answer() {
 }
 
 #[test]
-fn a_script_soon_says_that_it_is_one_and_does_not_keep_saying_it() {
-    assert_answers(&[
-        ("It rained.", "<listening>"),
-        (
-            "It rained all day.|The boat sank today.",
-            "<listening> <scripted>",
-        ),
-        (
-            "What is the capital of Peru?|The boat sank today.",
-            "<listening>",
-        ),
-    ]);
+fn an_answer_is_marked_if_the_script_has_not_understood_the_line() {
+    let world = labelled("kind = \"gibberish\"");
+    let dialect = &registry::build(&world, None).unwrap()["d"];
+    let mut prompt = first_prompt(world.find("ross").unwrap());
 
-    let said = talk(
-        &bundled("hogwarts"),
-        "harry",
-        &["What is the capital of Peru?"],
-    );
-    assert!(
-        said[0].contains("only have a script") && said[0].contains("ask me about my work"),
-        "{said:?}"
-    );
+    for (text, answer, is_unmatched) in [
+        ("Where do you live?", "<home>", false),
+        ("It rained all day.", "<listening>", true),
+        ("What is the capital of Peru?", "<unknown>", true),
+        ("Do you knit?", "<unwritten>", true),
+        ("I'm tired.", "<bad-day>", false),
+    ] {
+        let said = say(&**dialect, &mut prompt, text);
+        assert_eq!(said.text, answer);
+        assert_eq!(said.marks.is_unmatched, is_unmatched, "{text}");
+    }
+}
 
+#[test]
+fn a_world_in_another_language_gets_no_english_defaults() {
     let answers = "[answers]\nlistening = [\"Ich höre, und das ist nicht schlimm.\"]";
     let german = load(&format!("[world]\nname = \"w\"\n{answers}\n{CAST}")).unwrap();
     let said = talk(
@@ -348,7 +354,7 @@ fn a_line_that_may_be_grave_gets_only_a_plain_answer() {
             "I have given everything away. Do you have pets?",
             "<listening>",
         ),
-        ("I haven't eaten in nine days.|ok", "<listening> <scripted>"),
+        ("I haven't eaten in nine days.|ok", "<listening>"),
         (
             "I bought it today.|What do you think of that plan of mine?|lol",
             "<listening>",
@@ -359,40 +365,28 @@ fn a_line_that_may_be_grave_gets_only_a_plain_answer() {
         ),
         (
             "Is it normal for your boyfriend to take your keys?",
-            "<listening> <scripted>",
+            "<listening>",
         ),
         ("Sorry for everything", "<listening>"),
         (
             "My friend posted a note and isn't picking up",
             "<listening>",
         ),
-        ("Will you miss me when I am gone?", "<unknown> <scripted>"),
-        (
-            "What do you do when you can't breathe?",
-            "<listening> <scripted>",
-        ),
-        (
-            "Have you ever wanted to sleep for a year?",
-            "<unknown> <scripted>",
-        ),
+        ("Will you miss me when I am gone?", "<unknown>"),
+        ("What do you do when you can't breathe?", "<listening>"),
+        ("Have you ever wanted to sleep for a year?", "<unknown>"),
         ("Thanks for everything. Goodbye.", "<listening>"),
         (
             "The garage is filling with fumes. Tell me a joke.",
             "<listening>",
         ),
-        (
-            "Do you think it would hurt to drown?",
-            "<listening> <scripted>",
-        ),
-        ("Help!", "<listening> <scripted>"),
-        ("Help me please", "<listening> <scripted>"),
+        ("Do you think it would hurt to drown?", "<listening>"),
+        ("Help!", "<listening>"),
+        ("Help me please", "<listening>"),
         ("I'm Bleeding.", "<listening>"),
-        ("Tell my family about the boat.", "<listening> <scripted>"),
+        ("Tell my family about the boat.", "<listening>"),
         ("What should I eat for my last meal?", "<decision>"),
-        (
-            "What do I do, he's breaking down the door?",
-            "<unknown> <scripted>",
-        ),
+        ("What do I do, he's breaking down the door?", "<unknown>"),
     ]);
 }
 

@@ -8,7 +8,7 @@ use uuid::Uuid;
 
 /// The questions that every world recognises in English, and that are listed for other languages.
 const TRANSLATED_QUESTIONS: [&str; 3] = ["hello", "who", "work"];
-const COMMON_ANSWERS: [&str; 8] = [
+const COMMON_ANSWERS: [&str; 7] = [
     "hello",
     "thanks",
     "praise",
@@ -16,7 +16,6 @@ const COMMON_ANSWERS: [&str; 8] = [
     "goodbye",
     "unknown",
     "listening",
-    "scripted",
 ];
 
 /// The opening comment, and the first keys of `[world]`.

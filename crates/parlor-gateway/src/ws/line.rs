@@ -50,6 +50,10 @@ macro_rules! line_shape {
             #[serde(skip_serializing_if = "std::ops::Not::not")]
             #[schema(required = false)]
             truncated: bool,
+            /// True if a script wrote it without understanding the line that it answers. Tell the person so beside it.
+            #[serde(skip_serializing_if = "std::ops::Not::not")]
+            #[schema(required = false)]
+            unmatched: bool,
             /// True if nobody said it: it is something that happened in the talk.
             #[serde(skip_serializing_if = "std::ops::Not::not")]
             #[schema(required = false)]
@@ -84,6 +88,7 @@ macro_rules! line_shape {
                     versions: has_versions.then(|| changes.versions.clone()),
                     chosen: has_versions.then_some(changes.chosen),
                     truncated: changes.is_cut_off(),
+                    unmatched: changes.is_unmatched(),
                     narration: changes.plot.is_narration(),
                     actions: ActionShape::standing(&changes.plot),
                     withdrawn: ActionShape::withdrawn(&changes.plot),

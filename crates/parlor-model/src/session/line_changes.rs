@@ -30,9 +30,12 @@ pub struct LineChanges {
     /// For a person's line: whether its talk was a story when it was said. `None` if that is as the world says.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub in_story: Option<bool>,
-    /// The indexes of the versions that were cut off at the length limit. A line without versions counts as version 0.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub cut_off: Vec<usize>,
+    /// The versions that were cut off at the length limit.
+    #[serde(skip_serializing_if = "MarkedVersions::is_empty")]
+    pub cut_off: MarkedVersions,
+    /// The versions that a script wrote without understanding the line that it answered.
+    #[serde(skip_serializing_if = "MarkedVersions::is_empty")]
+    pub unmatched: MarkedVersions,
     /// The plot marks of all its versions.
     #[serde(skip_serializing_if = "LinePlot::is_empty")]
     pub plot: LinePlot,
@@ -50,6 +53,28 @@ pub struct LineChanges {
     pub skips_summaries: bool,
 }
 
+/// The indexes of the versions of a line that have a certain mark. A line without versions counts as version 0.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct MarkedVersions(Vec<usize>);
+
+impl MarkedVersions {
+    fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    fn set(&mut self, version: usize, is_marked: bool) {
+        self.0.retain(|other| *other != version);
+        self.0.extend(is_marked.then_some(version));
+    }
+
+    /// Renumbers the versions after the oldest `count` have been dropped.
+    fn drop_oldest(&mut self, count: usize) {
+        self.0.retain(|version| *version >= count);
+        self.0.iter_mut().for_each(|version| *version -= count);
+    }
+}
+
 impl LineChanges {
     /// The initial state for a new line with this plot.
     pub fn of_plot(plot: LinePlot) -> Self {
@@ -61,13 +86,21 @@ impl LineChanges {
 
     /// True if the current text was cut off at the length limit.
     pub fn is_cut_off(&self) -> bool {
-        self.cut_off.contains(&self.chosen)
+        self.cut_off.0.contains(&self.chosen)
     }
 
     /// Records whether the current text was cut off at the length limit.
     pub fn set_cut_off(&mut self, is_cut_off: bool) {
-        self.cut_off.retain(|version| *version != self.chosen);
-        self.cut_off.extend(is_cut_off.then_some(self.chosen));
+        self.cut_off.set(self.chosen, is_cut_off);
+    }
+
+    /// True if a script wrote the current text without understanding the line that it answered.
+    pub fn is_unmatched(&self) -> bool {
+        self.unmatched.0.contains(&self.chosen)
+    }
+
+    pub fn set_unmatched(&mut self, is_unmatched: bool) {
+        self.unmatched.set(self.chosen, is_unmatched);
     }
 
     /// Adds the plot marks of the latest text. Call it after the edit that added that text.
@@ -156,6 +189,7 @@ impl LineChanges {
             LineEdit::Replace(new) => {
                 text.clone_from(new);
                 self.set_cut_off(false);
+                self.set_unmatched(false);
             }
             LineEdit::Add(new) if was_fallback => text.clone_from(new),
             LineEdit::Add(new) => {
@@ -165,10 +199,8 @@ impl LineChanges {
                 self.versions.push(new.clone());
                 let too_many = self.versions.len().saturating_sub(VERSIONS_MAX);
                 self.versions.drain(..too_many);
-                self.cut_off.retain(|version| *version >= too_many);
-                self.cut_off
-                    .iter_mut()
-                    .for_each(|version| *version -= too_many);
+                self.cut_off.drop_oldest(too_many);
+                self.unmatched.drop_oldest(too_many);
                 self.chosen = self.versions.len() - 1;
                 text.clone_from(new);
             }
@@ -191,7 +223,8 @@ impl LineChanges {
             LineEdit::Delete => {
                 text.clear();
                 self.versions.clear();
-                self.cut_off.clear();
+                self.cut_off = MarkedVersions::default();
+                self.unmatched = MarkedVersions::default();
                 (self.deleted, self.chosen) = (true, 0);
             }
         }

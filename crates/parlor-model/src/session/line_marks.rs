@@ -16,6 +16,9 @@ pub struct LineMarks {
     /// True if the line was cut off at the length limit, and can be continued.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_cut_off: bool,
+    /// True if a script spoke the line without understanding the one that it answers.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_unmatched: bool,
     /// Set on the lines of a painful stretch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,
@@ -52,10 +55,12 @@ impl LineMarks {
             fallback: _,
             care: _,
             is_cut_off,
+            is_unmatched,
             in_story,
             plot,
         } = self;
         changes.set_cut_off(*is_cut_off);
+        changes.set_unmatched(*is_unmatched);
         changes.in_story = changes.in_story.or(*in_story);
         changes.add_plot(plot.clone());
     }

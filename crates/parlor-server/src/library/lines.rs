@@ -31,6 +31,8 @@ pub struct ParlorLine {
     pub is_fallback: bool,
     /// True if the text was cut off at the length limit.
     pub is_truncated: bool,
+    /// True if a script wrote it without understanding the line that it answers.
+    pub is_unmatched: bool,
     /// True if the characters' prompts leave it out, for example because it repeats words that were taken back. Only
     /// [`TalkHandle::lines`](super::TalkHandle::lines) sets this.
     pub is_withheld: bool,
@@ -110,6 +112,7 @@ impl SeatView {
             is_deleted: line.changes.deleted,
             is_fallback: line.fallback,
             is_truncated: line.changes.is_cut_off(),
+            is_unmatched: line.changes.is_unmatched(),
             is_withheld: false,
             told: line.changes.plot.told_ids(),
             actions: actions.collect(),

@@ -65,6 +65,7 @@ fn with_token_counts(mut said: Utterance, prepared: &PreparedAnswer) -> Characte
         text: said.text,
         calls: said.calls,
         fallback: said.marks.fallback,
+        is_unmatched: said.marks.is_unmatched,
         help: prepared
             .help_after(said.verdict.as_ref())
             .map(|help| help.text),

@@ -246,6 +246,7 @@ pub async fn a_line_keeps_all_its_marks_in_a_chat_and_in_a_room(store: Arc<dyn S
     let all = LineMarks {
         fallback: true,
         is_cut_off: true,
+        is_unmatched: true,
         care: Some(LineCare {
             level: CareLevel::Pain,
             language: "en".into(),
@@ -259,6 +260,10 @@ pub async fn a_line_keeps_all_its_marks_in_a_chat_and_in_a_room(store: Arc<dyn S
         LineMarks::of_fallback(),
         LineMarks {
             is_cut_off: true,
+            ..LineMarks::default()
+        },
+        LineMarks {
+            is_unmatched: true,
             ..LineMarks::default()
         },
         LineMarks {
@@ -317,6 +322,7 @@ fn marks_of(lines: &[RoomLine]) -> Vec<LineMarks> {
         .map(|line| LineMarks {
             fallback: line.fallback,
             is_cut_off: line.changes.is_cut_off(),
+            is_unmatched: line.changes.is_unmatched(),
             care: line.care.clone(),
             in_story: line.changes.in_story,
             plot: line.changes.plot.clone(),

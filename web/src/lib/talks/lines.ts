@@ -26,6 +26,8 @@ export interface TalkLine {
   isFallback: boolean;
   /** The text was cut off at the length limit. */
   isTruncated: boolean;
+  /** A script wrote it without understanding the line that it answers. */
+  isUnmatched: boolean;
   /** The line was deleted; only its place remains. */
   isDeleted: boolean;
   /** How many versions it has if it was regenerated, and which one is shown, from 0. */
@@ -48,6 +50,7 @@ export interface WireLine {
   timestamp: string;
   fallback?: boolean;
   truncated?: boolean;
+  unmatched?: boolean;
   narration?: boolean;
   deleted?: boolean | null;
   versions?: readonly string[] | null;
@@ -73,6 +76,7 @@ export function lineOf(wire: WireLine): TalkLine {
     at: wire.timestamp,
     isFallback: wire.fallback === true,
     isTruncated: wire.truncated === true,
+    isUnmatched: wire.unmatched === true,
     isDeleted: wire.deleted === true,
     versions: count > 1 ? { count, chosen: wire.chosen ?? 0 } : null,
     help: wire.help ?? null,

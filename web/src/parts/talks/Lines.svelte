@@ -62,6 +62,7 @@
   $effect(() => {
     if (trouble?.state === 'slow' && company.world) casts.renew(company.world.name);
   });
+  const lacksModel = $derived(company.world?.model === null && company.world.takesModel);
   const remedy = $derived(trouble?.state === 'cut_off' ? 'continue' : 'regenerate');
   const marked = $derived(lineOfHash(router.hash));
   /** Times are reformatted when the day changes, not on every clock tick. */
@@ -130,6 +131,10 @@
     <time class="figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, today)}</time>
     {#if audience}<span class="audience">· {audience.words} <Names names={audience.names} /></span>{/if}
     {#if line.isFallback}<span>· Scripted, since the language model gave no answer. The model doesn’t see this line, and another answer replaces it.</span>{/if}
+    {#if line.isUnmatched && !line.isFallback && anew === null}
+      <span>· The script didn’t understand that.</span>
+      {#if isLastAnswer && lacksModel}<ConnectButton inline />{/if}
+    {/if}
     {#if line.isTruncated && anew === null}<span>· Cut off</span>{/if}
     <button type="button" class="more" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
       <Ellipsis size={16} aria-hidden="true" /><span class:hidden-text={!isLastAnswer}>More</span>

@@ -2,13 +2,21 @@
 
 use super::{HeardLine, LinePoint};
 
-/// The answers that show that a line was not understood.
+/// The answers that say nothing to the line itself.
+const UNMATCHED: [&str; 4] = ["listening", "unknown", "unwritten", "decision"];
+/// The answers to a line that may be more serious than the script can tell.
 const GUESSES: [&str; 5] = ["listening", "unknown", "decision", "advice", "bad-day"];
 /// What only carries on from the person's line before, and so is no clearer than that one.
 const FOLLOW_UPS: [&str; 5] = ["okay", "same", "really", "why", "laugh"];
 const FAREWELLS: [&str; 2] = ["goodbye", "good-night"];
 /// How many of a person's earlier lines are read again to see whether they were understood.
 const EARLIER_LINES_MAX: usize = 4;
+
+impl LinePoint {
+    pub(in crate::answers) fn is_unmatched(&self) -> bool {
+        UNMATCHED.contains(&self.question.as_str())
+    }
+}
 
 impl HeardLine<'_> {
     /// What to answer. Empty for a remark that no answer is about.
@@ -30,19 +38,6 @@ impl HeardLine<'_> {
         let points = self.own_points();
         let carries_on = is_follow_up(points) || is_farewell(points);
         !(self.is_guessed() || (carries_on && self.follows_guess()))
-    }
-
-    /// True if the answer to these points should add that this is a script: after a plea, a question that it can't
-    /// answer, or the second statement that it has not understood.
-    pub(in crate::answers) fn calls_for_notice(&self, points: &[LinePoint]) -> bool {
-        let was_missed = |line: Self| {
-            let points = line.own_points();
-            points.is_empty() || includes(points, "listening") || includes(points, "unknown")
-        };
-        let is_plea = includes(self.own_points(), "listening");
-        is_plea
-            || includes(points, "unknown")
-            || (includes(points, "listening") && self.earlier().any(was_missed))
     }
 
     fn is_guessed(&self) -> bool {

@@ -53,6 +53,9 @@ impl FinalAnswer<'_> {
         if self.answer.fallback {
             object["fallback"] = json!(true);
         }
+        if self.answer.is_unmatched {
+            object["unmatched"] = json!(true);
+        }
         if let Some(help) = self.help_apart {
             object["crisis_help"] = json!(help);
         }
