@@ -23,7 +23,7 @@ const SUSPECTS_ANSWERS: [(&str, [&str; 2]); 8] = [
     ("praise", ["That is kind of you.", "You are kinder than I expected."]),
     ("insult", ["There is no call for that.", "That won't make me say more."]),
     ("goodbye", ["You know where to find me.", "Good day to you."]),
-    ("unknown", ["I couldn't say.", "I can't help you with that."]),
+    ("unknown", ["I don't follow. Could you put it another way?", "Please ask me that in other words."]),
     ("listening", ["I am listening.", "I don't quite follow. What do you want to know?"]),
 ];
 

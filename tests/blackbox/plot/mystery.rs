@@ -279,7 +279,7 @@ async fn the_manuals_mystery_speaks_plain_english_without_a_dialect() {
     let talk = ann.talk(&["vera"]).await;
     for (line, answers) in [
         ("Hello", ["Good day", "expecting you"]),
-        ("Who killed your husband?", ["couldn't say", "can't help"]),
+        ("Who killed your husband?", ["another way", "other words"]),
         ("The roses need water.", ["listening", "quite follow"]),
         ("Where were you last night?", ["upstairs"; 2]),
     ] {

@@ -90,9 +90,16 @@ impl AnswerBook {
             }
         }
         let cast = || world.cast.iter().filter(|it| it.origin == Origin::World);
+        let briefing = world.plot.mystery.as_ref().map_or("", |it| &it.briefing);
         let mut by_word = HashMap::default();
         for character in cast() {
-            for word in searchable(&character.name).split_whitespace() {
+            // A surname that the briefing gives to somebody else, who is usually the victim, names no suspect.
+            let of_others = words_of(&briefing.replace(character.name.as_str(), ""));
+            let is_own = |word: &&str| !of_others.iter().any(|other| other.plain == *word);
+            for word in searchable(&character.name)
+                .split_whitespace()
+                .filter(is_own)
+            {
                 let entry = by_word.entry(word.replace('\'', ""));
                 entry
                     .and_modify(|taken| *taken = None)
