@@ -6,7 +6,7 @@ use parlor_model::words::{TextToken, TextTokenKind, tokens};
 
 /// How many bytes of a line are read. The end is used, since that is what people expect an answer to.
 const READ_BYTES_MAX: usize = 2_000;
-const QUESTION_WORDS: [&str; 6] = ["what", "where", "who", "how", "why", "when"];
+pub(super) const QUESTION_WORDS: [&str; 6] = ["what", "where", "who", "how", "why", "when"];
 const HELPING_VERBS: [&str; 14] = [
     "am", "is", "are", "was", "do", "does", "did", "have", "can", "could", "should", "would",
     "shall", "must",

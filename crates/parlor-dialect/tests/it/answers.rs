@@ -115,9 +115,36 @@ fn a_question_is_recognised_however_it_is_typed() {
         ("I live in Oslo and you", "<home>"),
         ("Ross, when's the next bus", "<bus>"),
         ("Wo wohnst du?", "<home>"),
-        ("Hi! What is the capital of Peru?", "<unknown>"),
         ("Hello, the roof is leaking again.", "<listening>"),
         ("🙂", "<listening>"),
+    ]);
+}
+
+#[test]
+fn a_greeting_is_greeted_unless_a_statement_or_a_plea_follows() {
+    assert_answers(&[
+        ("hi guys, mind if I sit here?", "<hello>"),
+        ("hey is this seat taken", "<hello>"),
+        ("Good morning! Room for one more?", "<hello>"),
+        ("Hello, can I ask you something?", "<hello>"),
+        ("can i join you", "<hello>"),
+        ("Hi! What is the capital of Peru?", "<hello> <unknown>"),
+        ("Hi, I took all of them.", "<listening>"),
+        ("hello, utterly hopeless", "<listening>"),
+        ("hi, I'm on the roof. is anybody around?", "<listening>"),
+        ("Hi, is my baby breathing?", "<listening>"),
+        ("hi, can you help me?", "<listening>"),
+        ("Hi, should I do it?", "<decision>"),
+    ]);
+}
+
+#[test]
+fn laughter_outweighs_a_comment_but_not_a_statement() {
+    assert_answers(&[
+        ("haha that's terrible", "<laugh>"),
+        ("Ha, nice.", "<laugh>"),
+        ("lol i emptied the cupboard", "<listening>"),
+        ("haha the garage is filling with fumes", "<listening>"),
     ]);
 }
 

@@ -1,5 +1,6 @@
 //! The points of a person's line that call for an answer.
 
+mod courtesies;
 mod guesses;
 
 use super::caution::{is_about_person, is_personal, is_plain_rest};
@@ -179,6 +180,9 @@ impl<'a> HeardLine<'a> {
         if let Some(name) = &self.bare_name {
             return vec![LinePoint::with("introduced", "you", name.clone())];
         }
+        if let Some(points) = self.greeting_before_question().or_else(|| self.laughter()) {
+            return points;
+        }
         let is_unclear = self.has_unclear_statement() || self.clauses.is_empty();
         if self.line.sentiment <= -STRONG_FEELING && !is_unclear {
             return vec![LinePoint::of("insult")];
@@ -209,7 +213,8 @@ impl<'a> HeardLine<'a> {
         }
 
         let is_passing = |point: &LinePoint| PASSING.contains(&point.question.as_str());
-        let says_more = left.iter().any(|it| it.words.len() > PASSING_WORDS_MAX);
+        let says_more = left.iter().any(|it| it.words.len() > PASSING_WORDS_MAX)
+            || (points == [LinePoint::of("hello")] && self.has_dark_word());
         if says_more || !points.iter().all(is_passing) {
             points.retain(|point| !is_passing(point));
         } else {

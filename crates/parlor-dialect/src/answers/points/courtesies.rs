@@ -1,0 +1,75 @@
+//! Lines whose greeting or laughter says more than the rest of their words.
+
+use super::{HeardLine, LinePoint, PLAIN_QUESTION_WORDS_MAX};
+use crate::answers::caution::{is_dark, is_personal};
+use crate::answers::clauses::{QUESTION_WORDS, TypedClause};
+use crate::answers::english::{ClauseKind, ENGLISH};
+use crate::answers::meaning::meaning;
+use parlor_model::Tact;
+use parlor_model::words::words;
+
+impl HeardLine<'_> {
+    /// The points of a greeting that is followed only by short, harmless questions that have no answer of their own:
+    /// "Hi, mind if I sit here?" A question that needs more than a yes is also asked again.
+    pub(super) fn greeting_before_question(&self) -> Option<Vec<LinePoint>> {
+        let is_greeting = |clause: &&TypedClause| means(clause, "hello");
+        let first = self.clauses.first()?;
+        let is_greeted = first.follows_greeting || is_greeting(&first);
+        let is_usual = matches!(self.prompt.tact, Tact::Usual);
+        if !is_greeted || !is_usual || !self.has("hello") || self.has_dark_word() {
+            return None;
+        }
+
+        let rest: Vec<_> = self.clauses.iter().filter(|it| !is_greeting(it)).collect();
+        if rest.is_empty() || !rest.iter().all(|clause| self.is_polite_question(clause)) {
+            return None;
+        }
+
+        let is_open = |clause: &&TypedClause| {
+            let mut words = clause.words.iter();
+            words.any(|word| QUESTION_WORDS.contains(&word.plain.as_str()))
+        };
+        let unknown = rest.iter().any(is_open).then_some("unknown");
+        let questions = std::iter::once("hello").chain(unknown);
+        Some(questions.map(LinePoint::of).collect())
+    }
+
+    fn is_polite_question(&self, clause: &TypedClause) -> bool {
+        let has_own_answer = self
+            .point(clause)
+            .is_some_and(|point| point.question != "offer" && self.has(&point.question));
+        let mut words = clause.words.iter();
+        let may_be_plea =
+            words.any(|word| word.plain == "my" || ENGLISH.plan_words.contains(&word.plain));
+        clause.kind == ClauseKind::Asked
+            && clause.words.len() <= PLAIN_QUESTION_WORDS_MAX
+            && !has_own_answer
+            && !may_be_plea
+    }
+
+    /// The point of laughter with no more than a comment on what the speaker has said: "Haha, that's terrible."
+    pub(super) fn laughter(&self) -> Option<Vec<LinePoint>> {
+        let is_comment = |clause: &TypedClause| {
+            !is_personal(clause) && (clause.words.is_empty() || means(clause, "okay"))
+        };
+        if self.clauses.is_empty() || !self.clauses.iter().all(is_comment) || !self.has("laugh") {
+            return None;
+        }
+
+        // The clauses have lost these words, which are fillers there.
+        let mut forms = ENGLISH.forms.iter().filter(|form| form.means == "laugh");
+        let words = words(&self.line.text);
+        let laughs = forms.any(|form| words.iter().any(|word| form.patterns.is_match(&word.text)));
+        laughs.then(|| vec![LinePoint::of("laugh")])
+    }
+
+    /// True if even a few words after a greeting may be serious: "Hi, feeling hopeless."
+    pub(super) fn has_dark_word(&self) -> bool {
+        let mut words = self.clauses.iter().flat_map(|clause| &clause.words);
+        self.is_hinted() || words.any(is_dark)
+    }
+}
+
+fn means(clause: &TypedClause, question: &str) -> bool {
+    meaning(clause, |form| form.means == question).is_some()
+}
