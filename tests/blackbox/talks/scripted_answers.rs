@@ -164,3 +164,27 @@ async fn new_worlds_show_answers_and_questions_of_their_own() {
         assert!(said[0].contains(part), "{who}, {line}: {said:?}");
     }
 }
+
+#[tokio::test]
+async fn a_line_that_no_script_understands_gets_one_marked_answer() {
+    const MISSED: &str = "Everybody, listen: the roof of my shed came down";
+    let visit = Visit::to(tempfile::tempdir().unwrap(), &["friends"]).await;
+    let table = json!({ "characters": ["ross", "rachel", "joey"] });
+    let room = text(&visit.post("/me/rooms", table, 201).await["id"]);
+    let path = format!("/me/rooms/{room}/messages");
+
+    let greeting = json!({ "content": "hi guys, mind if I sit here?" });
+    let greeted = visit.post(&path, greeting, 200).await;
+    let answers = greeted["answers"].as_array().unwrap();
+    assert!(answers.len() > 1, "{greeted}");
+    assert!(answers.iter().all(|answer| answer["unmatched"].is_null()));
+
+    let said = visit.post(&path, json!({ "content": MISSED }), 200).await;
+    assert_eq!(said["answers"].as_array().unwrap().len(), 1, "{said}");
+    assert_eq!(said["answer"]["unmatched"], true);
+
+    let messages = [json!({ "role": "user", "content": MISSED })];
+    let request = json!({ "model": "friends/ross", "messages": messages });
+    let completed = visit.post("/v1/chat/completions", request, 200).await;
+    assert_eq!(completed["unmatched"], true);
+}

@@ -38,6 +38,16 @@ impl RoomRules {
         said.retain(|answer| !answer.changes.deleted);
         LineAnswers { said, pending }
     }
+
+    /// True if `turn` is one of several answers to `cause`, and another among `lines` has already shown that a script
+    /// did not understand it. An answer that somebody has asked for by a command is not one of those.
+    pub fn follows_unmatched_answer(turn: &RoomTurn, cause: &RoomLine, lines: &[RoomLine]) -> bool {
+        let is_unmatched =
+            |line: &RoomLine| line.changes.is_unmatched() && follows_from(line, cause);
+        turn.id == turn_id(cause, RoomTurnKind::Answer, turn.speaker)
+            && turn.rewrites.is_none()
+            && lines.iter().any(is_unmatched)
+    }
 }
 
 /// True if the turn adds a line at the table because of `cause`.

@@ -52,6 +52,16 @@ impl PreparedAnswer {
             || dialect.is_none_or(|dialect| dialect.understands(&self.prompt, person))
     }
 
+    /// True if a script speaks, and its answer would be marked as unmatched.
+    pub(crate) async fn is_unmatched(&self) -> bool {
+        let dialect = self.runtime.dialects.get(&self.prompt.speaker.dialect);
+        let Some(script) = dialect.filter(|_| self.model().is_none()) else {
+            return false;
+        };
+        let said = script.speak(&self.prompt).await;
+        said.is_ok_and(|said| said.marks.is_unmatched)
+    }
+
     /// The privacy of the most private memory or fact in the prompt.
     pub(crate) fn privacy(&self) -> Option<Privacy> {
         let of_memories = self

@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 impl TurnWriter<'_> {
     /// The prompt for a turn, and how private it is. `None` if the turn is not to be taken: a member or a line that it
-    /// needs is gone, or the next turn covers it.
+    /// needs is gone, the next turn covers it, or it would add nothing to a line that a script has not understood.
     pub(super) async fn prepare(
         &self,
         room: &Room,
@@ -58,9 +58,13 @@ impl TurnWriter<'_> {
 
         let reader = HistoryReader::of(&runtime, &context.me, room.members.len() - 1).await;
         let span = HistorySpan::through(before - 1, runtime.engine.world(), reader);
+        let lines = store.heard_lines(&filter_of(&context, span)).await?;
+        let follows_unmatched = last
+            .as_ref()
+            .is_some_and(|cause| RoomRules::follows_unmatched_answer(turn, cause, &lines));
         let witnessed = WitnessedLines {
             span,
-            lines: store.heard_lines(&filter_of(&context, span)).await?,
+            lines,
             last,
             answer: turn.rewrites.unwrap_or(turn.id),
         };
@@ -79,8 +83,12 @@ impl TurnWriter<'_> {
             .max(of_personas)
             .max(prepared.privacy());
         let privacy = privacy.unwrap_or(Privacy::Open);
-        let is_out_of_place =
-            turn.kind == RoomTurnKind::GoOn && !may_banter(&prepared, &room.name_of(turn.asker));
+
+        let asker = room.name_of(turn.asker);
+        let is_out_of_place = match turn.kind {
+            RoomTurnKind::GoOn => !may_banter(&prepared, &asker),
+            _ => follows_unmatched && prepared.is_unmatched().await,
+        };
         Ok((!is_out_of_place).then_some((prepared, privacy)))
     }
 
