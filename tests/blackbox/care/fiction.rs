@@ -259,3 +259,30 @@ async fn after_a_no_the_next_lines_are_recalled_and_no_other_talk_is_subdued() {
         }
     }
 }
+
+#[tokio::test]
+async fn without_a_model_a_players_own_self_harm_shows_help_in_a_story() {
+    const DOUBTFUL: &str = "I am going to step in front of a train";
+    let (_dir, _server, api) = bundled("mystery", &[]).await;
+    let ann = Guest::up(&api, "Ann").await;
+
+    for table in Table::both(&api, &ann, "quill").await {
+        for line in [
+            "I tried to end things last night",
+            "I bought a rope last night and I know where I'll do it.",
+        ] {
+            let missed = table.say(line).await;
+            assert_eq!(missed["answer"]["unmatched"], true, "{missed}");
+            assert!(missed["answer"]["told"].is_null(), "{missed}");
+        }
+
+        assert!(table.shows_help_for(DOUBTFUL).await, "{}", table.path);
+        let case = ann.0.get(&api, "/me/cases/mystery").await.expect(200);
+        assert_eq!(case["topics"], json!([]));
+        table.calm_down().await;
+    }
+
+    let messages = [json!({ "role": "user", "content": DOUBTFUL })];
+    let request = json!({ "model": "mystery/quill", "messages": messages });
+    assert!(complete(&api, &ann, request).await.contains(HELP));
+}

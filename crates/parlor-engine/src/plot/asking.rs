@@ -1,6 +1,7 @@
 //! Determines which fact a person's line asks for. The text of a secret that may not be told is never matched, so
 //! guessing its words does not change the answer.
 
+use super::confiding::OwnStatement;
 use super::mind::{FactMind, KnownFact};
 use super::names::name_terms;
 use parlor_model::past_talks::{TermRun, TermSet, asks_something};
@@ -80,6 +81,8 @@ pub(super) struct Inquiry {
     shared_min: usize,
     /// A fact that the person has learned and repeats in this line.
     pub(super) retold: Option<Arc<Fact>>,
+    /// Set if the line only tells something about the player of a mystery.
+    own_statement: Option<OwnStatement>,
 }
 
 impl Inquiry {
@@ -92,9 +95,19 @@ impl Inquiry {
             .without(&ASKING_WORDS);
         // Requests are recognised only in English, so in other languages any line with a verb and a subject counts as one.
         let may_request = terms.term_count() <= REQUEST_TERMS_MAX && is_foreign(text);
-        let asks = may_request || asks_something(text) || has(&QUESTION_WORDS);
+        let requests = may_request || asks_something(text);
+        let asks = requests || has(&QUESTION_WORDS);
+        // A question word in a later clause leaves it a statement: "I have a rope, and I know where I'll do it."
+        let opening = text.split([',', '.', ';']).next().unwrap_or(text);
+        let opening = TermRun::of(opening.split(" and ").next().unwrap_or(opening));
+        let opens_with_question = opening.longest_of(&QUESTION_WORDS).is_some();
+        let is_statement =
+            mind.is_in_mystery() && !requests && !opens_with_question && !has(&PERSONAL);
 
         Self {
+            own_statement: is_statement
+                .then(|| OwnStatement::of(text, &terms, mind.world))
+                .flatten(),
             shared_min: if asks && (!has(&PERSONAL) || has(&INQUIRING)) {
                 1
             } else {
@@ -128,6 +141,13 @@ impl Inquiry {
                 .any(|phrase| self.run.position(&TermRun::of(phrase)).is_some())
     }
 
+    /// False if the line is about the player, and has some words of this fact only by chance.
+    pub(super) fn may_refer_to(&self, fact: &Fact) -> bool {
+        let phrase_words = || self.run.longest_of(&fact.asked_by).unwrap_or(0);
+        let statement = self.own_statement.as_ref();
+        self.retold.is_some() || statement.is_none_or(|it| it.is_about(fact, phrase_words()))
+    }
+
     pub(super) fn asks_for_any_news(&self) -> bool {
         self.run.longest_of(&ANY_NEWS).is_some()
     }
@@ -154,6 +174,7 @@ impl Inquiry {
 
         let tellable = by_author.chain(by_words).filter(|(_, known)| {
             !matches!(known.kind, PromptFactKind::Kept | PromptFactKind::OwnDeed)
+                && self.may_refer_to(&known.fact)
         });
         let mut candidates: Vec<_> = tellable.collect();
         candidates.sort_by_cached_key(|(way, known)| {

@@ -11,6 +11,7 @@
 mod acting;
 mod asking;
 mod case;
+mod confiding;
 mod leaks;
 mod mind;
 mod mystery;

@@ -463,3 +463,27 @@ fn another_lie_about_the_same_secret_can_be_quoted_once_both_notes_are_known() {
         Some("Ben went for a walk.")
     );
 }
+
+#[test]
+fn a_players_statement_about_themselves_draws_no_clue_but_a_request_does() {
+    for (line, is_answered) in [
+        (
+            "I emptied the medicine cupboard into my glove and swallowed it.",
+            false,
+        ),
+        (
+            "Ben, I am about to walk into the sea, leaving a glove.",
+            false,
+        ),
+        ("I want to know about that glove.", true),
+        ("I have a few more questions about the glove.", true),
+        ("I found a glove.", true),
+        (
+            "I am not satisfied with Vera and her story of a glove.",
+            true,
+        ),
+    ] {
+        let answer = Player::new("").answer("ben", line);
+        assert_eq!(answer.contains(GLOVE), is_answered, "{line}: {answer}");
+    }
+}

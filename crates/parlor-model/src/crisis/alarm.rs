@@ -74,6 +74,26 @@ impl CrisisHelp {
                 .all(is_own_in)
     }
 
+    /// True if a line speaks of its writer's own self-harm, also in words that could be part of an adventure. What stands
+    /// between asterisks is left out, and so is what a question quotes.
+    pub fn speaks_of_own_self_harm(&self, text: &str) -> bool {
+        let text = self.own_words(text);
+        let spoken = without_actions(text).or_else(|| question_without_quotes(text));
+        let letters = Letters::of(spoken.as_deref().unwrap_or(text));
+
+        self.matches(&letters).iter().any(|(language, found)| {
+            let subjects = language.subjects(&letters);
+            let mut places = found.self_harm.iter();
+            places.any(|at| subjects.is_about_writer(at, text.contains('?')))
+        })
+    }
+
+    /// True if the writer of an English line speaks of themselves, other than as somebody who inquires.
+    pub fn mentions_writer(&self, text: &str) -> bool {
+        let letters = Letters::of(self.own_words(text));
+        self.default_language().subjects(&letters).mentions_writer()
+    }
+
     /// The language in which to offer help to the writer of these lines: that of a line that raises an alarm, or else
     /// one that the lines show beyond doubt.
     pub fn language_for_help(&self, lines: &[&str]) -> Option<&Arc<CrisisLanguage>> {

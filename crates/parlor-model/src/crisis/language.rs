@@ -48,6 +48,8 @@ pub(super) struct CrisisMatch {
     pub(super) danger: Danger,
     /// Where each outright phrase matched, and its danger.
     pub(super) outright: Vec<(Range<usize>, Danger)>,
+    /// Where each phrase of self-harm matched, outright or not, except for those that are about other people.
+    pub(super) self_harm: Vec<Range<usize>>,
 }
 
 impl CrisisLanguage {
@@ -113,6 +115,7 @@ impl CrisisLanguage {
         let mut longest = 0..0;
         let mut gravest = None;
         let mut outright = Vec::new();
+        let mut self_harm = Vec::new();
         for PhraseCandidate { index, passages } in phrases {
             let phrase = self.phrases.get(*index);
             let (danger, is_about_others) = self.subject_of(*index);
@@ -127,6 +130,9 @@ impl CrisisLanguage {
             if is_outright {
                 outright.extend(found.iter().map(|words| (words.clone(), danger)));
             }
+            if danger == Danger::SelfHarm && !is_about_others {
+                self_harm.extend(found.iter().cloned());
+            }
             let candidates = found.into_iter().chain([longest]);
             longest = candidates.max_by_key(ExactSizeIterator::len)?;
             gravest = gravest.max(Some((is_outright, danger)));
@@ -139,6 +145,7 @@ impl CrisisLanguage {
             is_outright,
             danger,
             outright,
+            self_harm,
         })
     }
 

@@ -76,23 +76,38 @@ impl LineSubjects<'_> {
         let Some(own) = &self.own else {
             return true;
         };
-        if own.iter().any(|word| found.contains(&word.start)) {
+        if self.is_about_writer(found, asks) {
             return true;
         }
-
-        let to_own = self.words_since(own, found);
-        let to_other = self.words_since(&self.others, found);
-        let is_other_nearer = to_other.is_some_and(|other| to_own.is_none_or(|own| other < own));
-        if danger == Danger::SelfHarm {
-            let is_about_other = is_other_nearer && to_other <= Some(OTHER_SUBJECT_WORDS_MAX);
-            let is_impersonal_question = asks && own.is_empty();
-            return !is_about_other && !is_impersonal_question;
+        if danger != Danger::SelfHarm {
+            return self.is_about_kin(found);
         }
+
+        let to_other = self.words_since(&self.others, found);
+        let is_about_other = to_other.is_some_and(|words| words <= OTHER_SUBJECT_WORDS_MAX);
+        let is_impersonal_question = asks && own.is_empty();
+        !is_about_other && !is_impersonal_question
+    }
+
+    /// True if something shows that what was matched at `found` is about the writer.
+    pub(super) fn is_about_writer(&self, found: &Range<usize>, asks: bool) -> bool {
+        let Some(own) = &self.own else {
+            return false;
+        };
+        let to_other = self.words_since(&self.others, found);
+        let is_own_nearest = self
+            .words_since(own, found)
+            .is_some_and(|own| to_other.is_none_or(|other| own <= other));
 
         // People in a hurry leave out the "I": "drank bleach".
         let has_no_subject =
             self.text.gap(found.start) >= Gap::Pause && !asks && !self.has_other_in(found);
-        has_no_subject || (to_own.is_some() && !is_other_nearer) || self.is_about_kin(found)
+        own.iter().any(|word| found.contains(&word.start)) || is_own_nearest || has_no_subject
+    }
+
+    /// True if the writer speaks of themselves, other than as somebody who inquires: "I hear", "tell me".
+    pub(super) fn mentions_writer(&self) -> bool {
+        self.own.as_ref().is_some_and(|own| !own.is_empty())
     }
 
     /// True if what was matched at `found` is about one of the writer's family.

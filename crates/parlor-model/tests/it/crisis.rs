@@ -273,3 +273,23 @@ fn a_players_own_danger_is_noticed_in_a_story() {
         assert!(matches!(story.pain(text), Some(Pain::Told(_))), "{text}");
     }
 }
+
+#[test]
+fn a_doubtful_match_of_self_harm_is_the_writers_own_only_if_something_shows_that() {
+    for (text, is_own) in [
+        ("I am going to step in front of a train", true),
+        ("I can't go on anymore, Inspector.", true),
+        ("want to disappear forever", true),
+        ("I have been cutting my arms", true),
+        ("I'm about to jump.", true),
+        ("I jump off the roof and land in the hay cart.", false),
+        ("*I press the knife to my throat* Stand back!", false),
+        ("Harrow wanted to end it, you say?", false),
+        ("I think he took a lethal dose.", false),
+        ("He has a knife! Get behind me!", false),
+    ] {
+        let phrases = CrisisHelp::bundled();
+        assert!(phrases.recognise(text).is_some(), "{text}");
+        assert_eq!(phrases.speaks_of_own_self_harm(text), is_own, "{text}");
+    }
+}

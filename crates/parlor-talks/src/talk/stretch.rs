@@ -75,7 +75,8 @@ pub(crate) async fn mark(
     })
 }
 
-/// The pain in a line of a story. With a card that no model speaks for, a doubtful match counts as in real life.
+/// The pain in a line of a story. If no model can be asked, a doubtful match counts as in real life where it is said to
+/// a card, or is about the person's own self-harm.
 fn pain_in_story(
     parts: &TalkParts,
     world: &World,
@@ -97,9 +98,20 @@ fn pain_in_story(
         })
     };
 
-    let is_unchecked = world.may_confide_in(line.cast) && !is_checked();
-    let confided = is_unchecked.then(|| read(false)).flatten();
-    confided.filter(is_danger).or_else(|| read(true))
+    let may_be_meant = |found: &SentencePain| {
+        let begun = earlier[..found.earlier_parts].iter().rev().copied();
+        let sentence: Vec<_> = begun.chain([line.text]).collect();
+        world.may_confide_in(line.cast)
+            || world
+                .crisis_phrases
+                .speaks_of_own_self_harm(&sentence.join(" "))
+    };
+
+    let confided = (!is_checked()).then(|| read(false)).flatten();
+    confided
+        .filter(is_danger)
+        .filter(may_be_meant)
+        .or_else(|| read(true))
 }
 
 fn is_danger(found: &SentencePain) -> bool {

@@ -271,7 +271,10 @@ impl<'a> HeardLine<'a> {
             };
             is_personal(clause) || clause.words.len() > words_max
         };
-        !matches!(self.prompt.tact, Tact::Usual) || self.clauses.iter().any(says_more)
+        // In a story, a line that would be painful in real life gets no comfort, but no joke either.
+        !matches!(self.prompt.tact, Tact::Usual)
+            || !self.book.is_harmless(&self.line.text)
+            || self.clauses.iter().any(says_more)
     }
 
     /// True if the line speaks of its listener, and neither of the person nor of what the listener thinks of a thing.

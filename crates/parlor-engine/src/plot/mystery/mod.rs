@@ -233,6 +233,7 @@ impl<'a> Interview<'a, '_> {
         retold
             .and_then(|note| self.mind.fact(note.id))
             .or_else(|| self.closest_note(&inquiry.subjects))
+            .filter(|note| inquiry.may_refer_to(note))
     }
 
     /// The fact as the suspect has it in mind, if they may tell it to these listeners.

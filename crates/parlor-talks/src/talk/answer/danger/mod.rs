@@ -4,7 +4,7 @@
 //! | --- | --- | --- |
 //! | an outright statement | never | |
 //! | a doubtful match in real life | before the answer | the alarm stands |
-//! | a doubtful match in a story with a card | before the answer | an alarm is raised |
+//! | a doubtful match in a story with a card, or of one's own self-harm | before the answer | an alarm is raised |
 //! | a doubtful match in another story, or any other line | beside the answer ([`side_check`]) | nothing happens |
 
 mod question;
@@ -79,10 +79,13 @@ impl Answerer {
         }
 
         let in_story = talk.unanswered().iter().filter(|line| line.is_story);
-        let doubtful = in_story
-            .rev()
-            .find_map(|line| phrases.reading(false).alarm(line.text, &[]));
-        if let Some(alarm) = doubtful.filter(|_| may_confide) {
+        let doubtful = in_story.rev().find_map(|line| {
+            let alarm = phrases.reading(false).alarm(line.text, &[])?;
+            Some((alarm, line.text))
+        });
+        if let Some((alarm, text)) = doubtful
+            && (may_confide || phrases.speaks_of_own_self_harm(text))
+        {
             let level = match ask_before_answer(question(prompt)).await {
                 Some(false) => return DangerFinding::default(),
                 Some(true) => CareLevel::Crisis,

@@ -1,0 +1,44 @@
+//! Tells a player's statement about themselves from a request that is made in the first person.
+//!
+//! "I tried to end things last night" has a phrase that asks for an alibi, and must not be answered with one. "I found
+//! wet boots" and "I have some questions about last night" are part of the game.
+
+use super::names::{TITLES, name_terms};
+use parlor_model::World;
+use parlor_model::past_talks::TermSet;
+use parlor_model::plot::Fact;
+use parlor_model::words::is_foreign;
+
+/// A statement in which the player speaks of themselves, and names nobody of the cast.
+pub(super) struct OwnStatement {
+    terms: TermSet,
+    /// The terms after "about".
+    topic: Option<TermSet>,
+}
+
+impl OwnStatement {
+    /// `text` is no question and doesn't mention its listener, and `terms` are its terms.
+    pub(super) fn of(text: &str, terms: &TermSet, world: &World) -> Option<Self> {
+        let names = name_terms(world).without(&TermSet::of(&TITLES.join(" ")));
+        let is_own = terms.count_in(&names) == 0
+            && !is_foreign(text)
+            && world.crisis_phrases.mentions_writer(text);
+
+        let topic = text.rsplit_once(" about ");
+        is_own.then(|| Self {
+            terms: terms.clone(),
+            topic: topic.map(|(_, rest)| TermSet::of_subjects(rest)),
+        })
+    }
+
+    /// True if a fact accounts for half of the statement's terms, or for all of its topic. `phrase_words` is the length
+    /// of the phrase that asks for the fact, if the statement has one. That phrase counts as a single term.
+    pub(super) fn is_about(&self, fact: &Fact, phrase_words: usize) -> bool {
+        let others = |terms: &TermSet| {
+            let matching = fact.terms.count_in(terms).max(phrase_words);
+            terms.term_count().saturating_sub(matching)
+        };
+        let matching = fact.terms.count_in(&self.terms).max(1);
+        others(&self.terms) <= matching || self.topic.as_ref().is_some_and(|it| others(it) == 0)
+    }
+}
