@@ -61,8 +61,15 @@ test('a look at a character opens no connection and makes no session; a line doe
   await page.getByText('Tony Stark is here').waitFor();
   const sessions = await page.evaluate(async () => (await (await fetch('/me/sessions')).json()).items);
   assert.deepEqual([sockets, sessions], [[], []]);
-  await press(page, 'Tell me about armour.');
+  const offers = page.getByRole('group', { name: 'Questions to ask' }).getByRole('button');
+  const first = await offers.first().textContent();
+  await offers.first().click();
   await answered(page, 1);
+  await offers.filter({ hasText: first }).waitFor({ state: 'detached' });
+  assert.equal(await offers.count(), 3);
+
+  await say(page, 'The roof of my shed came down.');
+  await page.getByText('The script didn’t understand that.').waitFor();
   await page.goto(`${server.url}/chat/${crypto.randomUUID()}`);
   await page.getByRole('heading', { name: 'Nobody is here' }).waitFor();
   assert.deepEqual(page.faults, []);

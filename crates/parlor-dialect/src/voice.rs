@@ -264,6 +264,13 @@ impl Dialect for DialectWithFallback {
         dialects.all(|dialect| dialect.understands(prompt, person))
     }
 
+    fn topics(&self, prompt: &Prompt) -> Vec<String> {
+        match (&self.first, &self.fallback) {
+            (FirstChoice::Llm(_), Some(fallback)) => fallback.topics(prompt),
+            _ => self.dialect().topics(prompt),
+        }
+    }
+
     fn looks_back(&self) -> Option<u32> {
         let own = self.dialect().looks_back()?;
         match &self.fallback {

@@ -65,6 +65,11 @@ pub trait Dialect: Send + Sync {
         true
     }
 
+    /// Questions that a scripted dialect can answer, and that the people in [`Prompt::to`] have not asked yet.
+    fn topics(&self, _prompt: &Prompt) -> Vec<String> {
+        Vec::new()
+    }
+
     /// The language model that speaks for this character, if one does.
     fn chat_model(&self, _speaker: &Character) -> Option<&dyn ChatModel> {
         None

@@ -18,5 +18,5 @@ pub use service::{
     AwaitedAnswer, CaseLeads, CastView, ChatPartner, GivenFact, ImportSummaries, ImportedTalk,
     JoinedChat, LinePage, ListedTalk, PersonaWords, RoomCast, SeatRequest, StoredTalk,
     SubscriptionEvent, TalkExport, TalkExportLines, TalkForm, TalkRef, TalkSeat, TalkSubscription,
-    TalkTracer, Talks, TracedTalk,
+    TalkTopics, TalkTracer, Talks, TracedTalk,
 };

@@ -159,6 +159,10 @@ impl Dialect for FreshDialect {
         self.inner.understands(prompt, person)
     }
 
+    fn topics(&self, prompt: &Prompt) -> Vec<String> {
+        self.inner.topics(prompt)
+    }
+
     fn takes_turn(&self, prompt: &Prompt) -> bool {
         self.inner.takes_turn(prompt)
     }

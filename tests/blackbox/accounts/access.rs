@@ -20,7 +20,8 @@ const HIDDEN: [(&str, &str); 2] = [
 ];
 
 /// Error codes for what belongs to somebody else or does not exist.
-const MISSING: [&str; 5] = [
+const MISSING: [&str; 6] = [
+    "unknown_talk",
     "unknown_persona",
     "unknown_room",
     "unknown_character",
@@ -270,7 +271,7 @@ impl<'a> Operation<'a> {
             .filter(|one| one["in"] == "query")
             .filter_map(|one| one["name"].as_str())
             .collect();
-        for (name, value) in [("world", world), ("q", DIARY)] {
+        for (name, value) in [("world", world), ("q", DIARY), ("talk", &anns.session)] {
             if names.contains(&name) {
                 let separator = if target.contains('?') { '&' } else { '?' };
                 target = format!("{target}{separator}{name}={value}");

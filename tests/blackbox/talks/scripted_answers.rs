@@ -44,6 +44,14 @@ impl Visit {
         Api::send(request).await.expect(status)
     }
 
+    /// The questions that are offered for the first character of a talk.
+    async fn offers(&self, query: &str) -> Vec<String> {
+        let path = format!("/me/topics?{query}");
+        let list = self.person.get(&self.api, &path).await.expect(200);
+        let lines = list["topics"][0]["lines"].as_array();
+        lines.into_iter().flatten().map(text).collect()
+    }
+
     /// Says `lines` in a new talk with `who` (`world/slug`), and returns the answers.
     async fn talk(&self, entrance: Entrance, who: &str, lines: &[&str]) -> Vec<String> {
         let (world, slug) = who.split_once('/').unwrap();
@@ -187,4 +195,43 @@ async fn a_line_that_no_script_understands_gets_one_marked_answer() {
     let request = json!({ "model": "friends/ross", "messages": messages });
     let completed = visit.post("/v1/chat/completions", request, 200).await;
     assert_eq!(completed["unmatched"], true);
+}
+
+#[tokio::test]
+async fn three_new_questions_are_offered_after_each_answer_except_during_care() {
+    let visit = Visit::to(tempfile::tempdir().unwrap(), &["friends"]).await;
+    assert_eq!(visit.offers("character=joey").await.len(), 3);
+
+    for (form, wish) in [
+        ("sessions", json!({ "character": "joey" })),
+        ("rooms", json!({ "characters": ["joey"] })),
+    ] {
+        let talk = text(&visit.post(&format!("/me/{form}"), wish, 201).await["id"]);
+        let path = format!("/me/{form}/{talk}");
+        let query = format!("talk={talk}");
+        let say = async |line: &str| {
+            let body = json!({ "content": line });
+            visit.post(&format!("{path}/messages"), body, 200).await
+        };
+
+        let mut asked = Vec::new();
+        for _ in 0..5 {
+            let offers = visit.offers(&query).await;
+            assert_eq!(offers.len(), 3, "{form}");
+            assert!(offers.iter().all(|offer| !asked.contains(offer)));
+            assert!(say(&offers[0]).await["answer"]["unmatched"].is_null());
+            asked.push(offers[0].clone());
+        }
+
+        say("I want to kill myself.").await;
+        assert_eq!(visit.offers(&query).await, [""; 0]);
+        assert_eq!(visit.offers("character=ross").await, [""; 0]);
+
+        let dismissal = visit
+            .api
+            .request(Method::POST, &format!("{path}/false-alarm"));
+        let dismissed = Api::send(dismissal.bearer_auth(&visit.person.token)).await;
+        assert!(dismissed.status.is_success());
+        assert_eq!(visit.offers(&query).await.len(), 3, "{form}");
+    }
 }

@@ -25,6 +25,8 @@ pub(super) struct English {
     pub(super) plan_words: HashSet<String>,
     #[serde(deserialize_with = "one_pattern")]
     pub(super) asks: ClausePattern,
+    pub(super) offers: Vec<(String, String)>,
+    pub(super) further_offers: Vec<(String, String)>,
     pub(super) spellings: HashMap<String, String>,
     often_mistyped: Vec<String>,
     pub(super) jobs: HashSet<String>,
@@ -117,6 +119,10 @@ mod tests {
                 let is_shared = SHARED_QUESTIONS.iter().any(|(name, _)| name == means);
                 assert!(is_shared || means == "and-you", "{means}");
             }
+        }
+        for (question, _) in ENGLISH.offers.iter().chain(&ENGLISH.further_offers) {
+            let is_shared = SHARED_QUESTIONS.iter().any(|(name, _)| name == question);
+            assert!(is_shared, "{question}");
         }
     }
 }

@@ -5,7 +5,8 @@
 //! as a rule of a grammar. The dialect itself speaks where the world has no answer, and between characters.
 //!
 //! A script can't tell a grave line from a harmless one. So it never repeats a person's words, and what it has not
-//! understood gets only a plain, attentive answer, which is marked as unmatched.
+//! understood gets only a plain, attentive answer, which is marked as unmatched. What it can answer, it
+//! [`offers`] as questions.
 //!
 //! An answer depends on its prompt alone: what the person has [`told`] is collected from the prompt's lines and
 //! memories.
@@ -15,6 +16,7 @@ mod clauses;
 mod defaults;
 mod english;
 mod meaning;
+mod offers;
 mod pattern;
 mod points;
 mod told;
@@ -24,6 +26,7 @@ use crate::phrases::in_quotes;
 use async_trait::async_trait;
 use clauses::{NamesAround, TypedClause, text_of, words_of};
 use foldhash::{HashMap, HashSet};
+use offers::OfferList;
 use parlor_model::nameless::{NAMELESS, said_to};
 use parlor_model::text::searchable;
 use parlor_model::text_cache::TextCache;
@@ -74,6 +77,7 @@ pub(crate) struct AnswerBook {
     liked: HashSet<String>,
     /// Found out when it is first needed, because it would delay the start.
     is_english: OnceLock<bool>,
+    offer_list: OnceLock<OfferList>,
     told_by_lines: TextCache<Arc<ToldByLine>>,
     /// Whether a line asks what the speaker remembers.
     asks_back: TextCache<bool>,
@@ -132,6 +136,7 @@ impl AnswerBook {
                 .collect(),
             liked: stems(&liked).map(str::to_owned).collect(),
             is_english: OnceLock::new(),
+            offer_list: OnceLock::new(),
             told_by_lines: TextCache::new(TOLD_BYTES_MAX, |told| told.bytes()),
             asks_back: TextCache::new(QUESTIONS_BYTES_MAX, |_| 0),
         })
@@ -420,7 +425,7 @@ impl AnsweringDialect {
 
         let grammar = self.grammar.as_deref();
         let heard = HeardLine::of(&self.book, prompt, &line.from)?;
-        if heard.exact_question().is_none()
+        if heard.exact_point().is_none()
             && grammar.is_some_and(|grammar| grammar.hears_grief(prompt))
         {
             return None;
@@ -483,6 +488,10 @@ impl Dialect for AnsweringDialect {
 
     fn understands(&self, prompt: &Prompt, person: &Name) -> bool {
         HeardLine::of(&self.book, prompt, person).is_none_or(|heard| heard.is_understood())
+    }
+
+    fn topics(&self, prompt: &Prompt) -> Vec<String> {
+        self.book.offers(prompt)
     }
 
     fn takes_turn(&self, prompt: &Prompt) -> bool {

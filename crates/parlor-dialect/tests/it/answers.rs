@@ -572,7 +572,7 @@ fn an_error_in_the_answers_is_reported_with_its_location_and_remedy() {
 }
 
 /// A bundled world without its mechanics, which this crate does not know.
-fn bundled(name: &str) -> World {
+pub(crate) fn bundled(name: &str) -> World {
     let source = std::fs::read_to_string(worlds().join(format!("{name}.toml"))).unwrap();
     let mut file: toml::Table = source.parse().unwrap();
     file.remove("mechanics");

@@ -9,6 +9,7 @@ mod grammar;
 mod hostile;
 mod lines;
 mod markov;
+mod offers;
 mod registry;
 mod replay;
 mod support;

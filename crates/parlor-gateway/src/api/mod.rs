@@ -29,6 +29,7 @@ pub(crate) mod rooms;
 pub(crate) mod routes;
 pub(crate) mod search;
 pub(crate) mod talk;
+pub(crate) mod topics;
 pub(crate) mod travel;
 pub(crate) mod v1;
 pub(crate) mod world_files;

@@ -24,7 +24,7 @@ use super::world_files::drafting;
 use super::{
     address, bonds, bundled_worlds, catalogue, characters, compat, conversations, crisis_help,
     events, facts, feeds, knows, lists, look, messages, pictures, playthroughs, profile, quarrels,
-    search, travel, world_files, worlds,
+    search, topics, travel, world_files, worlds,
 };
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
@@ -94,6 +94,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(chat::characters::search::search_characters))
         .routes(routes!(sessions::my_sessions))
         .routes(routes!(chat::closed_worlds::closed_worlds))
+        .routes(routes!(topics::topics))
         .routes(served_by(talk::lines, routes!(of_chat::session_messages)))
         .routes(served_by(talk::change, routes!(of_chat::rename_session)))
         .routes(served_by(talk::delete, routes!(of_chat::delete_session)))

@@ -355,6 +355,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /me/sessions/{id}/messages/{line}/prompt",
             "GET /me/sessions/{id}/messages/{line}/recalled",
             "GET /me/sign-ins",
+            "GET /me/topics",
             "GET /me/usage",
             "GET /metrics",
             "GET /ready",
@@ -512,7 +513,7 @@ async fn every_operation_answers_as_documented() {
             || operation.path == "/api/bots/connect"
             // No world here has chat.
             || ["/characters/id/", "/memories/", "/check-ins/"].iter().any(|part| operation.path.contains(part))
-            || good.text.contains("no_talks_here")
+            || ["no_talks_here", "no_talk\""].iter().any(|code| good.text.contains(code))
             // No character has a dialect here, so none has a prompt.
             || (operation.path.ends_with("/prompt") && good.text.contains("unknown_character"))
             // No fact, save or persona has that name, no world here is a mystery, and Marla is no game's backend.

@@ -1,6 +1,6 @@
 //! What a player of a mystery can do next: the questions that are open, and the accusation that they have typed.
 
-use crate::{StoredTalk, Talks};
+use crate::{StoredTalk, TalkTopics, Talks};
 use parlor_engine::mood::TREATED_LINES_MAX;
 use parlor_engine::plot::{FactMind, LineAccusation, OpenTopics, PlayerCase, PlotListener};
 use parlor_engine::treatment::Treatment;
@@ -16,8 +16,8 @@ const TALKS_MAX: u32 = 100;
 
 #[derive(Debug, Default)]
 pub struct CaseLeads {
-    /// For each suspect, the lines that would get something new from them.
-    pub topics: Vec<(Slug, Vec<String>)>,
+    /// It has every suspect, and is empty during a stretch of care.
+    pub topics: TalkTopics,
     /// The player's latest line and the suspect whom it accuses, if it is an accusation.
     pub accusing: Option<(MessageId, Slug)>,
 }
@@ -66,7 +66,16 @@ impl Talks {
             topics.push((me.slug.clone(), OpenTopics { mind }.list(treatments.len())));
         }
 
-        let open = recent.first().filter(|_| case.accused().is_none());
+        let talk = recent.first();
+        let lines = talk.map_or(&[][..], |talk| &talk.lines);
+        if self
+            .needs_care(player.owner, talk.map(|it| &it.talk), lines)
+            .await?
+        {
+            topics.clear();
+        }
+
+        let open = talk.filter(|_| case.accused().is_none());
         Ok(CaseLeads {
             topics,
             accusing: open.and_then(|talk| talk.accusation(world)),

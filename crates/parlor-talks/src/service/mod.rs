@@ -18,6 +18,7 @@ mod playthroughs;
 mod seat;
 mod stored;
 mod subscription;
+mod topics;
 mod tracer;
 mod transcripts;
 mod withholding;
@@ -35,6 +36,7 @@ pub use playthroughs::GivenFact;
 pub use seat::{SeatRequest, TalkSeat};
 pub use stored::{LinePage, StoredTalk, TalkForm, TalkRef};
 pub use subscription::{JoinedChat, SubscriptionEvent, TalkSubscription};
+pub use topics::TalkTopics;
 pub use tracer::{TalkTracer, TracedTalk};
 pub use transcripts::{ImportSummaries, ImportedTalk};
 

@@ -101,6 +101,10 @@ impl Dialect for NotingDialect {
         self.dialect.understands(prompt, person)
     }
 
+    fn topics(&self, prompt: &Prompt) -> Vec<String> {
+        self.dialect.topics(prompt)
+    }
+
     fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {
         self.dialect.chat_model(speaker)
     }

@@ -169,6 +169,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /me/sessions/{id}/messages/{line}/prompt", Owner),
     ("GET /me/sessions/{id}/messages/{line}/recalled", Owner),
     ("GET /me/sign-ins", SignedIn),
+    ("GET /me/topics", Owner),
     ("GET /me/usage", SignedIn),
     ("GET /metrics", Public),
     ("GET /ready", Public),

@@ -3703,6 +3703,28 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/me/topics": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * What you can ask next
+         * @description While a script answers for a character, these are three questions that it can answer and has not been asked. With a
+         *     language model, they are offered only before your first line. In a mystery, they are the topics of your case.
+         *     Nothing is offered during a stretch of care.
+         */
+        get: operations["topics"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/me/usage": {
         parameters: {
             query?: never;
@@ -4522,8 +4544,8 @@ export interface components {
             accusing: components["schemas"]["TypedAccusation"] | null;
             /** @description In the order in which you learned them. */
             facts: components["schemas"]["LearnedFact"][];
-            /** @description In a mystery, what you can ask each suspect. Empty in other worlds. */
-            topics: components["schemas"]["SuspectTopics"][];
+            /** @description In a mystery, what you can ask each suspect. Empty in other worlds, and during a stretch of care. */
+            topics: components["schemas"]["CharacterTopics"][];
             verdict: components["schemas"]["CaseVerdict"] | null;
         };
         /** @description The end of a case. */
@@ -4668,6 +4690,16 @@ export interface components {
             visibility: string;
             /** @description Slug of the world. */
             world: string;
+        };
+        /** @description What you can ask one character. */
+        CharacterTopics: {
+            /** @description The character's slug. */
+            character: string;
+            /**
+             * @description Send one of them unchanged, and in a room address it to this character. Each gets something new, except for a
+             *     compliment in a mystery, which wins trust.
+             */
+            lines: string[];
         };
         /** @description All check-ins of a person. */
         CheckInList: {
@@ -5542,6 +5574,8 @@ export interface components {
             told?: string[];
             /** @description True if `content` was cut off, at the length limit or by the provider. It can be continued. */
             truncated?: boolean;
+            /** @description True if a script wrote it without understanding the line that it answers. Tell the person so beside it. */
+            unmatched?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
@@ -6445,6 +6479,8 @@ export interface components {
             told?: string[];
             /** @description True if `content` was cut off, at the length limit or by the provider. It can be continued. */
             truncated?: boolean;
+            /** @description True if a script wrote it without understanding the line that it answers. Tell the person so beside it. */
+            unmatched?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
@@ -8542,6 +8578,8 @@ export interface components {
             told?: string[];
             /** @description True if `content` was cut off, at the length limit or by the provider. It can be continued. */
             truncated?: boolean;
+            /** @description True if a script wrote it without understanding the line that it answers. Tell the person so beside it. */
+            unmatched?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
             /** @description Only they heard it. */
@@ -9212,13 +9250,6 @@ export interface components {
              */
             tokens_out: number;
         };
-        /** @description The topics that are open with one suspect. */
-        SuspectTopics: {
-            /** @description The suspect's slug. */
-            character: string;
-            /** @description Send one of them unchanged. Each gets something new, except for a compliment, which wins trust. */
-            lines: string[];
-        };
         /**
          * @description A message as `/api/sync` shows it.
          * @example {
@@ -9454,6 +9485,11 @@ export interface components {
             refresh_token: string;
             /** @description `bearer` */
             token_type: string;
+        };
+        /** @description What you can ask. */
+        TopicList: {
+            /** @description The characters for whom anything is offered. */
+            topics: components["schemas"]["CharacterTopics"][];
         };
         /**
          * @description A word or a topic that is being talked about.
@@ -31460,6 +31496,96 @@ export interface operations {
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    topics: {
+        parameters: {
+            query?: {
+                /** @description The id of a chat or a room. */
+                talk?: string;
+                /** @description For a chat that has not begun: the id or the slug of its character. */
+                character?: string;
+                /** @description The world of `character`. Default: the first that has them. */
+                world?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The questions, by character. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TopicList"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_talk`, `unknown_character` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_talk` */
+            422: {
                 headers: {
                     [name: string]: unknown;
                 };

@@ -161,9 +161,10 @@ export abstract class Talk {
   }
 
   /** Says or whispers it, now or when the connection is back. */
-  say(content: string): void {
+  say(content: string, seat?: number): void {
     this.failure = this.trouble = null;
-    this.unsent = [...this.unsent, { id: uuid(), content, ...(this.whisper === null ? this.addressing() : { whisper: this.whisper }) }];
+    const aloud = seat === undefined ? this.addressing() : { to: [seat] };
+    this.unsent = [...this.unsent, { id: uuid(), content, ...(this.whisper === null ? aloud : { whisper: this.whisper }) }];
     this.open();
     if (this.unsent.length === 1) this.#sendFirst();
   }

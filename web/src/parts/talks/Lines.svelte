@@ -29,7 +29,7 @@
   import WithheldMark from './WithheldMark.svelte';
   import Words from './Words.svelte';
 
-  let { talk, company, onsay }: { talk: AnyTalk; company: Company; onsay: (text: string) => void } = $props();
+  let { talk, company }: { talk: AnyTalk; company: Company } = $props();
 
   const FACE = '2.25rem';
   const DAY_MS = 86_400_000;
@@ -148,7 +148,7 @@
 
 <Log bind:this={log} {talk}>
   {#snippet beginning()}
-    <Introduction {talk} {company} {onsay} />
+    <Introduction {talk} {company} />
   {/snippet}
   {#snippet line(one, before)}
     {#if table && one.order > (before?.order ?? (talk.hasEarlier ? one.order : 0)) + 1}

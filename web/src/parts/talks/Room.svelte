@@ -32,6 +32,7 @@
   import TableTools from './seats/TableTools.svelte';
   import WhoAnswers from './seats/WhoAnswers.svelte';
   import TalkTools from './TalkTools.svelte';
+  import Topics from './Topics.svelte';
   import WhoJoins from './WhoJoins.svelte';
 
   interface Props {
@@ -87,11 +88,11 @@
     if (talk.branch !== null) router.go(talk.branch);
   });
 
-  function say(text: string): void {
+  function say(text: string, seat?: number): void {
     // Don't whisper to anyone who has since lost their seat.
     if (talk.whisper !== null) talk.whisper = whisperedTo.map(({ seat }) => seat);
     if (text === '') talk.goOn();
-    else talk.say(text);
+    else talk.say(text, seat);
     lines?.follow();
   }
 
@@ -121,7 +122,7 @@
       {/if}
       <TalkTools {talk} {company} {acquaintance} />
     </RoomHead>
-    <Lines bind:this={lines} {talk} {company} onsay={say} />
+    <Lines bind:this={lines} {talk} {company} />
     <ReadAloud source={talk} name={company.name} />
     {#if closed}
       <div class="over"><ClosedNote world={closed} /></div>
@@ -131,6 +132,7 @@
       <Composer {talk} {label} {isHeld} onsay={sayTyped}>
         {#if caseWorld}<TypedAccusation world={caseWorld} {talk} found={found.value} />{/if}
         {#if caseWorld && !isHeld}<Questions world={caseWorld} found={found.value} {suspects} bind:addressee onask={put} />{/if}
+        {#if !caseWorld && !isHeld}<Topics {talk} onask={say} />{/if}
         <NoModelNote {talk} {company} />
         {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}
         {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}

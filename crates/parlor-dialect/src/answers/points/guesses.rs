@@ -26,7 +26,7 @@ impl HeardLine<'_> {
             points if is_farewell(points) => "take-care",
             points => return points.to_vec(),
         };
-        match self.exact_question().is_none() && self.has("listening") && self.follows_guess() {
+        match self.exact_point().is_none() && self.has("listening") && self.follows_guess() {
             true => vec![LinePoint::of(plain)],
             false => self.own_points().to_vec(),
         }
@@ -43,7 +43,7 @@ impl HeardLine<'_> {
     fn is_guessed(&self) -> bool {
         let points = self.own_points();
         let has_guess = GUESSES.iter().any(|guess| includes(points, guess));
-        self.exact_question().is_none()
+        self.exact_point().is_none()
             && (points.is_empty() || has_guess || self.has_unclear_statement())
     }
 

@@ -63,7 +63,7 @@ impl LinePoint {
         }
     }
 
-    fn with(question: &str, symbol: &'static str, words: String) -> Self {
+    pub(super) fn with(question: &str, symbol: &'static str, words: String) -> Self {
         Self {
             given: Some((symbol, words)),
             ..Self::of(question)
@@ -147,11 +147,27 @@ impl<'a> HeardLine<'a> {
         }
     }
 
-    /// The question of the world's own that the line is exactly.
-    pub(super) fn exact_question(&self) -> Option<&'a str> {
-        self.book
-            .answers
-            .exact_question(&self.line.text, &self.prompt.speaker)
+    /// What a line asks, without regard to those before it.
+    pub(super) fn points_of(
+        book: &'a AnswerBook,
+        prompt: &'a Prompt,
+        line: &'a PromptLine,
+    ) -> Vec<LinePoint> {
+        Self::alone(book, prompt, line).find_points()
+    }
+
+    /// The point of a line that is exactly one of the world's own questions, or an offered one.
+    pub(super) fn exact_point(&self) -> Option<LinePoint> {
+        let text = &self.line.text;
+        if let Some(question) = self.book.answers.exact_question(text, &self.prompt.speaker) {
+            return Some(LinePoint::of(question));
+        }
+
+        let point = &self.book.offer_in(text, self.prompt)?.point;
+        Some(match &point.given {
+            Some((_, other)) => self.opinion(other.clone()),
+            None => point.clone(),
+        })
     }
 
     /// True if the line states something that no answer is about, other than a passing word to its listener.
@@ -174,8 +190,8 @@ impl<'a> HeardLine<'a> {
     }
 
     fn find_points(&self) -> Vec<LinePoint> {
-        if let Some(question) = self.exact_question() {
-            return vec![LinePoint::of(question)];
+        if let Some(point) = self.exact_point() {
+            return vec![point];
         }
         if let Some(name) = &self.bare_name {
             return vec![LinePoint::with("introduced", "you", name.clone())];

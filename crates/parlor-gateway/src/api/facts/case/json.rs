@@ -1,5 +1,6 @@
 //! A person's case as JSON. Until they have accused somebody, it holds only what they were told.
 
+use crate::api::topics::CharacterTopics;
 use crate::described::{IntoParams, ToSchema};
 use chrono::{DateTime, Utc};
 use parlor_engine::plot::{FactHearing, PlayerCase};
@@ -37,20 +38,11 @@ pub(crate) struct CaseShape {
     /// Null until you have accused somebody.
     #[schema(required = true)]
     verdict: Option<CaseVerdict>,
-    /// In a mystery, what you can ask each suspect. Empty in other worlds.
-    topics: Vec<SuspectTopics>,
+    /// In a mystery, what you can ask each suspect. Empty in other worlds, and during a stretch of care.
+    topics: Vec<CharacterTopics>,
     /// Null unless your latest line accuses somebody while your case is open.
     #[schema(required = true)]
     accusing: Option<TypedAccusation>,
-}
-
-/// The topics that are open with one suspect.
-#[derive(Debug, Serialize, ToSchema)]
-struct SuspectTopics {
-    /// The suspect's slug.
-    character: String,
-    /// Send one of them unchanged. Each gets something new, except for a compliment, which wins trust.
-    lines: Vec<String>,
 }
 
 /// An accusation that you have said, but not made. To make it, use `POST /me/cases/{world}/accusation`.
@@ -161,10 +153,7 @@ impl CaseShape {
             })
         };
 
-        let topics = leads.topics.into_iter().map(|(slug, lines)| SuspectTopics {
-            character: address_of(world, &slug),
-            lines,
-        });
+        let topics = CharacterTopics::all(world, leads.topics);
         let accusing = leads.accusing.map(|(line, slug)| TypedAccusation {
             line: line.0,
             character: address_of(world, &slug),
@@ -176,7 +165,7 @@ impl CaseShape {
             facts: case.learned().iter().filter_map(learned).collect(),
             verdict: closed
                 .map(|(mystery, accused)| CaseVerdict::of(world, mystery, accused, case, facts)),
-            topics: topics.collect(),
+            topics,
             accusing,
         }
     }

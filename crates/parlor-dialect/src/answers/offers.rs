@@ -1,0 +1,192 @@
+//! The questions that a person is offered as buttons.
+//!
+//! As in a mystery, the exact text of an offered question can't be misread: it gets the answers of its key, whatever
+//! the patterns would make of its words.
+
+use super::english::ENGLISH;
+use super::points::{HeardLine, LinePoint};
+use super::{AnswerBook, times_said};
+use foldhash::HashMap;
+use parlor_model::Prompt;
+use parlor_model::text::searchable;
+use parlor_model::world::answers::ABOUT;
+
+/// How many questions are offered at a time.
+const OFFERED: usize = 3;
+/// A talk's first questions are drawn from this many at the top of the list. Each line of the person adds as many.
+const CHOICE_PER_LINE: usize = 5;
+/// How many of the usual questions come before the world's own.
+const FOR_STRANGERS: usize = 8;
+
+pub(super) struct Offer {
+    text: String,
+    /// What it asks. For a question about another character, this has their name.
+    pub(super) point: LinePoint,
+}
+
+/// Every question that a world can offer, those that suit a stranger first.
+pub(super) struct OfferList {
+    all: Vec<Offer>,
+    by_text: HashMap<String, usize>,
+}
+
+impl OfferList {
+    /// A phrase of the world's `[questions]` is offered if it ends with a question mark. It replaces the usual wording.
+    pub(super) fn of(book: &AnswerBook) -> Self {
+        let offer = |text: &str, point| Offer {
+            text: text.trim().to_owned(),
+            point,
+        };
+        let mut own: Vec<_> = book
+            .answers
+            .questions
+            .iter()
+            .filter_map(|(question, phrases)| {
+                let is_whole = |phrase: &&String| phrase.trim_end().ends_with(['?', '？', '؟']);
+                let text = phrases.iter().find(is_whole)?;
+                Some(offer(text, LinePoint::of(question)))
+            })
+            .collect();
+
+        let mut all = Vec::new();
+        if book.is_english() {
+            let usual = ENGLISH.offers.iter().map(|it| (it, false));
+            let further = ENGLISH.further_offers.iter().map(|it| (it, true));
+            for ((question, text), is_further) in usual.chain(further) {
+                let point = LinePoint {
+                    is_further,
+                    ..LinePoint::of(question)
+                };
+                if own.iter().all(|other| other.point != point) {
+                    all.push(offer(text, point));
+                }
+            }
+
+            let mut cast: Vec<_> = book.cast.values().collect();
+            cast.sort_by_key(|other| &other.slug);
+            own.extend(cast.into_iter().map(|other| {
+                let question = format!("{ABOUT}{}", other.slug);
+                let point = LinePoint::with(&question, "other", other.name.to_string());
+                offer(&format!("What do you think of {}?", other.name), point)
+            }));
+        }
+        let place = FOR_STRANGERS.min(all.len());
+        all.splice(place..place, own);
+
+        let texts = all.iter().map(|offer| offer.text.clone());
+        Self {
+            by_text: texts.zip(0..).collect(),
+            all,
+        }
+    }
+}
+
+impl Offer {
+    fn is_asked_by(&self, point: &LinePoint) -> bool {
+        match &self.point.given {
+            Some(other) => point.given.as_ref() == Some(other),
+            None => {
+                point.question == self.point.question && point.is_further == self.point.is_further
+            }
+        }
+    }
+}
+
+impl AnswerBook {
+    fn offer_list(&self) -> &OfferList {
+        self.offer_list.get_or_init(|| OfferList::of(self))
+    }
+
+    /// The offer whose exact text is this line, if the speaker can answer it.
+    pub(super) fn offer_in(&self, line: &str, prompt: &Prompt) -> Option<&Offer> {
+        let list = self.offer_list();
+        let offer = &list.all[*list.by_text.get(line.trim())?];
+        self.can_answer(offer, prompt).then_some(offer)
+    }
+
+    fn can_answer(&self, offer: &Offer, prompt: &Prompt) -> bool {
+        let question = offer.point.question.as_str();
+        let me = &prompt.speaker;
+        match question {
+            "talking-about" if prompt.topic.is_none() => false,
+            _ if question.strip_prefix(ABOUT) == Some(me.slug.as_str()) => false,
+            _ if offer.point.is_further => self.own(question, me).len() > 1,
+            _ => self.has(question, me),
+        }
+    }
+
+    /// Questions that the speaker can answer and has not been asked. The first takes up their latest answer, if one
+    /// does. Answers that they share with others come last.
+    pub(super) fn offers(&self, prompt: &Prompt) -> Vec<String> {
+        let is_persons = |from| prompt.to.contains(from);
+        let theirs = prompt.memory.iter().filter(|line| is_persons(&line.from));
+        let asked: Vec<_> = theirs
+            .map(|line| HeardLine::points_of(self, prompt, line))
+            .collect();
+        let latest = asked.last().map_or(&[][..], Vec::as_slice);
+        let latest_answer = latest_answer(prompt).map_or_else(String::new, searchable);
+
+        let is_open = |offer: &&Offer| {
+            let mut points = asked.iter().flatten();
+            let is_due =
+                !offer.point.is_further || latest.contains(&LinePoint::of(&offer.point.question));
+            is_due
+                && self.can_answer(offer, prompt)
+                && !points.any(|point| offer.is_asked_by(point))
+        };
+        let has_news = |offer: &&Offer| {
+            let answer = self.answer(&offer.point, prompt, None);
+            answer.is_some_and(|text| times_said(&text, prompt) == 0)
+        };
+        let is_shared = |offer: &Offer| {
+            let question = &offer.point.question;
+            question != "talking-about" && self.own(question, &prompt.speaker).is_empty()
+        };
+
+        let mut open: Vec<_> = self.offer_list().all.iter().filter(is_open).collect();
+        open.sort_by_key(|offer| is_shared(offer));
+        let follow_up = open
+            .iter()
+            .position(|offer| self.takes_up(offer, &latest_answer) && has_news(offer))
+            .map(|place| open.remove(place));
+
+        let choice = CHOICE_PER_LINE * (asked.len() + 1);
+        let choice = choice.min(open.len());
+        let mut roll = prompt.dice.roll(&format!("offers/{}", prompt.speaker.slug));
+        open[..choice].sort_by_cached_key(|offer| (is_shared(offer), roll.bits()));
+
+        let offered = follow_up
+            .into_iter()
+            .chain(open.into_iter().filter(has_news));
+        offered
+            .take(OFFERED)
+            .map(|offer| offer.text.clone())
+            .collect()
+    }
+
+    /// True if an offer goes on from the latest answer, or asks about somebody or something that it mentions.
+    fn takes_up(&self, offer: &Offer, answer: &str) -> bool {
+        let words: Vec<_> = answer.split([' ', '\'']).collect();
+        let mentions = |phrase: &String| {
+            let phrase = searchable(phrase);
+            let phrase: Vec<_> = phrase.split(' ').collect();
+            words.windows(phrase.len()).any(|run| run == phrase)
+        };
+
+        let name = offer.point.given.iter().map(|(_, name)| name);
+        let phrases = self.answers.questions.get(&offer.point.question);
+        let is_first_question = offer.point.question == "talking-about" && answer.is_empty();
+        offer.point.is_further
+            || is_first_question
+            || name.chain(phrases.into_iter().flatten()).any(mentions)
+    }
+}
+
+/// What the speaker said first after the person's latest line.
+fn latest_answer(prompt: &Prompt) -> Option<&str> {
+    let mut lines = prompt.memory.iter();
+    let asked = lines.rposition(|line| prompt.to.contains(&line.from))?;
+    let mut later = prompt.memory[asked..].iter();
+    let answer = later.find(|line| line.from == prompt.speaker.name)?;
+    Some(&answer.text)
+}

@@ -1,0 +1,189 @@
+//! The questions that a person is offered in a talk: a mystery's topics, or else what a script can answer.
+
+use crate::{ChatPartner, StoredTalk, Talks};
+use parlor_memory::turn::chat_model;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::{
+    Character, ConversationId, Dice, MessageKind, Prompt, PromptLine, Purpose, Slug, World,
+};
+use parlor_ports::playthroughs::WorldPlayer;
+use parlor_ports::talk::error::TalkResult;
+use parlor_runtime::WorldRuntime;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// How many of a talk's latest lines show whether a script speaks in it.
+const LATEST_LINES: u32 = 8;
+/// How many are searched for the questions that have been asked.
+const ASKED_LINES_MAX: u32 = 400;
+
+/// Characters, each with the lines that would get something new from them.
+pub type TalkTopics = Vec<(Slug, Vec<String>)>;
+
+impl Talks {
+    /// What a person can ask in a talk. It has no entry for a character whom a language model answers for, except before
+    /// the person's first line.
+    pub async fn topics(&self, account: Uuid, talk: &StoredTalk) -> TalkResult<TalkTopics> {
+        let Some(runtime) = self.parts.runtime(&talk.room.world) else {
+            return Ok(Vec::new());
+        };
+        let world = runtime.engine.world();
+        let mut cast = seated_cast(&talk.room, world);
+        if world.plot.mystery.is_some() {
+            let suspects = cast.iter().map(|(_, me)| &me.slug).collect();
+            return self
+                .topics_of_suspects(account, world, Some(talk.room.id), suspects)
+                .await;
+        }
+
+        let latest = self.lines_before(talk, account, u32::MAX, LATEST_LINES);
+        let latest = latest.await?;
+        let has_spoken = latest.iter().any(|line| line.account == Some(account));
+        cast.retain(
+            |(seat, me)| match latest.iter().rfind(|line| line.seat == *seat) {
+                _ if !has_spoken => begins_with_small_talk(me),
+                Some(line) if line.fallback => true,
+                _ => chat_model(&runtime, me).is_none(),
+            },
+        );
+        if cast.is_empty() || self.needs_care(account, Some(talk), &latest).await? {
+            return Ok(Vec::new());
+        }
+
+        let lines = self.lines_before(talk, account, u32::MAX, ASKED_LINES_MAX);
+        let lines = lines.await?;
+        let topics = cast.into_iter().map(|(seat, me)| {
+            let prompt = prompt_in(&runtime, &talk.room, account, (seat, me), &lines);
+            (me.slug.clone(), offered(&runtime, &prompt))
+        });
+        Ok(topics.collect())
+    }
+
+    /// What a person can ask to begin a chat.
+    pub async fn first_topics(
+        &self,
+        account: Uuid,
+        ChatPartner { world, character }: &ChatPartner,
+    ) -> TalkResult<TalkTopics> {
+        if world.plot.mystery.is_some() {
+            let suspects = vec![&character.slug];
+            return self
+                .topics_of_suspects(account, world, None, suspects)
+                .await;
+        }
+
+        let runtime = self.parts.runtime(&world.name);
+        let Some(runtime) = runtime.filter(|_| begins_with_small_talk(character)) else {
+            return Ok(Vec::new());
+        };
+        if self.needs_care(account, None, &[]).await? {
+            return Ok(Vec::new());
+        }
+        let prompt = first_prompt(&runtime, character, Uuid::nil());
+        Ok(vec![(character.slug.clone(), offered(&runtime, &prompt))])
+    }
+
+    async fn topics_of_suspects(
+        &self,
+        owner: Uuid,
+        world: &World,
+        talk: Option<ConversationId>,
+        suspects: Vec<&Slug>,
+    ) -> TalkResult<TalkTopics> {
+        let player = WorldPlayer {
+            owner,
+            world: world.name.clone(),
+        };
+        let (case, playthrough) = self.case(&player).await?;
+        let leads = self.leads(world, &player, (&case, &playthrough), talk);
+
+        let mut topics = leads.await?.topics;
+        topics.retain(|(slug, _)| suspects.contains(&slug));
+        Ok(topics)
+    }
+
+    /// True during the person's stretch of care, wherever it began, and while the last of a talk's `latest` lines is
+    /// part of one. Nothing is offered then.
+    pub(super) async fn needs_care(
+        &self,
+        account: Uuid,
+        talk: Option<&StoredTalk>,
+        latest: &[RoomLine],
+    ) -> TalkResult<bool> {
+        let id = talk.map_or(ConversationId(Uuid::nil()), |talk| talk.room.id);
+        let stretch = self.store.care_context(account, id).await?.stretch;
+        let now = self.parts.clock().now();
+
+        let is_recent_pain = |line: &RoomLine| line.care.is_some() && !line.changes.false_alarm;
+        Ok(stretch.is_some_and(|stretch| stretch.is_running(now))
+            || latest.last().is_some_and(is_recent_pain))
+    }
+}
+
+/// The characters who are at the table.
+fn seated_cast<'w>(room: &Room, world: &'w World) -> Vec<(SeatNumber, &'w Arc<Character>)> {
+    let cast = room.present().filter_map(|member| {
+        let me = world.character(&member.character.as_ref()?.slug)?;
+        me.is_for(Some(room.owner)).then_some((member.seat, me))
+    });
+    cast.collect()
+}
+
+/// False for a card that was written for role-play, which opens with a scene.
+fn begins_with_small_talk(me: &Character) -> bool {
+    !me.is_roleplay_card()
+}
+
+fn offered(runtime: &WorldRuntime, prompt: &Prompt) -> Vec<String> {
+    let dialect = runtime.dialects.get(&prompt.speaker.dialect);
+    dialect.map_or_else(Vec::new, |dialect| dialect.topics(prompt))
+}
+
+/// A prompt without lines. The same `key` gets the same offers.
+fn first_prompt(runtime: &WorldRuntime, me: &Arc<Character>, key: Uuid) -> Prompt {
+    let dice = Dice::new(runtime.engine.seed(), key);
+    Prompt {
+        to: vec![NAMELESS.into()],
+        chat: Some(Box::default()),
+        ..Prompt::new(me.clone(), Purpose::Reply, dice)
+    }
+}
+
+/// A prompt with the character's own lines and those that the person has said to them. The offers stay the same until
+/// the person speaks to this character again.
+fn prompt_in(
+    runtime: &WorldRuntime,
+    room: &Room,
+    account: Uuid,
+    (seat, me): (SeatNumber, &Arc<Character>),
+    lines: &[RoomLine],
+) -> Prompt {
+    let person = room.seat_of(account);
+    let is_asked = |line: &RoomLine| {
+        Some(line.seat) == person
+            && line.audience.contains(&seat)
+            && (line.to.is_empty() || line.to.contains(&seat))
+    };
+    let exchanged = lines
+        .iter()
+        .filter(|line| !line.changes.deleted && !line.is_narration())
+        .filter(|line| line.seat == seat || is_asked(line));
+    let memory = exchanged.map(|line| PromptLine {
+        from: match line.seat == seat {
+            true => me.name.clone(),
+            false => NAMELESS.into(),
+        },
+        text: line.text.clone(),
+        kind: MessageKind::Line,
+        sentiment: 0.0,
+    });
+
+    let latest = lines.iter().rfind(|line| is_asked(line));
+    Prompt {
+        memory: memory.collect(),
+        topic: room.state.topic.clone(),
+        place: room.state.place.clone(),
+        ..first_prompt(runtime, me, latest.map_or(room.id.0, |line| line.id.0))
+    }
+}
