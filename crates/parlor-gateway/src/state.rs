@@ -130,10 +130,11 @@ impl AppState {
         Ok(self.talks.world(name)?)
     }
 
-    /// The world with this name, if the viewer may enter it.
+    /// The world with this name, if the viewer may enter it. The request counts as watching the world.
     pub(crate) fn enter(&self, viewer: &Viewer, name: &str) -> Result<Arc<World>, Problem> {
         let world = self.world(name)?;
         if viewer.may_enter(&world) {
+            self.worlds.watchers().note_look(Some(&world.name));
             return Ok(world);
         }
         Err(viewer.kept_out(&world))

@@ -73,6 +73,7 @@ pub mod trace;
 pub mod transfer;
 pub mod travel;
 pub mod usage;
+pub mod watchers;
 pub mod webhooks;
 pub mod witnesses;
 pub mod world_drafter;

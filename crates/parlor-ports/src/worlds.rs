@@ -1,6 +1,7 @@
 //! The worlds of a process, for those who only read them. A world is replaced when its file or its cast changes, and
 //! worlds can be opened and closed.
 
+use crate::watchers::Watchers;
 use parlor_model::{Slug, World};
 use std::sync::Arc;
 use tokio::sync::watch;
@@ -10,27 +11,37 @@ pub type WorldList = Arc<[Arc<World>]>;
 
 /// The current worlds of a process. Clones share the same list.
 #[derive(Debug, Clone)]
-pub struct Worlds(Arc<watch::Sender<WorldList>>);
+pub struct Worlds {
+    list: Arc<watch::Sender<WorldList>>,
+    watchers: Arc<Watchers>,
+}
 
 impl Worlds {
     /// Creates the list from these worlds, keeping their order.
     pub fn new(worlds: Vec<Arc<World>>) -> Self {
-        Self(Arc::new(watch::Sender::new(worlds.into())))
+        Self {
+            list: Arc::new(watch::Sender::new(worlds.into())),
+            watchers: Arc::default(),
+        }
+    }
+
+    pub fn watchers(&self) -> &Watchers {
+        &self.watchers
     }
 
     /// All worlds, in their original order.
     pub fn all(&self) -> WorldList {
-        self.0.borrow().clone()
+        self.list.borrow().clone()
     }
 
     pub fn get(&self, name: &Slug) -> Option<Arc<World>> {
-        let worlds = self.0.borrow();
+        let worlds = self.list.borrow();
         worlds.iter().find(|world| world.name == *name).cloned()
     }
 
     /// Replaces the world with the same name. Does nothing if there is no such world.
     pub fn replace(&self, world: Arc<World>) {
-        self.0.send_if_modified(|worlds| {
+        self.list.send_if_modified(|worlds| {
             let mut next = worlds.to_vec();
             let Some(place) = next.iter_mut().find(|known| known.name == world.name) else {
                 return false;
@@ -43,14 +54,14 @@ impl Worlds {
 
     /// Adds a world after the others.
     pub fn add(&self, world: Arc<World>) {
-        self.0.send_modify(|worlds| {
+        self.list.send_modify(|worlds| {
             let others = worlds.iter().filter(|known| known.name != world.name);
             *worlds = others.cloned().chain([world.clone()]).collect();
         });
     }
 
     pub fn remove(&self, name: &Slug) {
-        self.0.send_modify(|worlds| {
+        self.list.send_modify(|worlds| {
             let others = worlds.iter().filter(|known| known.name != *name);
             *worlds = others.cloned().collect();
         });
@@ -58,13 +69,13 @@ impl Worlds {
 
     /// The names of all worlds, in their order.
     pub fn names(&self) -> Vec<Slug> {
-        let worlds = self.0.borrow();
+        let worlds = self.list.borrow();
         worlds.iter().map(|world| world.name.clone()).collect()
     }
 
     /// A receiver that is notified whenever a world is replaced, added or removed.
     pub fn changes(&self) -> watch::Receiver<WorldList> {
-        self.0.subscribe()
+        self.list.subscribe()
     }
 }
 

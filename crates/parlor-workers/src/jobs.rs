@@ -4,6 +4,7 @@
 use parlor_model::{ConversationStatus, Slug};
 use parlor_ports::director::{Director, DirectorError, StartRequest};
 use parlor_ports::store::{ConversationFilter, Store};
+use parlor_ports::worlds::Worlds;
 use parlor_runtime::retry::Backoff;
 use std::sync::Arc;
 use std::time::Duration;
@@ -21,6 +22,7 @@ pub struct JobsRole {
     pub always: bool,
     /// Generates the key of each new conversation.
     pub keys: Arc<dyn Fn() -> Uuid + Send + Sync>,
+    pub worlds: Worlds,
     pub store: Arc<dyn Store>,
     pub director: Arc<dyn Director>,
 }
@@ -57,6 +59,10 @@ impl JobsRole {
                 let run = self.director.begin_run(world, (self.keys)()).await?;
                 tracing::info!(%world, %run, "began a run");
             }
+            return Ok(());
+        }
+
+        if self.worlds.watchers().is_resting(world) {
             return Ok(());
         }
 

@@ -182,3 +182,60 @@ async fn a_refusal_to_open_or_close_a_world_says_why_and_changes_nothing() {
     let refused = turn(&api, Method::PUT, "chatter").await.expect(409);
     assert_eq!(refused["code"], "worlds_are_fixed");
 }
+
+#[tokio::test]
+async fn an_opened_world_rests_until_somebody_looks_and_is_not_printed() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut server, api) = up(dir.path(), &[]).await;
+    for world in ["hogwarts", "chatter"] {
+        assert_eq!(turn(&api, Method::PUT, world).await.status, 204);
+    }
+    server.kill();
+
+    let mut parlor = command(dir.path());
+    parlor.args([
+        "up",
+        "--pace=20ms",
+        "--listen=127.0.0.1:0",
+        "--data-dir=data",
+    ]);
+    let mut server = Server::start("parlor up", parlor);
+    let api = server.ready().await.api().await;
+
+    // Reading the store is not a look. The conversation of Friends shows that the server had time to go on.
+    let database = rusqlite::Connection::open(dir.path().join("data/parlor.db")).unwrap();
+    let stored = async |world: &str| -> u32 {
+        let count = match world {
+            "hogwarts" => "SELECT count(*) FROM moves",
+            _ => {
+                "SELECT count(*) FROM messages m JOIN worlds w ON w.id = m.world WHERE w.name = 'chatter'"
+            }
+        };
+        database.query_row(count, [], |row| row.get(0)).unwrap()
+    };
+    let friends_talk = async || {
+        let before = server.log().len();
+        api.get("/start-convo-bro").await.expect(202);
+        until("Friends talk", || async {
+            server.log()[before..].matches('→').count() > 5
+        })
+        .await;
+    };
+    friends_talk().await;
+    let at_rest = [stored("hogwarts").await, stored("chatter").await];
+    friends_talk().await;
+    assert_eq!([stored("hogwarts").await, stored("chatter").await], at_rest);
+
+    for (world, before) in ["hogwarts", "chatter"].into_iter().zip(at_rest) {
+        let look = api.request(Method::POST, &format!("/api/worlds/{world}/look"));
+        Api::send(look).await.expect(200);
+        until("it goes on", || async { stored(world).await > before }).await;
+    }
+    let bots = items(&api, "/api/directory").await;
+    let log = server.log();
+    assert!(
+        !bots
+            .iter()
+            .any(|bot| log.contains(bot["name"].as_str().unwrap()))
+    );
+}

@@ -16,7 +16,9 @@ use axum::response::{IntoResponse, Response};
 use futures::StreamExt;
 use futures::future::OptionFuture;
 use parlor_macros::operation;
-use parlor_model::ConversationId;
+use parlor_model::{ConversationId, Slug};
+use parlor_ports::watchers::Watchers;
+use parlor_ports::worlds::Worlds;
 use serde::Deserialize;
 use std::convert::Infallible;
 use uuid::Uuid;
@@ -95,6 +97,7 @@ pub(crate) async fn events(
         closed: viewer.is_admin(),
     };
     let signed_in = viewer.person().map(|person| app.auth.watch(person));
+    let watching = keep_watching(app.worlds.clone(), filter.world.clone());
     let reader = app.live.join(filter, after).await?;
 
     let shutdown = app.shutdown.clone();
@@ -103,8 +106,17 @@ pub(crate) async fn events(
         tokio::select! {
             () = shutdown.cancelled() => {}
             Some(_) = signed_out => {}
+            () = watching => {}
         }
     };
     let stream = reader.stream().map(Ok::<_, Infallible>).take_until(over);
     Ok((EVENT_STREAM_HEADERS, Body::from_stream(stream)).into_response())
+}
+
+/// Keeps a world, or all worlds, from resting. It never ends.
+async fn keep_watching(worlds: Worlds, world: Option<Slug>) {
+    loop {
+        worlds.watchers().note_look(world.as_ref());
+        tokio::time::sleep(Watchers::WATCHED_FOR / 2).await;
+    }
 }

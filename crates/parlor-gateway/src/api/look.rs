@@ -60,6 +60,7 @@ pub(crate) async fn look(
     if world.has_chat() || !app.listened(&viewer, None)?.contains(&world.name) {
         return Ok(Json(Sight::default()));
     }
+    app.worlds.watchers().note_look(Some(&world.name));
 
     let is_paused = app.store.is_paused(&world.name).await?;
     let may_begin = !is_paused && world.trigger.when_watched != WhenWatched::Replay;

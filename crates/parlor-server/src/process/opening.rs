@@ -1,5 +1,5 @@
 //! Opens and closes worlds while a server runs, and remembers which are open. These are the bundled worlds, and those
-//! that were made on the page.
+//! that were made on the page. Such a world rests while nobody watches it, unless the server is told to keep going.
 
 use crate::process::opened_file;
 use crate::process::role_keeper::RoleKeeper;
@@ -12,6 +12,7 @@ use parlor_ports::bundled_worlds::{BundledState, BundledWorldError, BundledWorld
 use parlor_worlds::own::{self, OwnWorlds};
 use parlor_worlds::{WorldLocation, watched};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use tokio::sync::{Mutex, OnceCell};
 use tokio::task::spawn_blocking;
 
@@ -27,6 +28,13 @@ struct OpenerState {
     bundled: OnceCell<Vec<Arc<World>>>,
     /// The opened worlds in their order, including those that could not be reopened. Held while one is opened or closed.
     opened: Mutex<Vec<String>>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum OpenedBy {
+    /// Whoever asks for it is about to watch it.
+    Request,
+    Restart,
 }
 
 impl WorldOpener {
@@ -51,7 +59,7 @@ impl WorldOpener {
         *opened = opened_file::read(&parts.settings.data_dir, &parts.started);
         opened_file::note_start(&parts.settings.data_dir, &parts.started);
         for name in opened.iter() {
-            if let Err(error) = self.0.start(name).await {
+            if let Err(error) = self.0.start(name, OpenedBy::Restart).await {
                 tracing::warn!(world.name = name, %error, "a world that was open stays closed");
             }
         }
@@ -114,7 +122,7 @@ impl OpenerState {
             return Ok(());
         }
 
-        let slug = self.start(&name).await?;
+        let slug = self.start(&name, OpenedBy::Request).await?;
         if opened.contains(&name) {
             return Ok(());
         }
@@ -169,7 +177,7 @@ impl OpenerState {
     }
 
     /// Adds a world to the process and starts its roles, unless it runs already.
-    async fn start(&self, name: &str) -> Result<Slug, BundledWorldError> {
+    async fn start(&self, name: &str, by: OpenedBy) -> Result<Slug, BundledWorldError> {
         let (slug, location) = self.locate(name)?;
         if self.parts.registry.worlds().get(&slug).is_some() {
             return Ok(slug);
@@ -179,6 +187,20 @@ impl OpenerState {
         let reading = reading.map_err(|error| refused(error.into()))?;
         let reading = reading.map_err(|failed| refused(failed.error))?;
         own::check_name(&reading.world, &slug).map_err(BundledWorldError::Refused)?;
+
+        let worlds = self.parts.runner.worlds();
+        if !self
+            .parts
+            .models
+            .switches
+            .keeps_going
+            .load(Ordering::Relaxed)
+        {
+            worlds.watchers().let_rest(&slug);
+        }
+        if by == OpenedBy::Request {
+            worlds.watchers().note_look(Some(&slug));
+        }
 
         self.parts.registry.open(reading).await.map_err(refused)?;
         if let Err(error) = self.keeper.serve(&slug).await {

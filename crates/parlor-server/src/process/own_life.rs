@@ -89,12 +89,15 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
         ));
     }
 
+    let may_rest = parts.runner.worlds().watchers().may_rest(name);
     let is_endless = world.travels()
         || world.has_bots()
         || starts == Starts::Endless
         || world.trigger.start == TriggerStart::Always;
     let rate = match life.calls_per_hour.map(grouped) {
-        Some(calls) if is_endless => format!("up to {calls} calls an hour, watched or not"),
+        Some(calls) if is_endless && !may_rest => {
+            format!("up to {calls} calls an hour, watched or not")
+        }
         Some(calls) if life.mode == OwnLifeMode::Model => {
             format!("up to {calls} calls an hour while watched")
         }

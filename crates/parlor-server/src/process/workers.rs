@@ -226,6 +226,7 @@ impl Server {
             travels: world.travels(),
             always,
             keys: Arc::new(random_id),
+            worlds: self.parts.runner.worlds().clone(),
             store: self.parts.store.clone(),
             director: self.parts.director.clone(),
         };

@@ -284,6 +284,9 @@ impl BotsRole {
         };
         let roles = (&mut self.acting, cancel);
         self.listeners.look(&world, &self.held, roles).await?;
+        if self.runner.worlds().watchers().is_resting(&name) {
+            return Ok(());
+        }
 
         let leaving = Bots::chance_within(self.rules.leaves_per_hour / 60.0, span);
         for index in self.roll.which(self.held.len(), leaving).into_iter().rev() {

@@ -33,6 +33,8 @@ const BUSY_WAIT: Duration = Duration::from_millis(50);
 const ASKED_MAX: u32 = 2;
 /// How long a group waits before retrying when nobody is there, or no place has room.
 const NOBODY_WAIT: Duration = Duration::from_secs(1);
+/// How long an arrival waits in a world that rests. Travel resumes at most this long after somebody looks.
+const RESTING_WAIT: Duration = Duration::from_secs(5);
 /// Maximum number of recent scenes shown to a model, for the place and for each occupant.
 const REMEMBERED_MAX: u32 = 20;
 
@@ -274,6 +276,10 @@ impl StepRunner {
         if record.paused {
             let parked = self.park(&arrival.delivered, world.inbox_of_place(place));
             return Progress::Commit(parked.tracked(arrival.spans));
+        }
+
+        if self.worlds().watchers().is_resting(&world.name) {
+            return Progress::Commit(self.retry_arrival(world, place, arrival, RESTING_WAIT));
         }
 
         let down = self.places_down(&world.name);

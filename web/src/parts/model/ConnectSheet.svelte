@@ -86,7 +86,7 @@
       {#if lives.length > 0 && !isChoosing}
         <section aria-labelledby="own-life">
           <h3 id="own-life">Also use the model when characters talk to each other</h3>
-          <p class="soft">Otherwise, what characters say and do without you is scripted and costs nothing. Characters keep travelling even when nobody is watching.</p>
+          <p class="soft">Otherwise, what characters say and do without you is scripted and costs nothing. In a world that the server was started with, characters keep travelling even when nobody is watching.</p>
           {#each lives as { name, title, ownLife } (name)}<OwnLifeSwitch world={name} life={ownLife} label={title} />{/each}
         </section>
       {/if}

@@ -65,7 +65,9 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     let kept = describe_retention(&server.parts).await;
     banner(&server.parts, address, &config.keys()?, starts, kept)?;
     if !args.quiet {
-        let printing = transcript(server.parts.store.clone(), from, server.shutdown());
+        // Worlds that are opened on the page are watched there.
+        let named = server.parts.started.to_vec();
+        let printing = transcript(server.parts.store.clone(), named, from, server.shutdown());
         server.lifecycle.helper(printing);
     }
 

@@ -110,6 +110,7 @@ pub(crate) async fn run(
         let from = parts.store.latest_change().await?;
         lifecycle.helper(transcript(
             parts.store.clone(),
+            parts.started.to_vec(),
             from,
             lifecycle.shutdown.clone(),
         ));

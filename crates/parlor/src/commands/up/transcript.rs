@@ -2,6 +2,7 @@
 
 use parlor_console::render::Terminal;
 use parlor_console::threads::ThreadOrder;
+use parlor_model::Slug;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Happening, Store};
 use std::sync::Arc;
@@ -14,10 +15,18 @@ const POLL_EVERY: Duration = Duration::from_millis(100);
 /// The maximum number of changes read per query.
 const CHANGES_MAX: u32 = 256;
 
-/// Prints what happens, as it happens. Gossip follows the conversation that it comes from.
-pub(crate) async fn transcript(store: Arc<dyn Store>, from: Cursor, shutdown: CancellationToken) {
+/// Prints what happens in these worlds, as it happens. Gossip follows the conversation that it comes from.
+pub(crate) async fn transcript(
+    store: Arc<dyn Store>,
+    worlds: Vec<Slug>,
+    from: Cursor,
+    shutdown: CancellationToken,
+) {
     let mut order = ThreadOrder::default();
-    if follow(&*store, from, &mut order, &shutdown).await.is_ok() {
+    if follow(&*store, &worlds, from, &mut order, &shutdown)
+        .await
+        .is_ok()
+    {
         // The terminal may have been closed.
         let _ = print(&order.rest());
     }
@@ -26,6 +35,7 @@ pub(crate) async fn transcript(store: Arc<dyn Store>, from: Cursor, shutdown: Ca
 /// Prints until the server stops. Fails if nothing more can be printed.
 async fn follow(
     store: &dyn Store,
+    worlds: &[Slug],
     mut from: Cursor,
     order: &mut ThreadOrder,
     shutdown: &CancellationToken,
@@ -36,7 +46,9 @@ async fn follow(
             Ok(changes) if !changes.is_empty() => {
                 for change in changes {
                     from = change.cursor;
-                    print(&order.add(change.what))?;
+                    if worlds.contains(&change.world) {
+                        print(&order.add(change.what))?;
+                    }
                 }
                 continue;
             }
