@@ -200,7 +200,7 @@ impl PageReader {
         let server = self.server.as_ref().unwrap();
         let banner = within(SOON, "the banner ends", || async {
             let log = server.log();
-            let (_, rest) = log.split_once("  next  ")?;
+            let (_, rest) = log.split_once("  seed  ")?;
             Some(rest.split_once("\n\n")?.0.replace("\\\n", ""))
         })
         .await;

@@ -134,8 +134,8 @@ async fn the_banner_names_the_model_of_bots_and_each_has_a_persona() {
     switch_dialect(&dir.path().join(file), "banter");
     let server = up(dir.path(), file, &provider, &[]).await;
 
-    let banner = server.log_with("  next ").await;
-    assert!(banner.contains("dialects   openai:test-model"), "{banner}");
+    let banner = server.log_with("  seed ").await;
+    assert!(banner.contains("model      openai:test-model"), "{banner}");
     assert!(banner.contains("spends     copy: up to") && banner.contains("at most 1,000 a day"));
 
     until(

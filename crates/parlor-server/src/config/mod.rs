@@ -88,6 +88,9 @@ const PASSWORDS: [(&str, &str); 3] = [
 /// The name of the layer of flags.
 const FLAG: &str = "flag";
 
+/// The default bus and the default store.
+pub const USUAL_BUS: &str = "embedded";
+pub const USUAL_STORE: &str = "sqlite";
 /// The value of `llm` that chooses a model by the keys that are set.
 pub(crate) const AUTO: &str = "auto";
 
@@ -587,9 +590,9 @@ impl Settings {
         let load = parlor_workers::worker::character::Concurrency::default();
         let llm = parlor_llm::ClientOptions::default();
         Self {
-            bus: "embedded".into(),
+            bus: USUAL_BUS.into(),
             bus_prefix: BusPrefix::default(),
-            store: "sqlite".into(),
+            store: USUAL_STORE.into(),
             cache: "memory".into(),
             llm: AUTO.into(),
             llm_timeout: Pace::new(llm.timeout),

@@ -296,14 +296,15 @@ pub fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys)
 
     match texts.as_slice() {
         [] if has_default(settings, keys) => {
-            "scripted   (it stays so: no character has a dialect of kind llm with a model)"
-                .to_owned()
+            "none is used, because no character has a dialect of kind llm with a model".to_owned()
         }
-        [] if is_off(settings) || users().next().is_none() => "scripted".to_owned(),
-        [] => {
-            let variable = Provider::Gemini.key_variable();
-            format!("scripted   (set {variable} or --llm, and a language model speaks)")
+        [] if is_off(settings) || users().next().is_none() => {
+            "none: the lines are scripted".to_owned()
         }
+        [] if settings.web => {
+            "none, so the lines are scripted: press \"Connect a model\" on the page".to_owned()
+        }
+        [] => "none, so the lines are scripted: name one with --llm".to_owned(),
         texts => texts.join(", "),
     }
 }

@@ -296,7 +296,7 @@ impl Starts {
 
     /// What this means in `world`. The one conversation at the start is for visitors, so a world that is closed to them has
     /// none.
-    fn in_world(self, world: &World) -> Self {
+    pub fn in_world(self, world: &World) -> Self {
         let starts_on_request = world.trigger.start == TriggerStart::Http && !world.travels();
         match self {
             Self::One if starts_on_request && world.access != Access::Open => Self::None,

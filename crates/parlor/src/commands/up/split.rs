@@ -1,23 +1,21 @@
 //! `parlor up --split`: runs each role as a separate process, and collects their logs in one place.
 //! A role that exits is restarted.
 
+use super::banner::Banner;
 use super::supervisor::{self, RoleChange, RoleProcess};
 use crate::args::UpArgs;
 use crate::commands::up::transcript::transcript;
 use anyhow::Context;
 use chrono::{DateTime, Utc};
 use parlor_console::ExitStatus;
-use parlor_console::output::say;
-use parlor_console::render::Terminal;
 use parlor_model::world::InboxKind;
 use parlor_model::{Character, Origin, Place, Slug, World};
 use parlor_runtime::ids::random_id;
 use parlor_server::addresses::{USUAL, reached_at};
-use parlor_server::config::{Config, Settings, redact};
+use parlor_server::config::{Config, Settings};
 use parlor_server::flags::SettingsArgs;
 use parlor_server::process::lifecycle::Lifecycle;
 use parlor_server::process::presence::{self, RoleScope};
-use parlor_server::process::strangers;
 use parlor_server::process::wiring::{self, ProcessKind, ServerParts};
 use parlor_server::process::workers::Starts;
 use parlor_workers::StepRunner;
@@ -135,33 +133,17 @@ async fn print_banner(
     role_count: usize,
     listen: SocketAddr,
 ) -> anyhow::Result<()> {
-    let settings = &parts.settings;
-    let terminal = Terminal::stdout();
-    say(&terminal.bold(&format!(
-        "Parlor · {role_count} roles, each a process of its own"
-    )))?;
+    let mut banner = Banner::new(&format!("{role_count} roles, each a process of its own"));
+    banner.add_address(listen, &parts.settings);
+    banner.add_operation(parts).await;
 
-    say(&format!("  address    http://{listen}   (API: /docs)"))?;
-    let bus = redact(&settings.bus);
-    let store = redact(&settings.store);
-    say(&format!("  runs on    bus {bus} · store {store}"))?;
-    if let Some(kept) = super::describe_retention(parts).await {
-        say(&format!("  keeps      {kept}"))?;
-    }
-    if let Some(warning) = strangers::warning(&parts.worlds(), &parts.models.current().config) {
-        say(&format!("  warning    {warning}"))?;
-    }
-    if let Some(notice) = settings.chain_notice() {
-        say(&format!("  chains     {notice}"))?;
-    }
-
-    if let Some(world) = parts.worlds().first() {
-        let starts = Starts::of(!args.no_start, args.keep_going);
-        say(&format!("  next       {}", starts.in_words(world)))?;
-    }
-    say("  try        kill one by hand and watch the others go on")?;
-    say("")?;
-    Ok(())
+    let starts = Starts::of(!args.no_start, args.keep_going);
+    banner.add(
+        "next",
+        parts.worlds().first().map(|world| starts.in_words(world)),
+    );
+    banner.add("try", ["kill one by hand and watch the others go on"]);
+    banner.print()
 }
 
 /// The effective settings as environment variables, so that addresses with passwords stay out of the process list.

@@ -1,0 +1,198 @@
+//! What `parlor up` prints when it starts. What a newcomer needs comes first, and the rest is shown only where it differs
+//! from the defaults.
+
+use parlor_console::output::say;
+use parlor_console::render::Terminal;
+use parlor_gateway::auth::SignUp;
+use parlor_llm::ProviderKeys;
+use parlor_model::World;
+use parlor_model::retention::{Retention, RetentionScope};
+use parlor_model::world::{Access, TriggerStart};
+use parlor_server::addresses;
+use parlor_server::config::{Settings, USUAL_BUS, USUAL_STORE, redact};
+use parlor_server::process::wiring::ServerParts;
+use parlor_server::process::workers::Starts;
+use parlor_server::process::{models, own_life, strangers};
+use parlor_workers::retention::describe_in_force;
+use std::net::SocketAddr;
+
+/// A title with labelled rows below it.
+pub(super) struct Banner(String);
+
+impl Banner {
+    pub(super) fn new(title: &str) -> Self {
+        Self(Terminal::stdout().bold(&format!("Parlor · {title}")) + "\n")
+    }
+
+    pub(super) fn add(&mut self, label: &str, texts: impl IntoIterator<Item = impl AsRef<str>>) {
+        for text in texts {
+            let text = text.as_ref().replace('\n', "\n             ");
+            self.0 += &format!("  {label:<10} {text}\n");
+        }
+    }
+
+    pub(super) fn add_address(&mut self, address: SocketAddr, settings: &Settings) {
+        let advice = if !settings.web {
+            "(API: /docs)".to_owned()
+        } else if address.ip().is_unspecified() {
+            format!("← in a browser, open {}", addresses::url_of(address))
+        } else {
+            "← open this in a browser".to_owned()
+        };
+        self.add("address", [format!("http://{address}   {advice}")]);
+    }
+
+    /// Adds what an operator has changed, or must know.
+    pub(super) async fn add_operation(&mut self, parts: &ServerParts) {
+        let settings = &parts.settings;
+        if settings.bus != USUAL_BUS || settings.store != USUAL_STORE {
+            let bus = redact(&settings.bus);
+            let store = redact(&settings.store);
+            self.add("runs on", [format!("bus {bus} · store {store}")]);
+        }
+
+        self.add("keeps", describe_retention(parts).await);
+        self.add("chains", settings.chain_notice());
+        let config = &parts.models.current().config;
+        self.add("warning", strangers::warning(&parts.worlds(), config));
+    }
+
+    pub(super) fn print(self) -> anyhow::Result<()> {
+        say(&self.0)
+    }
+}
+
+/// Prints the banner of a process that has all roles.
+pub(super) async fn print(
+    parts: &ServerParts,
+    address: SocketAddr,
+    keys: &ProviderKeys,
+    starts: Starts,
+) -> anyhow::Result<()> {
+    let settings = &parts.settings;
+    let worlds = parts.runner.worlds().all();
+    let titles: Vec<_> = worlds.iter().map(|world| world.title.as_str()).collect();
+
+    let mut banner = Banner::new(&titles.join(", "));
+    banner.add_address(address, settings);
+    banner.add("model", [models::in_words(&worlds, settings, keys)]);
+    let spending = |world| own_life::in_words(parts, world, starts);
+    banner.add(
+        "spends",
+        worlds.iter().map(|world| &**world).filter_map(spending),
+    );
+    banner.add("data", [place_of_data(parts)]);
+    banner.add("stop", [how_to_stop(parts)]);
+
+    banner.add_operation(parts).await;
+    if let Some(switches) = parts.bus.faults() {
+        let planned = switches.periods().len();
+        let more = format!("more by `parlor fault`, or at http://{address}/ops");
+        banner.add("faults", [format!("{planned} planned; {more}")]);
+    }
+
+    if let Some(world) = worlds.first() {
+        let seed = parts.first_seed();
+        banner.add(
+            "seed",
+            [format!("{seed}   (to use it again: --seed {seed})")],
+        );
+        if starts.in_world(world) != Starts::One || world.trigger.start == TriggerStart::Cron {
+            banner.add("next", [starts.in_words(world)]);
+        }
+        if let Some((label, request)) = first_request(world, address, settings.sign_up) {
+            banner.add(label, [request]);
+        }
+    }
+    banner.print()
+}
+
+fn place_of_data(parts: &ServerParts) -> String {
+    let settings = &parts.settings;
+    let dir = std::path::absolute(&settings.data_dir).unwrap_or_else(|_| settings.data_dir.clone());
+    let dir = dir.display();
+
+    if !parts.store.keeps_lines() {
+        "in memory only".to_owned()
+    } else if settings.store == USUAL_STORE {
+        dir.to_string()
+    } else {
+        format!("in the store, and other files in {dir}")
+    }
+}
+
+fn how_to_stop(parts: &ServerParts) -> String {
+    let how = match parlor_os::terminal::has_own_window() {
+        true => "close this window",
+        false => "press Ctrl+C",
+    };
+    match parts.store.keeps_lines() {
+        true => format!("{how}; everything is kept for the next start"),
+        false => how.to_owned(),
+    }
+}
+
+/// Describes the retention in force for the worlds that run. `None` if nothing is deleted or about to be, if the store
+/// keeps no lines, or if it doesn't answer.
+async fn describe_retention(parts: &ServerParts) -> Option<String> {
+    let store = &*parts.store;
+    if !store.keeps_lines() {
+        return None;
+    }
+    let (state, _) = store.retention_state().await.ok()?;
+    let worlds = parts.runner.worlds().names();
+
+    let deletes = state.rules().any(|(scope, rule)| {
+        let runs = match &scope {
+            RetentionScope::World(name) => worlds.contains(name),
+            RetentionScope::Talks => true,
+        };
+        runs && rule.in_force != Retention::Keep
+    });
+    let is_announced = state.notices().next().is_some();
+    if !deletes && !is_announced && state.setting.is_none() {
+        return None;
+    }
+
+    let kept = describe_in_force(store, &state, |name| worlds.contains(name));
+    let mut kept = kept.await.ok()?;
+    if is_announced {
+        kept += "\na shorter retention is announced: `parlor retention` says what it will delete";
+    }
+    if state.clock_in_doubt().is_some() {
+        kept += "\nthe clock has jumped, or no server ran: `parlor retention` says when deletion resumes";
+    }
+    Some(kept)
+}
+
+/// The request that the banner suggests, with its label.
+fn first_request(
+    world: &World,
+    address: SocketAddr,
+    sign_up: SignUp,
+) -> Option<(&'static str, String)> {
+    let name = &world.name;
+    Some(if world.has_chat() && sign_up != SignUp::Open {
+        ("sign up", "parlor account create NAME".to_owned())
+    } else if !parlor_os::terminal::HAS_UNIX_SHELL {
+        return None;
+    } else if world.has_chat() {
+        let person = r#"{"username":"ann","name":"Ann","password":"(8 characters or more)"}"#;
+        let request = format!(
+            "curl -X POST http://{address}/register -H 'content-type: application/json' \\\n  -d '{person}'"
+        );
+        ("sign up", request)
+    } else if world.plot.mystery.is_some() {
+        ("play", format!("http://{address}/worlds/{name}"))
+    } else if world.access != Access::Open {
+        // Every request about such a world needs an account.
+        ("open", format!("http://{address}/worlds/{name}"))
+    } else if world.has_bots() {
+        ("who is in", format!("curl http://{address}/api/directory"))
+    } else if let Some(alias) = world.trigger.aliases.first() {
+        ("say hello", format!("curl http://{address}{alias}"))
+    } else {
+        let request = format!("curl -X POST http://{address}/api/worlds/{name}/conversations");
+        ("say hello", request)
+    })
+}
