@@ -21,13 +21,13 @@ pub struct SettingsArgs {
     pub bus: Option<String>,
     /// Prefix of every queue, topic, exchange and group on the bus, so that servers with separate stores
     /// can share a broker (such as "ann.")
-    #[arg(long, global = true, value_name = "TEXT")]
+    #[arg(long, global = true, hide_short_help = true, value_name = "TEXT")]
     pub bus_prefix: Option<String>,
     /// Database: sqlite, sqlite:FILE, postgres://.., or memory (keeps nothing)
     #[arg(long, global = true, value_name = "URL")]
     pub store: Option<String>,
     /// Cache: memory, or redis://..
-    #[arg(long, global = true, value_name = "URL")]
+    #[arg(long, global = true, hide_short_help = true, value_name = "URL")]
     pub cache: Option<String>,
     /// Language model for worlds that don't set one: auto (a key in the environment decides), none (no
     /// model at all), gemini:MODEL, openai:MODEL[@http://host/v1], anthropic:MODEL or ollama:MODEL
@@ -47,27 +47,27 @@ pub struct SettingsArgs {
     #[arg(long, global = true, value_name = "ADDRESS:PORT", value_parser = crate::addresses::listen)]
     pub listen: Option<SocketAddr>,
     /// Serve the API alone, without the web page
-    #[arg(long, global = true)]
+    #[arg(long, global = true, hide_short_help = true)]
     #[serde(skip)]
     pub no_web: bool,
     /// HOST:PORT of the role auth, if another process signs people in [default: this process]
-    #[arg(long, global = true, value_name = "HOST:PORT")]
+    #[arg(long, global = true, hide_short_help = true, value_name = "HOST:PORT")]
     pub auth_addr: Option<String>,
     /// HOST:PORT of the role characters, if another process manages the characters that people chat
     /// with [default: in the gateway]
-    #[arg(long, global = true, value_name = "HOST:PORT")]
+    #[arg(long, global = true, hide_short_help = true, value_name = "HOST:PORT")]
     pub characters_addr: Option<String>,
     /// HOST:PORT of the chat-ws to which a gateway forwards people who chat with characters
-    #[arg(long, global = true, value_name = "HOST:PORT")]
+    #[arg(long, global = true, hide_short_help = true, value_name = "HOST:PORT")]
     pub chat_addr: Option<String>,
     /// Who may operate the server over HTTP: connect a model, pause worlds, stop roles, drop dead letters [default: loopback]
-    #[arg(long, global = true, value_name = "WHO")]
+    #[arg(long, global = true, hide_short_help = true, value_name = "WHO")]
     pub ops: Option<OpsSetting>,
     /// Log filter, by level or target (warn, info, parlor_bus=debug, ..)
-    #[arg(long, global = true, value_name = "FILTER")]
+    #[arg(long, global = true, hide_short_help = true, value_name = "FILTER")]
     pub log: Option<String>,
     /// Log format
-    #[arg(long, global = true, value_name = "FORM")]
+    #[arg(long, global = true, hide_short_help = true, value_name = "FORM")]
     pub log_format: Option<LogFormat>,
 }
 

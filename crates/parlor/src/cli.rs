@@ -11,8 +11,7 @@ use std::path::PathBuf;
     name = "parlor",
     bin_name = "parlor",
     version = crate::version::text(),
-    about = "A server for worlds of AI characters",
-    after_help = "Start here:\n  parlor up                       Friends talk, nothing to install, no key\n  parlor play friends --seed 7    one conversation on the terminal, the same every time\n  parlor new teahouse             write a world of your own"
+    about = "A server for worlds of AI characters"
 )]
 pub(crate) struct Cli {
     #[command(flatten)]
@@ -23,8 +22,9 @@ pub(crate) struct Cli {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// Start a server with all roles and the web page
+    /// Start the server and its web page
     #[command(
+        aliases = ["serve", "start"],
         after_help = "Examples:\n  parlor up\n  parlor up teahouse.toml --pace 0\n  parlor up --split --bus amqp://localhost --store postgres://localhost/parlor"
     )]
     Up(UpArgs),
@@ -33,7 +33,7 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor run gateway --bus amqp://localhost --store postgres://localhost/parlor\n  parlor run character --world friends --name Ross --bus .. --store ..\n  parlor run relay --bus .. --store .."
     )]
     Run(RunArgs),
-    /// Play a conversation, a journey or some posts on the terminal, without a server
+    /// Play a world on the terminal, without a server
     #[command(
         after_help = "Examples:\n  parlor play friends --from ross --to rachel --seed 7\n  parlor play teahouse.toml --topic 'the rain' --format jsonl"
     )]
@@ -43,7 +43,7 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor play --record tale.jsonl --seed 7\n  parlor replay tale.jsonl\n  parlor replay tale.jsonl --fork CONVERSATION:4 --seed 8"
     )]
     Replay(ReplayArgs),
-    /// Check world and experiment files and report everything that is wrong with them
+    /// Report everything that is wrong with world or experiment files
     #[command(
         after_help = "Examples:\n  parlor check teahouse.toml\n  parlor check teahouse.toml --against-store"
     )]
@@ -148,7 +148,7 @@ pub(crate) enum Command {
         #[command(flatten)]
         server: ServerArgs,
     },
-    /// Check that everything a server needs is there, and say how to fix what is not
+    /// Check what a server needs, and say how to fix what is missing
     #[command(
         after_help = "Examples:\n  parlor doctor --bus amqp://localhost --store postgres://localhost/parlor\n  parlor doctor --world companions --chat-url http://localhost:8004 --token TOKEN"
     )]

@@ -1,6 +1,12 @@
-//! Groups the commands in `parlor --help` by task, because clap puts them all under one heading.
+//! Lays out `parlor --help`, which fits one screen, and `parlor help --all`, which groups every command by task.
 
 use clap::Command;
+
+const FIRST_COMMANDS: &str = "up play new check card account backup doctor";
+const EXAMPLES: &str =
+    "  parlor up                     watch Friends talk, and join in; no key needed
+  parlor play friends --seed 7  print one conversation, the same every time
+  parlor new teahouse           write a world of your own";
 
 const GROUPS: [(&str, &str); 7] = [
     ("Start", "up play new check watch top"),
@@ -24,7 +30,19 @@ const GROUPS: [(&str, &str); 7] = [
     ("Keep its data", "backup restore retention archive migrate"),
 ];
 
-/// The same command line, with its help grouped.
+/// The same command line, with a help that has only the commands that most people need.
+pub(crate) fn short(parlor: Command) -> Command {
+    let header = *parlor.get_styles().get_header();
+    let commands = list(&parlor, FIRST_COMMANDS);
+    parlor.help_template(format!(
+        "{{about}}\n\n{{usage-heading}} {{usage}}\n\n{header}Commands:{header:#}\n{commands}\n\
+         {header}Start here:{header:#}\n{EXAMPLES}\n\n\
+         `parlor COMMAND --help` explains a command and its flags.\n\
+         `parlor help --all` lists all commands and settings."
+    ))
+}
+
+/// The same command line, with a help that has all commands and settings.
 pub(crate) fn grouped(parlor: Command) -> Command {
     let header = *parlor.get_styles().get_header();
     let mut template = "{about}\n\n{usage-heading} {usage}\n\n".to_owned();
@@ -35,7 +53,7 @@ pub(crate) fn grouped(parlor: Command) -> Command {
         .get_arguments()
         .find_map(|flag| flag.get_help_heading())
         .unwrap_or_default();
-    template += &format!("{header}{settings}:{header:#}\n{{options}}{{after-help}}");
+    template += &format!("{header}{settings}:{header:#}\n{{options}}");
     parlor.help_template(template)
 }
 
@@ -55,6 +73,14 @@ mod tests {
     use super::*;
     use crate::cli::Cli;
     use clap::CommandFactory;
+
+    #[test]
+    fn the_first_help_fits_one_screen_and_points_to_the_rest() {
+        let help = short(Cli::command()).render_long_help().to_string();
+        assert!(help.lines().count() <= 23, "{help}");
+        assert!(help.lines().all(|line| line.len() <= 80), "{help}");
+        assert!(help.contains("parlor help --all"), "{help}");
+    }
 
     #[test]
     fn every_command_is_in_one_group() {

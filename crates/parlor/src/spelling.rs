@@ -15,9 +15,15 @@ const CHANGES_MAX: usize = 8;
 
 /// Parses a command line, including the name of the program.
 pub(crate) fn read(mut words: Vec<OsString>) -> Result<Cli, clap::Error> {
+    if asks_for_all_help(&words) {
+        return help::grouped(Cli::command())
+            .try_get_matches_from(["parlor", "--help"])
+            .and_then(|matches| Cli::from_arg_matches(&matches));
+    }
+
     let mut changes = 0;
     loop {
-        let matches = help::grouped(Cli::command()).try_get_matches_from(&words);
+        let matches = help::short(Cli::command()).try_get_matches_from(&words);
         match matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
             Ok(cli) => return Ok(cli),
             Err(error) if changes < CHANGES_MAX && respell(&mut words, &error).is_some() => {
@@ -26,6 +32,14 @@ pub(crate) fn read(mut words: Vec<OsString>) -> Result<Cli, clap::Error> {
             Err(error) => return Err(with_hint(error, &words)),
         }
     }
+}
+
+fn asks_for_all_help(words: &[OsString]) -> bool {
+    let words: Vec<_> = words.iter().skip(1).map(|word| word.to_str()).collect();
+    matches!(
+        words[..],
+        [Some("help" | "--help" | "-h"), Some("--all" | "all")]
+    )
 }
 
 /// Rewrites the rejected word, if it is another command's way of saying the same thing.
@@ -60,6 +74,7 @@ fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
     let replacement: Vec<OsString> = match refused.as_str() {
         "--world" if takes_world => value.into_iter().collect(),
         "--port" => std::iter::once("--listen".into()).chain(value).collect(),
+        "--model" => std::iter::once("--llm".into()).chain(value).collect(),
         flag if flag.starts_with('-') => return None,
         server if has_flag("url") && looks_like_server => vec!["--url".into(), server.into()],
         world if has_flag("world") => vec!["--world".into(), world.into()],
@@ -79,6 +94,22 @@ fn command_of(words: &[OsString]) -> Command {
 
 /// Suggests what a mistyped command may have been, even if it is too short for the parser's own suggestion.
 fn with_hint(mut error: clap::Error, words: &[OsString]) -> clap::Error {
+    if let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidSubcommand) {
+        // "parlor import" is a part of "parlor card import", and not a slip for "parlor export".
+        let command = command_of(words);
+        let outer = command.get_subcommands();
+        let outer = outer.filter(|outer| outer.find_subcommand(typed).is_some());
+        let whole: Vec<_> = outer
+            .map(|outer| format!("{} {typed}", outer.get_name()))
+            .collect();
+        if !whole.is_empty() {
+            error.insert(
+                ContextKind::SuggestedSubcommand,
+                ContextValue::Strings(whole),
+            );
+        }
+    }
+
     if let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidSubcommand)
         && error.get(ContextKind::SuggestedSubcommand).is_none()
     {
@@ -137,6 +168,7 @@ mod tests {
                 "dead-letters list --world chatter",
             ),
             ("run relay chatter", "run relay --world chatter"),
+            ("serve --model ollama:phi", "up --llm ollama:phi"),
             ("ready 8001", "ready --url 8001"),
             ("bonds friends", "bonds --world friends"),
         ] {
@@ -149,6 +181,7 @@ mod tests {
     fn a_typo_is_still_refused_with_a_hint() {
         for (typed, hint) in [
             ("uo", "'up'"),
+            ("import marla.png", "'card import'"),
             ("docter", "'doctor'"),
             ("up --splt", "'--split'"),
             ("config now", "'now'"),

@@ -37,7 +37,7 @@
   </details>
   <details>
     <summary>Something doesn’t work</summary>
-    <p>On the server, <code>parlor doctor</code> says what is wrong and how to fix it. <code>parlor --help</code> lists all commands.</p>
+    <p>On the server, <code>parlor doctor</code> says what is wrong and how to fix it. <code>parlor help --all</code> lists all commands.</p>
   </details>
 </div>
 <p>For programs, the <a href="/docs/">API reference</a> lists every route of this server.</p>
