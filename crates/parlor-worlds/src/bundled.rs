@@ -9,3 +9,33 @@ pub fn text(file: &str) -> Option<&'static str> {
         .get_file(file)
         .and_then(include_dir::File::contents_utf8)
 }
+
+/// The name of the world whose title or name this is, whatever its case and its separators: "low-water".
+pub(crate) fn with_title(typed: &str) -> Option<&'static str> {
+    let plain = |text: &str| text.to_lowercase().replace([' ', '-', '_'], "");
+    BUNDLED.files().find_map(|file| {
+        let name = file.path().to_str()?.strip_suffix(".toml")?;
+        // The first title in a bundled file is the world's.
+        let mut lines = file.contents_utf8()?.lines();
+        let title = lines.find_map(|line| line.strip_prefix("title = \"")?.split('"').next())?;
+        [name, title]
+            .map(plain)
+            .contains(&plain(typed))
+            .then_some(name)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{bundled_names, load, load_bundled};
+
+    #[test]
+    fn every_bundled_world_is_found_by_its_title() {
+        for name in bundled_names() {
+            let title = load_bundled(name).unwrap().title.to_string();
+            for typed in [title.to_lowercase().replace(' ', "-"), title] {
+                assert_eq!(load(&typed).unwrap().name.as_str(), name);
+            }
+        }
+    }
+}

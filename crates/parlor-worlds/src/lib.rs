@@ -57,13 +57,16 @@ pub enum WorldLocation {
 }
 
 impl WorldLocation {
-    /// The location that a name on the command line stands for: a file if there is one, and otherwise a bundled world.
+    /// The location that a name on the command line stands for: a file if there is one, and otherwise the bundled world
+    /// with this name or title. A title is not used if somebody seems to mean a file and has left out its extension.
     pub fn of(name: &str) -> Self {
         if Path::new(name).is_file() {
-            Self::File(name.into())
-        } else {
-            Self::Bundled(name.to_owned())
+            return Self::File(name.into());
         }
+        let may_be_title =
+            !bundled_names().contains(&name) && !Path::new(&format!("{name}.toml")).is_file();
+        let titled = may_be_title.then(|| bundled::with_title(name)).flatten();
+        Self::Bundled(titled.unwrap_or(name).to_owned())
     }
 
     pub fn path(&self) -> Option<&Path> {

@@ -28,9 +28,12 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     store: &S,
     name: &str,
 ) -> anyhow::Result<KnownWorld> {
-    let problem = match parlor_worlds::load(name) {
-        Ok(world) => return Ok(of_file(world)),
-        Err(problem) => problem,
+    // The title of a bundled world counts only if no world has that name.
+    let loaded = match parlor_worlds::load(name) {
+        Ok(world) if world.name.as_str() == name || Path::new(name).is_file() => {
+            return Ok(of_file(world));
+        }
+        loaded => loaded,
     };
 
     // The file may be gone, or be of an older version.
@@ -55,8 +58,8 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
         }
     }
 
-    if Path::new(name).is_file() {
-        return Err(problem);
+    if loaded.is_ok() || Path::new(name).is_file() {
+        return loaded.map(of_file);
     }
     let bundled = parlor_worlds::bundled_names().into_iter();
     let names: BTreeSet<_> = known.iter().map(Slug::as_str).chain(bundled).collect();
