@@ -245,3 +245,32 @@ fn a_world_is_exported_and_imported_with_its_catalogue() {
     assert_eq!(refused.status.code(), Some(2));
     assert!(text(&refused.stderr).contains("'evil.zip' can't be imported"));
 }
+
+#[test]
+fn a_folder_is_imported_with_its_subfolders_and_without_other_files() {
+    let dir = dir();
+    coast(dir.path());
+    let folder = dir.path().join("my cards");
+    fs::create_dir_all(folder.join("more")).unwrap();
+    fs::create_dir(dir.path().join("empty")).unwrap();
+    fs::write(folder.join("ada.JSON"), card("Ada", "Hello.")).unwrap();
+    fs::write(folder.join("more/bo.json"), card("Bo", "Hello.")).unwrap();
+    fs::write(folder.join("notes.txt"), "Not a card.").unwrap();
+    let import = |folder| {
+        let words = [
+            "card",
+            "import",
+            "--world=coast.toml",
+            "--data-dir=data",
+            folder,
+        ];
+        parlor(dir.path(), &words)
+    };
+
+    let said = stdout_of(&import("my cards"));
+    assert!(
+        said.contains("Ada (ada)") && said.contains("Bo (bo)"),
+        "{said}"
+    );
+    assert!(text(&import("empty").stderr).contains("has no card files"));
+}

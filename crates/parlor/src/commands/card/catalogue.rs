@@ -1,6 +1,7 @@
 //! `parlor card import|list|remove`: manages the characters in a world's catalogue. Works alongside
 //! running servers, which update their cast within a second or two.
 
+use super::folders::{FoundCardFile, card_files};
 use super::{CardImportArgs, ListArgs, RemoveArgs, printable_note, read_cards, read_with};
 use crate::commands::{open_store, read_store};
 use crate::known_world;
@@ -11,7 +12,7 @@ use parlor_console::output::say;
 use parlor_console::render::{minute, timestamp};
 use parlor_import::card::read_lorebook;
 use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
-use parlor_model::card::{Card, Lorebook};
+use parlor_model::card::{Card, CardError, Lorebook};
 use parlor_model::session::character_id;
 use parlor_model::spelling::suggest;
 use parlor_model::world::Objection;
@@ -25,7 +26,8 @@ use serde_json::json;
 
 /// Imports each file's character. A file that fails is reported, and the others are still imported.
 pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Result<ExitStatus> {
-    if args.slug.is_some() && args.files.len() > 1 {
+    let files = card_files(&args.files)?;
+    if args.slug.is_some() && files.len() > 1 {
         bail!("--as names one character: give one file");
     }
 
@@ -42,10 +44,21 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
         status = ExitStatus::FoundProblems;
     };
 
-    for file in &args.files {
-        let cards = read_cards(file).map_err(&mut report).unwrap_or_default();
+    let mut plain_pictures = 0;
+    for FoundCardFile {
+        path,
+        is_from_folder,
+    } in &files
+    {
+        let cards = read_cards(path).unwrap_or_else(|error| {
+            match error.downcast_ref() {
+                Some(CardError::PngWithoutCard) if *is_from_folder => plain_pictures += 1,
+                _ => report(error),
+            }
+            Vec::new()
+        });
         if args.slug.is_some() && cards.len() > 1 {
-            let shown = file.display();
+            let shown = path.display();
             let count = cards.len();
             report(anyhow!(
                 "'{shown}' has {count} characters, and --as names one"
@@ -66,6 +79,9 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
         }
     }
 
+    if plain_pictures > 0 {
+        eprintln!("note: pictures without a card were skipped: {plain_pictures}");
+    }
     store.close().await;
     Ok(status)
 }

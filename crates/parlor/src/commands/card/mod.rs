@@ -2,6 +2,7 @@
 
 mod catalogue;
 mod export;
+mod folders;
 mod show;
 
 pub(crate) use catalogue::for_everybody;
@@ -26,7 +27,7 @@ pub(crate) enum CardCommand {
     Show(ShowArgs),
     /// Import characters into a world's catalogue
     #[command(
-        after_help = "Examples:\n  parlor card import marla.png\n  parlor card import *.charx --world coast.toml\n  parlor card import marla-again.png --replace\n  parlor card import another-marla.png --as marla-of-the-hills\n  parlor card import marla.png --lorebook harbour.json"
+        after_help = "Examples:\n  parlor card import marla.png\n  parlor card import characters/\n  parlor card import *.charx --world coast.toml\n  parlor card import marla-again.png --replace\n  parlor card import another-marla.png --as marla-of-the-hills\n  parlor card import marla.png --lorebook harbour.json"
     )]
     Import(CardImportArgs),
     /// Show who is in a world's catalogue
@@ -53,7 +54,7 @@ pub(crate) struct ShowArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct CardImportArgs {
-    /// Card files: JSON, PNG or CHARX
+    /// Card files (JSON, PNG or CHARX), or folders of them
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     /// The world: a world file, or the name of a bundled world
