@@ -102,6 +102,15 @@ fn edit(
         .and_then(|item| child(item, key));
     edit(next.ok_or_else(missing)?, path, depth + 1, is_value, change)?;
 
+    if item
+        .as_array_of_tables()
+        .is_some_and(|tables| tables.iter().count() < tables.len())
+    {
+        return Err(format!(
+            "/{} must be a table, like the other entries of its list",
+            path[..=depth].join("/")
+        ));
+    }
     if item.as_inline_table().map(InlineTable::len) != keys_before {
         tidy(item);
     }

@@ -162,8 +162,9 @@ fn a_change_anywhere_in_a_bundled_world_changes_that_value_alone() {
             let pointer = roll.pick(&all).unwrap();
             let value = roll.pick(&values).unwrap();
             let Ok(changed) = apply(text, &[set(pointer, value.clone())]) else {
+                let old = before.pointer(pointer).unwrap();
                 assert!(
-                    value.is_array() && before.pointer(pointer).unwrap()[0].is_object(),
+                    value.is_array() && old[0].is_object() || old.is_object() && !value.is_object(),
                     "{pointer}"
                 );
                 continue;
