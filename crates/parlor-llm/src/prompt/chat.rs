@@ -31,7 +31,6 @@ use super::{
 use crate::model::{CacheMark, PromptTurn, TurnRole};
 use crate::tokens::{estimate, head};
 use parlor_model::card::MacroValues;
-use parlor_model::card::limits::LORE_TOKENS_MAX;
 use parlor_model::card::lore::{Lore, LoreBudget, LorePlace};
 use parlor_model::likeness::COLONS;
 use parlor_model::nameless::NAMELESS;
@@ -152,7 +151,7 @@ impl<'a> ChatLayout<'a> {
         let constant = prompt.lore.iter().filter(|lore| lore.constant);
         let constant: usize = constant.map(|lore| estimate(&lore.text)).sum();
         let budget = LoreBudget::within(context, persona).constant_tokens;
-        let of_lore = constant.min(LORE_TOKENS_MAX).saturating_sub(budget);
+        let of_lore = constant.saturating_sub(budget);
         of_lore.max(Self::of_required_parts(prompt, limits).shortfall)
     }
 

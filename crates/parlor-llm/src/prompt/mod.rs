@@ -104,6 +104,8 @@ pub struct PromptSize {
     /// The total.
     pub tokens: usize,
     pub lore_dropped: usize,
+    /// A constant entry was cut.
+    pub lore_cut: bool,
     pub examples_dropped: usize,
     pub recalled_dropped: usize,
     pub memory_dropped: usize,
@@ -442,13 +444,16 @@ fn fitting(prompt: &Prompt, limits: &PromptLimits) -> (Vec<Lore>, PromptSize) {
     });
     let shares = share(&requests.collect::<Vec<_>>(), room);
 
+    let mut lore_cut = false;
     let fitting = prompt.lore.iter().zip(shares).filter_map(|(lore, tokens)| {
         let text = head(&lore.text, tokens?).to_owned();
+        lore_cut |= text.len() < lore.text.len();
         Some(Lore { text, ..*lore })
     });
     let lore: Vec<Lore> = fitting.collect();
     let report = PromptSize {
         lore_dropped: prompt.lore.len() - lore.len(),
+        lore_cut,
         ..PromptSize::default()
     };
     (lore, report)

@@ -40,8 +40,6 @@ pub const SCAN_BYTES_MAX: usize = 64 << 10;
 pub const RECURSION_BYTES_MAX: usize = 128 << 10;
 /// Maximum bytes of a conversation searched by each regular expression, counted from its end.
 pub const PATTERN_SCAN_BYTES_MAX: usize = 8 << 10;
-/// Maximum tokens of lore in one prompt, regardless of the card's settings.
-pub const LORE_TOKENS_MAX: usize = 4_000;
 /// Maximum number of tags that are used.
 pub const TAGS_MAX: usize = 2_000;
 /// Maximum number of greetings of each kind that are used.

@@ -185,12 +185,12 @@ fn over_budget(book: &Book, budget: LoreBudget) -> Vec<String> {
             "the longest are shortened".to_owned()
         };
         notes.push(format!(
-            "the constant lore entries have {wanted} tokens together, and a prompt has room for {}: {short}",
+            "the constant lore entries have {wanted} tokens together, and a prompt of the usual size has room for {}: unless the model allows a larger one, {short}",
             budget.constant_tokens
         ));
     }
 
-    let most = book.tokens_max.unwrap_or(usize::MAX).min(budget.tokens);
+    let most = budget.tokens;
     let too_long = others
         .iter()
         .filter(|entry| tokens(&entry.content) > most)

@@ -1,7 +1,6 @@
 //! What the speaker's card adds to a prompt.
 
 use super::{Prompt, Purpose};
-use crate::card::limits::LORE_TOKENS_MAX;
 use crate::card::lore::{ActiveEntry, Book, Lore, LoreContext, LorePlace, LoreTrigger, active};
 use crate::card::{CardFields, MacroValues};
 use crate::chat_task::ChatTask;
@@ -187,5 +186,5 @@ fn active_entries<'b>(
         filling: Some(filling),
     };
 
-    active(book, &talk, LORE_TOKENS_MAX)
+    active(book, &talk)
 }

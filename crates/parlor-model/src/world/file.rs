@@ -226,7 +226,7 @@ pub struct Memory {
     /// The most tokens that memories take in a prompt for a person. Default: about 3,500, or all that the talk
     /// doesn't need if a context size is set.
     pub tokens_max: Option<u32>,
-    /// How many of the latest lines are searched for a lorebook's keys, unless the book says. Default: the server's
+    /// How many of the latest lines are searched for a lorebook's keys, unless the entry says. Default: the server's
     /// setting, or 2.
     pub lore_scan_depth: Option<u32>,
 }

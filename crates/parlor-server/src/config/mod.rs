@@ -156,7 +156,7 @@ pub struct Settings {
     /// The maximum number of tokens that memories take in a prompt, in any world. If neither this nor a context size is
     /// set, they take about 3,500.
     pub memory_tokens_max: Option<u32>,
-    /// How many of the latest lines are searched for a lorebook's keys, unless the book or its world says. If it is not
+    /// How many of the latest lines are searched for a lorebook's keys, unless the entry or its world says. If it is not
     /// set, it is 2.
     pub lore_scan_depth: Option<u32>,
     /// Whether a client of `/v1` gets a scripted line when the model fails. If not, it gets an error.

@@ -103,7 +103,18 @@ fn constant_lore_is_shortened_if_it_is_too_long() {
 
     assert_eq!(built.report.lore_dropped, 1, "{:?}", built.report);
     assert!((0..10).all(|n| built.request.system.contains(&format!("Fact {n}: and so"))));
-    assert!(built.report.tokens <= 4_096, "{:?}", built.report);
+    assert!(
+        built.report.tokens <= 4_096 && built.report.lore_cut,
+        "{:?}",
+        built.report
+    );
+
+    let large = PromptLimits {
+        context_tokens_max: 128_000,
+        ..PromptLimits::default()
+    };
+    let report = build(&prompt, &large).report;
+    assert_eq!((report.lore_dropped, report.lore_cut), (0, false));
 }
 
 #[test]

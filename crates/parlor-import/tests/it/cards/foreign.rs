@@ -193,7 +193,7 @@ proptest! {
                 prop_assert!((read.order - f64::from(written.order)).abs() < 0.5, "{}", program);
                 for key in &written.keys {
                     let talk = parlor_model::card::lore::LoreContext { lines: &[key], ..Default::default() };
-                    let told = parlor_model::card::lore::active(&book, &talk, 4_000);
+                    let told = parlor_model::card::lore::active(&book, &talk);
                     let is_told = told.iter().any(|told| told.entry.content == written.content);
                     prop_assert!(is_told || !written.enabled, "{}: {}", program, key);
                 }

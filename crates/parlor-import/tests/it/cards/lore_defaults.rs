@@ -1,6 +1,6 @@
 //! What a lorebook does where its file leaves a choice open, and how entries behave over several turns.
 
-use super::lorebook::{found, lore_for, prompt, sillytavern, with_book};
+use super::lorebook::{by_rank, found, lore_for, prompt, sillytavern, with_book};
 use parlor_model::card::Card;
 use parlor_model::{ChatPrompt, ChatTask};
 use serde_json::{Value, json};
@@ -40,17 +40,21 @@ fn two_lines_are_searched_by_default() {
 }
 
 #[test]
-fn the_newest_match_wins_a_short_budget_unless_the_author_set_priorities() {
-    let book = json!({ "scan_depth": 50, "token_budget": 2 });
-    let mut entries = json!([{ "keys": ["Arden"], "content": "Arden" }, { "keys": ["Brill"], "content": "Brill" }]);
-    let lines = ["Brill?", "A town.", "Arden?"];
-    assert_eq!(
-        found(&with_book(entries.clone(), book.clone()), &lines),
-        ["Arden"]
-    );
+fn the_newest_match_is_dropped_last_unless_the_author_set_priorities() {
+    let mut entries = json!([
+        { "keys": ["Arden"], "content": "Arden" },
+        { "keys": ["Brill"], "content": "@@scan_depth 50\nBrill" },
+    ]);
+    let ranked = |entries| {
+        by_rank(
+            with_book(entries, json!({})),
+            &["Brill?", "A town.", "Arden?"],
+        )
+    };
+    assert_eq!(ranked(entries.clone()), ["Arden", "Brill"]);
 
     entries[1]["priority"] = json!(5);
-    assert_eq!(found(&with_book(entries, book), &lines), ["Brill"]);
+    assert_eq!(ranked(entries), ["Brill", "Arden"]);
 }
 
 #[test]

@@ -10,8 +10,6 @@ use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
 
-const AMPLE: usize = 4_000;
-
 /// Returns a card with these entries, filling in any required fields that they lack.
 pub(super) fn with_book(entries: Value, book: Value) -> Card {
     let mut json = v3();
@@ -33,12 +31,12 @@ pub(super) fn found(card: &Card, lines: &[&str]) -> Vec<String> {
         lines,
         ..LoreContext::default()
     };
-    contents(card, &talk, AMPLE)
+    contents(card, &talk)
 }
 
-fn contents(card: &Card, talk: &LoreContext<'_>, tokens_max: usize) -> Vec<String> {
+fn contents(card: &Card, talk: &LoreContext<'_>) -> Vec<String> {
     let book = &card.book().unwrap();
-    active(book, talk, tokens_max)
+    active(book, talk)
         .iter()
         .map(|active| active.entry.content.clone())
         .collect()
@@ -98,13 +96,13 @@ fn a_constant_entry_is_always_there_and_a_disabled_one_never() {
 }
 
 #[test]
-fn only_the_latest_lines_are_searched() {
+fn only_the_latest_lines_are_searched_whatever_the_book_says() {
     let card = with_book(
         json!([
             { "keys": ["lamp"], "content": "book" },
             { "keys": ["lamp"], "content": "@@scan_depth 3\nentry" },
         ]),
-        json!({ "scan_depth": 2 }),
+        json!({ "scan_depth": 50, "token_budget": 1 }),
     );
     assert_eq!(found(&card, &["lamp", "b"]), ["book", "entry"]);
     assert_eq!(found(&card, &["lamp", "b", "c"]), ["entry"]);
@@ -124,24 +122,26 @@ fn insertion_order_decides_what_comes_first() {
     assert_eq!(found(&card, &["x"]), ["early", "middle", "late"]);
 }
 
+/// The active entries' texts, with the one first that is dropped last.
+pub(super) fn by_rank(card: Card, lines: &[&str]) -> Vec<String> {
+    let mut lore = lore_for(&prompt(card, lines));
+    lore.retain(|one| one.priority < f64::MAX);
+    lore.sort_by(|a, b| b.priority.total_cmp(&a.priority));
+    lore.into_iter().map(|one| one.text).collect()
+}
+
 #[test]
-fn the_lowest_priority_is_dropped_first_when_over_budget() {
-    let text = |word: &str| format!("{word} {}", "x".repeat(35));
+fn the_lowest_priority_is_dropped_first() {
     let card = with_book(
         json!([
-            { "keys": ["x"], "content": text("last"), "priority": 1 },
-            { "keys": ["x"], "content": text("first"), "priority": 9 },
-            { "constant": true, "content": format!("@@ignore_on_max_context\n{}", text("spare")), "priority": 99 },
-            { "keys": ["x"], "content": text("second"), "priority": 5 },
+            { "keys": ["x"], "content": "last", "priority": 1 },
+            { "keys": ["x"], "content": "first", "priority": 9 },
+            { "constant": true, "content": "@@ignore_on_max_context\nspare", "priority": 99 },
+            { "keys": ["x"], "content": "second", "priority": 5 },
         ]),
-        json!({ "token_budget": 24 }),
+        json!({}),
     );
-    let words: Vec<_> = found(&card, &["x"])
-        .iter()
-        .map(|t| t[..5].trim().to_owned())
-        .collect();
-    assert_eq!(words, ["first", "secon"]);
-    assert!(contents(&card, &LoreContext::default(), 5).is_empty());
+    assert_eq!(by_rank(card, &["x"]), ["first", "second", "last", "spare"]);
 }
 
 #[test]
@@ -156,10 +156,7 @@ fn an_entry_activates_others_if_the_book_scans_recursively() {
         ])
     };
     assert_eq!(found(&with_book(entries(), json!({})), &["lamp"]).len(), 1);
-    let recursive = with_book(
-        entries(),
-        json!({ "recursive_scanning": true, "scan_depth": 1 }),
-    );
+    let recursive = with_book(entries(), json!({ "recursive_scanning": true }));
     let words = found(&recursive, &["lamp"]);
     assert_eq!(words.len(), 4, "{words:?}");
     assert!(!words.iter().any(|text| text.contains("Nobody")));
@@ -232,7 +229,7 @@ fn decorators_restrict_when_an_entry_is_active() {
             greeting: Some(1),
             ..LoreContext::default()
         };
-        contents(&card(content), &talk, AMPLE) == ["A"]
+        contents(&card(content), &talk) == ["A"]
     };
     assert!(said("@@activate_only_after 2\nA", 2) && !said("@@activate_only_after 2\nA", 1));
     assert!(said("@@activate_only_every 2\n\nA", 4) && !said("@@activate_only_every 2\nA", 3));
@@ -416,7 +413,7 @@ fn with_dice(card: &Card, event: u128) -> Vec<String> {
         filling: Some(&filling),
         ..LoreContext::default()
     };
-    contents(card, &talk, AMPLE)
+    contents(card, &talk)
 }
 
 #[test]
@@ -531,7 +528,7 @@ fn a_depth_prompt_is_inserted_among_the_lines() {
 }
 
 #[test]
-fn a_long_entry_does_not_displace_others_and_is_truncated_if_constant() {
+fn entries_that_are_too_long_for_a_prompt_get_notes() {
     let long = "The old harbour has many stones. ".repeat(600);
     let card = with_book(
         json!([
@@ -542,10 +539,6 @@ fn a_long_entry_does_not_displace_others_and_is_truncated_if_constant() {
         ]),
         json!({}),
     );
-    let told = lore_for(&prompt(card.clone(), &["Do you like tea by the harbour?"]));
-    let told: Vec<&str> = told.iter().map(|lore| lore.text.as_str()).collect();
-    assert_eq!(told[..2], ["The tea comes from Ceylon.", "It is winter."]);
-    assert!(told.len() == 3 && told[2].len() < 16_000 && told[2].starts_with("The old"));
     let notes = card.left_out(4_096).join("\n");
     assert!(notes.contains("constant lore entries have"), "{notes}");
     assert!(

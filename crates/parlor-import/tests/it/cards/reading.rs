@@ -34,7 +34,7 @@ fn version_2_has_all_its_fields() {
     assert_eq!(fields.alternate_greetings.len(), 2);
     assert_eq!(fields.character_version, "1.2");
     let book = card.book().unwrap();
-    assert_eq!((book.entries.len(), book.scan_depth), (1, Some(3)));
+    assert_eq!(book.entries.len(), 1);
     assert!(card.warnings().is_empty(), "{:?}", card.warnings());
 }
 

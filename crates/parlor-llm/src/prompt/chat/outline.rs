@@ -21,7 +21,10 @@ impl<'a> ChatLayout<'a> {
                 PromptPartKind::Conversation,
                 report.memory_dropped > 0 || report.heard_cut,
             ),
-            (PromptPartKind::Lore, report.lore_dropped > 0),
+            (
+                PromptPartKind::Lore,
+                report.lore_dropped > 0 || report.lore_cut,
+            ),
         ];
 
         let mut by_kind: BTreeMap<_, Vec<String>> = BTreeMap::new();

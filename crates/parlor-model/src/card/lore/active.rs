@@ -1,27 +1,21 @@
 //! Which entries of a lorebook are active.
 
+use super::Book;
 use super::context::{LoreContext, SCAN_DEPTH};
 use super::entry::LoreEntry;
 use super::search::{Activation, LoreSearch};
-use super::{Book, LoreBudget, TokenRequest, share, tokens};
 use std::cmp::Ordering;
 use std::collections::HashSet;
 
 #[derive(Debug, Clone, Copy)]
 pub struct ActiveEntry<'b> {
     pub entry: &'b LoreEntry,
-    /// How many tokens of its content fit in the budget.
-    pub tokens: usize,
     /// Its rank among the active entries. The lowest is dropped first.
     pub(super) priority: f64,
 }
 
-/// Returns the active entries in prompt order, with at most `tokens_max` tokens in total.
-pub fn active<'b>(
-    book: &'b Book,
-    talk: &LoreContext<'_>,
-    tokens_max: usize,
-) -> Vec<ActiveEntry<'b>> {
+/// Returns the active entries in prompt order. The prompt decides how many of them fit.
+pub fn active<'b>(book: &'b Book, talk: &LoreContext<'_>) -> Vec<ActiveEntry<'b>> {
     let mut found = LoreSearch::run(book, talk);
     // People often add a lorebook that the card already contains.
     let mut seen = HashSet::new();
@@ -39,34 +33,13 @@ pub fn active<'b>(
         by_worth(a, b, has_priorities).then_with(|| by_position(a.entry, b.entry, book))
     });
 
-    let requests: Vec<_> = found
-        .iter()
-        .zip(0_u32..)
-        .map(|(one, rank)| TokenRequest {
-            tokens: tokens(&one.entry.content),
-            constant: one.entry.is_constant(),
-            priority: rank.into(),
-        })
-        .collect();
-    let budget = LoreBudget {
-        tokens: book.tokens_max.unwrap_or(usize::MAX).min(tokens_max),
-        constant_tokens: tokens_max,
-    };
-
-    let mut fitting: Vec<_> = found
-        .iter()
-        .zip(&requests)
-        .zip(share(&requests, budget))
-        .filter_map(|((one, request), tokens)| {
-            Some(ActiveEntry {
-                entry: one.entry,
-                tokens: tokens?,
-                priority: request.priority,
-            })
-        })
-        .collect();
-    fitting.sort_by(|a, b| by_position(a.entry, b.entry, book));
-    fitting
+    let ranked = found.iter().zip(0_u32..).map(|(one, rank)| ActiveEntry {
+        entry: one.entry,
+        priority: rank.into(),
+    });
+    let mut entries: Vec<_> = ranked.collect();
+    entries.sort_by(|a, b| by_position(a.entry, b.entry, book));
+    entries
 }
 
 /// Sorts first what is dropped first. An author's priorities always count. The order of insertion counts only among the

@@ -1,7 +1,5 @@
 //! The token budget for lore in a prompt, and how it is divided among entries.
 
-use crate::card::limits::LORE_TOKENS_MAX;
-
 /// Lore may use 1/`SHARE` of a prompt.
 const SHARE: usize = 4;
 /// Constant entries may use 1/`CONSTANT_SHARE` of a prompt if nothing else describes the character.
@@ -28,8 +26,8 @@ impl LoreBudget {
         let tokens = context_tokens / SHARE;
         let free = (context_tokens / CONSTANT_SHARE).saturating_sub(persona_tokens);
         Self {
-            tokens: tokens.min(LORE_TOKENS_MAX),
-            constant_tokens: free.max(tokens).min(LORE_TOKENS_MAX),
+            tokens,
+            constant_tokens: free.max(tokens),
         }
     }
 
@@ -102,23 +100,6 @@ pub fn tokens(text: &str) -> usize {
     ascii.div_ceil(4) + other
 }
 
-/// The start of `text` within `tokens_max` tokens, cut between words if possible.
-pub fn head(text: &str, tokens_max: usize) -> &str {
-    let mut quarters = 4 * tokens_max;
-    for (at, c) in text.char_indices() {
-        let cost = if c.is_ascii() { 1 } else { 4 };
-        if quarters < cost {
-            let head = &text[..at];
-            return match head.rfind(char::is_whitespace) {
-                Some(space) if space > head.len() / 2 => &head[..space],
-                _ => head,
-            };
-        }
-        quarters -= cost;
-    }
-    text
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -164,17 +145,5 @@ mod tests {
         );
         let many = vec![request(1_000, true, 1.0); 500];
         assert_eq!(share(&many, budget).iter().flatten().count(), 6);
-    }
-
-    #[test]
-    fn head_stays_within_the_token_limit() {
-        for (text, head_of_four) in [
-            ("one two three four five", "one two three"),
-            ("灯塔很旧了吗", "灯塔很旧"),
-            ("short", "short"),
-        ] {
-            assert_eq!(head(text, 4), head_of_four);
-            assert!(tokens(head(text, 4)) <= 4);
-        }
     }
 }

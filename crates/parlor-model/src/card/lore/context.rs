@@ -1,6 +1,5 @@
 //! What the search in a lorebook knows about a conversation.
 
-use super::Book;
 use super::entry::{LoreEntry, LoreTrigger, SOURCES};
 use crate::card::MacroValues;
 
@@ -36,12 +35,11 @@ pub struct LoreContext<'a> {
 
 impl LoreContext<'_> {
     /// How many of the latest lines are searched for an entry's keys.
-    pub(super) fn depth_for(&self, entry: &LoreEntry, book: &Book) -> u32 {
+    pub(super) fn depth_for(&self, entry: &LoreEntry) -> u32 {
         entry
             .decorators
             .scan_depth
             .or(entry.scan_depth)
-            .or(book.scan_depth)
             .or(self.scan_depth)
             .unwrap_or(SCAN_DEPTH)
     }

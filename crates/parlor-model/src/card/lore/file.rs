@@ -46,9 +46,7 @@ impl Lorebook {
 
     /// The entries that can be used, as they are added to another book.
     pub fn entry_texts(&self) -> Vec<LoreEntryText> {
-        let entries = forms::entries(&self.book)
-            .take(LORE_ENTRIES_MAX)
-            .map(|entry| self.on_its_own(entry));
+        let entries = forms::entries(&self.book).take(LORE_ENTRIES_MAX);
         entries.map(LoreEntryText::of).collect()
     }
 
@@ -63,25 +61,9 @@ impl Lorebook {
         warnings
     }
 
-    /// The settings of the whole book that its entries can't take along, in words.
-    pub fn settings_left_behind(&self) -> Vec<&'static str> {
-        let has_budget = self.book.number("token_budget").is_some_and(|n| n > 0.0);
-        let is_recursive = self.book.flag("recursive_scanning") == Some(true);
-        let settings = [
-            has_budget.then_some("token budget"),
-            is_recursive.then_some("recursive scanning"),
-        ];
-        settings.into_iter().flatten().collect()
-    }
-
-    /// An entry with the book's scan depth, unless it has its own.
-    fn on_its_own(&self, mut entry: Members) -> Members {
-        if let Some(depth) = self.book.number("scan_depth") {
-            let mut extensions = entry.object("extensions").unwrap_or_default();
-            extensions.put_missing("scan_depth", &depth);
-            entry.put("extensions", &extensions);
-        }
-        entry
+    /// True if its entries activate each other. They can't take that setting along to another book.
+    pub fn is_recursive(&self) -> bool {
+        self.book.flag("recursive_scanning") == Some(true)
     }
 
     /// The book as part of a card, with its entries appended to those of `old`.
@@ -97,17 +79,10 @@ impl Lorebook {
             return book;
         };
 
-        let added = forms::entries(&self.book).map(|entry| self.on_its_own(entry));
         let entries: Vec<_> = forms::entries(&book)
-            .chain(added)
+            .chain(forms::entries(&self.book))
             .map(|entry| entry.to_raw())
             .collect();
-
-        let budget = |book: &Members| book.number("token_budget").filter(|n| *n > 0.0);
-        match (budget(&book), budget(&self.book)) {
-            (Some(one), Some(other)) => book.put("token_budget", &(one + other)),
-            _ => book.remove("token_budget"),
-        }
         book.put("entries", &entries);
         book
     }

@@ -21,7 +21,7 @@ mod search;
 mod unused;
 
 pub use active::{ActiveEntry, active};
-pub use budget::{LoreBudget, TokenRequest, head, share, tokens};
+pub use budget::{LoreBudget, TokenRequest, share, tokens};
 pub use context::LoreContext;
 pub use decorators::{Decorators, without_decorators};
 pub use entry::{Logic, LoreEntry, LoreTrigger};
@@ -83,13 +83,11 @@ pub struct Lore {
     pub priority: f64,
 }
 
+/// A book's own `scan_depth` and `token_budget` are not read, as in SillyTavern. Most public books have the values that
+/// their editor filled in, and those would leave out the entry that was just asked about.
 #[derive(Debug, Clone)]
 pub struct Book {
     pub name: String,
-    /// How many of the latest lines are searched, unless an entry says otherwise; `None` = the default.
-    pub scan_depth: Option<u32>,
-    /// The token budget for active entries, not counting the constant ones.
-    pub tokens_max: Option<usize>,
     /// True if the contents of active entries are searched as well.
     pub recursive: bool,
     /// In the book's order.
@@ -125,13 +123,9 @@ impl Book {
         }
         let keys = keys.build(warnings);
 
-        // Programs write 0 for "no limit".
-        let budget = book.count("token_budget").filter(|tokens| *tokens > 0);
         let is_of_sillytavern = entries.iter().any(|entry| entry.is_of_sillytavern);
         let book = Self {
             name: book.text("name"),
-            scan_depth: book.count("scan_depth"),
-            tokens_max: budget.map(|tokens| tokens as usize),
             recursive: book.flag("recursive_scanning").unwrap_or(is_of_sillytavern),
             is_of_sillytavern,
             entries,
@@ -190,13 +184,8 @@ impl ActiveEntry<'_> {
     pub(crate) fn lore(&self, filling: &MacroValues) -> Option<Lore> {
         let entry = self.entry;
         let text = filling.fill(&self.part(), &entry.content);
-        let text = if self.tokens < tokens(&entry.content) {
-            head(&text, self.tokens)
-        } else {
-            &text
-        };
         Some(Lore {
-            text: trimmed(text)?,
+            text: trimmed(&text)?,
             place: entry.decorators.place.unwrap_or(entry.place),
             role: entry.decorators.role.unwrap_or(entry.role),
             constant: entry.is_constant(),

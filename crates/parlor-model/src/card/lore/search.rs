@@ -59,7 +59,7 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
         let depth = book
             .entries
             .iter()
-            .map(|entry| talk.depth_for(entry, book))
+            .map(|entry| talk.depth_for(entry))
             .max()
             .unwrap_or(0);
         let finder = KeyFinder::new(book, talk);
@@ -217,7 +217,7 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
 
     /// `None` if the key is in none of the texts that this entry searches.
     fn age_of_key(&self, key: KeyId, entry: &LoreEntry) -> Option<u32> {
-        let depth = self.talk.depth_for(entry, self.book);
+        let depth = self.talk.depth_for(entry);
         if let Some(before) = self.last_said[key]
             && self.lines - before <= depth
         {

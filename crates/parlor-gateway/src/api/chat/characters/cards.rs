@@ -268,12 +268,12 @@ pub(crate) async fn read_lorebook(person: Person, request: Request) -> Result<Re
     let reading = turn.parse(move || {
         let book = card::read_uploaded_lorebook(&bytes)?;
         drop(bytes);
-        let left_behind = book.settings_left_behind().into_iter();
-        let warning =
-            |setting| format!("the lorebook's {setting} is left out: only its entries are added");
+        let left_behind = book.is_recursive().then(|| {
+            "the lorebook's recursive scanning is left out: only its entries are added".to_owned()
+        });
         Ok(LorebookContents {
             entries: book.entry_texts().into_iter().map(Into::into).collect(),
-            warnings: left_behind.map(warning).chain(book.warnings()).collect(),
+            warnings: left_behind.into_iter().chain(book.warnings()).collect(),
         })
     });
     let read: Result<_, CardError> = reading.await?;
