@@ -174,6 +174,11 @@ fn a_condition_expands_only_the_branch_that_it_chooses() {
         ),
         ("{{if 0}}{{.a = 1}}{{/if}}[{{.a}}]", "[]"),
         ("{{.a = 4}}{{if {{.a > 3}}}}big{{/if}}{{if::1::!}}", "big!"),
+        (
+            "{{#if {{equal::{{getvar::route}}::ghost}}}}dead{{/if}}.",
+            ".",
+        ),
+        ("{{if !{{equal::a::b}}}}a{{else}}b{{/if}}", "b"),
         ("{{if 1}}never closed", "{{if 1}}never closed"),
     ] {
         assert_eq!(fill(text), filled, "{text}");

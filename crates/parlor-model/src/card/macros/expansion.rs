@@ -234,6 +234,10 @@ impl<'a> MacroExpansion<'a> {
     }
 
     fn holds(&mut self, condition: &MacroSpan, tag: &MacroTag) -> bool {
+        if self.source.unknown_in(condition).next().is_some() {
+            return false;
+        }
+
         let is_negated = self.source.get(condition).starts_with('!');
         let condition = self
             .source

@@ -10,6 +10,7 @@ const NAMES_MAX: usize = 200;
 #[derive(Default)]
 pub(in crate::card) struct IgnoredMacros {
     unknown: BTreeSet<String>,
+    unknown_in_conditions: BTreeSet<String>,
     unsupported: BTreeSet<String>,
     has_variables: bool,
 }
@@ -30,6 +31,10 @@ impl IgnoredMacros {
                 &ignored.unknown,
             ),
             warning(
+                "unknown macros in conditions, which make those conditions false",
+                &ignored.unknown_in_conditions,
+            ),
+            warning(
                 "unsupported macros, which are replaced by nothing",
                 &ignored.unsupported,
             ),
@@ -44,6 +49,7 @@ impl IgnoredMacros {
         // The offsets of `{{else}}` and of closing tags that belong to a block.
         let mut of_blocks = BTreeSet::new();
         let mut comment_end = 0;
+        let mut condition_end = 0;
 
         for tag in source.tags() {
             if tag.span.start < comment_end || of_blocks.remove(&tag.span.start) {
@@ -56,10 +62,14 @@ impl IgnoredMacros {
             let written = source.get(&tag.inner);
             let name = &written[..usize::from(tag.keeps_space) + tag.name.len()];
             match source.meaning(&tag) {
+                None if tag.span.start < condition_end => {
+                    add(&mut self.unknown_in_conditions, name)
+                }
                 None => add(&mut self.unknown, name),
                 Some(Macro::Unsupported) => add(&mut self.unsupported, name),
                 Some(Macro::Variable(_)) => self.has_variables = true,
                 Some(Macro::If { condition, .. }) => {
+                    condition_end = condition_end.max(condition.end);
                     self.has_variables |= source
                         .get(&condition)
                         .trim_start_matches(['!', ' '])

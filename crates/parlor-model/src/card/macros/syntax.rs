@@ -71,6 +71,16 @@ impl<'a> MacroText<'a> {
             .map(|(start, close)| self.tag(*start, *close))
     }
 
+    /// The macros within `span` that Parlor doesn't know.
+    pub(super) fn unknown_in(&self, span: &MacroSpan) -> impl Iterator<Item = MacroTag> {
+        let first = self.ends.partition_point(|(start, _)| *start < span.start);
+        self.ends[first..]
+            .iter()
+            .take_while(|(start, _)| *start < span.end)
+            .map(|(start, close)| self.tag(*start, *close))
+            .filter(|tag| self.meaning(tag).is_none())
+    }
+
     pub(super) fn tag_at(&self, start: usize) -> Option<MacroTag> {
         Some(self.tag(start, self.close(start)?))
     }
