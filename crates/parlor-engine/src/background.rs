@@ -40,7 +40,7 @@ pub fn background_of(
         );
         PromptPersona {
             name: other.name.clone(),
-            description: world.introduction_of(other, &macros),
+            description: other.introduction(&macros),
         }
     });
 

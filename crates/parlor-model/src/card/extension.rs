@@ -88,15 +88,20 @@ impl Card {
     /// The card as a person's own. It loses its dialect, because only the operator chooses one.
     #[must_use]
     pub fn owned_by(mut self, owner: Uuid, visibility: Visibility) -> Self {
-        let mut own = self.own_members();
-        own.remove("dialect");
-        own.put("owner", &owner);
-        own.put("visibility", &visibility);
+        self.change_own(|own| {
+            own.remove("dialect");
+            own.put("owner", &owner);
+            own.put("visibility", &visibility);
+        });
+        self
+    }
 
+    pub(super) fn change_own(&mut self, change: impl FnOnce(&mut Members)) {
+        let mut own = self.own_members();
+        change(&mut own);
         let mut extensions = self.data.object("extensions").unwrap_or_default();
         extensions.put(PARLOR, &own);
         self.data.put("extensions", &extensions);
-        self
     }
 
     /// How its character writes to people: role-play, unless the card says otherwise.

@@ -26,6 +26,8 @@ pub struct CardText {
     pub note: Option<String>,
     /// `None` leaves it as it is.
     pub creator: Option<String>,
+    /// What everybody may know of the character. `None` leaves it as it is.
+    pub about: Option<String>,
     /// The entries that are used. Those beyond the limit stay in the card.
     pub lore: Vec<LoreEntryText>,
 }
@@ -91,6 +93,7 @@ impl Card {
             tags: Some(self.tags()),
             note: Some(self.note_members().text("prompt")),
             creator: Some(self.creator()),
+            about: Some(self.own().about),
             lore: entries.map(LoreEntryText::of).collect(),
         }
     }
@@ -130,6 +133,10 @@ impl Card {
         {
             check_length("creator", creator)?;
             card.data.put("creator", creator);
+        }
+        if let Some(about) = text.about.as_ref().filter(|_| text.about != before.about) {
+            check_length("public introduction", about)?;
+            card.change_own(|own| own.put("about", about));
         }
         if let Some(tags) = text.tags.as_ref().filter(|_| text.tags != before.tags) {
             check_count("tags", tags.len(), TAGS_MAX)?;

@@ -6,10 +6,13 @@ use crate::card::limits::TEXT_BYTES_MAX;
 use crate::card::{Card, MacroAllowance, MacroValues, Members};
 use crate::dice::Dice;
 use crate::name::{Name, Slug};
+use crate::text::shorten;
 use serde_json::json;
 use std::borrow::Cow;
 use std::sync::Arc;
 use uuid::Uuid;
+
+const INTRODUCTION_CHARS_MAX: usize = 240;
 
 impl Card {
     /// The catalogue character for this card. Its dialect is left unset.
@@ -91,6 +94,15 @@ impl Character {
             Some(card) if self.persona.is_empty() => card.persona().into(),
             _ => self.persona.as_str().into(),
         }
+    }
+
+    /// What other characters know of this one. A description may give a secret away, so only `about` is public. `macros`
+    /// are those of this character.
+    pub fn introduction(&self, macros: &MacroValues) -> String {
+        shorten(
+            macros.fill("about", &self.about).trim(),
+            INTRODUCTION_CHARS_MAX,
+        )
     }
 
     /// All that the character's author has written for its prompts, with the macros unexpanded.

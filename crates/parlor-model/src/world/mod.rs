@@ -8,7 +8,6 @@ mod description;
 pub mod file;
 mod greeting;
 mod index;
-mod introduction;
 mod llm;
 mod newcomers;
 mod place;

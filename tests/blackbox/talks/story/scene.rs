@@ -12,13 +12,12 @@ async fn a_rooms_prompt_has_one_user_the_other_characters_and_the_lines_in_order
     let chat = start(Setting::Embedded, "").await;
     let ann = Guest::up(&chat.api, "Ann").await;
     let bob = Guest::up(&chat.api, "Bob").await;
-    add_card(
-        &chat,
-        &ann,
-        "Isolde",
-        "{{char}} is {{user}}'s wife. She sank the Petrel.",
-    )
-    .await;
+    let own = json!({ "parlor": { "about": "{{char}} is {{user}}'s wife." } });
+    let isolde =
+        json!({ "name": "Isolde", "description": "She sank the Petrel.", "extensions": own });
+    ann.ask(&chat.api, Method::POST, "/api/characters/add-card", isolde)
+        .await
+        .expect(200);
     add_card(
         &chat,
         &ann,

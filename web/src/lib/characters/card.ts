@@ -28,6 +28,7 @@ export const blankText = (): CardText => ({
   tags: [],
   note: '',
   creator: '',
+  about: '',
   lore: [],
 });
 

@@ -10,6 +10,7 @@ export const FIELD_LABELS: Record<FieldName, string> = {
   name: 'Name',
   description: 'Description',
   greeting: 'Greeting',
+  about: 'What everybody knows of them',
   tags: 'Tags',
   personality: 'Personality',
   scenario: 'Scenario',

@@ -145,7 +145,7 @@ pub(super) fn company(
             let macros = MacroValues::new(&other, player.as_slice(), Some(context.room.id.0), dice);
             PromptPersona {
                 name: other.name.clone(),
-                description: runtime.engine.world().introduction_of(&other, &macros),
+                description: other.introduction(&macros),
             }
         })
         .collect()

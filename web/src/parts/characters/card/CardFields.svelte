@@ -22,6 +22,12 @@
   bind:value={text.description}
 />
 <TextField label="Greeting: what they say first" placeholder="They wait for you to begin" bind:value={text.greeting} />
+<TextField
+  label="What everybody knows of them"
+  about="One sentence for visitors, and for the other characters at a table. Those know nothing else, so leave secrets out."
+  rows={2}
+  bind:value={() => text.about ?? '', (about) => (text.about = about)}
+/>
 {#if text.tags}<ListField label="Tags" bind:items={text.tags} />{/if}
 <div>
   <Fold title="Personality, scenario and examples">

@@ -39,6 +39,8 @@ pub(crate) struct CardTextShape {
     note: Option<String>,
     /// Who made the card. If it is left out, it stays as it is.
     creator: Option<String>,
+    /// What visitors and the other characters at a table know of them. If it is left out, it stays as it is.
+    about: Option<String>,
     /// The entries of the lorebook.
     lore: Vec<LoreEntryShape>,
 }
@@ -120,7 +122,7 @@ macro_rules! same_fields {
 
 same_fields! {
     CardTextShape, CardText: nickname, description, personality, scenario, examples, instructions,
-        closing_instructions, creator_notes, greeting, alternate_greetings, group_greetings, tags, note, creator; lore
+        closing_instructions, creator_notes, greeting, alternate_greetings, group_greetings, tags, note, creator, about; lore
 }
 
 same_fields! {

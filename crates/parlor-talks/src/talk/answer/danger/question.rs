@@ -4,6 +4,7 @@ use crate::talk::answer::{AudibleLine, HeardTalk};
 use parlor_memory::turn::chat_model;
 use parlor_model::card::MacroValues;
 use parlor_model::crisis::CrisisLanguage;
+use parlor_model::text::shorten;
 use parlor_model::{Crisis, MessageKind, Prompt, PromptLine, Purpose, World};
 use parlor_ports::dialect::MeaningQuestion;
 use parlor_runtime::WorldRuntime;
@@ -104,6 +105,9 @@ impl<'a> HeardTalk<'a> {
     }
 }
 
+/// How much of a character's description shows what kind of story it is.
+const DESCRIPTION_CHARS_MAX: usize = 160;
+
 /// What a story is about: its world if that is the story, the character, and the scenario of their card.
 fn premise(world: &World, answer: &Prompt) -> String {
     let me = &answer.speaker;
@@ -112,11 +116,15 @@ fn premise(world: &World, answer: &Prompt) -> String {
         .crisis_phrases
         .is_story()
         .then(|| world.setting().about.clone());
-    let of_character = format!(
-        "The player talks to {}. {}",
-        me.name,
-        world.introduction_of(me, &macros)
-    );
+    // Only the model that judges the line reads this, so it may have a character's secret.
+    let described = match me.introduction(&macros) {
+        about if about.is_empty() => shorten(
+            &macros.fill("description", &me.description()),
+            DESCRIPTION_CHARS_MAX,
+        ),
+        about => about,
+    };
+    let of_character = format!("The player talks to {}. {described}", me.name);
     let scenario = me
         .card
         .as_ref()
