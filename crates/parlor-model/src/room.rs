@@ -105,11 +105,8 @@ pub struct RoomState {
     pub stopped: Option<RoomTurn>,
     /// The order of each character's latest line.
     pub spoke: BTreeMap<SeatNumber, u32>,
-    /// For each person, the character who answered them last.
+    /// For each person, the character who spoke with them last.
     pub partners: BTreeMap<SeatNumber, SeatNumber>,
-    /// For each person, the character who has asked them something that they have not replied to yet.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub asked_by: BTreeMap<SeatNumber, SeatNumber>,
     /// How each character feels about the others, -1.0 to 1.0; strangers are left out.
     pub bonds: BTreeMap<SeatNumber, BTreeMap<SeatNumber, f64>>,
     /// Up to the line with this order, characters only speak in answer, because somebody has said something painful.

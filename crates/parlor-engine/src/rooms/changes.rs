@@ -1,7 +1,7 @@
 //! Regenerating and editing lines after they were said. Only those who heard a line learn of a change, and of those
 //! only the people who still have a seat.
 
-use super::{RoomRules, keep_gentle, questions, queue, turn_after, withhold_gossip};
+use super::{RoomRules, keep_gentle, queue, turn_after, withhold_gossip};
 use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::text::printable;
 use parlor_model::{ChatTask, LineEdit, MessageId};
@@ -42,7 +42,6 @@ impl RoomRules {
         edited.text = printable(edited.text);
         let reads_on = |seat: &SeatNumber| *seat == line.seat || !room.is_unseated_person(*seat);
         edited.audience.retain(reads_on);
-        questions::note_change(room, &edited);
 
         if *edit == LineEdit::FalseAlarm {
             room.state.gentle_until = 0;

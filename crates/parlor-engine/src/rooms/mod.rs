@@ -13,7 +13,7 @@ mod interruption;
 mod lapses;
 mod narration;
 mod owed;
-mod questions;
+mod partners;
 mod seating;
 mod stake;
 
@@ -97,18 +97,19 @@ impl RoomRules {
             |seat: &SeatNumber| !said.whisper || *seat == said.seat || said.to.contains(seat);
         let present = room.present().map(|member| member.seat);
         let audience = present.filter(hears).collect();
-        let to = if said.to.is_empty() {
+        let is_inferred = said.to.is_empty();
+        let to = if is_inferred {
             // The names in a mystery's note say whom it is about, and not whom it is put to.
             let addressing = match self.world.own_words(&said.text) {
                 "" if !said.text.is_empty() => Addressing::to_everyone(),
                 own_words => Addressing::of(room, own_words, said.seat),
             };
-            let waiting = self.waiting_for(room, said.seat, &addressing);
-            addressing.of_person(room, said.seat, waiting)
+            addressing.of_person(room, said.seat, self.partner_of(room, said.seat))
         } else {
             said.to
         };
 
+        let has_inferred_addressee = is_inferred && to.len() == 1 && !room.is_chat();
         let mut line = RoomLine {
             id: said.id,
             order: room.state.lines + 1,
@@ -125,6 +126,7 @@ impl RoomRules {
             at: now,
             changes: LineChanges {
                 in_story: self.world.story_mark(room.is_story(&self.world)),
+                has_inferred_addressee,
                 ..LineChanges::default()
             },
             drawn_from: Privacy::default(),
@@ -132,7 +134,6 @@ impl RoomRules {
         line.care = self.care_of(&line);
 
         record_line(room, &line);
-        questions::note_reply(room, &line);
         let is_painful = self.note_pain(room, &line);
 
         // Characters stop talking when a person speaks, unless it is a whisper that they don't hear.
@@ -283,11 +284,16 @@ impl RoomRules {
             self.plan_gossip(room, &line, (turn.asker, turn.lines_left), turn.host);
         } else {
             room.state.spoke.insert(turn.speaker, line.order);
-            if turn.kind == RoomTurnKind::Answer {
-                room.state.partners.insert(turn.asker, turn.speaker);
-            }
-            if !questions::note_question(room, &line) {
+            if !partners::note_line(room, &line) {
                 self.plan_going_on(room, &line, &turn);
+                if room
+                    .state
+                    .turns
+                    .iter()
+                    .all(|next| next.kind == RoomTurnKind::Gossip)
+                {
+                    partners::note_last_word(room, &line, turn.asker);
+                }
             }
         }
         Some(line)
@@ -306,11 +312,9 @@ impl RoomRules {
         if line.to.is_empty() || (is_crisis && speakers.is_empty()) {
             let people = line.audience.iter().filter_map(|seat| room.member(*seat));
             let is_alone = people.filter(|member| member.is_person()).count() == 1;
-            let has_partner = room.state.partners.contains_key(&line.seat);
-            let bar = match (is_alone || is_troubled || may_be_confided, has_partner) {
-                (true, _) => f64::MIN,
-                (false, true) => stake::TO_ANSWER_AGAIN,
-                (false, false) => stake::TO_ANSWER,
+            let bar = match is_alone || is_troubled || may_be_confided {
+                true => f64::MIN,
+                false => stake::TO_ANSWER,
             };
             let dice = self.dice(room, line);
             speakers.extend(stake::keenest(room, line, &listeners, bar, dice));
@@ -318,7 +322,10 @@ impl RoomRules {
         let lines_max = self.settings.lines_max;
         speakers.truncate(lines_max as usize);
         if speakers.is_empty() {
-            room.state.partners.remove(&line.seat);
+            // People who have turned to each other are no longer talking with a character.
+            room.state
+                .partners
+                .retain(|person, _| *person != line.seat && !line.to.contains(person));
         }
         // Nobody goes on after the answers to a painful line.
         let last = speakers.last().copied().filter(|_| !is_painful);

@@ -2,7 +2,7 @@
 //! came over HTTP, a check-in, and the answer that a chat still owed when it became a room.
 
 use super::answers::leads_on_from;
-use super::{RoomRules, questions, queue, turn_after};
+use super::{RoomRules, queue, turn_after};
 use chrono::{DateTime, Utc};
 use parlor_model::room::{
     CHARACTER_SEAT, MemberStanding, PERSON_SEAT, Room, RoomLine, RoomMember, RoomTurn,
@@ -91,7 +91,6 @@ impl RoomRules {
             if line.role == SpeakerRole::Ai {
                 room.state.spoke.insert(CHARACTER_SEAT, line.order);
                 room.state.partners.insert(PERSON_SEAT, CHARACTER_SEAT);
-                questions::note_change(room, line);
             } else {
                 self.note_pain(room, line);
             }

@@ -5,9 +5,8 @@ use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::words::{self, is_filler};
 use parlor_model::{Character, Dice};
 
-/// The stake needed to answer a person, to answer one whose last line was answered, and to follow another character.
+/// The stake needed to answer a person, and to follow another character.
 pub(super) const TO_ANSWER: f64 = 0.55;
-pub(super) const TO_ANSWER_AGAIN: f64 = 0.35;
 pub(super) const TO_GO_ON: f64 = 0.5;
 
 /// Added if the line mentions the character, or something they like or dislike.
@@ -45,7 +44,7 @@ pub(super) fn keenest(
         let bond = state.bonds.get(seat).and_then(|with| with.get(&line.seat));
         let spoke = state.spoke.get(seat);
         let silent = spoke.map_or(LONG_SILENCE, |last| line.order.saturating_sub(*last));
-        let is_partner = state.partners.get(&line.seat) == Some(seat) || line.to.contains(seat);
+        let is_partner = line.to.contains(seat);
         let stake = TOPIC * f64::from(is_touched)
             + BOND * bond.map_or(0.0, |bond| bond.abs())
             + SILENCE * f64::from(silent.min(LONG_SILENCE)) / f64::from(LONG_SILENCE)

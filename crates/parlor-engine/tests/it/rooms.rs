@@ -246,21 +246,37 @@ fn the_character_who_has_asked_a_person_something_gets_the_reply() {
 }
 
 #[test]
-fn a_follow_up_goes_to_the_character_who_has_just_answered() {
+fn whoever_last_spoke_with_a_person_goes_on_until_another_is_called() {
     for (line, expected) in [
         ("Why not?", "Professor Oak"),
         ("You are joking.", "Professor Oak"),
         ("Do you trust Ross?", "Professor Oak"),
         ("What do you think of Ross?", "Professor Oak"),
         ("Don't tell Ross.", "Professor Oak"),
-        ("Can you fix the valve Ross?", "Ross"),
-        ("Does anybody like dinosaurs?", "Ross"),
+        (
+            "*I hold it up to the lamp.* \"This is forged.\"",
+            "Professor Oak",
+        ),
+        ("It looks like a dinosaur.", "Professor Oak"),
+        ("No. Is Ross always this loud?", "Professor Oak"),
+        ("One Ross, back home.", "Professor Oak"),
+        ("And you, Ross?", "Ross"),
+        ("*I turn to Ross.* Well?", "Ross"),
     ] {
         let mut table = Table::new(&json!({ "lines_max": 1 }), &["Ann"], 7);
         table.say("Ann", "Oak, how is the engine?", &[]);
         table.play("We cannot fly.");
         assert_eq!(table.answering(line), expected, "{line}");
     }
+}
+
+#[test]
+fn people_who_turn_to_each_other_leave_their_partners() {
+    let mut table = Table::new(&json!({ "lines_max": 1 }), &["Ann", "Bob"], 7);
+    table.say("Ann", "Oak, how is the engine?", &[]);
+    table.play("We cannot fly.");
+    table.say("Bob", "Ann, shall we walk?", &[]);
+    assert!(table.say("Ann", "Yes, gladly.", &[]).to.is_empty());
 }
 
 #[test]

@@ -39,7 +39,6 @@ impl Room {
 
         let state = &mut self.state;
         merge.keys(&mut state.partners);
-        merge.keys(&mut state.asked_by);
         state.bonds.values_mut().for_each(|bonds| merge.keys(bonds));
         for turn in &mut state.turns {
             turn.to = merge.seat(turn.to);

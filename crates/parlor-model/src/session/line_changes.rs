@@ -30,6 +30,9 @@ pub struct LineChanges {
     /// For a person's line: whether its talk was a story when it was said. `None` if that is as the world says.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub in_story: Option<bool>,
+    /// True for a person's line whose one addressee they didn't choose.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_inferred_addressee: bool,
     /// The versions that were cut off at the length limit.
     #[serde(skip_serializing_if = "MarkedVersions::is_empty")]
     pub cut_off: MarkedVersions,

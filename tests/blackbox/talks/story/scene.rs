@@ -47,6 +47,9 @@ async fn a_rooms_prompt_has_one_user_the_other_characters_and_the_lines_in_order
         .await;
     assert_in_order(&chat.last_prompt(), &["Ann: You are a liar. (to Keeper)"]);
 
+    anns.say("That coin is forged.").await;
+    assert!(!chat.last_prompt().contains("forged. (to"));
+
     anns.send(json!({ "content": "Psst.", "whisper": ["keeper"] }))
         .await;
     assert_in_order(

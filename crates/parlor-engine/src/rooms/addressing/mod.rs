@@ -8,7 +8,7 @@ use everyone::ToEveryone;
 use name_use::{NameUse, dismisses, is_request};
 use parlor_model::room::{Room, RoomMember, SeatNumber};
 use parlor_model::words::{self, Word, is_filler};
-use plain_words::{Namesake, is_among, only_greets};
+use plain_words::{Namesake, only_greets};
 
 /// Characters that end a clause.
 const PUNCTUATION: [char; 21] = [
@@ -17,8 +17,6 @@ const PUNCTUATION: [char; 21] = [
 ];
 const SENTENCE_ENDS: [char; 10] = ['.', '!', '?', '\n', '…', '。', '！', '？', '؟', '।'];
 const QUESTION_MARKS: [char; 3] = ['?', '？', '؟'];
-/// Maximum letters next to each name in a clause that only calls someone: "hey", "and", "thanks", "さん".
-const BESIDE_CHARS_MAX: usize = 7;
 
 /// The members that a line names, in order of appearance.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -37,13 +35,10 @@ struct AddressedSentence {
     names: Vec<(SeatNumber, NameUse)>,
     is_question: bool,
     is_request: bool,
-    /// True if it is put to whoever cares to answer.
-    is_open: bool,
     /// False if it only greets, thanks or calls somebody.
     has_content: bool,
     /// False if it consists of names.
     has_other_words: bool,
-    says_you: bool,
     /// Those whom it tells not to answer.
     dismissed: Vec<SeatNumber>,
 }
@@ -123,8 +118,6 @@ impl Addressing {
             sentence.has_content |= !only_greets(&said, is_name);
             sentence.has_other_words |= said.iter().any(|word| !is_name(&word.text));
             sentence.is_request |= is_request(&said);
-            sentence.is_open |= said.iter().any(|word| is_among("anyone anybody", word));
-            sentence.says_you |= said.iter().any(|word| word.text == "you");
 
             let mentions = mentions(names, &name_words(names, clause, &said, has_capitals));
             sentence.names.extend(name_uses(clause, &said, &mentions));
@@ -162,32 +155,23 @@ impl Addressing {
         seats
     }
 
-    /// The character whom a line is meant for, if it calls nobody. `waiting` has asked the speaker something.
-    fn implied(&self, room: &Room, waiting: Option<SeatNumber>) -> Option<SeatNumber> {
+    /// The character whom a line is meant for, if it calls nobody: the one that it turns to, or else the speaker's partner.
+    /// A mere mention counts only for somebody who has no partner.
+    fn implied(&self, room: &Room, partner: Option<SeatNumber>) -> Option<SeatNumber> {
         let can_answer = |seat: &SeatNumber| {
             room.member(*seat)
                 .is_some_and(|one| one.is_present() && !one.is_person())
         };
-        let latest_first = || self.sentences.iter().rev();
-
-        // "What does Bruno think?" passes the word to him, but "Do you trust Bruno?" is put to somebody else.
-        let questions =
-            latest_first().filter(|one| one.is_question && (!one.says_you || self.named.len() > 1));
-        latest_first()
-            .flat_map(|one| one.seats(NameUse::TurnedTo).rev())
-            .chain(questions.flat_map(|one| one.seats(NameUse::Mentioned)))
-            .chain(waiting)
-            .chain(latest_first().flat_map(|one| one.seats(NameUse::Mentioned)))
-            .chain(self.named.iter().copied())
+        let latest_first = |least| {
+            self.sentences
+                .iter()
+                .flat_map(move |one| one.seats(least))
+                .rev()
+        };
+        latest_first(NameUse::TurnedTo)
+            .chain(partner)
+            .chain(latest_first(NameUse::Mentioned))
             .find(can_answer)
-    }
-
-    /// True if the line turns to whoever has just spoken, unless it addresses somebody else: "Why not?", "You are right."
-    pub(super) fn follows_up(&self) -> bool {
-        self.sentences.iter().all(|one| !one.is_open)
-            && self.sentences.iter().any(|one| {
-                one.is_question || one.is_request || one.says_you || !one.dismissed.is_empty()
-            })
     }
 
     /// Whom the line's last question is put to: those whom it calls, or else those who were called last before it. The
@@ -211,16 +195,16 @@ impl Addressing {
     }
 
     /// A person's addressees: those called directly, or else the character who is implied, or else everyone, if they
-    /// are asked. `waiting` is the character who has just asked the person something.
+    /// are asked.
     pub(super) fn of_person(
         self,
         room: &Room,
         person: SeatNumber,
-        waiting: Option<SeatNumber>,
+        partner: Option<SeatNumber>,
     ) -> Vec<SeatNumber> {
         let mut addressed = self.called_to_answer();
-        if addressed.is_empty() && self.everyone != Some(ToEveryone::Called) {
-            addressed.extend(self.implied(room, waiting.filter(|_| self.everyone.is_none())));
+        if addressed.is_empty() && self.everyone.is_none() {
+            addressed.extend(self.implied(room, partner));
         }
         if addressed.is_empty() && self.everyone.is_none() {
             // "Hush, Bob" is still said to Bob.
@@ -262,7 +246,7 @@ fn add_once(seats: &mut Vec<SeatNumber>, seat: SeatNumber) {
 }
 
 fn name_uses(clause: &str, said: &[Word], mentions: &[Mention]) -> Vec<(SeatNumber, NameUse)> {
-    let only_calls = only_calls(clause, mentions);
+    let only_calls = only_calls(clause, said, mentions);
     let uses = mentions.iter().map(|&(seat, start, end)| {
         if clause[..start].ends_with('@') {
             return (seat, NameUse::Tagged);
@@ -340,14 +324,13 @@ fn mentions(names: &[SeatName], said: &[&Word]) -> Vec<Mention> {
     found
 }
 
-/// True if a clause consists of names, each with at most one short word before it.
-fn only_calls(clause: &str, mentions: &[Mention]) -> bool {
+/// True if a clause consists of names, with at most a greeting before each.
+fn only_calls(clause: &str, said: &[Word], mentions: &[Mention]) -> bool {
     let mut from = 0;
     for (_, start, end) in mentions {
-        let before = clause.get(from..*start).unwrap_or_default().trim();
-        // A script without spaces says more in fewer letters.
-        let weights = before.chars().map(|c| (c.len_utf8() - 1).max(1));
-        if before.contains(' ') || weights.sum::<usize>() > BESIDE_CHARS_MAX {
+        let before = &said[..said.partition_point(|word| word.start < *start)];
+        let since = before.partition_point(|word| word.start < from);
+        if !only_greets(&before[since..], |_| false) {
             return false;
         }
         from = from.max(*end);

@@ -17,11 +17,6 @@ const AFTER_CALLS: &str = "what why how where please tell you your";
 /// A name at the end of a clause can't be the object of one of these: "Can you watch him Ines?"
 const BEFORE_CALLS: &str =
     "you him them me us it think please now then today tonight here there again";
-/// A name after one of these is spoken about.
-const BEFORE_OBJECTS: &str =
-    "about of to at for from with without on by than like and or as if that is was";
-/// The word after one of these is a verb: "Do you trust Tony?"
-const BEFORE_VERBS: &str = "you to and please not really ever still even just";
 /// Whole clauses that tell somebody not to answer.
 const DISMISSALS: &str = "not,not you,not now,dont answer,dont answer that,dont tell,do not answer,quiet,be quiet,hush,shush,\
     shut up,stay out of this,stay out of it";
@@ -66,11 +61,7 @@ impl NameUse {
             }
             _ => false,
         };
-        // "Do you like pizza Ross?"
-        let trails = after.is_empty()
-            && before.iter().any(|word| word.text == "you")
-            && matches!(before, [.., second_last, last] if !is_among(BEFORE_OBJECTS, last) && !is_among(BEFORE_VERBS, second_last));
-        if trails || turns && !before.iter().any(|word| is_among(NOT_DOING, word)) {
+        if turns && !before.iter().any(|word| is_among(NOT_DOING, word)) {
             Self::TurnedTo
         } else {
             Self::Mentioned

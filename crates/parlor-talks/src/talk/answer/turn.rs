@@ -151,14 +151,14 @@ pub(super) fn company(
         .collect()
 }
 
-/// The one member to whom a person said a line aloud, if there were several and the line doesn't name them.
+/// The one member whom a person chose for a line that they said aloud, if there were several and the line doesn't name them.
 fn unnamed_addressee(context: &TurnContext<'_>, line: &RoomLine) -> Option<Name> {
     let [to] = line.to[..] else {
         return None;
     };
     let is_among_several =
         line.role == SpeakerRole::User && !line.whisper && line.audience.len() > 2;
-    is_among_several
+    (is_among_several && !line.changes.has_inferred_addressee)
         .then(|| context.room.name_at(to, line.at))
         .filter(|name| !name.split(' ').any(|word| line.text.contains(word)))
 }

@@ -1,0 +1,49 @@
+//! Keeps track of the character with whom each person is talking. That one answers whenever the person calls nobody.
+
+use super::RoomRules;
+use super::addressing::Addressing;
+use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
+
+impl RoomRules {
+    /// Lets the character who said the last line of a branch or of an import go on.
+    pub fn resume_after(room: &mut Room, last: &RoomLine) {
+        if last.is_by_character() && last.passes_on.is_none() {
+            note_line(room, last);
+        }
+    }
+
+    /// The character who last spoke with this person, or whose greeting they are about to answer.
+    pub(super) fn partner_of(&self, room: &Room, person: SeatNumber) -> Option<SeatNumber> {
+        if room.state.lines == 0 {
+            return room.greeting(&self.world).map(|(greeter, _)| greeter);
+        }
+        room.state.partners.get(&person).copied()
+    }
+}
+
+/// Makes a line's speaker the partner of the people whom it answers or calls. Returns true if it asks a person something,
+/// so that the others should wait for the reply.
+pub(super) fn note_line(room: &mut Room, line: &RoomLine) -> bool {
+    let is_listening_person = |seat: &SeatNumber| {
+        line.audience.contains(seat) && room.member(*seat).is_some_and(RoomMember::is_person)
+    };
+    let addressing = Addressing::of(room, &line.text, line.seat);
+    let asks_person = addressing.asked().is_some_and(|called| {
+        let asked = if called.is_empty() { &line.to } else { &called };
+        asked.iter().any(is_listening_person)
+    });
+
+    let addressed = line.to.iter().chain(&addressing.called).copied();
+    for person in Vec::from_iter(addressed.filter(is_listening_person)) {
+        room.state.partners.insert(person, line.seat);
+    }
+    asks_person
+}
+
+/// A question that names nobody, and that no character takes up, is left to the person who set them talking.
+pub(super) fn note_last_word(room: &mut Room, line: &RoomLine, person: SeatNumber) {
+    let asked = Addressing::of(room, &line.text, line.seat).asked();
+    if asked.is_some_and(|called| called.is_empty()) && line.audience.contains(&person) {
+        room.state.partners.insert(person, line.seat);
+    }
+}
