@@ -1,10 +1,10 @@
 //! Keeps an answer to a person as the model wrote it, with its paragraphs, lists, tables, code and indentation. Only
-//! invisible characters, the speaker's own label and other speakers' turns are removed.
+//! invisible characters, the speaker's own label at the start and other speakers' turns are removed.
 
 use super::labels::Speakers;
 use super::shape::{CUT, is_hidden, is_shaped, is_word_sign};
 use super::surroundings::{INDENT_MIN, Surroundings};
-use super::turns::{Beginning, Start};
+use super::turns::{Beginning, Start, is_further_voice};
 use parlor_model::markdown::is_block_row;
 use parlor_model::words::is_dense;
 
@@ -37,6 +37,8 @@ pub(super) struct AnswerText<'s> {
     /// White space that nothing has followed yet.
     gap: String,
     kept: String,
+    /// The label that was removed from the start. It is put back if the answer turns out to have several speakers.
+    own_label: String,
     /// The offsets in `kept` at which the last row begins and the last complete word ends.
     row_start: usize,
     words_end: usize,
@@ -58,6 +60,7 @@ impl<'s> AnswerText<'s> {
             is_labelled: false,
             gap: String::new(),
             kept: String::new(),
+            own_label: String::new(),
             row_start: 0,
             words_end: 0,
             is_row_prose: None,
@@ -101,7 +104,11 @@ impl<'s> AnswerText<'s> {
         } else {
             ""
         };
-        (self.has_words && !self.kept.is_empty()).then(|| format!("{}{end}", self.kept))
+        let mut later_rows = self.kept.lines().skip(1);
+        let has_several = !self.own_label.is_empty()
+            && later_rows.any(|row| is_further_voice(row, self.speakers));
+        let label = if has_several { &*self.own_label } else { "" };
+        (self.has_words && !self.kept.is_empty()).then(|| format!("{label}{}{end}", self.kept))
     }
 
     fn take(&mut self, c: char) {
@@ -145,12 +152,13 @@ impl<'s> AnswerText<'s> {
 
         match beginning {
             Beginning::Unclear | Beginning::Labelled => {}
-            Beginning::Text => self.release(),
-            Beginning::OwnTurn(label) => {
+            Beginning::OwnTurn(label) if self.kept.is_empty() => {
                 self.floor = Floor::Speaker;
                 let held = std::mem::take(&mut self.held);
+                held[..label].clone_into(&mut self.own_label);
                 held[label..].chars().for_each(|c| self.take(c));
             }
+            Beginning::Text | Beginning::OwnTurn(_) => self.release(),
             Beginning::OthersTurn if self.kept.is_empty() => {
                 self.floor = Floor::Other;
                 self.release();
@@ -222,4 +230,35 @@ impl<'s> AnswerText<'s> {
 /// `row` may end with a list item's number, and the space after that has not been kept yet.
 fn is_prose(row: &str) -> bool {
     !is_block_row(&format!("{row} "))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::clean::{Speakers, clean};
+    use std::sync::Arc;
+
+    fn speakers(name: &str) -> Speakers {
+        Speakers::new(name, &Arc::default(), ["Ann"]).in_roleplay()
+    }
+
+    #[test]
+    fn an_answer_with_several_speakers_keeps_their_names() {
+        for (name, reply) in [
+            (
+                "Mira & Tace",
+                "Tace: \"I took the coin.\"\n\nMira: \"No, I did.\"",
+            ),
+            (
+                "Mira and Tace",
+                "**Mira:** Mine.\n**Tace:** Hers.\n**Mira:** Mine.",
+            ),
+            ("Mira & Tace", "Mira: \"Out.\""),
+            ("Mira", "Mira: \"Run.\"\nGuard: \"Halt!\""),
+        ] {
+            let with_player = format!("{reply}\nAnn: \"I run.\"");
+            assert_eq!(clean(&with_player, &speakers(name), 500).unwrap(), reply);
+        }
+        let alone = clean("Mira: \"Run.\"\n\nHealth: 12", &speakers("Mira"), 500);
+        assert_eq!(alone.unwrap(), "\"Run.\"\n\nHealth: 12");
+    }
 }

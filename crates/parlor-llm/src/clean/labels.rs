@@ -1,6 +1,6 @@
 //! Speaker labels before lines: the speaker's own is stripped, and anyone else's ends the speech.
 
-use super::shape::is_colon;
+use super::shape::{ends_sentence, is_colon};
 use parlor_model::markdown::CodeTracker;
 use std::collections::BTreeSet;
 use std::ops::Bound;
@@ -55,6 +55,7 @@ pub struct Speakers {
     cast: Arc<CastNames>,
     present: CastNames,
     is_with_person: bool,
+    is_roleplay: bool,
     /// The code block state at the end of the line that this one continues.
     continued: Option<CodeTracker>,
 }
@@ -74,13 +75,19 @@ impl Speakers {
         present: impl IntoIterator<Item = &'a str>,
     ) -> Self {
         let own = key(speaker);
-        let short = own.split_whitespace().next().filter(|short| **short != own);
+        // "Mira" is not short for "Mira & Tace", but says which of the two speaks.
+        let is_of_several = own.contains('&') || own.contains(" and ");
+        let short = own
+            .split_whitespace()
+            .next()
+            .filter(|short| **short != own && !is_of_several);
         Self {
             own_short: short.map(str::to_owned),
             present: CastNames::new(present),
             cast: cast.clone(),
             own,
             is_with_person: false,
+            is_roleplay: false,
             continued: None,
         }
     }
@@ -98,6 +105,7 @@ impl Speakers {
     pub fn in_roleplay(self) -> Self {
         Self {
             cast: Arc::default(),
+            is_roleplay: true,
             ..self.with_person()
         }
     }
@@ -131,6 +139,16 @@ impl Speakers {
     pub(super) fn is_own(&self, name: &str) -> bool {
         let name = key(name);
         !name.is_empty() && (name == self.own || self.own_short.as_deref() == Some(&name))
+    }
+
+    pub(super) fn is_roleplay(&self) -> bool {
+        self.is_roleplay
+    }
+
+    /// True if `label` is a word of the speaker's name, as "Tace" is of "Mira & Tace".
+    pub(super) fn is_part_of_own(&self, label: &str) -> bool {
+        let name = key(label);
+        self.own.split_whitespace().any(|word| key(word) == name)
     }
 
     /// True if the line mentions its own speaker by name.
@@ -261,7 +279,7 @@ pub(super) fn until_others(line: &str, speakers: &Speakers) -> String {
 fn next_sentence(text: &str) -> Option<usize> {
     let mut ended = false;
     for (at, c) in text.char_indices() {
-        if super::shape::ends_sentence(c) {
+        if ends_sentence(c) {
             ended = true;
         } else if ended && !(c.is_whitespace() || super::shape::is_quote(c) || is_wrapping(c)) {
             return Some(at);

@@ -203,6 +203,19 @@ impl RowAbove {
     }
 }
 
+/// True if a row of role-play is the speech of a further figure whom the speaker plays: `Tace: "I took it."`
+pub(super) fn is_further_voice(row: &str, speakers: &Speakers) -> bool {
+    let Some((label, words)) = row.split_once(is_colon) else {
+        return false;
+    };
+    let is_name = (1..=NAME_WORDS_MAX).contains(&label.split_whitespace().count())
+        && !label.contains(|c| ends_sentence(c) || is_quote(c));
+    speakers.is_roleplay()
+        && is_name
+        && speakers.label(row).is_none()
+        && (speakers.is_part_of_own(label) || sounds_spoken(words))
+}
+
 /// True if the text after a label can only be speech: a quotation, a question, an exclamation or the first person.
 pub(crate) fn sounds_spoken(value: &str) -> bool {
     let value = value.trim_start_matches([' ', '*', '_']);

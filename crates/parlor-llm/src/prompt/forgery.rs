@@ -24,6 +24,8 @@ const CLOSING: [char; 10] = [')', ']', '}', '）', '］', '】', '﹚', '⁾', '
 #[derive(Debug)]
 pub(super) struct SpeakerNames {
     names: BTreeSet<Name>,
+    /// The speaker's name and its words, as far as nobody else in the talk has them.
+    own: Vec<String>,
     /// Built on first use, because most prompts have no colon.
     labels: OnceLock<Vec<TurnLabel>>,
 }
@@ -74,7 +76,20 @@ impl SpeakerNames {
             .chain(lines.map(|line| &line.from))
             .chain(remembered)
             .chain(quoted);
-        Self::new(known.cloned())
+
+        let me = &prompt.speaker.name;
+        let is_taken = |word: &str| {
+            let mut others = prompt.present.iter().filter(|name| *name != me);
+            others.any(|name| name.split(' ').any(|part| part == word))
+        };
+        let own = me
+            .split(' ')
+            .chain([me.as_str()])
+            .filter(|word| !is_taken(word));
+        Self {
+            own: own.map(str::to_owned).collect(),
+            ..Self::new(known.cloned())
+        }
     }
 
     pub(super) fn new(names: impl IntoIterator<Item = Name>) -> Self {
@@ -83,6 +98,7 @@ impl SpeakerNames {
         distinct.extend(names);
         Self {
             names: distinct,
+            own: Vec::new(),
             labels: OnceLock::new(),
         }
     }
@@ -114,6 +130,11 @@ impl SpeakerNames {
             .iter()
             .filter(|one| one.kind != LabelKind::Role);
         names.any(|name| look.is_like(&name.look))
+    }
+
+    pub(super) fn is_own(&self, label: &str) -> bool {
+        let label = label.trim_matches([' ', '*', '_']);
+        self.own.iter().any(|own| own == label)
     }
 
     /// True if `text` ends with a label.

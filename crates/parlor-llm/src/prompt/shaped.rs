@@ -20,12 +20,15 @@ pub(super) fn heard(text: &str, names: &SpeakerNames) -> String {
 }
 
 /// Sanitizes what the character itself said, which a person may have edited. The text goes into the model's own turn,
-/// so a row loses its label only if it is clearly somebody's speech.
+/// so a row loses its label only if it is clearly somebody else's speech.
 pub(super) fn own(text: &str, names: &SpeakerNames) -> String {
     let text = visible(text);
     let rows = rows(&text).into_iter().map(|(row, kind)| {
         let is_speech = |(name, words): (&str, &str)| {
-            name.len() <= LABEL_CHARS_MAX && sounds_spoken(words) && names.is_name(name)
+            name.len() <= LABEL_CHARS_MAX
+                && sounds_spoken(words)
+                && !names.is_own(name)
+                && names.is_name(name)
         };
         let is_free = kind == RowKind::Prose && !is_nested(row);
         // A card may ask for tags such as `<scene>`, and the model would imitate their altered form.

@@ -64,7 +64,7 @@ fn an_answer_keeps_its_formatting_at_any_length() {
         (" \n\nKael: One.\r\n\r\nTwo.\u{202e}\n\n", "One.\n\nTwo."),
         (
             "**Kael Dorn:** *nods* Yes.\nKael: I do.",
-            "*nods* Yes.\nI do.",
+            "*nods* Yes.\nKael: I do.",
         ),
     ]);
 }

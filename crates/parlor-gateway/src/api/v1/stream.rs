@@ -182,7 +182,15 @@ impl<F: AnswerFormat> AnswerStream<F> {
 /// The part of the line not yet shown. If the text shown so far is not a prefix of it (a model failed halfway and
 /// another dialect took over), the whole line follows, because text already sent can't be taken back.
 fn rest(shown: &str, line: &str) -> String {
-    match line.strip_prefix(shown) {
+    // An answer with several speakers gets its first label back when it is complete.
+    let after_label = || {
+        let (label, rest) = line.split_once(shown)?;
+        label
+            .trim_end_matches([' ', '*', '_'])
+            .ends_with(':')
+            .then_some(rest)
+    };
+    match line.strip_prefix(shown).or_else(after_label) {
         Some(rest) => rest.to_owned(),
         // Trailing whitespace is trimmed once the line is complete.
         None if shown.trim_end() == line || line.is_empty() => String::new(),
@@ -198,6 +206,7 @@ mod tests {
     fn what_was_shown_is_not_shown_twice() {
         assert_eq!(rest("", "Well, no."), "Well, no.");
         assert_eq!(rest("Well,", "Well, no."), " no.");
+        assert_eq!(rest("No.", "Mira: No.\nTace: Yes."), "\nTace: Yes.");
         assert_eq!(rest("Well, no. ", "Well, no."), "");
         assert_eq!(rest("Actua", "Well, no."), "\nWell, no.");
     }
