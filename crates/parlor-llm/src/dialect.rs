@@ -289,6 +289,11 @@ impl LlmDialect {
         } else {
             speakers.with_person()
         };
+
+        let fields = prompt.speaker.card.as_ref().map(|card| card.fields());
+        let of_card = fields.iter().flat_map(|fields| fields.spoken_texts());
+        let lore = prompt.lore.iter().map(|lore| lore.text.as_str());
+        let speakers = speakers.with_sections_of(of_card.chain(lore).chain([&*chat.authors_note]));
         match prompt.memory.last() {
             Some(line) if chat.task == ChatTask::Continue => speakers.continuing(&line.text),
             _ => speakers,

@@ -261,4 +261,16 @@ mod tests {
         let alone = clean("Mira: \"Run.\"\n\nHealth: 12", &speakers("Mira"), 500);
         assert_eq!(alone.unwrap(), "\"Run.\"\n\nHealth: 12");
     }
+
+    #[test]
+    fn a_section_stays_only_if_the_card_asks_for_it() {
+        let reply = "<think>Be coy.</think><thoughts>He knows.</thoughts>\nTea?";
+        let card = "Plan in <think>, then show her <Thoughts>.";
+        let asking = speakers("Mira").with_sections_of([card]);
+        assert_eq!(
+            clean(reply, &asking, 500).unwrap(),
+            "<thoughts>He knows.</thoughts>\nTea?"
+        );
+        assert_eq!(clean(reply, &speakers("Mira"), 500).unwrap(), "Tea?");
+    }
 }

@@ -1,5 +1,6 @@
 //! Speaker labels before lines: the speaker's own is stripped, and anyone else's ends the speech.
 
+use super::markers::sections_in;
 use super::shape::{ends_sentence, is_colon};
 use parlor_model::markdown::CodeTracker;
 use std::collections::BTreeSet;
@@ -56,6 +57,8 @@ pub struct Speakers {
     present: CastNames,
     is_with_person: bool,
     is_roleplay: bool,
+    /// The names of the tags that the speaker's card asks for, and which are therefore not reasoning.
+    sections: BTreeSet<String>,
     /// The code block state at the end of the line that this one continues.
     continued: Option<CodeTracker>,
 }
@@ -88,6 +91,7 @@ impl Speakers {
             own,
             is_with_person: false,
             is_roleplay: false,
+            sections: BTreeSet::new(),
             continued: None,
         }
     }
@@ -115,6 +119,17 @@ impl Speakers {
     pub fn continuing(mut self, line: &str) -> Self {
         self.continued = Some(CodeTracker::after(line));
         self
+    }
+
+    /// Keeps the sections, such as `<thoughts>`, that these texts of an author ask for.
+    #[must_use]
+    pub fn with_sections_of<'a>(mut self, texts: impl IntoIterator<Item = &'a str>) -> Self {
+        self.sections = texts.into_iter().flat_map(sections_in).collect();
+        self
+    }
+
+    pub(super) fn sections(&self) -> &BTreeSet<String> {
+        &self.sections
     }
 
     pub(crate) fn is_with_person(&self) -> bool {

@@ -11,7 +11,7 @@ const MARKER_BYTES_MAX: usize = 48;
 const TAG_WORDS_MAX: usize = 3;
 
 /// The name of a reasoning section, whichever of [`THOUGHTS`] marks it.
-const THINK: &str = "think";
+pub(crate) const THINK: &str = "think";
 /// Words that mark reasoning.
 const THOUGHTS: [&str; 8] = [
     "think",
@@ -129,6 +129,23 @@ pub(super) fn read(text: &str) -> MarkerMatch {
         }
     }
     MarkerMatch::Open
+}
+
+/// The name of a tag such as `<thoughts>` or `</thoughts>`, in lower case. `None` for `<think>`, which models write for
+/// their reasoning whatever they are asked.
+pub(super) fn section_name(written: &str) -> Option<String> {
+    let inner = written.strip_prefix('<')?.trim_start_matches('/');
+    let name = inner.split(['>', ' ']).next()?.to_ascii_lowercase();
+    (name != THINK).then_some(name)
+}
+
+/// The names of the tags in an author's text that would otherwise count as reasoning.
+pub(super) fn sections_in(text: &str) -> impl Iterator<Item = String> {
+    text.match_indices('<')
+        .filter_map(|(at, _)| match read(&text[at..]) {
+            MarkerMatch::Whole(Marker::Thought(_), length) => section_name(&text[at..at + length]),
+            _ => None,
+        })
 }
 
 fn is_thought(name: &str) -> bool {

@@ -25,6 +25,7 @@ mod thoughts;
 mod turns;
 
 pub use labels::{CastNames, Speakers};
+pub(crate) use markers::THINK;
 pub(crate) use shape::{is_colon, is_hidden, is_shaped};
 pub use stream::Stream;
 pub(crate) use surroundings::INDENT_MIN;

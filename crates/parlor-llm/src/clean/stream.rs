@@ -64,7 +64,7 @@ impl<'s> Stream<'s> {
             chars_max,
             thinks,
             doubt: Doubt::of(thinks),
-            splitter: Splitter::within(speakers.continued().unwrap_or_default()),
+            splitter: Splitter::of(speakers),
             form: Form::new(speakers, chars_max),
             discarded: 0,
             given: 0,

@@ -1,8 +1,9 @@
 //! Separates a model's answer from what it writes for itself: reasoning and message headers.
 
+use super::Speakers;
 use super::markers::{self, HeadEnd, Marker, MarkerMatch, OPENERS};
 use super::mentions::{Found, Mentions};
-use parlor_model::markdown::CodeTracker;
+use std::collections::BTreeSet;
 
 /// How gpt-oss begins its reasoning and its answer if the server strips the markers.
 const BARE_ANALYSIS: &str = "analysis";
@@ -66,6 +67,8 @@ pub(super) struct Splitter {
     /// Text that may be a marker, followed by the characters that show whether it is meant as one.
     held: String,
     mentions: Mentions,
+    /// The names of the tags that belong to the answer.
+    asked_for: BTreeSet<String>,
     said: String,
     /// Where the first word of `said` begins.
     first_word: Option<usize>,
@@ -83,10 +86,11 @@ pub(super) struct Splitter {
 }
 
 impl Splitter {
-    /// Creates a splitter for a reply that continues a line, which may have stopped inside code.
-    pub(super) fn within(code: CodeTracker) -> Self {
+    /// Creates a splitter for a speaker's reply. It may continue a line that has stopped inside code.
+    pub(super) fn of(speakers: &Speakers) -> Self {
         Self {
-            mentions: Mentions::within(code),
+            mentions: Mentions::within(speakers.continued().unwrap_or_default()),
+            asked_for: speakers.sections().clone(),
             ..Self::default()
         }
     }
@@ -192,7 +196,11 @@ impl Splitter {
 
     /// `None` until enough has arrived to tell.
     fn is_mention(&self, found: &Found<'_>) -> Option<bool> {
+        let name = markers::section_name(found.written);
         match self.section {
+            ReplySection::Said if name.is_some_and(|name| self.asked_for.contains(&name)) => {
+                Some(true)
+            }
             ReplySection::Said if self.first_word.is_some() => self.mentions.in_answer(found),
             ReplySection::Thought(_) => self.mentions.in_reasoning(found),
             _ => Some(false),

@@ -3,8 +3,8 @@
 
 use super::forgery::{RowKind, SpeakerNames, without_notes, without_whispers};
 use super::labelled;
-use super::tags::{REASONING, SECTIONS, without_certain_markers, without_markers};
-use crate::clean::{INDENT_MIN, is_colon, is_hidden, is_shaped, sounds_spoken};
+use super::tags::{SECTIONS, without_certain_markers, without_markers};
+use crate::clean::{INDENT_MIN, THINK, is_colon, is_hidden, is_shaped, sounds_spoken};
 use parlor_model::PromptLine;
 use parlor_model::likeness::{COLONS, LABEL_CHARS_MAX};
 use parlor_model::markdown::{CodeTracker, is_block_row};
@@ -31,8 +31,9 @@ pub(super) fn own(text: &str, names: &SpeakerNames) -> String {
                 && names.is_name(name)
         };
         let is_free = kind == RowKind::Prose && !is_nested(row);
-        // A card may ask for tags such as `<scene>`, and the model would imitate their altered form.
-        let row = without_notes(&without_markers(row, kind, &REASONING), kind);
+        // A card may ask for tags such as `<scene>`, and the model would imitate their altered form. But chat
+        // templates cut `<think>` out of a model's earlier turns.
+        let row = without_notes(&without_markers(row, kind, &[THINK]), kind);
         if is_free && row.split_once(COLONS).is_some_and(is_speech) {
             return names.without_labels(&row);
         }

@@ -39,8 +39,6 @@ pub(super) const SECTIONS: [&str; 10] = [
     "think",
     "thinking",
 ];
-/// Chat templates cut these out of a model's earlier turns.
-pub(super) const REASONING: [&str; 2] = ["think", "thinking"];
 
 /// Replaces only what is certainly a chat template's marker.
 pub(super) fn without_certain_markers(text: &str) -> String {

@@ -114,7 +114,7 @@ impl CardFields {
     }
 
     /// Every text that is spoken or sent to a model, except for lore.
-    pub(crate) fn spoken_texts(&self) -> impl Iterator<Item = &str> {
+    pub fn spoken_texts(&self) -> impl Iterator<Item = &str> {
         let own = [
             &self.description,
             &self.personality,

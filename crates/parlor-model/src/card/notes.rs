@@ -20,8 +20,6 @@ const HARMLESS_EXTENSIONS: [&str; 6] = [
 const USUAL_TALKATIVENESS: f64 = 0.5;
 /// Beyond this many, unused extensions are only counted.
 const EXTENSIONS_NAMED_MAX: usize = 50;
-/// The ends of the usual tags for a character's thoughts, which can't be told from a model's reasoning.
-const THOUGHT_TAGS: [&str; 5] = ["think>", "thinking>", "thought>", "thoughts>", "monologue>"];
 const EXTENSION_CHARS_MAX: usize = 80;
 
 impl Card {
@@ -34,13 +32,6 @@ impl Card {
         let mut notes = self.warnings.clone();
         notes.extend(self.unused_extensions());
         notes.extend(self.over_limits(&texts));
-        if texts
-            .iter()
-            .map(|text| text.to_ascii_lowercase())
-            .any(|text| THOUGHT_TAGS.iter().any(|tag| text.contains(tag)))
-        {
-            notes.push("what a model writes inside tags such as <thoughts> counts as reasoning and is not shown: to see it, ask for <details> instead".to_owned());
-        }
 
         let persona = tokens(&fields.description) + tokens(&fields.personality);
         if persona > context_tokens_max as usize / 2 {
