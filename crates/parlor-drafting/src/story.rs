@@ -1,13 +1,12 @@
 //! Cuts a long story into passages that fit into a call, and finds what it says about a person.
 
 use parlor_llm::tokens::{estimate, head};
+use parlor_model::words::ends_sentence;
 
 /// A text up to this size is given to the model as it is. A longer one is summarised first.
 const IDEA_TOKENS_MAX: usize = 300;
 const PASSAGE_TOKENS_MAX: usize = 1_300;
 pub(crate) const PASSAGES_MAX: usize = 12;
-
-pub(crate) const SENTENCE_ENDS: [char; 9] = ['.', '!', '?', '…', '。', '！', '？', '؟', '।'];
 
 /// The passages of a text, each ending with a sentence if possible. A short text has none.
 pub(crate) fn passages(text: &str) -> Vec<&str> {
@@ -31,12 +30,12 @@ pub(crate) fn passages(text: &str) -> Vec<&str> {
 
 /// The text up to the end of its last complete sentence.
 pub(crate) fn whole_sentences(text: &str) -> &str {
-    text.trim_end_matches(|c| !SENTENCE_ENDS.contains(&c))
+    text.trim_end_matches(|c| !ends_sentence(c))
 }
 
 /// The sentences of a story that contain any of these words.
 pub(crate) fn sentences_with(story: &str, words: &[String]) -> String {
-    let sentences = story.split_inclusive(SENTENCE_ENDS);
+    let sentences = story.split_inclusive(ends_sentence);
     let mentioning = sentences.filter(|sentence| {
         let sentence = sentence.to_lowercase();
         words.iter().any(|word| sentence.contains(word))

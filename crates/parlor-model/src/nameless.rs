@@ -2,20 +2,23 @@
 //! addressed by it.
 
 use crate::name::Name;
+use crate::words::ends_sentence_or_row;
 
 /// The placeholder name for a person who has not given one.
 pub const NAMELESS: &str = "Guest";
-/// Punctuation after which a sentence or quoted speech begins.
-const BEGINNINGS: [char; 15] = [
-    '.', '!', '?', '…', ':', '\n', '"', '“', '«', '*', '¡', '¿', '。', '！', '？',
-];
-/// Punctuation that may follow the name of the person addressed.
-const ENDINGS: [char; 16] = [
-    '.', ',', '!', '?', '…', ';', ':', ')', '"', '”', '»', '\n', '。', '，', '！', '？',
-];
 const COMMAS: [char; 4] = [',', '，', '،', '、'];
 /// Maximum number of words in a greeting before the name: `Welcome back`.
 const GREETING_WORDS_MAX: usize = 2;
+
+/// True for punctuation after which a sentence or quoted speech begins.
+fn precedes_speech(c: char) -> bool {
+    ends_sentence_or_row(c) || ":\"“«*¡¿".contains(c)
+}
+
+/// True for punctuation that may follow the name of the person addressed.
+fn may_follow_name(c: char) -> bool {
+    ends_sentence_or_row(c) || ",，;:)\"”»".contains(c)
+}
 
 /// Returns `text` as it should be said to `to`: a nameless person is not addressed by the placeholder.
 pub fn said_to(to: &[Name], text: String) -> String {
@@ -39,7 +42,7 @@ fn unaddressed(text: &str) -> String {
             said.push_str(NAMELESS);
             after
         });
-        if said.trim_end().is_empty() || said.trim_end().ends_with(BEGINNINGS) {
+        if said.trim_end().is_empty() || said.trim_end().ends_with(precedes_speech) {
             rest = capitalise(&mut said, rest);
         }
     }
@@ -53,7 +56,8 @@ fn strip_address<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
     let is_word = said.ends_with(char::is_alphanumeric);
     // Text between asterisks describes an action: `*smiles at Guest.*`
     let is_action = !before.matches('*').count().is_multiple_of(2);
-    if is_word || is_action || !(after.trim_end().is_empty() || after.starts_with(ENDINGS)) {
+    if is_word || is_action || !(after.trim_end().is_empty() || after.starts_with(may_follow_name))
+    {
         return None;
     }
 
@@ -62,7 +66,7 @@ fn strip_address<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
         return Some(after);
     }
 
-    let is_break = |c: char| BEGINNINGS.contains(&c) || COMMAS.contains(&c) || c == ';';
+    let is_break = |c: char| precedes_speech(c) || COMMAS.contains(&c) || c == ';';
     let clause = before.rsplit(is_break).next().unwrap_or(before);
     match clause.split_whitespace().count() {
         // `Guest, come in!`

@@ -23,7 +23,10 @@ pub use self::folding::plain_spelling;
 pub use self::function_words::{is_foreign, remove_function_words};
 pub use self::marks::{bond_mark, marks_of, witness_mark, world_mark};
 pub use self::snippet::{Snippet, snippet};
-pub use self::tokens::{TextToken, TextTokenKind, TextTokens, is_apostrophe, tokens};
+pub use self::tokens::{
+    QUESTION_MARKS, TextToken, TextTokenKind, TextTokens, ends_sentence, ends_sentence_or_row,
+    is_apostrophe, tokens,
+};
 use std::collections::HashSet;
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;

@@ -30,6 +30,7 @@ use offers::OfferList;
 use parlor_model::nameless::{NAMELESS, said_to};
 use parlor_model::text::searchable;
 use parlor_model::text_cache::TextCache;
+use parlor_model::words::ends_sentence;
 use parlor_model::world::answers::ScriptedAnswers;
 use parlor_model::{
     Character, ChatTask, CrisisHelp, Dice, Name, Origin, Pain, Prompt, Purpose, Slug, World,
@@ -376,7 +377,7 @@ fn times_said(text: &str, prompt: &Prompt) -> usize {
 }
 
 fn long_sentences(text: &str) -> impl Iterator<Item = &str> {
-    let sentences = text.split(['.', '!', '?']).map(str::trim);
+    let sentences = text.split(ends_sentence).map(str::trim);
     sentences.filter(|it| it.split(' ').count() >= SENTENCE_WORDS_MIN)
 }
 

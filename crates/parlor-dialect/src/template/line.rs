@@ -3,6 +3,7 @@
 use crate::phrases;
 use parlor_model::dice::Roll;
 use parlor_model::text::shorten;
+use parlor_model::words::ends_sentence;
 use parlor_model::{Prompt, Purpose};
 use std::borrow::Cow;
 
@@ -117,7 +118,7 @@ impl LineTemplate {
 
 fn starts_sentence(text: &str) -> bool {
     let before = text.trim_end();
-    before.is_empty() || (before.len() < text.len() && before.ends_with(['.', '!', '?']))
+    before.is_empty() || (before.len() < text.len() && before.ends_with(ends_sentence))
 }
 
 fn push_capital(text: &mut String, words: &str) {

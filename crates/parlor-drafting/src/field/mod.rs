@@ -5,11 +5,12 @@
 
 use crate::language;
 use crate::phrasebook::{DraftPhrases, placeholders};
-use crate::story::{SENTENCE_ENDS, whole_sentences};
+use crate::story::whole_sentences;
 use parlor_model::Slug;
 use parlor_model::name::is_hidden;
 use parlor_model::past_talks::TermSet;
 use parlor_model::refusal::is_refusal;
+use parlor_model::words::ends_sentence;
 use parlor_model::words::{self, is_dense};
 
 /// A world allows longer names, but from a model anything longer is a description.
@@ -202,7 +203,7 @@ impl FormField {
     fn shaped(&self, text: &str, book: Option<&DraftPhrases>) -> Option<String> {
         let phrase = || {
             let phrase = text
-                .trim_end_matches(SENTENCE_ENDS)
+                .trim_end_matches(ends_sentence)
                 .trim_end_matches(DANGLING_MARKS);
             Some(phrase).filter(|phrase| has_length_of_words(phrase, PHRASE_CHARS_MAX))
         };
@@ -310,7 +311,7 @@ fn sentence(text: &str, chars_max: usize) -> Option<String> {
     }
 
     let stop = match fitting.trim_end_matches(QUOTES).chars().last()? {
-        last if SENTENCE_ENDS.contains(&last) => "",
+        last if ends_sentence(last) => "",
         last if is_dense(last) => "。",
         _ => ".",
     };

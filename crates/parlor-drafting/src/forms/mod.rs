@@ -18,6 +18,7 @@ use crate::phrasebook::{DraftPattern, fill};
 use crate::plan::DraftPlan;
 use crate::story;
 use parlor_llm::tokens::head;
+use parlor_model::words::ends_sentence;
 
 pub(crate) const QUESTIONS: usize = 4;
 pub(crate) const NEWS: usize = 2;
@@ -316,7 +317,7 @@ impl FormWriter<'_> {
 
     fn idea_and_place(&self) -> String {
         let idea = self.idea();
-        let stop = if idea.ends_with(story::SENTENCE_ENDS) {
+        let stop = if idea.ends_with(ends_sentence) {
             ""
         } else {
             "."

@@ -1,5 +1,6 @@
 //! Trends: a world's topics, and other words, that come up more often now than usual.
 
+use parlor_model::words::ends_sentence;
 use parlor_model::{Slug, words};
 use std::collections::{HashMap, HashSet};
 
@@ -125,7 +126,7 @@ impl<'a> WordCounts<'a> {
             }
         }
 
-        for sentence in text.split(['.', '!', '?']) {
+        for sentence in text.split(ends_sentence) {
             let mut words = folded_words(sentence);
             words.retain(|word| !authors.contains(word.as_str()));
             for (at, word) in words.iter().enumerate() {

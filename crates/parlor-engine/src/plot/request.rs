@@ -5,11 +5,11 @@
 
 use super::asking::{Phrases, phrases};
 use parlor_model::past_talks::TermRun;
+use parlor_model::words::ends_sentence_or_row;
 use std::sync::LazyLock;
 
 /// Maximum number of words in the object of a command: "open | the big door".
 const OBJECT_WORDS_MAX: usize = 3;
-const SENTENCE_ENDS: [char; 4] = ['.', '!', '?', '\n'];
 const CLAUSE_ENDS: [char; 2] = [',', ';'];
 
 static NEGATIONS: Phrases =
@@ -40,7 +40,7 @@ static DETERMINERS: Phrases =
 
 /// True if the line has the phrase, with no negation before it in its clause.
 pub(super) fn is_mentioned(phrase: &TermRun, line: &str) -> bool {
-    let sentences = line.split(SENTENCE_ENDS);
+    let sentences = line.split(ends_sentence_or_row);
     let mut clauses = sentences.flat_map(|sentence| sentence.split(CLAUSE_ENDS));
     clauses.any(|clause| {
         let clause = TermRun::of(clause);
@@ -60,7 +60,7 @@ pub(super) fn is_requested(phrase: &TermRun, line: &str) -> bool {
         return false;
     }
 
-    line.split_inclusive(SENTENCE_ENDS).any(|sentence| {
+    line.split_inclusive(ends_sentence_or_row).any(|sentence| {
         let clauses = sentence.split(CLAUSE_ENDS).map(TermRun::of);
         let clauses: Vec<_> = clauses.filter(|it| !is_courtesy(it)).collect();
         let is_question = sentence.ends_with('?');

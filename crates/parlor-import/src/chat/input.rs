@@ -2,6 +2,7 @@
 
 use super::{ImportError, Skips};
 use parlor_model::encoding::Utf8Reader;
+use parlor_model::words::ends_sentence;
 use quick_xml::Reader;
 use std::io::{self, BufRead, Read};
 
@@ -129,7 +130,7 @@ fn continues_sentence(open: &str, next: &str) -> bool {
     let is_long = open.len() >= BROKEN_BYTES_MIN;
     let ends = open
         .trim_end()
-        .ends_with(['.', '!', '?', '。', '！', '？', '।', '…', '"', '”', ':']);
+        .ends_with(|c| ends_sentence(c) || matches!(c, '"' | '”' | ':'));
     let begins = next.trim_start().starts_with(|c: char| c.is_lowercase());
     is_long && !ends && begins
 }

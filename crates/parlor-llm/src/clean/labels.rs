@@ -1,8 +1,9 @@
 //! Speaker labels before lines: the speaker's own is stripped, and anyone else's ends the speech.
 
 use super::markers::sections_in;
-use super::shape::{ends_sentence, is_colon};
+use super::shape::is_colon;
 use parlor_model::markdown::CodeTracker;
+use parlor_model::words::ends_sentence;
 use std::collections::BTreeSet;
 use std::ops::Bound;
 use std::sync::Arc;

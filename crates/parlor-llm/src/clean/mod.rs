@@ -33,6 +33,7 @@ pub(crate) use thoughts::Thoughts;
 pub(crate) use turns::{NOTE_BEGINS, begins_with_figure, sounds_spoken};
 
 use super::model::ThinksAloud;
+use parlor_model::words::ends_sentence;
 
 /// Returns what the speaker says in a reply, in at most `chars_max` characters, or `None` if they say nothing.
 pub fn clean(reply: &str, speakers: &Speakers, chars_max: usize) -> Option<String> {
@@ -45,7 +46,7 @@ pub fn broken_off(line: &str, shown: &str, chars_max: usize) -> String {
     let ended = shape::broken_off(line, chars_max);
     if ended.starts_with(shown) {
         ended
-    } else if shown.ends_with(shape::ends_sentence) {
+    } else if shown.ends_with(ends_sentence) {
         shown.to_owned()
     } else {
         format!("{shown}…")

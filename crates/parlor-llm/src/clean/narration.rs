@@ -2,7 +2,8 @@
 
 use super::Speakers;
 use super::marks::emphasis;
-use super::shape::{ends_sentence, has_words, is_quote};
+use super::shape::{has_words, is_quote};
+use parlor_model::words::ends_sentence;
 
 /// Maximum length of a dialogue tag ("she says softly"), in characters.
 const REMARK_CHARS_MAX: usize = 120;

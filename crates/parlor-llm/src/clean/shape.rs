@@ -1,6 +1,7 @@
 //! The shape of a line: visible characters only, no line breaks, bounded length.
 
 use parlor_model::text::is_invisible;
+use parlor_model::words::ends_sentence;
 use unicode_segmentation::UnicodeSegmentation;
 
 /// Replaces the part that was cut off.
@@ -79,14 +80,6 @@ pub(super) fn has_words(line: &str) -> bool {
 
 pub(super) fn is_word_sign(c: char) -> bool {
     c.is_alphanumeric() || matches!(c, '\u{2600}'..='\u{27bf}' | '\u{1f000}'..)
-}
-
-/// Whether `c` ends a sentence in one of the most widely used scripts.
-pub(super) fn ends_sentence(c: char) -> bool {
-    matches!(
-        c,
-        '.' | '!' | '?' | '…' | '。' | '！' | '？' | '．' | '｡' | '।' | '॥' | '؟' | '۔' | '‽'
-    )
 }
 
 /// Shortens `line` to at most `chars_max` characters: to whole sentences if they fill half of the limit, otherwise

@@ -7,6 +7,7 @@ use super::doubt::may_be_thought;
 use super::labels::{self, Speakers};
 use super::turns::NOTE_BEGINS;
 use super::{marks, narration, shape, thoughts};
+use parlor_model::words::ends_sentence;
 
 /// How many bytes of the answer are processed. A line is far shorter.
 const REPLY_BYTES_MAX: usize = 64 << 10;
@@ -138,7 +139,7 @@ impl<'s> SpokenLine<'s> {
         let words = said.rfind(char::is_whitespace).unwrap_or(0);
         let text = &said[..words];
         let sentence = text
-            .rmatch_indices(|c| shape::ends_sentence(c) || c == '\n')
+            .rmatch_indices(|c| ends_sentence(c) || c == '\n')
             .next()
             .map_or(0, |(at, sign)| at + sign.len());
 

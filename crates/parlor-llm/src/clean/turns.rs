@@ -2,8 +2,9 @@
 //! HP"). The decision depends on the text after the colon and on the row above.
 
 use super::labels::{Speakers, Whose};
-use super::shape::{ends_sentence, is_colon, is_quote};
+use super::shape::{is_colon, is_quote};
 use parlor_model::markdown::is_block_row;
+use parlor_model::words::ends_sentence;
 
 /// The prefix of the note after the history. No speaker's text starts with it.
 pub(crate) const NOTE_BEGINS: &str = "[Note:";

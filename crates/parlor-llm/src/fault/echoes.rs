@@ -1,5 +1,6 @@
 //! Removes from a provider's error message any text that it repeats from the request, because people wrote that text.
 
+use parlor_model::words::ends_sentence;
 use std::ops::Range;
 
 use crate::keys::ProviderKey;
@@ -139,7 +140,7 @@ fn is_revealing(line: &str, run: &[Range<usize>]) -> bool {
 
 /// True between quotation marks, or from a colon to the end.
 fn is_quoted(line: &str, place: &Range<usize>) -> bool {
-    let after = line[place.end..].trim_start_matches(['.', '!', '?', '…']);
+    let after = line[place.end..].trim_start_matches(ends_sentence);
     line[..place.start].trim_end().ends_with(OPENERS)
         && (after.is_empty() || after.starts_with(CLOSERS))
 }

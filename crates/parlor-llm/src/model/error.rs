@@ -2,6 +2,7 @@
 
 use super::{ReasoningRoom, SentSettings};
 use parlor_model::TokenCount;
+use parlor_model::words::ends_sentence;
 use parlor_ports::PortError;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -155,7 +156,7 @@ impl ModelError {
     pub fn with_providers_words(&self, account: impl fmt::Display) -> String {
         let account = account.to_string();
         match &self.provider_said {
-            Some(said) if account.ends_with(['.', '?', '!', '…']) => {
+            Some(said) if account.ends_with(ends_sentence) => {
                 format!("{account} It says: {said}")
             }
             Some(said) => format!("{account}. It says: {said}"),

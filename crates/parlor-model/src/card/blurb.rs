@@ -2,6 +2,7 @@
 
 use super::macros::{cut, with_names};
 use crate::text::shorten;
+use crate::words::ends_sentence;
 use regex::{Captures, Regex};
 use std::sync::LazyLock;
 
@@ -58,7 +59,7 @@ pub(super) fn blurb(notes: &str, name: &str) -> String {
         .filter(|row| row.contains(char::is_alphabetic) && !row.starts_with("http"));
     let sentence = rows
         .clone()
-        .find(|row| row.len() > HEADING_BYTES_MAX || row.ends_with(['.', '!', '?', '。']));
+        .find(|row| row.len() > HEADING_BYTES_MAX || row.ends_with(ends_sentence));
     let row = sentence.or_else(|| rows.next()).unwrap_or_default();
     shorten(
         &Vec::from_iter(row.split_whitespace()).join(" "),

@@ -2,6 +2,8 @@
 //! live in Bristol", but this module recognises that both are about somebody's home.
 
 use super::terms::folded_words;
+use crate::words::QUESTION_MARKS;
+use crate::words::TextTokenKind;
 use crate::words::{self, is_dense};
 use aho_corasick::AhoCorasick;
 use std::sync::LazyLock;
@@ -97,11 +99,12 @@ impl LineTraits {
 
     /// `words` are the folded words of `text`.
     pub(super) fn of(text: &str, words: &[String]) -> Self {
+        let is_stop = |c| TextTokenKind::of_sign(c) == TextTokenKind::Stop && c != '\n';
         let has_one_sentence = !text
-            .trim_end_matches(['.', '!', ' '])
-            .contains(['.', '!', '。', '！', '।']);
+            .trim_end_matches(|c| is_stop(c) || c == ' ')
+            .contains(is_stop);
         let mut traits = Self {
-            is_request: has_one_sentence && text.trim_end().ends_with(['?', '？', '؟']),
+            is_request: has_one_sentence && text.trim_end().ends_with(QUESTION_MARKS),
             ..Self::default()
         };
 

@@ -9,6 +9,7 @@ use crate::line_key::LineKey;
 use crate::persona::Persona;
 use crate::room::RoomLine;
 use crate::words::{self, Word, is_dense, is_filler};
+use crate::words::{ends_sentence, ends_sentence_or_row};
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};
 use std::sync::LazyLock;
@@ -58,7 +59,8 @@ impl WordRarity {
     fn of(word: &Word, term: Term, passage: &str) -> Self {
         let written = &passage[word.start..word.end];
         let before = passage[..word.start].trim_end();
-        let begins_sentence = before.is_empty() || before.ends_with(['.', '!', '?', '"', '*']);
+        let begins_sentence =
+            before.is_empty() || before.ends_with(|c| ends_sentence(c) || matches!(c, '"' | '*'));
         let is_name = written.starts_with(char::is_uppercase) && !begins_sentence;
 
         if is_name || written.contains(char::is_numeric) {
@@ -89,7 +91,9 @@ impl TakenBackLine {
 
     /// Each sentence of a persona's description, as if it had been said at `at`. The persona's name is not taken back.
     pub fn of_persona(persona: &Persona, at: DateTime<Utc>, replacement: &str) -> Vec<Self> {
-        let sentences = persona.description.split(['.', '!', '?', ';', '\n', '。']);
+        let sentences = persona
+            .description
+            .split(|c| ends_sentence_or_row(c) || c == ';');
         sentences
             .filter(|sentence| !replacement.contains(sentence))
             .map(|sentence| Self {

@@ -2,6 +2,21 @@
 
 use unicode_normalization::char::is_combining_mark;
 
+pub const QUESTION_MARKS: [char; 3] = ['?', '？', '؟'];
+
+/// Whether `c` ends a sentence in one of the most widely used scripts.
+pub fn ends_sentence(c: char) -> bool {
+    let is_stop = matches!(
+        c,
+        '.' | '!' | '…' | '。' | '！' | '．' | '｡' | '।' | '॥' | '۔' | '።' | '։' | '‽'
+    );
+    is_stop || QUESTION_MARKS.contains(&c)
+}
+
+pub fn ends_sentence_or_row(c: char) -> bool {
+    c == '\n' || ends_sentence(c)
+}
+
 /// What a piece of a text is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TextTokenKind {
@@ -25,9 +40,9 @@ impl TextTokenKind {
     /// What a character is that is neither a letter nor a space.
     pub fn of_sign(sign: char) -> Self {
         match sign {
-            '.' | '!' | '\n' | '。' | '！' | '।' | '॥' | '۔' | '።' | '։' => Self::Stop,
-            '?' | '？' | '؟' => Self::QuestionMark,
             ',' | ';' | ':' | '…' | '，' | '、' | '；' | '：' | '،' => Self::Pause,
+            _ if QUESTION_MARKS.contains(&sign) => Self::QuestionMark,
+            _ if ends_sentence_or_row(sign) => Self::Stop,
             '-' | '_' | '‐' | '‑' => Self::Joiner,
             _ => Self::Symbol,
         }

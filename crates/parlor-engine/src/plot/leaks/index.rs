@@ -6,6 +6,7 @@
 use crate::plot::names::TITLES;
 use parlor_model::World;
 use parlor_model::plot::Fact;
+use parlor_model::words::ends_sentence;
 use parlor_model::words::{self, is_filler};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
@@ -144,7 +145,7 @@ fn nameless_words(text: &str, names: &HashSet<String>) -> Vec<String> {
 
 /// The sentences of a text. A quotation counts as one of its own.
 fn sentences(text: &str) -> impl Iterator<Item = &str> {
-    let parts = text.split(['.', '!', '?', '。', '！', '？', '“', '„', '«', '「']);
+    let parts = text.split(|c| ends_sentence(c) || matches!(c, '“' | '„' | '«' | '「'));
     parts.filter(|part| part.contains(char::is_alphanumeric))
 }
 

@@ -3,6 +3,7 @@
 use crate::plot::asking::{Phrases, phrases};
 use crate::plot::names::{SuspectNames, TITLES};
 use parlor_model::past_talks::TermRun;
+use parlor_model::words::ends_sentence_or_row;
 use parlor_model::words::{self, is_filler};
 use parlor_model::{Character, World};
 use std::sync::LazyLock;
@@ -76,7 +77,7 @@ impl<'a> LineAccusation<'a> {
         let mystery = world.plot.mystery.as_ref()?;
         let line = without_stops_after_titles(world.own_words(line)).replace('’', "'");
         let line = TAGS.iter().fold(line, |line, tag| line.replace(tag, "."));
-        let sentences = line.split_inclusive(['.', '!', '?', '\n']);
+        let sentences = line.split_inclusive(ends_sentence_or_row);
         let stated = sentences.filter(|sentence| {
             !sentence.ends_with('?') && TermRun::of(sentence).longest_of(&DOUBTS).is_none()
         });

@@ -7,16 +7,9 @@ mod plain_words;
 use everyone::ToEveryone;
 use name_use::{NameUse, dismisses, is_request};
 use parlor_model::room::{Room, RoomMember, SeatNumber};
-use parlor_model::words::{self, Word, is_filler};
+use parlor_model::words::{self, TextTokenKind, Word, is_filler};
+use parlor_model::words::{QUESTION_MARKS, ends_sentence_or_row};
 use plain_words::{Namesake, only_greets};
-
-/// Characters that end a clause.
-const PUNCTUATION: [char; 21] = [
-    ',', '.', '!', '?', ':', ';', '\n', '—', '…', '¿', '¡', '，', '。', '！', '？', '、', '：',
-    '،', '؟', '।', '；',
-];
-const SENTENCE_ENDS: [char; 10] = ['.', '!', '?', '\n', '…', '。', '！', '？', '؟', '।'];
-const QUESTION_MARKS: [char; 3] = ['?', '？', '؟'];
 
 /// The members that a line names, in order of appearance.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -82,7 +75,7 @@ impl Addressing {
         let names: Vec<_> = room.seated().map(SeatName::of).collect();
         let has_capitals = text.contains(char::is_uppercase);
         let mut found = Self::default();
-        let sentences = text.split_inclusive(SENTENCE_ENDS);
+        let sentences = text.split_inclusive(ends_sentence_or_row);
         for sentence in sentences.filter(|text| text.contains(char::is_alphanumeric)) {
             let mut sentence = found.read_sentence(&names, sentence, has_capitals);
             sentence.names.retain(|(seat, _)| *seat != speaker);
@@ -111,7 +104,7 @@ impl Addressing {
 
         let mut dismisses_next = false;
         for punctuated in clauses(text) {
-            let clause = punctuated.trim_end_matches(PUNCTUATION);
+            let clause = punctuated.trim_end_matches(ends_clause);
             let said = words::words(clause);
             let everyone = ToEveryone::of(clause, &said, is_question(punctuated), is_name);
             self.everyone = self.everyone.max(everyone);
@@ -232,10 +225,14 @@ pub(super) fn is_question(text: &str) -> bool {
         .ends_with(QUESTION_MARKS)
 }
 
+fn ends_clause(c: char) -> bool {
+    TextTokenKind::of_sign(c).ends_clause() || matches!(c, '—' | '¿' | '¡')
+}
+
 /// Splits a sentence at its punctuation, and where speech follows an action: "*nods* Ines, come here."
 fn clauses(sentence: &str) -> impl Iterator<Item = &str> {
     sentence
-        .split_inclusive(PUNCTUATION)
+        .split_inclusive(ends_clause)
         .flat_map(|clause| clause.split("* "))
 }
 
