@@ -93,7 +93,7 @@ impl Forgetting {
         }
     }
 
-    /// Like [`Self::hides`], and also true for an answer that drew on a talk that was deleted.
+    /// Like [`Self::hides`], and also true for an answer that drew on a deleted talk, or on a changed line of a story.
     pub(crate) fn hides_from_recall(&self, line: &RoomLine) -> bool {
         self.hides(line) || self.is_withheld(line, LineKey::of_recalled_wording)
     }

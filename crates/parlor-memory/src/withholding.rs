@@ -1,5 +1,8 @@
 //! Keeps the answers that drew on a line out of prompts when that line is taken back. They stay in their talks for people
 //! to read.
+//!
+//! A story that one person plays alone is theirs to edit. Its answers stay in its prompts, and are only kept from being
+//! recalled.
 
 use super::reach::snapshots;
 use crate::forgetting::Forgetting;
@@ -8,7 +11,7 @@ use crate::past_cache::off_thread;
 use crate::reach::people_in;
 use crate::search::{ROOMS_MAX, all_sources};
 use parlor_model::past_talks::{EchoSearch, EchoingAnswer, GivenWords, TakenBack, TakenBackLine};
-use parlor_model::room::{Room, RoomLine, TalkOptions};
+use parlor_model::room::{Room, RoomLine};
 use parlor_model::world::PeopleMemory;
 use parlor_model::{ConversationId, World};
 use parlor_ports::PortResult;
@@ -58,21 +61,35 @@ pub async fn withhold(
     let recalls_other_talks = world
         .as_ref()
         .is_none_or(|world| world.memory.people == PeopleMemory::Always);
+    let is_solo_story = |talk: &Room| {
+        world
+            .as_ref()
+            .is_some_and(|world| talk.is_solo_story(world))
+    };
     // Deleting one talk never changes the history of another.
-    let mark_of = match taken_back {
-        TakenBack::Talk(_) => NotebookMark::withholding_from_recall,
-        _ => NotebookMark::withholding,
+    let is_of_talk = matches!(taken_back, TakenBack::Talk(_));
+    let is_own_fiction = match &taken_back {
+        TakenBack::Lines(_) => said_in.is_some_and(is_solo_story),
+        TakenBack::Persona { owner, .. } => *owner == of.owner,
+        TakenBack::Talk(_) | TakenBack::Person(_) => false,
     };
 
     let mut by_talk: HashMap<_, Vec<_>> = HashMap::new();
-    for answer in echoing_answers(parts, world, of, taken_back, said_in).await? {
+    for answer in echoing_answers(parts, world.clone(), of, taken_back, said_in).await? {
         by_talk.entry(answer.talk).or_default().push(answer);
     }
 
     // A line and its copies share one mark.
     let mut by_key = HashMap::new();
     for (talk, answers) in by_talk {
-        let options = options_of(store, talk).await?;
+        let talk = find_talk(store, talk).await?;
+        let mark_of = if is_of_talk || is_own_fiction && talk.as_ref().is_some_and(is_solo_story) {
+            NotebookMark::withholding_from_recall
+        } else {
+            NotebookMark::withholding
+        };
+
+        let options = talk.map(|talk| talk.state.options).unwrap_or_default();
         let note = GivenWords::of([options.note.as_str()]);
         let marks = answers
             .iter()
@@ -197,13 +214,13 @@ async fn names_and_personas(
     Ok(texts)
 }
 
-async fn options_of(
+/// A chat's members are given no names.
+async fn find_talk(
     store: &dyn PersonMemoryStore,
     talk: ConversationId,
-) -> PortResult<TalkOptions> {
-    if let Some(chat) = store.session(talk).await? {
-        return Ok(chat.options);
+) -> PortResult<Option<Room>> {
+    match store.session(talk).await? {
+        Some(chat) => Ok(Some(Room::of_chat(&chat, "".into(), "".into()))),
+        None => store.room(talk).await,
     }
-    let room = store.room(talk).await?;
-    Ok(room.map(|room| room.state.options).unwrap_or_default())
 }

@@ -33,6 +33,7 @@ pub enum TakenBack {
     Person(Uuid),
     /// The sentences of a persona's description, and the talks in which it was played.
     Persona {
+        owner: Uuid,
         sentences: Vec<TakenBackLine>,
         talks: Vec<ConversationId>,
     },

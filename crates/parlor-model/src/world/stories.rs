@@ -43,4 +43,9 @@ impl Room {
     pub fn is_story(&self, world: &World) -> bool {
         world.is_story_with(&self.cast(world), self.state.options.is_story)
     }
+
+    /// True for a story that one person plays alone. Nobody else's words are in it, and theirs are fiction.
+    pub fn is_solo_story(&self, world: &World) -> bool {
+        self.has_had_only(self.owner) && self.is_story(world)
+    }
 }

@@ -67,6 +67,7 @@ impl Talks {
             met.sort_by_key(|(since, _)| *since);
             let (since, first) = met[0];
             let taken_back = TakenBack::Persona {
+                owner: persona.owner,
                 sentences: TakenBackLine::of_persona(persona, since, replacement),
                 talks: met.iter().map(|(_, room)| room.id).collect(),
             };

@@ -33,7 +33,7 @@ async fn an_edit_withholds_only_an_answer_that_repeats_what_the_line_introduced(
             "The innkeeper of Brennock.",
         )
         .await;
-        let note = json!({ "note": "A blizzard rages." });
+        let note = json!({ "note": "A blizzard rages.", "story": false });
         let screen = Screen::begin(&chat, &ann, kind, &[&format!("maud-{kind}")], note).await;
         let said = exchange(
             &screen,
@@ -63,6 +63,36 @@ async fn an_edit_withholds_only_an_answer_that_repeats_what_the_line_introduced(
             .request(Method::DELETE, &path_of(&said["line"]), Value::Null, 204)
             .await;
         assert_eq!(screen.lines().await[1]["withheld"], "taken_back");
+    }
+}
+
+#[tokio::test]
+async fn in_a_story_of_ones_own_a_change_only_keeps_an_answer_from_being_recalled() {
+    const ANSWER: &str = "Room four. Fenwick has left.";
+    let chat = start(Setting::Embedded, "").await;
+    for kind in KINDS {
+        let ann = Guest::up(&chat.api, &format!("Ann{kind}")).await;
+        let story =
+            Screen::begin(&chat, &ann, kind, &["tony-stark"], json!({ "story": true })).await;
+        let said = exchange(&story, "A room, for Fenwick.", ANSWER).await;
+
+        story
+            .change_line(&said["line"], json!({ "content": "A room." }))
+            .await;
+        assert!(story.prompt_for("Well?").await.contains(ANSWER));
+        story
+            .request(Method::DELETE, &path_of(&said["line"]), Value::Null, 204)
+            .await;
+        assert_eq!(story.lines().await[1]["withheld"], Value::Null);
+        assert!(story.prompt_for("And?").await.contains(ANSWER));
+
+        let other = with_tony(&chat, &ann, kind).await;
+        assert!(
+            !other
+                .prompt_for("Who has room four?")
+                .await
+                .contains("Fenwick")
+        );
     }
 }
 
