@@ -49,26 +49,50 @@ async function withOrla(options) {
   return page;
 }
 
-const BLANK_TALKS = {
+test('a second talk with a card asks whether it is a new story, and the answer holds for the third', async () => {
+  const page = await withOrla(DESK);
+  await sitDown(page, 'Orla');
+  const question = page.getByRole('group', { name: 'Is this a new story, or does it go on?' });
+  const talkAndBeginAnew = async (line) => {
+    await say(page, line);
+    await openSheet(page);
+    await page.getByRole('link', { name: 'Begin a new talk' }).click();
+    await question.waitFor();
+  };
+  assert.equal(await question.count(), 0);
+
+  await talkAndBeginAnew('One.');
+  await press(page, 'A new story');
+  await question.getByRole('button', { name: 'A new story', pressed: true }).waitFor();
+  assert.deepEqual(await faultsOf(page, 'talk-new-story'), []);
+  await talkAndBeginAnew('Two.');
+  await talkAndBeginAnew('Three.');
+
+  const { items } = await (await page.request.get(`${server.url}/me/sessions`)).json();
+  assert.deepEqual(items.map(({ separate }) => separate), [true, true, undefined]);
+});
+
+const SEPARATE_TALKS = {
   async chat(page) {
     await sitDown(page, 'Orla');
     await openSheet(page);
-    await press(page, 'Begin without memories');
+    await page.getByRole('checkbox', { name: /^Keep it apart/ }).check();
+    await press(page, 'Save');
   },
   async room(page) {
     await press(page, 'A table for several');
     await page.getByRole('checkbox', { name: /Orla/ }).check();
-    await page.getByRole('checkbox', { name: /^Begin without memories/ }).check();
+    await page.getByRole('checkbox', { name: /^Keep it apart/ }).check();
     assert.deepEqual(await faultsOf(page, 'talk-new-table'), []);
     await press(page, 'Sit down together');
   },
 };
 
 for (const [kind, options] of [['chat', DESK], ['room', PHONE]]) {
-  test(`a ${kind} begins blank with a chosen greeting, takes a title and a note, goes on and is continued`, async () => {
+  test(`a ${kind} begins apart with a chosen greeting, takes a title and a note, goes on and is continued`, async () => {
     const page = await withOrla(options);
-    await BLANK_TALKS[kind](page);
-    await log(page).getByText('This talk began without memories').waitFor();
+    await SEPARATE_TALKS[kind](page);
+    await log(page).getByText('This talk is kept apart').waitFor();
     await log(page).getByText('You are late.').waitFor();
     assert.equal(await page.getByRole('button', { name: 'Say it' }).isDisabled(), true);
     await press(page, 'The next greeting');

@@ -5,11 +5,12 @@
 //! - A line of another talk may be recalled if all current listeners heard it. Gossip may be
 //!   recalled if the person it is about is the only person listening.
 //! - A branch, its source and the source's other branches recall nothing from each other.
+//! - A separate talk recalls no other, and is recalled in none.
 //! - Nothing is recalled from a time that the person has abandoned by loading a save.
 
 use super::branches::RelatedTalks;
 use super::forgetting::Forgetting;
-use super::personas::ChatPersonas;
+use super::other_chats::OtherChats;
 use super::search::{CurrentTalk, MemorySearch};
 use super::written::written_index;
 use crate::past_cache::{PastSnapshot, PastSource};
@@ -33,7 +34,7 @@ pub(crate) struct MemoryReading {
     pub(crate) search: MemorySearch,
     pub(crate) memory: PersonMemory,
     pub(crate) forgetting: Forgetting,
-    personas: ChatPersonas,
+    chats: OtherChats,
 }
 
 impl MemoryReading {
@@ -47,12 +48,12 @@ impl MemoryReading {
             .chain(search.person)
             .collect();
 
-        let (forgetting, personas) = tokio::try_join!(
+        let (forgetting, chats) = tokio::try_join!(
             Forgetting::load(store, &search.world.name, &search.character, people),
-            ChatPersonas::load(store, &search),
+            OtherChats::load(store, &search),
         )?;
         Ok(Self {
-            personas,
+            chats,
             search,
             memory,
             forgetting,
@@ -147,15 +148,13 @@ impl<'a> MemoryReach<'a> {
 
     /// True if the person who asks has played a persona in any of the talks that are searched.
     pub(crate) fn has_personas(&self) -> bool {
-        let MemoryReading {
-            search, personas, ..
-        } = self.reading;
+        let MemoryReading { search, chats, .. } = self.reading;
         let others = self.kinds.iter().filter_map(|kind| match kind {
             SourceKind::Room(other) => Some(&*other.room),
             _ => None,
         });
         let mut rooms = others.chain(search.current_talk.iter().map(|current| &current.room));
-        !personas.is_empty()
+        chats.have_personas()
             || rooms.any(|room| {
                 let member = search.person.and_then(|person| room.person(person));
                 member.is_some_and(|one| {
@@ -180,7 +179,7 @@ impl<'a> MemoryReach<'a> {
         let (persona, name) = match &self.kinds[found.source] {
             SourceKind::Written => return None,
             SourceKind::Chats if found.talk.id != here.id => {
-                self.reading.personas.at(found.talk.id, line.at)
+                self.reading.chats.persona_at(found.talk.id, line.at)
             }
             SourceKind::Chats | SourceKind::Here => in_room(here)?,
             SourceKind::Room(other) => in_room(&other.room)?,
@@ -311,7 +310,11 @@ impl RecallScope for MemoryReach<'_> {
         let is_known = match (&self.kinds[found.source], current) {
             (SourceKind::Written, _) => return true,
             (_, Some(current)) => self.is_known_here(current, line),
-            (SourceKind::Chats, None) => search.has_chats() && is_from_unrelated(),
+            (SourceKind::Chats, None) => {
+                search.has_chats()
+                    && !self.reading.chats.is_separate(found.talk.id)
+                    && is_from_unrelated()
+            }
             (SourceKind::Room(other), None) => {
                 self.is_known_from(other, line) && is_from_unrelated()
             }
@@ -329,7 +332,7 @@ impl RecallScope for MemoryReach<'_> {
 }
 
 impl SourceKind {
-    /// Returns `None` for a room in which the character, or a person who is listening, has no seat.
+    /// Returns `None` for a separate room, and for one in which the character, or a person who is listening, has no seat.
     fn of(search: &MemorySearch, room: Option<Arc<Room>>) -> Option<Self> {
         let Some(room) = room else {
             return Some(Self::Chats);
@@ -341,6 +344,9 @@ impl SourceKind {
             .is_some_and(|current| current.room.id == room.id)
         {
             return Some(Self::Here);
+        }
+        if room.state.options.is_separate {
+            return None;
         }
 
         let character = room

@@ -60,8 +60,8 @@ impl MemorySearch {
     ) -> Self {
         let person = context.account_at(context.turn.asker);
         let listeners = context.listeners();
-        let remembers_other_talks =
-            world.memory.people == PeopleMemory::Always && !context.room.state.options.is_blank;
+        let remembers_other_talks = world.memory.people == PeopleMemory::Always
+            && context.room.state.options.recalls_other_talks();
 
         Self {
             world: world.clone(),

@@ -59,6 +59,9 @@ pub struct TalkOptions {
     pub dates: Vec<TalkDate>,
     /// True if the characters recall nothing from other talks during this one.
     pub is_blank: bool,
+    /// True if it recalls no other talk, and is recalled in none.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_separate: bool,
     /// True if those who join a former chat may learn what was said in it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub shares_story: bool,
@@ -128,6 +131,10 @@ impl TalkOptions {
         self.dates.last()?.date.as_ref()
     }
 
+    pub fn recalls_other_talks(&self) -> bool {
+        !self.is_blank && !self.is_separate
+    }
+
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
@@ -143,6 +150,7 @@ impl TalkOptions {
             self.reply_length = length;
         }
         self.is_story = change.is_story.or(self.is_story);
+        self.is_separate = change.is_separate.unwrap_or(self.is_separate);
         if let Some(dates) = &change.dates {
             self.dates.clone_from(dates);
         }
@@ -185,6 +193,8 @@ pub struct TalkChange {
     pub reply_length: Option<ReplyLength>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub is_story: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub is_separate: Option<bool>,
     /// The story's date as the person wrote it. An empty one goes back to the world's.
     #[serde(skip)]
     pub date: Option<String>,

@@ -21,6 +21,7 @@ pub struct ChatTranscript {
     pub note: String,
     /// See [`crate::talk_options::TalkOptions::is_blank`].
     pub is_blank: bool,
+    pub is_separate: bool,
     /// Oldest first, beginning with the greeting if there was one.
     pub lines: Vec<TranscriptLine>,
 }

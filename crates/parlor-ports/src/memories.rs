@@ -124,6 +124,9 @@ pub trait Memories: Send + Sync {
         erase: bool,
     ) -> PortResult<bool>;
 
+    /// Empties the character's summary of the person, also one that is being written, so that it is written anew.
+    async fn void_summary(&self, of: &Acquaintance) -> PortResult<()>;
+
     /// The [`PersonMemory::since`] of each of `people` whom the character has a memory of, in any order.
     async fn forgotten_until(
         &self,
@@ -140,9 +143,9 @@ pub trait Memories: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<(ConversationId, u32)>>;
 
-    /// The options, without the greeting's text, of the person's chats with the character in which they have or had a
-    /// persona. In any order.
-    async fn chats_with_personas(
+    /// The options, without the greeting's text, of the person's chats with the character that are separate, or in which
+    /// they have or had a persona. In any order.
+    async fn chat_options(
         &self,
         of: &Acquaintance,
     ) -> PortResult<Vec<(ConversationId, TalkOptions)>>;

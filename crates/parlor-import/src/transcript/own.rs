@@ -37,6 +37,7 @@ fn opening(chat: &ChatTranscript) -> String {
         "person": chat.person,
         "note": chat.note,
         "blank": chat.is_blank,
+        "separate": chat.is_separate,
     });
     let object = format!("{file:#}");
     format!("{},\n  \"lines\": [", object.trim_end_matches(['\n', '}']))
@@ -95,6 +96,7 @@ pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
         characters: vec![name_in(file, "character")],
         person: name_in(file, "person"),
         note: file.text("note"),
+        is_separate: file.get("separate").unwrap_or_default(),
         is_blank: file.get("blank").unwrap_or_default(),
         lines: Vec::new(),
     };

@@ -1,6 +1,7 @@
 //! What characters remember of people.
 
 use super::fragments::{IN_ROOM, ROOMS_OF_PERSON, ROOMS_WITH_SEAT};
+use super::summaries::VOID_OF_ACQUAINTANCE;
 use crate::database::Database;
 use crate::decode_fields;
 use crate::parameter::{AsJson, each};
@@ -39,9 +40,9 @@ statements! {
         ON CONFLICT (account) DO UPDATE SET zone = $2";
     CLEAR_ZONE = "DELETE FROM person_zones WHERE account = $1";
 
-    CHATS_WITH_PERSONAS = "SELECT id, {options - 'kept_greeting'|json_remove(options, '$.kept_greeting')} FROM sessions
+    CHAT_OPTIONS = "SELECT id, {options - 'kept_greeting'|json_remove(options, '$.kept_greeting')} FROM sessions
         WHERE owner = $1 AND world = $2 AND character = $3
-            AND coalesce(options ->> 'persona', options ->> 'earlier_personas') IS NOT NULL";
+            AND coalesce(options ->> 'persona', options ->> 'earlier_personas', options ->> 'is_separate') IS NOT NULL";
     SHARED_ROOMS = "SELECT r.id, r.revision FROM rooms r WHERE", ROOMS_WITH_SEAT, "AND r.world = $2
         AND EXISTS (SELECT 1 FROM room_members WHERE {room_id = r.id|room = r.seq} AND member -> 'character' ->> 'slug' = $3)
         ORDER BY r.updated_at DESC, {r.id|r.seq DESC} LIMIT $4";
@@ -113,12 +114,17 @@ impl Memories for dyn Database {
         self.rows("read what a character has forgotten", list).await
     }
 
-    async fn chats_with_personas(
+    async fn void_summary(&self, of: &Acquaintance) -> PortResult<()> {
+        let void = query!(VOID_OF_ACQUAINTANCE, of.owner, of.world, of.character);
+        self.execute("void a summary", void).await
+    }
+
+    async fn chat_options(
         &self,
         of: &Acquaintance,
     ) -> PortResult<Vec<(ConversationId, TalkOptions)>> {
-        let list = query!(CHATS_WITH_PERSONAS, of.owner, of.world, of.character);
-        self.rows("read the personas of somebody's chats", list)
+        let list = query!(CHAT_OPTIONS, of.owner, of.world, of.character);
+        self.rows("read the options of somebody's chats", list)
             .await
     }
 

@@ -53,17 +53,25 @@ impl Talks {
             .checked(world.as_ref().and_then(|world| found.greeter(world)))?
             .dated(&found.room.state.options.dates, latest)?;
 
-        if found.form() == TalkForm::Room {
-            let room = self.change_room(account, talk.id, change).await?;
-            return Ok(Arc::unwrap_or_clone(room).into());
+        let changes_memories = change.is_separate.is_some() && latest.is_some();
+        let changed = if found.form() == TalkForm::Room {
+            Arc::unwrap_or_clone(self.change_room(account, talk.id, change).await?).into()
+        } else {
+            if let Some((chat, choice)) = found.chat.as_ref().zip(change.persona.as_ref()) {
+                change.earlier_personas = Some(self.personas_before(chat, choice).await?);
+            }
+            if !self.store.change_session(talk.id, account, &change).await? {
+                return Err(talk.unknown());
+            }
+            self.find(account, talk).await?
+        };
+
+        if changes_memories {
+            for of in Acquaintance::all_in(&found.room) {
+                self.store.void_summary(&of).await?;
+            }
         }
-        if let Some((chat, choice)) = found.chat.as_ref().zip(change.persona.as_ref()) {
-            change.earlier_personas = Some(self.personas_before(chat, choice).await?);
-        }
-        if !self.store.change_session(talk.id, account, &change).await? {
-            return Err(talk.unknown());
-        }
-        self.find(account, talk).await
+        Ok(changed)
     }
 
     /// The owner's choices come first, so that nothing changes if they are refused.

@@ -76,6 +76,7 @@ impl Talks {
             person: chat.person_name(own_name).unwrap_or(NAMELESS).to_owned(),
             note: chat.options.note.clone(),
             is_blank: chat.options.is_blank,
+            is_separate: chat.options.is_separate,
             lines,
         };
         Ok((piece, (after < chat.lines).then_some(after)))
@@ -183,6 +184,7 @@ impl Talks {
             changeable: TalkChange {
                 title: transcript.title.clone(),
                 note: Some(transcript.note.clone()),
+                is_separate: Some(transcript.is_separate),
                 persona: persona.map(|persona| PersonaChoice::As(persona.chosen())),
                 ..TalkChange::default()
             },

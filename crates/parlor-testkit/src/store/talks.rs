@@ -99,6 +99,7 @@ pub async fn a_session_keeps_its_options_and_so_does_its_branch(store: Arc<dyn S
         greeting: 2,
         note: "It \"rains\".\n\u{1F600}".to_owned(),
         is_blank: true,
+        is_separate: true,
         ..TalkOptions::default()
     };
     let chosen = Session {

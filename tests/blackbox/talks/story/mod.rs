@@ -2,6 +2,7 @@
 
 mod random_talks;
 mod scene;
+mod separate;
 mod taking_back;
 
 use crate::talks::rooms::Guest;

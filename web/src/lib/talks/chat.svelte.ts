@@ -3,6 +3,7 @@
 import { Refusal } from '../api/client';
 import { to } from '../route';
 import { loadDraft, saveDraft } from '../you/drafts';
+import { keepsApart } from './apart';
 import type { Details, DetailChanges } from './details';
 import type { Frame } from './frames';
 import type { TalkLine, WireLine } from './lines';
@@ -93,6 +94,7 @@ export class ChatTalk extends Talk {
   protected override async prepare(): Promise<void> {
     // Wait for the session to be created. Otherwise connecting would create a second one.
     await this.#beginning?.catch(() => undefined);
+    if (this.session === null && keepsApart(this.account, this.character)) await this.#create();
     if (this.session !== null) this.#details ??= await sessions.find(this.session, this.character);
   }
 
@@ -134,13 +136,18 @@ export class ChatTalk extends Talk {
     return this.#beginning;
   }
 
-  async #begin(): Promise<string> {
-    const session = await sessions.begin({ character: this.character });
+  async #create(): Promise<string> {
+    const session = await sessions.begin({ character: this.character, separate: keepsApart(this.account, this.character) ?? false });
     this.session = session.id;
     this.#details = session;
     this.isLoaded = true;
-    this.open();
     return session.id;
+  }
+
+  async #begin(): Promise<string> {
+    const id = await this.#create();
+    this.open();
+    return id;
   }
 
   async #widen(request: (id: string) => Promise<unknown>): Promise<void> {

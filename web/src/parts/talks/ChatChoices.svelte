@@ -36,11 +36,6 @@
     }
   }
 
-  async function beginBlank(): Promise<void> {
-    const { id, character_id } = await sessions.begin({ character: talk.character, blank: true });
-    router.go(to.chatWith(character_id, id));
-  }
-
   async function drop(id: string): Promise<void> {
     await sessions.delete(id);
     talkList().forget(id);
@@ -63,13 +58,7 @@
 </section>
 <section>
   {#if failure}<p class="danger" role="alert">{failure}</p>{/if}
-  {#if character}
-    <div class="row">
-      {#if talk.session !== null}<a class="button" href={to.chatWith(character.id)}>Begin a new talk</a>{/if}
-      <button type="button" class="button" disabled={isBusy} onclick={() => attempt(beginBlank)}>Begin without memories</button>
-    </div>
-    <p class="soft">In a talk without memories, {name} recalls nothing from your other talks. Nothing is erased.</p>
-  {/if}
+  {#if character && talk.session !== null}<a class="button" href={to.chatWith(character.id)}>Begin a new talk</a>{/if}
   {#if talk.session !== null}<button type="button" class="button danger" onclick={() => (isConfirmingDelete = true)}>Delete this talk</button>{/if}
 </section>
 
@@ -95,11 +84,6 @@
   }
   .button {
     justify-self: start;
-  }
-  .row {
-    display: flex;
-    flex-wrap: wrap;
-    gap: var(--s2);
   }
   .danger {
     color: var(--velvet);

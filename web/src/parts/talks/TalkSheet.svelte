@@ -2,6 +2,7 @@
   import { untrack } from 'svelte';
   import { describeError } from '../../lib/api/plain';
   import { lengthLimit } from '../../lib/length-limit';
+  import { keepsApart } from '../../lib/talks/apart';
   import { ChatTalk } from '../../lib/talks/chat.svelte';
   import { type AnyTalk, type Company, isStory, charactersOf } from '../../lib/talks/company';
   import { DATE_CHARS_MAX, type DetailChanges, formatDate, NOTE_CHARS_MAX, parseDate, TITLE_CHARS_MAX } from '../../lib/talks/details';
@@ -22,6 +23,7 @@
     replyLength: talk.details?.reply_length ?? 'auto',
     date: talk.details?.date ?? '',
     story: isStory(talk, company),
+    separate: talk.details ? talk.details.separate === true : talk instanceof ChatTalk && keepsApart(talk.account, talk.character) === true,
   }));
 
   let title = $state(before.title);
@@ -29,6 +31,7 @@
   let replyLength = $state(before.replyLength);
   let date = $state(parseDate(before.date));
   let story = $state(before.story);
+  let separate = $state(before.separate);
   let failure = $state<string | null>(null);
 
   async function save(event: SubmitEvent): Promise<void> {
@@ -38,6 +41,7 @@
     if (note !== before.note) changes.note = note;
     if (replyLength !== before.replyLength) changes.reply_length = replyLength;
     if (story !== before.story) changes.story = story;
+    if (separate !== before.separate) changes.separate = separate;
     if (formatDate(date) !== before.date) changes.date = formatDate(date);
 
     try {
@@ -77,6 +81,7 @@
         {story ? 'Deaths and dangers count as fiction. Help still appears if somebody plainly says that they are in danger.' : 'Characters take grief and danger seriously, and help appears when somebody may need it.'}
       </p>
     </div>
+    <label class="apart"><input type="checkbox" bind:checked={separate} /> Keep it apart: it recalls no other talk, and is recalled in none</label>
     <div class="options">
       <div>
         <label class="label" for="talk-length">Length of answers</label>
@@ -124,6 +129,13 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: var(--s3);
+  }
+  .apart {
+    display: flex;
+    align-items: center;
+    gap: var(--s2);
+    min-height: 2rem;
+    accent-color: var(--action);
   }
   .options {
     display: flex;

@@ -24,6 +24,7 @@ macro_rules! choices {
                 note: $request.note.take(),
                 reply_length: $request.reply_length,
                 is_story: $request.story,
+                is_separate: $request.separate,
                 date: $request.date.take(),
                 persona: Some($talks.persona_choice($owner, $request.persona).await?),
                 ..TalkChange::default()
@@ -60,6 +61,8 @@ pub(crate) struct NewSession {
     story: Option<bool>,
     /// True: begin without what the character knows from other talks. Nothing is erased.
     blank: Option<bool>,
+    /// True: it recalls no other talk, and is recalled in none. This can be changed later.
+    separate: Option<bool>,
     /// The id of the persona that you appear as. Without one, you are your default persona, or else yourself.
     persona: Option<Uuid>,
 }
@@ -105,6 +108,8 @@ pub(crate) struct RoomRequest {
     story: Option<bool>,
     /// True: begin without what the characters know from other talks. Nothing is erased.
     blank: Option<bool>,
+    /// True: it recalls no other talk, and is recalled in none. This can be changed later.
+    separate: Option<bool>,
     /// The id of the persona that you appear as. Without one, you are your default persona, or else yourself.
     persona: Option<Uuid>,
 }
@@ -140,6 +145,8 @@ pub(crate) struct TalkWish {
     date: Option<String>,
     /// True for a story, whose deaths and dangers are fiction; false for real life. It applies from the next line on.
     story: Option<bool>,
+    /// True: it recalls no other talk, and is recalled in none. False undoes that, also for what has been said.
+    separate: Option<bool>,
     /// Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
     /// been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.
     pub(crate) share_story: Option<bool>,
@@ -154,7 +161,7 @@ pub(crate) struct TalkWish {
 impl TalkWish {
     /// The error for a request without any field.
     pub(crate) fn nothing_to_change() -> Problem {
-        let detail = "nothing would change: give a 'title', a 'greeting', a 'note', a 'reply_length', a 'date', a 'persona', 'story', 'share_answers' or 'share_story'";
+        let detail = "nothing would change: give a 'title', a 'greeting', a 'note', a 'reply_length', a 'date', a 'persona', 'story', 'separate', 'share_answers' or 'share_story'";
         Problem::malformed("wrong_type", detail)
     }
 
@@ -175,6 +182,7 @@ impl TalkWish {
             note: self.note,
             reply_length: self.reply_length,
             is_story: self.story,
+            is_separate: self.separate,
             date: self.date,
             shares_story: self.share_story,
             shares_answers: self.share_answers,
@@ -206,6 +214,10 @@ pub(crate) struct TalkOptionsShape {
     story: bool,
     /// It began without what the characters know from other talks.
     blank: bool,
+    /// It recalls no other talk, and is recalled in none. Left out if that isn't so.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    separate: bool,
     /// Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
     /// owner of a room that began as one or has an author's note.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -226,6 +238,7 @@ impl TalkOptionsShape {
             date: options.date().map(ToString::to_string),
             note: options.note,
             blank: options.is_blank,
+            separate: options.is_separate,
             share_story: options.shares_story.then_some(true),
             persona: options.persona.map(|persona| persona.id),
         }
@@ -288,6 +301,10 @@ pub(crate) struct ExportedSession {
     story: Option<bool>,
     /// It began without what the character knew from other talks.
     blank: bool,
+    /// It recalls no other talk, and is recalled in none. Left out if that isn't so.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    separate: bool,
     /// The id of the persona that the person appears as; left out if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
@@ -317,6 +334,7 @@ impl ExportedSession {
             note: session.options.note.clone(),
             story: session.options.is_story,
             blank: session.options.is_blank,
+            separate: session.options.is_separate,
             persona: session.options.persona.as_ref().map(|persona| persona.id),
             created_at: session.created_at,
             updated_at: session.updated_at,

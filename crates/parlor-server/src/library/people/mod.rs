@@ -145,6 +145,12 @@ impl NewTalk {
         self
     }
 
+    /// Keeps the talk apart: it recalls no other talk, and is recalled in none.
+    pub fn separate(mut self) -> Self {
+        self.changeable().is_separate = Some(true);
+        self
+    }
+
     fn changeable(&mut self) -> &mut TalkChange {
         &mut self.0.changeable
     }

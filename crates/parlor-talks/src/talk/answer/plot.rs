@@ -377,7 +377,7 @@ fn forget(world: &World, lines: &mut Vec<CaseLine>, is_forgotten: impl Fn(&CaseL
 
 /// True if nothing from a person's other talks counts in this one.
 fn is_isolated(world: &World, talk: &Room) -> bool {
-    talk.state.options.is_blank || world.memory.people == PeopleMemory::Session
+    !talk.state.options.recalls_other_talks() || world.memory.people == PeopleMemory::Session
 }
 
 fn listening_characters(

@@ -15,7 +15,7 @@
   let wanted = $state<string | null>(null);
   let characters = $state.raw<readonly string[]>([]);
   let title = $state('');
-  let blank = $state(false);
+  let separate = $state(false);
   let busy = $state(false);
   let failure = $state<string | null>(null);
 
@@ -32,7 +32,7 @@
     if (failure || !world) return;
     busy = true;
     try {
-      const room = await rooms.create({ world: world.name, characters: [...characters], blank, ...(title.trim() ? { title: title.trim() } : {}) });
+      const room = await rooms.create({ world: world.name, characters: [...characters], separate, ...(title.trim() ? { title: title.trim() } : {}) });
       onclose();
       router.go(to.room(room.id));
     } catch (error) {
@@ -60,7 +60,7 @@
       <label class="label" for="room-title">Title, if you like</label>
       <input id="room-title" class="field" dir="auto" {@attach lengthLimit(title, TITLE_CHARS_MAX)} autocomplete="off" placeholder="Kitchen table" bind:value={title} />
     </div>
-    <label class="blank"><input type="checkbox" bind:checked={blank} /> Begin without memories: they recall nothing from other talks</label>
+    <label class="apart"><input type="checkbox" bind:checked={separate} /> Keep it apart: it recalls no other talk, and is recalled in none</label>
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
     <button type="submit" class="button primary" disabled={busy}>{busy ? 'One moment …' : 'Sit down together'}</button>
   </form>
@@ -72,7 +72,7 @@
     grid-template-columns: minmax(0, 1fr);
     gap: var(--s4);
   }
-  .blank {
+  .apart {
     display: flex;
     align-items: center;
     gap: var(--s2);

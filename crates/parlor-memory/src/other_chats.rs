@@ -1,4 +1,4 @@
-//! Finds out who a person was when they said a line in one of their chats.
+//! What a person has chosen for their other chats: which are kept apart, and who they were in each.
 
 use super::search::MemorySearch;
 use chrono::{DateTime, Utc};
@@ -10,21 +10,20 @@ use parlor_ports::PortResult;
 use parlor_ports::store::PersonMemoryStore;
 use uuid::Uuid;
 
-/// The personas of a person's chats with one character.
+/// The options of a person's chats with one character.
 #[derive(Default)]
-pub(crate) struct ChatPersonas {
+pub(crate) struct OtherChats {
     by_chat: HashMap<ConversationId, TalkOptions>,
     /// The name of their account. It is read only if they play a persona in the current talk.
     own_name: Option<String>,
 }
 
-impl ChatPersonas {
+impl OtherChats {
     pub(crate) async fn load(
         store: &dyn PersonMemoryStore,
         search: &MemorySearch,
     ) -> PortResult<Self> {
-        let is_needed = search.has_chats() && search.current_talk.is_some();
-        let Some(of) = search.acquaintance().filter(|_| is_needed) else {
+        let Some(of) = search.acquaintance().filter(|_| search.has_chats()) else {
             return Ok(Self::default());
         };
 
@@ -33,17 +32,28 @@ impl ChatPersonas {
             None => None,
         };
         Ok(Self {
-            by_chat: store.chats_with_personas(&of).await?.into_iter().collect(),
+            by_chat: store.chat_options(&of).await?.into_iter().collect(),
             own_name: account.and_then(|account| account.called()),
         })
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
-        self.by_chat.is_empty()
+    pub(crate) fn is_separate(&self, chat: ConversationId) -> bool {
+        self.by_chat
+            .get(&chat)
+            .is_some_and(|options| options.is_separate)
+    }
+
+    pub(crate) fn have_personas(&self) -> bool {
+        let mut recalled = self.by_chat.values().filter(|options| !options.is_separate);
+        recalled.any(|options| options.persona.is_some() || !options.earlier_personas.is_empty())
     }
 
     /// The id of the persona that they had in a chat at that time, if they had one, and their name then.
-    pub(crate) fn at(&self, chat: ConversationId, time: DateTime<Utc>) -> (Option<Uuid>, Name) {
+    pub(crate) fn persona_at(
+        &self,
+        chat: ConversationId,
+        time: DateTime<Utc>,
+    ) -> (Option<Uuid>, Name) {
         let options = self.by_chat.get(&chat);
         if let Some(earlier) = options.and_then(|options| options.earlier_personas.at(time)) {
             return (earlier.id, earlier.name.clone());
