@@ -17,6 +17,8 @@ const COUNTED: &[(Method, &str)] = &[
     (Method::GET, "/me/sessions/{id}/export"),
     (Method::GET, "/me/sessions/{id}/messages/{line}/prompt"),
     (Method::GET, "/me/rooms/{id}/messages/{line}/prompt"),
+    (Method::PUT, "/me/sessions/{id}/messages/{line}/summary"),
+    (Method::PUT, "/me/rooms/{id}/messages/{line}/summary"),
     (Method::PUT, "/me/memories/{id}"),
     (Method::DELETE, "/me/memories/{id}"),
     (Method::PUT, "/me/check-ins/{id}"),

@@ -183,12 +183,13 @@ impl TalkMemory {
                 prompt,
                 may_wait,
             };
-            let (story, due) = Box::pin(self.stories.for_prompt(need)).await?;
+            let plan = Box::pin(self.stories.for_prompt(need)).await?;
 
             let memories = &mut prompt.chat.get_or_insert_default().memories;
-            memories.privacy = memories.privacy.max(story.privacy);
-            memories.story = story;
-            trace.due_story = due.map(|due| (self.stories.clone(), Arc::new(due)));
+            memories.privacy = memories.privacy.max(plan.story.privacy);
+            memories.story = plan.story;
+            trace.story = plan.usable;
+            trace.due_story = plan.due.map(|due| (self.stories.clone(), Arc::new(due)));
         }
         Ok(trace)
     }

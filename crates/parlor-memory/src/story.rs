@@ -1,6 +1,6 @@
 //! Reads and writes the summaries of a talk's earlier lines.
 //!
-//! Lines are normally summarized in the background, shortly before they leave the prompt. After an edit of an old line,
+//! Lines are normally summarized in the background, shortly before they leave the prompt. After a deleted line,
 //! an import or a loaded save, the summary is missing when it is needed, and the answer waits for it.
 
 use super::TurnRecall;
@@ -8,7 +8,6 @@ use super::story_plan::{DueStory, StoryBounds, StoryPlan};
 use super::summary::{CALLS_MAX, REFUSALS_MAX, continues_summary};
 use crate::turn::chat_model;
 use parking_lot::Mutex;
-use parlor_model::prompt::PromptStory;
 use parlor_model::{AnswerState, ConversationId, Prompt};
 use parlor_ports::PortResult;
 use parlor_ports::dialect::{ChatModel, SummarySubject};
@@ -61,18 +60,16 @@ impl StoryWriter {
         }
     }
 
-    /// Returns the summary for a prompt, and the lines that should be summarized after its answer.
-    pub(crate) async fn for_prompt(
-        self: &Arc<Self>,
-        need: StoryNeed<'_>,
-    ) -> PortResult<(PromptStory, Option<DueStory>)> {
+    /// Returns the plan for a prompt, with the text of its summary.
+    pub(crate) async fn for_prompt(self: &Arc<Self>, need: StoryNeed<'_>) -> PortResult<StoryPlan> {
         let talk = need.recall.in_sight.talk;
         let deadline = Instant::now() + STORY_WAIT_MAX;
         let mut plan = self.plan(&need).await?;
 
         // The first round may only wait for work that was begun for other listeners.
         for _ in 0..2 {
-            let waits = plan.has_gap && need.may_wait && !self.setbacks.lock().contains_key(&talk);
+            let waits =
+                plan.story.has_gap && need.may_wait && !self.setbacks.lock().contains_key(&talk);
             let Some(due) = plan.due.take_if(|_| waits) else {
                 break;
             };
@@ -87,17 +84,13 @@ impl StoryWriter {
         if let Some(due) = plan.due.as_ref() {
             self.store.begin_story(due.goal()).await?;
         }
-        let mut story = PromptStory::default();
-        if let Some(point) = plan.usable
-            && let Some(text) = self.store.story_summary(point).await?
-        {
-            story = PromptStory {
-                text,
-                is_complete: !plan.has_gap,
-                ..plan.story
-            };
+        if let Some(point) = plan.usable {
+            match self.store.story_summary(point).await? {
+                Some(text) => plan.story.text = text,
+                None => plan.story.has_gap = true,
+            }
         }
-        Ok((story, plan.due))
+        Ok(plan)
     }
 
     /// A branch can use the summaries of the talks that it comes from, as far as it has their lines.

@@ -2,6 +2,8 @@
 //!
 //! A summary is used only if it was written from exactly the lines that this prompt may have, which its digest shows. So
 //! an edit, a withheld answer, a loaded save or a listener who must not hear a whisper needs no rule of its own here.
+//! The one exception is a story that one person plays alone: there, a summary of the same lines before an edit serves until
+//! a new one is written.
 
 use super::reach::{MemoryReach, hearers};
 use super::search::CurrentTalk;
@@ -62,8 +64,6 @@ pub(crate) struct StoryPlan {
     pub(crate) usable: Option<StoryPoint>,
     /// What the prompt needs to know about that summary, without its text.
     pub(crate) story: PromptStory,
-    /// True if some lines are neither in the prompt nor in that summary.
-    pub(crate) has_gap: bool,
     pub(crate) due: Option<DueStory>,
 }
 
@@ -103,30 +103,56 @@ impl StoryPlan {
         let hidden = steps.partition_point(|step| step.point.through < bounds.in_sight_from);
         let soon_hidden = steps.partition_point(|step| step.point.through < bounds.staying_from);
 
-        // The valid summaries, each with the number of steps that it covers.
-        let stored: HashMap<Uuid, _> = stored.iter().map(|point| (point.digest, *point)).collect();
-        let valid: Vec<(usize, _)> = (1..)
-            .zip(&steps)
-            .filter_map(|(count, step)| Some((count, *stored.get(&step.point.digest)?)))
-            .collect();
-        let covered = valid.last().map_or(0, |(count, _)| *count);
-        let usable = valid
+        let (own, inherited): (Vec<_>, Vec<_>) = stored
             .iter()
+            .partition(|point| point.talk == current.room.id);
+        let own_valid = matching(&steps, &own, |point| point.digest);
+        // A branch's own summary may have been corrected, so later ones of its source don't replace it.
+        let first_own = own_valid.first().map_or(usize::MAX, |(count, _)| *count);
+        let mut valid = matching(&steps, &inherited, |point| point.digest);
+        valid.retain(|(count, _)| *count < first_own);
+        valid.extend(own_valid);
+        let covered = valid.last().map_or(0, |(count, _)| *count);
+
+        let mut outdated = Vec::new();
+        if covered < hidden && current.room.is_solo_story(&reach.reading.search.world) {
+            outdated = matching(&steps, &own, |point| point.outline);
+            outdated.retain(|(count, _)| *count > covered);
+        }
+        let mut candidates = valid.iter().chain(&outdated);
+        let furthest = candidates.clone().next_back();
+        let usable = candidates
             .find(|(count, _)| *count >= hidden)
-            .or(valid.last())
+            .or(furthest)
             .filter(|_| hidden > 0);
+        let summarized = usable.map_or(0, |(count, _)| *count);
 
         // The characters of a room drop lines at different places. A whole block at once serves them all.
         let goal = (covered + soon_hidden - hidden).clamp(soon_hidden, steps.len());
         let base = valid.last().map(|(_, point)| *point);
         Self {
             usable: usable.map(|(_, point)| *point),
-            story: hearing_of(current, &steps[..usable.map_or(0, |(count, _)| *count)]),
-            has_gap: covered < hidden,
+            story: PromptStory {
+                has_gap: summarized < hidden,
+                ..hearing_of(current, &steps[..summarized])
+            },
             due: (covered < soon_hidden)
                 .then(|| DueStory::of(&current.room, calendar, base, &steps[covered..goal])),
         }
     }
+}
+
+/// The summaries that have the same `key` as one of the steps, each with the number of steps that it covers.
+fn matching(
+    steps: &[StoryStep<'_>],
+    stored: &[&StoryPoint],
+    key: fn(&StoryPoint) -> Uuid,
+) -> Vec<(usize, StoryPoint)> {
+    let stored: HashMap<_, _> = stored.iter().map(|point| (key(point), **point)).collect();
+    (1..)
+        .zip(steps)
+        .filter_map(|(count, step)| Some((count, *stored.get(&key(&step.point))?)))
+        .collect()
 }
 
 fn story_steps<'a>(
@@ -149,6 +175,7 @@ fn story_steps<'a>(
     let point = |digest: &StoryDigest, through| StoryPoint {
         talk: room.id,
         digest: digest.value(),
+        outline: digest.outline(),
         through,
     };
 

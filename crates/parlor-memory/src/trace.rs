@@ -12,6 +12,7 @@ use parlor_ports::dialect::ChatModel;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::AnswerRecall;
 use parlor_ports::past_lines::{LineRange, TalkTablesKind};
+use parlor_ports::stories::StoryPoint;
 use parlor_runtime::WorldRuntime;
 use std::sync::Arc;
 
@@ -29,6 +30,8 @@ pub struct AnswerTrace {
     of: Option<Acquaintance>,
     to_embed: Option<UnembeddedLines>,
     pub(crate) due_summary: Option<(Arc<Summaries>, Arc<DueSummary>)>,
+    /// The summary of the talk's earlier lines that the prompt has.
+    pub story: Option<StoryPoint>,
     pub(crate) due_story: Option<(Arc<StoryWriter>, Arc<DueStory>)>,
 }
 
@@ -63,6 +66,7 @@ impl AnswerTrace {
                 .map(|person| context.acquaintance(person)),
             to_embed,
             due_summary: None,
+            story: None,
             due_story: None,
         }
     }

@@ -16,11 +16,14 @@ pub struct StoryPoint {
     pub talk: ConversationId,
     /// The digest of all the lines that it is written from.
     pub digest: Uuid,
+    /// The digest of the same lines without their texts.
+    pub outline: Uuid,
     /// The order of the last of them.
     pub through: u32,
 }
 
-/// A summary is deleted with its talk, and when a line up to its end is changed or deleted.
+/// A summary is deleted with its talk, and when a line up to its end is deleted, or changed by anything but
+/// [`parlor_model::LineEdit::Amend`].
 #[async_trait]
 #[delegable]
 pub trait StoryStore: Send + Sync {
@@ -36,4 +39,7 @@ pub trait StoryStore: Send + Sync {
     /// since [`Self::begin_story`], because the text may have words that were taken back.
     async fn keep_story(&self, goal: StoryPoint, point: StoryPoint, text: &str)
     -> PortResult<bool>;
+
+    /// Stores a person's own text for a summary, and deletes the later summaries, which were written from the old one.
+    async fn correct_story(&self, point: StoryPoint, text: &str) -> PortResult<()>;
 }

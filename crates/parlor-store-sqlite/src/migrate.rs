@@ -59,6 +59,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0057_collections"),
     migration!("0058_suspensions"),
     migration!("0059_quarrels"),
+    migration!("0060_amended_lines"),
 ];
 
 /// In a new database nobody has deleted anything yet.

@@ -27,6 +27,7 @@
 //! From format 25 on dario is suspended.
 //! From format 26 on Edda has flared up at Finn in a world `couch`, in words that mean nothing.
 //! From format 27 on fenna has an answer to a line that the script did not understand.
+//! From format 28 on gwen has a separate chat, whose first line she has amended.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -109,6 +110,14 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     }
     if number_of(format) >= 27 {
         first_answer_has_mark(&api, "fenna", "unmatched").await;
+    }
+    if number_of(format) >= 28 {
+        let chats = signed_in(&api, "gwen")
+            .await
+            .get(&api, "/me/sessions")
+            .await
+            .expect(200);
+        assert_eq!(chats["items"][0]["separate"], true);
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(

@@ -162,7 +162,7 @@ fn add_memories(file: &Path) {
         "personas SELECT id, id, 'Vex', 'A smuggler.', x'ffd8ff00', 1 FROM accounts",
         "earlier_cards SELECT world, slug, 0, 1234567, card, x'ffd8ff01' FROM catalogue",
         "thumbnails SELECT world, slug, version, x'ffd8ff02' FROM catalogue",
-        "story_summaries SELECT id, id, 2, 'The lamp was lit.' FROM sessions",
+        "story_summaries SELECT id, id, 2, 'The lamp was lit.', id FROM sessions",
         "person_zones SELECT id, 'Europe/Lisbon' FROM accounts",
         "line_embeddings SELECT id, 1, 'ollama:all-minilm', x'02007f81' FROM sessions",
         "line_embeddings SELECT id, 2, 'ollama:all-minilm', x'' FROM sessions",

@@ -19,7 +19,7 @@ use super::operations::{
 use super::rooms::operations as of_room;
 use super::rooms::{self, members};
 use super::talk::handlers as talk;
-use super::talk::prompt::prompt_behind;
+use super::talk::prompt::{correct_summary, prompt_behind};
 use super::world_files::drafting;
 use super::{
     address, bonds, bundled_worlds, catalogue, characters, compat, conversations, crisis_help,
@@ -111,6 +111,8 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(served_by(recalled, routes!(of_room::recalled_in_room)))
         .routes(served_by(prompt_behind, routes!(of_chat::prompt_in_session)))
         .routes(served_by(prompt_behind, routes!(of_room::prompt_in_room)))
+        .routes(served_by(correct_summary, routes!(of_chat::correct_summary_in_session)))
+        .routes(served_by(correct_summary, routes!(of_room::correct_summary_in_room)))
         .routes(routes!(check_ins::my_check_ins))
         .routes(routes!(check_ins::allow_check_ins, check_ins::end_check_ins))
         .routes(routes!(personas::my_personas, personas::add_persona))

@@ -54,6 +54,10 @@ macro_rules! line_shape {
             #[serde(skip_serializing_if = "std::ops::Not::not")]
             #[schema(required = false)]
             unmatched: bool,
+            /// True if its prompt had neither some earlier lines of the talk nor a summary of them.
+            #[serde(skip_serializing_if = "std::ops::Not::not")]
+            #[schema(required = false)]
+            gap: bool,
             /// True if nobody said it: it is something that happened in the talk.
             #[serde(skip_serializing_if = "std::ops::Not::not")]
             #[schema(required = false)]
@@ -89,6 +93,7 @@ macro_rules! line_shape {
                     chosen: has_versions.then_some(changes.chosen),
                     truncated: changes.is_cut_off(),
                     unmatched: changes.is_unmatched(),
+                    gap: changes.has_story_gap(),
                     narration: changes.plot.is_narration(),
                     actions: ActionShape::standing(&changes.plot),
                     withdrawn: ActionShape::withdrawn(&changes.plot),

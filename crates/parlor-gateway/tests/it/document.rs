@@ -466,6 +466,8 @@ async fn every_route_of_the_api_is_documented() {
             "PUT /me/password",
             "PUT /me/personas/{id}/picture",
             "PUT /me/playthroughs/{world}/saves/{name}",
+            "PUT /me/rooms/{id}/messages/{line}/summary",
+            "PUT /me/sessions/{id}/messages/{line}/summary",
         ]
     );
 }
@@ -515,7 +517,7 @@ async fn every_operation_answers_as_documented() {
             || ["/characters/id/", "/memories/", "/check-ins/"].iter().any(|part| operation.path.contains(part))
             || ["no_talks_here", "no_talk\""].iter().any(|code| good.text.contains(code))
             // No character has a dialect here, so none has a prompt.
-            || (operation.path.ends_with("/prompt") && good.text.contains("unknown_character"))
+            || (["/prompt", "/summary"].iter().any(|end| operation.path.ends_with(end)) && good.text.contains("unknown_character"))
             // No fact, save or persona has that name, no world here is a mystery, and Marla is no game's backend.
             || ["unknown_fact", "unknown_save", "unknown_persona", "no_mystery", "not_a_backend"].iter().any(|code| good.text.contains(code))
             // Fault injection is not enabled.

@@ -116,6 +116,7 @@ impl ReplyReader for SpeechReader<'_> {
             is_cut: reply.is_cut,
             marks: LineMarks {
                 is_cut_off: can_go_on,
+                has_story_gap: chat.is_some_and(|chat| chat.memories.story.has_gap),
                 ..LineMarks::default()
             },
             tokens: Some(reply.tokens),

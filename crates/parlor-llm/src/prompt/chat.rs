@@ -477,7 +477,8 @@ impl<'a> ChatLayout<'a> {
         }
 
         let has_earlier = self.prompt.order as usize > self.prompt.memory.len() + 1;
-        let beginning = if self.chat.memories.story.is_complete {
+        let story = &self.chat.memories.story;
+        let beginning = if !story.text.is_empty() && !story.has_gap {
             "(The latest lines follow.)"
         } else if first == 0 && !(has_earlier && self.chat.in_session) {
             "(The chat begins.)"

@@ -29,7 +29,7 @@ pub use self::echoes::{EchoSearch, EchoingAnswer, GivenWords};
 pub use self::index::{IndexedLine, IndexedTalk, LineIndex};
 pub use self::passages::{passages, text_to_embed};
 pub use self::past::{FoundLine, Past, RecallScope};
-pub use self::story::StoryDigest;
+pub use self::story::{StoryDigest, amendment};
 pub use self::taken_back::{TakenBack, TakenBackLine};
 pub use self::vector::Embedding;
 pub use self::wording::{TermRun, TermSet, asks_something};

@@ -1,7 +1,7 @@
 //! Finds the words that an edit has only spelt differently.
 
 use super::terms::folded_words;
-use crate::words::is_dense;
+use crate::words::{Commonness, is_common, is_dense};
 use foldhash::{HashMap, HashSet};
 
 /// A word of this many letters may have two slips, and a shorter word one.
@@ -32,6 +32,17 @@ pub(super) fn respelt_words(before: &str, after: &str) -> HashSet<String> {
         .collect()
 }
 
+/// True if two texts have the same words in the same order, apart from slips. A common word is taken to have been meant,
+/// since one letter also turns "now" into "not".
+pub(super) fn is_respelling(before: &str, after: &str) -> bool {
+    let (before, after) = (folded_words(before), folded_words(after));
+    let is_same = |(old, new): (&String, &String)| {
+        old == new || !is_common(old, Commonness::Everyday) && is_slip(old, new)
+    };
+    before.concat() == after.concat()
+        || before.len() == after.len() && before.iter().zip(&after).all(is_same)
+}
+
 /// The words that occur more often in `words` than in `others`.
 fn surplus<'a>(words: &'a [String], others: &[String]) -> HashSet<&'a String> {
     let mut left: HashMap<&String, isize> = HashMap::default();
@@ -57,4 +68,24 @@ fn is_slip(old: &str, new: &str) -> bool {
         2
     };
     is_spelt && strsim::osa_distance(old, new) <= slips_max
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_slips_spaces_and_punctuation_are_a_matter_of_spelling() {
+        let before = "I give teh lantren to Tom now, for 12 coins";
+        for (after, expected) in [
+            ("I give the lantern to Tom now, for 12 coins.", true),
+            ("I give teh lan tren to Tom now for 12 coins", true),
+            ("I give the lantern to Tom not, for 12 coins", false),
+            ("I give the lantern to Tom now, for 13 coins", false),
+            ("I give the dagger to Tom now, for 12 coins", false),
+            ("Tom give teh lantren to I now, for 12 coins", false),
+        ] {
+            assert_eq!(is_respelling(before, after), expected, "{after}");
+        }
+    }
 }

@@ -1,9 +1,12 @@
 //! The lines of one talk that a summary of its story may be written from.
 
 use super::index::{IndexedLine, LineIndex};
+use super::respelling::is_respelling;
 use crate::care::CareLevel;
 use crate::conversation::SpeakerRole;
 use crate::id::ConversationId;
+use crate::room::RoomLine;
+use crate::session::LineEdit;
 use siphasher::sip128::{Hasher128, SipHasher13};
 use std::hash::Hasher;
 use uuid::Uuid;
@@ -36,28 +39,57 @@ impl LineIndex {
     }
 }
 
-/// Identifies a sequence of lines with their texts and their speakers' names. It is stored, so it is the same on every
-/// system.
+/// Identifies a sequence of lines. It is stored, so it is the same on every system.
 #[derive(Debug, Clone, Default)]
-pub struct StoryDigest(SipHasher13);
+pub struct StoryDigest {
+    exact: SipHasher13,
+    outline: SipHasher13,
+}
 
 impl StoryDigest {
     /// Adds the greeting with this number.
     pub fn add_greeting(&mut self, number: usize) {
-        self.0.write(&(number as u64).to_le_bytes());
+        for digest in [&mut self.exact, &mut self.outline] {
+            digest.write(&(number as u64).to_le_bytes());
+        }
     }
 
     pub fn add_line(&mut self, one: &IndexedLine, speaker: &str) {
-        let text = one
-            .text_digest
-            .get_or_init(|| SipHasher13::new().hash(one.line.text.as_bytes()).as_u128());
-        self.0.write(one.key.0.as_bytes());
-        self.0.write(&text.to_le_bytes());
-        self.0.write(speaker.as_bytes());
+        let text = match one.line.changes.amended {
+            Some(digest) => digest.as_u128(),
+            None => *one.text_digest.get_or_init(|| text_digest(&one.line.text)),
+        };
+        self.exact.write(one.key.0.as_bytes());
+        self.exact.write(&text.to_le_bytes());
+        self.exact.write(speaker.as_bytes());
+        self.outline.write(one.key.0.as_bytes());
+        self.outline.write(speaker.as_bytes());
     }
 
-    /// The digest of all that has been added so far.
+    /// The digest of the lines so far, with their texts and their speakers' names.
     pub fn value(&self) -> Uuid {
-        Uuid::from_u128(self.0.finish128().as_u128())
+        Uuid::from_u128(self.exact.finish128().as_u128())
     }
+
+    /// The same without their texts.
+    pub fn outline(&self) -> Uuid {
+        Uuid::from_u128(self.outline.finish128().as_u128())
+    }
+}
+
+fn text_digest(text: &str) -> u128 {
+    SipHasher13::new().hash(text.as_bytes()).as_u128()
+}
+
+/// The edit that gives a line a new text and leaves its summaries in place. After a correction of spelling, they still count as
+/// written from it.
+pub fn amendment(line: &RoomLine, text: String) -> LineEdit {
+    let digest = if is_respelling(&line.text, &text) {
+        line.changes
+            .amended
+            .unwrap_or_else(|| Uuid::from_u128(text_digest(&line.text)))
+    } else {
+        Uuid::from_u128(text_digest(&text))
+    };
+    LineEdit::Amend { text, digest }
 }

@@ -39,8 +39,8 @@ pub struct RecalledLine {
 pub struct PromptStory {
     /// Empty if there is none.
     pub text: String,
-    /// True if it covers all of those lines.
-    pub is_complete: bool,
+    /// True if it doesn't cover all of those lines.
+    pub has_gap: bool,
     /// The listeners who missed some of its lines.
     pub missed_by: BTreeSet<Name>,
     /// Those of them from whom such a line must be kept.

@@ -5,6 +5,7 @@ use super::continuation::joined;
 use crate::session::line_plot::{LinePlot, PlotMark};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 
 /// Maximum number of versions kept of a line; the oldest are dropped.
 pub const VERSIONS_MAX: usize = 20;
@@ -39,6 +40,13 @@ pub struct LineChanges {
     /// The versions that a script wrote without understanding the line that it answered.
     #[serde(skip_serializing_if = "MarkedVersions::is_empty")]
     pub unmatched: MarkedVersions,
+    /// The versions whose prompt had neither some earlier lines of the talk nor a summary of them.
+    #[serde(skip_serializing_if = "MarkedVersions::is_empty")]
+    pub story_gap: MarkedVersions,
+    /// Set while its text comes from [`LineEdit::Amend`]: the digest by which summaries know that text. The stores' triggers
+    /// read this field.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub amended: Option<Uuid>,
     /// The plot marks of all its versions.
     #[serde(skip_serializing_if = "LinePlot::is_empty")]
     pub plot: LinePlot,
@@ -58,23 +66,57 @@ pub struct LineChanges {
 
 /// The indexes of the versions of a line that have a certain mark. A line without versions counts as version 0.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(transparent)]
-pub struct MarkedVersions(Vec<usize>);
+#[serde(from = "Vec<usize>", into = "Vec<usize>")]
+pub struct MarkedVersions {
+    /// Every line has several of these sets, so each is one bit for each version.
+    bits: u32,
+}
 
 impl MarkedVersions {
+    fn bit(version: usize) -> u32 {
+        if version < VERSIONS_MAX {
+            1 << version
+        } else {
+            0
+        }
+    }
+
     fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.bits == 0
+    }
+
+    fn contains(&self, version: usize) -> bool {
+        self.bits & Self::bit(version) != 0
     }
 
     fn set(&mut self, version: usize, is_marked: bool) {
-        self.0.retain(|other| *other != version);
-        self.0.extend(is_marked.then_some(version));
+        self.bits &= !Self::bit(version);
+        if is_marked {
+            self.bits |= Self::bit(version);
+        }
     }
 
     /// Renumbers the versions after the oldest `count` have been dropped.
     fn drop_oldest(&mut self, count: usize) {
-        self.0.retain(|version| *version >= count);
-        self.0.iter_mut().for_each(|version| *version -= count);
+        self.bits >>= count.min(VERSIONS_MAX);
+    }
+}
+
+impl From<Vec<usize>> for MarkedVersions {
+    fn from(versions: Vec<usize>) -> Self {
+        Self {
+            bits: versions
+                .into_iter()
+                .fold(0, |bits, version| bits | Self::bit(version)),
+        }
+    }
+}
+
+impl From<MarkedVersions> for Vec<usize> {
+    fn from(marked: MarkedVersions) -> Self {
+        (0..VERSIONS_MAX)
+            .filter(|version| marked.contains(*version))
+            .collect()
     }
 }
 
@@ -89,7 +131,7 @@ impl LineChanges {
 
     /// True if the current text was cut off at the length limit.
     pub fn is_cut_off(&self) -> bool {
-        self.cut_off.0.contains(&self.chosen)
+        self.cut_off.contains(self.chosen)
     }
 
     /// Records whether the current text was cut off at the length limit.
@@ -99,11 +141,20 @@ impl LineChanges {
 
     /// True if a script wrote the current text without understanding the line that it answered.
     pub fn is_unmatched(&self) -> bool {
-        self.unmatched.0.contains(&self.chosen)
+        self.unmatched.contains(self.chosen)
     }
 
     pub fn set_unmatched(&mut self, is_unmatched: bool) {
         self.unmatched.set(self.chosen, is_unmatched);
+    }
+
+    /// True if the prompt for the current text lacked a part of the story.
+    pub fn has_story_gap(&self) -> bool {
+        self.story_gap.contains(self.chosen)
+    }
+
+    pub fn set_story_gap(&mut self, has_gap: bool) {
+        self.story_gap.set(self.chosen, has_gap);
     }
 
     /// Adds the plot marks of the latest text. Call it after the edit that added that text.
@@ -129,7 +180,7 @@ impl LineChanges {
                     action.withdrawn_in.get_or_insert(self.revision);
                 }
             }
-            LineEdit::Replace(_) | LineEdit::Follow { .. } => {
+            LineEdit::Replace(_) | LineEdit::Amend { .. } | LineEdit::Follow { .. } => {
                 self.plot
                     .0
                     .retain(|mark| !matches!(mark, PlotMark::Telling(_)));
@@ -170,9 +221,17 @@ impl LineChanges {
         self.revision += 1;
         self.revise_plot(edit);
         // What was judged about the old text does not apply to new text.
-        let keeps_text = !matches!(edit, LineEdit::Replace(_) | LineEdit::Follow { .. });
+        let keeps_text = !matches!(
+            edit,
+            LineEdit::Replace(_) | LineEdit::Amend { .. } | LineEdit::Follow { .. }
+        );
         self.false_alarm &= keeps_text;
         self.noticed_danger &= keeps_text;
+        self.amended = match edit {
+            LineEdit::Amend { digest, .. } => Some(*digest),
+            LineEdit::FalseAlarm | LineEdit::NoticeDanger | LineEdit::Restore => self.amended,
+            _ => None,
+        };
 
         match edit {
             LineEdit::FalseAlarm => {
@@ -189,10 +248,11 @@ impl LineChanges {
                 self.restorations += 1;
                 self.hidden = false;
             }
-            LineEdit::Replace(new) => {
+            LineEdit::Replace(new) | LineEdit::Amend { text: new, .. } => {
                 text.clone_from(new);
                 self.set_cut_off(false);
                 self.set_unmatched(false);
+                self.set_story_gap(false);
             }
             LineEdit::Add(new) if was_fallback => text.clone_from(new),
             LineEdit::Add(new) => {
@@ -204,6 +264,7 @@ impl LineChanges {
                 self.versions.drain(..too_many);
                 self.cut_off.drop_oldest(too_many);
                 self.unmatched.drop_oldest(too_many);
+                self.story_gap.drop_oldest(too_many);
                 self.chosen = self.versions.len() - 1;
                 text.clone_from(new);
             }
@@ -228,6 +289,7 @@ impl LineChanges {
                 self.versions.clear();
                 self.cut_off = MarkedVersions::default();
                 self.unmatched = MarkedVersions::default();
+                self.story_gap = MarkedVersions::default();
                 (self.deleted, self.chosen) = (true, 0);
             }
         }
@@ -243,6 +305,9 @@ impl LineChanges {
 pub enum LineEdit {
     /// Replaces the text of the chosen version.
     Replace(String),
+    /// The same in a story that one person plays alone, where the summaries of the line may stay. `digest` becomes
+    /// [`LineChanges::amended`].
+    Amend { text: String, digest: Uuid },
     /// Adds a version and chooses it. A fallback line is not kept as a version.
     Add(String),
     /// Appends text to the chosen version.
@@ -265,7 +330,10 @@ pub enum LineEdit {
 impl LineEdit {
     /// True if the edit removes text that must not be remembered.
     pub fn takes_back(&self) -> bool {
-        matches!(self, Self::Replace(_) | Self::Follow { .. } | Self::Delete)
+        matches!(
+            self,
+            Self::Replace(_) | Self::Amend { .. } | Self::Follow { .. } | Self::Delete
+        )
     }
 
     /// What happens to the copies of a line whose text `taken_back` was deleted, or replaced with `new`.
@@ -297,7 +365,6 @@ mod tests {
     use super::*;
     use crate::{MessageId, SpeakerRole};
     use chrono::DateTime;
-    use uuid::Uuid;
 
     fn line(text: &str, fallback: bool) -> SessionLine {
         SessionLine {

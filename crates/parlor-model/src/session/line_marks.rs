@@ -19,6 +19,9 @@ pub struct LineMarks {
     /// True if a script spoke the line without understanding the one that it answers.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_unmatched: bool,
+    /// True if the line's prompt lacked a part of the story.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_story_gap: bool,
     /// Set on the lines of a painful stretch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,
@@ -56,11 +59,13 @@ impl LineMarks {
             care: _,
             is_cut_off,
             is_unmatched,
+            has_story_gap,
             in_story,
             plot,
         } = self;
         changes.set_cut_off(*is_cut_off);
         changes.set_unmatched(*is_unmatched);
+        changes.set_story_gap(*has_story_gap);
         changes.in_story = changes.in_story.or(*in_story);
         changes.add_plot(plot.clone());
     }

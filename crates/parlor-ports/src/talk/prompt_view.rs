@@ -1,5 +1,6 @@
 //! The prompt behind an answer, as one person may see it.
 
+use crate::stories::StoryPoint;
 use parlor_model::prompt::PromptPartKind;
 use parlor_model::{ConversationId, MessageId};
 
@@ -19,6 +20,14 @@ pub struct PromptView {
     /// `None` if a script speaks for the character.
     pub size: Option<PromptViewSize>,
     pub parts: Vec<ViewedPart>,
+    /// The story so far, if the prompt has one that this person may correct.
+    pub summary: Option<ViewedSummary>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ViewedSummary {
+    pub point: StoryPoint,
+    pub text: String,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! Summaries of long talks. Triggers delete those that cover a line which changes.
+//! Summaries of long talks. Triggers delete those that cover a line which is taken back.
 
 use crate::database::Database;
 use crate::decode_fields;
@@ -14,13 +14,13 @@ use parlor_ports::stories::{STORY_SUMMARIES_KEPT, StoryPoint, StoryStore};
 const UNFINISHED_KEPT: u32 = 16;
 
 decode_fields! {
-    StoryPoint: talk, digest, through;
+    StoryPoint: talk, digest, outline, through;
 }
 
 statements! {
-    POINTS = "SELECT talk, digest, through FROM story_summaries WHERE talk = ANY ($1) AND text <> ''";
+    POINTS = "SELECT talk, digest, outline, through FROM story_summaries WHERE talk = ANY ($1) AND text <> ''";
     TEXT = "SELECT text FROM story_summaries WHERE talk = $1 AND digest = $2 AND text <> ''";
-    BEGIN = "INSERT INTO story_summaries (talk, digest, through, text) SELECT $1, $2, $3, ''
+    BEGIN = "INSERT INTO story_summaries (talk, digest, through, outline, text) SELECT $1, $2, $3, $4, ''
         WHERE EXISTS (SELECT 1 FROM sessions WHERE id = $1) OR EXISTS (SELECT 1 FROM rooms WHERE id = $1)
         ON CONFLICT (talk, digest) DO NOTHING";
     /// Keeps the $2 unfinished summaries that reach furthest.
@@ -29,9 +29,11 @@ statements! {
     /// Keeps the goal $2, and the $3 others that reach furthest.
     DROP_OLD = "DELETE FROM story_summaries WHERE talk = $1 AND digest IN
         (SELECT digest FROM story_summaries WHERE talk = $1 AND digest <> $2 ORDER BY through DESC LIMIT ALL OFFSET $3)";
-    KEEP = "INSERT INTO story_summaries (talk, digest, through, text)
-        SELECT talk, $3, $4, $5 FROM story_summaries WHERE talk = $1 AND digest = $2 FOR KEY SHARE
+    KEEP = "INSERT INTO story_summaries (talk, digest, through, text, outline)
+        SELECT talk, $3, $4, $5, $6 FROM story_summaries WHERE talk = $1 AND digest = $2 FOR KEY SHARE
         ON CONFLICT (talk, digest) DO UPDATE SET text = excluded.text";
+    DROP_OUTDATED = "DELETE FROM story_summaries WHERE talk = $1 AND outline = $2 AND digest <> $3 AND text <> ''";
+    DROP_LATER = "DELETE FROM story_summaries WHERE talk = $1 AND through > $2";
 }
 
 #[async_trait]
@@ -49,7 +51,7 @@ impl StoryStore for dyn Database {
     async fn begin_story(&self, goal: StoryPoint) -> PortResult<()> {
         let queries = vec![
             query!(DROP_UNFINISHED, goal.talk, UNFINISHED_KEPT),
-            query!(BEGIN, goal.talk, goal.digest, goal.through),
+            query!(BEGIN, goal.talk, goal.digest, goal.through, goal.outline),
         ];
         self.execute_each("begin the summary of a story", queries)
             .await
@@ -63,16 +65,35 @@ impl StoryStore for dyn Database {
     ) -> PortResult<bool> {
         let queries = vec![
             query!(DROP_OLD, goal.talk, goal.digest, STORY_SUMMARIES_KEPT - 1),
+            query!(DROP_OUTDATED, goal.talk, point.outline, point.digest),
             query!(
                 KEEP,
                 goal.talk,
                 goal.digest,
                 point.digest,
                 point.through,
-                text
+                text,
+                point.outline
             ),
         ];
         self.atomically("store the summary of a story", queries)
             .await
+    }
+
+    async fn correct_story(&self, point: StoryPoint, text: &str) -> PortResult<()> {
+        let StoryPoint {
+            talk,
+            digest,
+            outline,
+            through,
+        } = point;
+        let queries = vec![
+            query!(DROP_LATER, talk, through),
+            query!(BEGIN, talk, digest, through, outline),
+            query!(KEEP, talk, digest, digest, through, text, outline),
+        ];
+        self.atomically("correct the summary of a story", queries)
+            .await
+            .map(drop)
     }
 }

@@ -4,16 +4,20 @@ use crate::talk::answer::Answerer;
 use crate::talk::prompt_view::PromptViewer;
 use crate::{StoredTalk, TalkForm, TalkRef, Talks};
 use parlor_model::room::{Room, TalkChange};
+use parlor_model::talk_options::is_unprintable;
 use parlor_model::{AccountId, ConversationId, MessageId};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
 use parlor_ports::rooms::RoomCommand;
+use parlor_ports::stories::StoryPoint;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::error::{TalkError, TalkResult};
 use parlor_ports::talk::prompt_view::{PromptRequest, PromptView};
 use parlor_ports::talk::visitor::Visitor;
 use std::sync::Arc;
 use uuid::Uuid;
+
+const SUMMARY_CHARS_MAX: usize = 12_000;
 
 impl Talks {
     /// Checks the text of a person's line.
@@ -148,6 +152,34 @@ impl Talks {
             is_operator,
         };
         viewer.view(request).await
+    }
+
+    /// Replaces the summary of the story in the prompt behind an answer. Later summaries are written from the new text.
+    pub async fn correct_summary(
+        &self,
+        account: Uuid,
+        talk: TalkRef,
+        answer: MessageId,
+        text: &str,
+    ) -> TalkResult<()> {
+        let text = text.trim();
+        if text.is_empty()
+            || text.chars().count() > SUMMARY_CHARS_MAX
+            || text.contains(is_unprintable)
+        {
+            let why = "give a 'text' of 1 to 12,000 characters, without control characters";
+            return Err(TalkError::Impossible(why));
+        }
+
+        let why = "you can correct only a summary that a prompt has, in a talk without other people: choose a later answer";
+        let view = self.prompt_view(account, talk, answer, false).await?;
+        let summary = view.summary.ok_or(TalkError::Impossible(why))?;
+        // A branch may be using the summary of its source, which stays as it is.
+        let point = StoryPoint {
+            talk: talk.id,
+            ..summary.point
+        };
+        Ok(self.store.correct_story(point, text).await?)
     }
 
     /// What a character remembers of a person when the two are alone, from all their talks.

@@ -15,7 +15,15 @@ fn point(talk: ConversationId, through: u32) -> StoryPoint {
     StoryPoint {
         talk,
         digest: Uuid::from_u128(through.into()),
+        outline: Uuid::from_u128((100 + through).into()),
         through,
+    }
+}
+
+fn amendment() -> LineEdit {
+    LineEdit::Amend {
+        text: "other".to_owned(),
+        digest: Uuid::max(),
     }
 }
 
@@ -52,6 +60,25 @@ pub async fn summaries_of_a_story_go_with_the_lines_of_a_chat(store: Arc<dyn Sto
     summarize(&store, id(1)).await;
 
     let second = appended[1].line().expect("it is there");
+    let amended = LineReplacement {
+        session: id(1),
+        line: second.edited(&amendment()).expect("it is there"),
+        taken_back: Some(second.text.clone()),
+    };
+    store
+        .replace_line(&amended)
+        .await
+        .expect("it can be changed");
+    assert_eq!(summarized(&store, id(1)).await, [1, 2, 3]);
+
+    assert_eq!(store.correct_story(point(id(1), 2), "Mine.").await, Ok(()));
+    assert_eq!(
+        store.story_summary(point(id(1), 2)).await,
+        Ok(Some("Mine.".to_owned()))
+    );
+    assert_eq!(summarized(&store, id(1)).await, [1, 2]);
+
+    let second = amended.line;
     let edit = LineReplacement {
         session: id(1),
         line: second.edited(&LineEdit::Delete).expect("it is there"),
@@ -83,6 +110,11 @@ pub async fn summaries_of_a_story_go_with_the_lines_of_a_room(store: Arc<dyn Sto
     ];
     assert_eq!(store.commit_room(&room, &[], &lines).await, Ok(true));
     summarize(&store, room.id).await;
+
+    room.revision += 1;
+    let amended = lines[0].edited(&amendment()).expect("it is there");
+    assert_eq!(store.commit_room(&room, &[], &[amended]).await, Ok(true));
+    assert_eq!(summarized(&store, room.id).await, [1, 2, 3]);
 
     room.revision += 1;
     let deleted = lines[2].edited(&LineEdit::Delete).expect("it is there");

@@ -248,6 +248,7 @@ pub async fn a_line_keeps_all_its_marks_in_a_chat_and_in_a_room(store: Arc<dyn S
         fallback: true,
         is_cut_off: true,
         is_unmatched: true,
+        has_story_gap: true,
         care: Some(LineCare {
             level: CareLevel::Pain,
             language: "en".into(),
@@ -324,6 +325,7 @@ fn marks_of(lines: &[RoomLine]) -> Vec<LineMarks> {
             fallback: line.fallback,
             is_cut_off: line.changes.is_cut_off(),
             is_unmatched: line.changes.is_unmatched(),
+            has_story_gap: line.changes.has_story_gap(),
             care: line.care.clone(),
             in_story: line.changes.in_story,
             plot: line.changes.plot.clone(),

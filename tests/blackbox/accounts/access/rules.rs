@@ -287,5 +287,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("PUT /me/memories/{id}", Owner),
     ("PUT /me/password", SignedIn),
     ("PUT /me/personas/{id}/picture", Owner),
+    ("PUT /me/rooms/{id}/messages/{line}/summary", Owner),
+    ("PUT /me/sessions/{id}/messages/{line}/summary", Owner),
     ("PUT /me/playthroughs/{world}/saves/{name}", SignedIn),
 ];

@@ -3,6 +3,7 @@
 mod random_talks;
 mod scene;
 mod separate;
+mod summary;
 mod taking_back;
 
 use crate::talks::rooms::Guest;

@@ -3286,6 +3286,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/me/rooms/{id}/messages/{line}/summary": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Correct the story so far in a room
+         * @description Replaces the `summary` of the prompt behind this answer. Later summaries are written from your text.
+         */
+        put: operations["correct_summary_in_room"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/me/rooms/{id}/stop": {
         parameters: {
             query?: never;
@@ -3642,6 +3662,26 @@ export interface paths {
          *     is regenerated, or written if it has none.
          */
         post: operations["regenerate_line"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/sessions/{id}/messages/{line}/summary": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Correct the story so far in a chat
+         * @description Replaces the `summary` of the prompt behind this answer. Later summaries are written from your text.
+         */
+        put: operations["correct_summary_in_session"];
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -4495,6 +4535,8 @@ export interface components {
          *     }
          */
         CardTextShape: {
+            /** @description What visitors and the other characters at a table know of them. If it is left out, it stays as it is. */
+            about?: string | null;
             /** @description The other greetings that a talk can open with. */
             alternate_greetings: string[];
             /** @description The card's post-history instructions. */
@@ -5545,6 +5587,8 @@ export interface components {
             deleted?: boolean | null;
             /** @description True if a fallback dialect wrote it instead of the character's own. */
             fallback?: boolean;
+            /** @description True if its prompt had neither some earlier lines of the talk nor a summary of them. */
+            gap?: boolean;
             /**
              * Format: uuid
              * @description Its id.
@@ -5706,6 +5750,8 @@ export interface components {
             persona?: string;
             /** @description `short`, `medium` or `long`; left out if no length of reply was chosen. */
             replyLength?: string;
+            /** @description It recalls no other talk, and is recalled in none. Left out if that isn't so. */
+            separate?: boolean;
             /** @description Whether it is a story; left out if that was not chosen. */
             story?: boolean;
             /** @description What it is about. */
@@ -6443,6 +6489,8 @@ export interface components {
             fallback: boolean;
             /** @description The name that you had when you said it, if you have changed your persona since. */
             from?: string | null;
+            /** @description True if its prompt had neither some earlier lines of the talk nor a summary of them. */
+            gap?: boolean;
             /** @description Where to get help; shown with a line that speaks of a danger, or with its answer if a model has noticed one. */
             help?: string | null;
             /**
@@ -7754,6 +7802,8 @@ export interface components {
             persona?: string | null;
             /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
             reply_length?: string | null;
+            /** @description True: it recalls no other talk, and is recalled in none. This can be changed later. */
+            separate?: boolean | null;
             /**
              * @description True for a story, whose deaths and dangers are fiction; false for real life. By default it is a story if the world
              *     is one, or if the character is a role-play card.
@@ -8304,6 +8354,8 @@ export interface components {
             explanation: string;
             /** @description Its text, sorted by where it comes from. */
             parts: components["schemas"]["PromptPartShape"][];
+            /** @description The summary of the story so far, if the prompt has one that you may correct. */
+            summary?: string;
             /** @description An estimate of its tokens; null if a script speaks for the character. */
             tokens: number | null;
             /** @description How many tokens it may have; null if a script speaks for the character. */
@@ -8520,6 +8572,8 @@ export interface components {
             fallback?: boolean;
             /** @description Who said it. */
             from: string;
+            /** @description True if its prompt had neither some earlier lines of the talk nor a summary of them. */
+            gap?: boolean;
             /** @description Everybody who said or heard it. */
             heard_by: string[];
             /**
@@ -8679,6 +8733,8 @@ export interface components {
             place?: string | null;
             /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
             reply_length?: string | null;
+            /** @description True: it recalls no other talk, and is recalled in none. This can be changed later. */
+            separate?: boolean | null;
             /**
              * @description True for a story, whose deaths and dangers are fiction; false for real life. By default it is a story if the world
              *     is one, or if one of the characters is a role-play card.
@@ -9230,6 +9286,16 @@ export interface components {
             /** @description The storyline's title. */
             title: string;
         };
+        /**
+         * @description Your own text for the summary of a story.
+         * @example {
+         *       "text": "Tobin took the brass key, and hid it in the well."
+         *     }
+         */
+        SummaryCorrection: {
+            /** @description The whole summary. */
+            text: string;
+        };
         /** @description The calls for summaries, and what they take. */
         SummaryEstimate: {
             /** Format: int64 */
@@ -9374,6 +9440,8 @@ export interface components {
             persona?: string;
             /** @description `short`, `medium` or `long`; left out if no length of reply was chosen. */
             reply_length?: string;
+            /** @description It recalls no other talk, and is recalled in none. Left out if that isn't so. */
+            separate?: boolean;
             /**
              * @description Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
              *     owner of a room that began as one or has an author's note.
@@ -9430,6 +9498,8 @@ export interface components {
             persona?: string | null;
             /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
             reply_length?: string | null;
+            /** @description True: it recalls no other talk, and is recalled in none. False undoes that, also for what has been said. */
+            separate?: boolean | null;
             /**
              * @description In a room. True: characters may tell those who missed them of the answers that you have heard aloud so far, even
              *     if these drew on a whisper, the author's note or another talk. False undoes that.
@@ -28910,6 +28980,132 @@ export interface operations {
             };
         };
     };
+    correct_summary_in_room: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+                /** @description Id of the answer. */
+                line: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["SummaryCorrection"];
+            };
+        };
+        responses: {
+            /** @description It is corrected. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_room`, `unknown_line`, `unknown_character`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `impossible` (there is no summary that you may correct, or the text is empty or too long) */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     stop_room: {
         parameters: {
             query?: never;
@@ -31208,6 +31404,132 @@ export interface operations {
                 };
             };
             /** @description `too_fast`, `full` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    correct_summary_in_session: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the session. */
+                id: string;
+                /** @description Id of the answer. */
+                line: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["SummaryCorrection"];
+            };
+        };
+        responses: {
+            /** @description It is corrected. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_session`, `unknown_line`, `unknown_character`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `impossible` (there is no summary that you may correct, or the text is empty or too long) */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
             429: {
                 headers: {
                     [name: string]: unknown;

@@ -28,6 +28,8 @@ export interface TalkLine {
   isTruncated: boolean;
   /** A script wrote it without understanding the line that it answers. */
   isUnmatched: boolean;
+  /** Its prompt lacked a part of the story. */
+  hasGap: boolean;
   /** The line was deleted; only its place remains. */
   isDeleted: boolean;
   /** How many versions it has if it was regenerated, and which one is shown, from 0. */
@@ -51,6 +53,7 @@ export interface WireLine {
   fallback?: boolean;
   truncated?: boolean;
   unmatched?: boolean;
+  gap?: boolean;
   narration?: boolean;
   deleted?: boolean | null;
   versions?: readonly string[] | null;
@@ -77,6 +80,7 @@ export function lineOf(wire: WireLine): TalkLine {
     isFallback: wire.fallback === true,
     isTruncated: wire.truncated === true,
     isUnmatched: wire.unmatched === true,
+    hasGap: wire.gap === true,
     isDeleted: wire.deleted === true,
     versions: count > 1 ? { count, chosen: wire.chosen ?? 0 } : null,
     help: wire.help ?? null,

@@ -135,6 +135,7 @@
       <span>· The script didn’t understand that.</span>
       {#if isLastAnswer && lacksModel}<ConnectButton inline />{/if}
     {/if}
+    {#if line.hasGap && anew === null}<span>· Written without a part of the story, whose summary wasn’t ready.</span>{/if}
     {#if line.isTruncated && anew === null}<span>· Cut off</span>{/if}
     <button type="button" class="more" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
       <Ellipsis size={16} aria-hidden="true" /><span class:hidden-text={!isLastAnswer}>More</span>

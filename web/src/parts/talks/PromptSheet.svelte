@@ -1,6 +1,7 @@
 <script lang="ts">
   import { Answer } from '../../lib/api/answer.svelte';
   import { ask, client } from '../../lib/api/client';
+  import { describeError } from '../../lib/api/plain';
   import { count, plural } from '../../lib/format';
   import { ChatTalk } from '../../lib/talks/chat.svelte';
   import { type AnyTalk, idOf } from '../../lib/talks/company';
@@ -15,6 +16,21 @@
     const path = talk instanceof ChatTalk ? '/me/sessions/{id}/messages/{line}/prompt' : '/me/rooms/{id}/messages/{line}/prompt';
     return ask(client.GET(path, { params }));
   });
+
+  let summary = $derived(prompt.value?.summary ?? '');
+  let outcome = $state('');
+
+  async function correct(event: SubmitEvent): Promise<void> {
+    event.preventDefault();
+    const params = { path: { id: idOf(talk) ?? '', line } };
+    const path = talk instanceof ChatTalk ? '/me/sessions/{id}/messages/{line}/summary' : '/me/rooms/{id}/messages/{line}/summary';
+    try {
+      await ask(client.PUT(path, { params, body: { text: summary } }));
+      outcome = 'Saved. The story goes on from your summary.';
+    } catch (error) {
+      outcome = describeError(error);
+    }
+  }
 </script>
 
 <Sheet title="The prompt behind this answer" about="What a language model reads before it answers" {onclose}>
@@ -31,6 +47,16 @@
         {#if part.withheld}<p class="soft">{part.withheld}</p>{:else}<p class="text" dir="auto">{part.text || 'None of it fitted.'}</p>{/if}
       </Fold>
     {/each}
+    {#if prompt.value.summary !== undefined}
+      <Fold title="Correct the story so far">
+        <form onsubmit={correct}>
+          <textarea class="field" dir="auto" rows="10" required aria-label="The story so far" bind:value={summary}></textarea>
+          <p class="soft">If you later rewrite or delete a line that it covers, the summary is written anew, without your corrections.</p>
+          <button type="submit" class="button">Save</button>
+          <p class="soft" role="status">{outcome}</p>
+        </form>
+      </Fold>
+    {/if}
   {:else}
     <p class="soft" role="status">One moment …</p>
   {/if}
@@ -40,6 +66,14 @@
   .size {
     margin-block: var(--s3);
     font-weight: 500;
+  }
+  form {
+    display: grid;
+    justify-items: start;
+    gap: var(--s2);
+  }
+  textarea {
+    padding-block: var(--s2);
   }
   .text {
     font-size: var(--text-s);

@@ -4,7 +4,7 @@
 use super::notebook::EntryList;
 use crate::api::talk::answer::AnsweredLine;
 use crate::api::talk::options::TalkWish;
-use crate::api::talk::prompt::PromptShape;
+use crate::api::talk::prompt::{PromptShape, SummaryCorrection};
 use crate::api::talk::requests::{AfterLine, AnswerOptions, LineChange, RoomNewcomer};
 use crate::api::talk::shapes::{RoomShape, SessionShape};
 use crate::described::{IntoParams, ToSchema};
@@ -227,6 +227,20 @@ pub(crate) async fn recalled_in_session() {}
         IdErrors,
     ))]
 pub(crate) async fn prompt_in_session() {}
+
+/// Correct the story so far in a chat
+///
+/// Replaces the `summary` of the prompt behind this answer. Later summaries are written from your text.
+#[operation(put, path = "/me/sessions/{id}/messages/{line}/summary", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the answer.")),
+    request_body(content = SummaryCorrection),
+    responses(
+        (status = 204, description = "It is corrected."),
+        (status = 404, description = "`unknown_session`, `unknown_line`, `unknown_character`, `no_rooms_here`"),
+        (status = 422, description = "`impossible` (there is no summary that you may correct, or the text is empty or too long)"),
+        IdErrors,
+    ))]
+pub(crate) async fn correct_summary_in_session() {}
 
 /// Invite a person to a chat
 ///

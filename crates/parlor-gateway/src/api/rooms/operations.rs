@@ -4,7 +4,7 @@
 use crate::api::chat::notebook::EntryList;
 use crate::api::talk::answer::AnsweredRoomLine;
 use crate::api::talk::options::TalkWish;
-use crate::api::talk::prompt::PromptShape;
+use crate::api::talk::prompt::{PromptShape, SummaryCorrection};
 use crate::api::talk::requests::{
     AfterRoomLine, AnswerOptions, LineChange, RoomLinesQuery, RoomNewcomer, SaidRoomLine,
 };
@@ -199,6 +199,20 @@ pub(crate) async fn recalled_in_room() {}
         IdErrors,
     ))]
 pub(crate) async fn prompt_in_room() {}
+
+/// Correct the story so far in a room
+///
+/// Replaces the `summary` of the prompt behind this answer. Later summaries are written from your text.
+#[operation(put, path = "/me/rooms/{id}/messages/{line}/summary", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the answer.")),
+    request_body(content = SummaryCorrection),
+    responses(
+        (status = 204, description = "It is corrected."),
+        (status = 404, description = "`unknown_room`, `unknown_line`, `unknown_character`, `no_rooms_here`"),
+        (status = 422, description = "`impossible` (there is no summary that you may correct, or the text is empty or too long)"),
+        IdErrors,
+    ))]
+pub(crate) async fn correct_summary_in_room() {}
 
 /// Make a new invitation
 ///

@@ -4,12 +4,14 @@ use super::door::LinePath;
 use crate::access::Viewer;
 use crate::auth::Person;
 use crate::described::ToSchema;
+use crate::extract::JsonBody;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
+use axum::http::StatusCode;
 use parlor_ports::talk::prompt_view::{PromptView, ViewedPart};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// The prompt behind an answer. It is built anew, because prompts are not stored.
 #[derive(Debug, Serialize, ToSchema)]
@@ -24,6 +26,20 @@ pub(crate) struct PromptShape {
     tokens_max: Option<usize>,
     /// Its text, sorted by where it comes from.
     parts: Vec<PromptPartShape>,
+    /// The summary of the story so far, if the prompt has one that you may correct.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    summary: Option<String>,
+}
+
+/// Your own text for the summary of a story.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(example = json!({"text": "Tobin took the brass key, and hid it in the well."}))]
+pub(crate) struct SummaryCorrection {
+    /// The whole summary.
+    #[schema(min_length = 1, max_length = 12000)]
+    text: String,
 }
 
 /// A part of a prompt.
@@ -58,6 +74,7 @@ impl From<PromptView> for PromptShape {
             tokens: view.size.map(|size| size.tokens),
             tokens_max: view.size.map(|size| size.tokens_max),
             parts: view.parts.into_iter().map(part).collect(),
+            summary: view.summary.map(|summary| summary.text),
         }
     }
 }
@@ -73,4 +90,16 @@ pub(crate) async fn prompt_behind(
         .talks
         .prompt_view(person.account.0, talk, answer, is_operator);
     Ok(Json(view.await?.into()))
+}
+
+pub(crate) async fn correct_summary(
+    person: Person,
+    State(app): State<AppState>,
+    LinePath(_, talk, answer): LinePath,
+    JsonBody(correction): JsonBody<SummaryCorrection>,
+) -> Result<StatusCode, Problem> {
+    app.talks
+        .correct_summary(person.account.0, talk, answer, &correction.text)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
 }

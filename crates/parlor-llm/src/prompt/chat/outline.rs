@@ -13,8 +13,13 @@ impl<'a> ChatLayout<'a> {
     pub(crate) fn outline(prompt: &'a Prompt, limits: &'a PromptLimits) -> PromptOutline {
         let report = Self::new(prompt, limits).build().report;
         let mut layout = Self::new(prompt, limits);
+        let story = &layout.chat.memories.story;
         let shortened = [
             (PromptPartKind::Character, report.persona_cut),
+            (
+                PromptPartKind::Story,
+                story.has_gap || estimate(&story.text) > layout.story_tokens(),
+            ),
             (PromptPartKind::Personas, layout.personas().1),
             (PromptPartKind::Examples, report.examples_dropped > 0),
             (

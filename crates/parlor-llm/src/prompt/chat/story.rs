@@ -44,10 +44,10 @@ impl ChatLayout<'_> {
             false => format!(" ({} missed some of it)", marks::listed(&story.missed_by)),
         };
         let text = data::noted(&story.text, &self.names);
-        let title = if story.is_complete {
-            "The story so far"
-        } else {
+        let title = if story.has_gap {
             "How the story began"
+        } else {
+            "The story so far"
         };
         format!("\n\n{title}{missed}:\n{}", head(&text, self.story_tokens()))
     }

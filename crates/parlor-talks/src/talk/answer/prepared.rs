@@ -21,7 +21,7 @@ use tokio::sync::mpsc;
 pub(crate) struct PreparedAnswer {
     runtime: Arc<WorldRuntime>,
     pub(crate) prompt: Prompt,
-    pub(super) trace: Option<AnswerTrace>,
+    pub(crate) trace: Option<AnswerTrace>,
     pub(super) plot: Option<Box<AnswerPlot>>,
     pub(crate) danger: DangerFinding,
     /// The line that a script is to continue.

@@ -15,6 +15,7 @@ use super::quota::LineQuota;
 use super::{guests, help, stretch, typed};
 use crate::talk::parts::TalkParts;
 use parlor_memory::{return_to_notebooks, withhold_for_line};
+use parlor_model::past_talks::amendment;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, LineEdit, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::PortError;
@@ -198,6 +199,15 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 line.care = stretch::mark_changed(self.parts, &talk, &line, &edit).await?;
             }
 
+            let world = self.parts.worlds().get(&talk.world);
+            let is_solo_story = world
+                .as_ref()
+                .is_some_and(|world| talk.is_solo_story(world));
+            let edit = match edit {
+                LineEdit::Replace(text) if is_solo_story => amendment(&line, text),
+                other => other,
+            };
+
             // This comes first, since the words can't be found again if the process dies after the edit.
             let after_edit = line.edited(&edit).filter(|_| edit.takes_back());
             let withhold_answers = async || match &after_edit {
@@ -221,7 +231,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 withhold_answers().await?;
 
                 let seat = talk.seat_of(self.visitor.account);
-                if let Some((seat, world)) = seat.zip(self.parts.worlds().get(&talk.world)) {
+                if let Some((seat, world)) = seat.zip(world) {
                     help::count_for_line(self.parts, &world, seat, &edited).await;
                 }
                 return Ok(TalkOutcome::Changed(talk.named(edited)));

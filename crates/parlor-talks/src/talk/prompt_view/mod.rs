@@ -10,10 +10,13 @@ use super::room_turn::filter_of;
 use crate::talk::parts::TalkParts;
 use parlor_engine::rooms::RoomRules;
 use parlor_memory::turn::{TalkHistory, TurnContext, character_at, chat_for_prompts, chat_model};
+use parlor_model::prompt::PromptPartKind;
 use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::{Character, ChatTask, LineCare, SpeakerRole};
 use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::prompt_view::{PromptRequest, PromptView, PromptViewSize, ViewedPart};
+use parlor_ports::talk::prompt_view::{
+    PromptRequest, PromptView, PromptViewSize, ViewedPart, ViewedSummary,
+};
 use parlor_ports::talk::visitor::Visitor;
 use parlor_runtime::WorldRuntime;
 use std::sync::Arc;
@@ -82,6 +85,20 @@ impl PromptViewer<'_> {
             has_heard_all,
         };
 
+        let may_correct =
+            room.has_had_only(self.person.account) && sight.may_read(PromptPartKind::Story).is_ok();
+        let point = prepared
+            .trace
+            .as_ref()
+            .and_then(|trace| trace.story)
+            .filter(|_| may_correct);
+        let summary = point
+            .zip(prepared.prompt.chat.as_ref())
+            .map(|(point, chat)| ViewedSummary {
+                point,
+                text: chat.memories.story.text.clone(),
+            });
+
         let parts = outline.parts.into_iter().map(|part| ViewedPart {
             kind: part.kind,
             tokens: part.tokens,
@@ -95,6 +112,7 @@ impl PromptViewer<'_> {
                 tokens_max: outline.tokens_max,
             }),
             parts: parts.collect(),
+            summary,
         })
     }
 
@@ -243,5 +261,6 @@ fn without_model(me: &Character) -> PromptView {
         ),
         size: None,
         parts: Vec::new(),
+        summary: None,
     }
 }

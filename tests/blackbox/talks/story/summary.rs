@@ -1,0 +1,80 @@
+//! The summary of a story that one person plays alone outlasts their edits.
+
+use super::{KINDS, Screen, path_of, start};
+use crate::talks::rooms::Guest;
+use crate::with_model::SUMMARY;
+use parlor_blackbox::Setting;
+use parlor_fake_provider::{Fault, RecordedRequest};
+use reqwest::Method;
+use serde_json::{Value, json};
+
+fn is_for_story(asked: &RecordedRequest) -> bool {
+    asked.system.starts_with("You keep a summary of a story")
+}
+
+#[tokio::test]
+async fn a_summary_serves_after_an_edit_takes_a_correction_and_goes_with_a_deleted_line() {
+    for kind in KINDS {
+        let chat = start(Setting::Embedded, "llm_context_tokens_max = 4000").await;
+        let ann = Guest::up(&chat.api, "Ann").await;
+        let options = json!({ "story": true, "separate": true });
+        let screen = Screen::begin(&chat, &ann, kind, &["tony-stark"], options).await;
+        let first = screen.say("I light teh lamp.").await["line"].clone();
+        while !chat.last_prompt().contains(SUMMARY) {
+            screen
+                .say(&"We walk on through the rain. ".repeat(30))
+                .await;
+        }
+
+        // No summary can be written from here on, so only the old one can serve.
+        chat.provider
+            .fail_where(|asked| is_for_story(asked).then_some(Fault::Empty));
+        let mut answer = Value::Null;
+        for (content, is_summarized_again) in
+            [("I light the lamp!", false), ("I drop the torch.", true)]
+        {
+            screen
+                .change_line(&first, json!({ "content": content }))
+                .await;
+            answer = screen.say("Well?").await["answer"].clone();
+            assert!(chat.last_prompt().contains(SUMMARY), "{content}");
+            assert_eq!(answer["gap"], Value::Null);
+
+            let is_asked =
+                |asked: &RecordedRequest| is_for_story(asked) && asked.user.contains(content);
+            let was_asked = || chat.provider.requests().iter().any(is_asked);
+            while is_summarized_again && !was_asked() {
+                screen.say("And?").await;
+            }
+            assert_eq!(was_asked(), is_summarized_again);
+        }
+
+        let path = path_of(&answer);
+        let view = screen
+            .request(Method::GET, &format!("{path}/prompt"), Value::Null, 200)
+            .await;
+        assert_eq!(view["summary"], SUMMARY);
+        for (text, status) in [(" ", 422), ("Ann has the torch.", 204)] {
+            screen
+                .request(
+                    Method::PUT,
+                    &format!("{path}/summary"),
+                    json!({ "text": text }),
+                    status,
+                )
+                .await;
+        }
+        assert!(
+            screen
+                .prompt_for("So?")
+                .await
+                .contains("Ann has the torch.")
+        );
+
+        screen
+            .request(Method::DELETE, &path_of(&first), Value::Null, 204)
+            .await;
+        assert_eq!(screen.say("Then?").await["answer"]["gap"], true);
+        assert!(!chat.last_prompt().contains("torch"));
+    }
+}
