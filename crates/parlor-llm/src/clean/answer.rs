@@ -238,7 +238,7 @@ mod tests {
     use std::sync::Arc;
 
     fn speakers(name: &str) -> Speakers {
-        Speakers::new(name, &Arc::default(), ["Ann"]).in_roleplay()
+        Speakers::new(name, &Arc::default(), [name, "Ann"]).in_roleplay()
     }
 
     #[test]

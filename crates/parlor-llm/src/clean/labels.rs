@@ -202,7 +202,9 @@ impl Speakers {
             Some(Whose::Own)
         } else {
             let is_other = others.iter().any(|all| all.first_names.contains(name));
-            is_other.then_some(Whose::Others)
+            // The speaker is among those names too, and "Mira" of "Mira & Tace" is nobody else.
+            let begins_own = self.own.split(' ').next() == Some(name);
+            (is_other && !begins_own).then_some(Whose::Others)
         }
     }
 
