@@ -6,6 +6,7 @@ use parlor_model::Prompt;
 use parlor_model::client::ToolCall;
 use regex::Regex;
 use serde_json::{Map, Value};
+use std::ops::Range;
 use std::sync::LazyLock;
 
 /// Text that begins like this is always a call.
@@ -48,6 +49,7 @@ const AROUND_NAME: [(&str, &str); 18] = [
     ("Calling tool ", ""),
     ("Calling function ", ""),
 ];
+const CLOSING_QUOTES: [char; 6] = ['"', '\'', '”', '’', '“', '»'];
 /// This much of a text shows whether it is a call.
 const BEGINNING_BYTES: usize = 200;
 const NAME_KEYS: [&str; 4] = ["name", "function", "tool", "action"];
@@ -152,18 +154,23 @@ impl<'a> WrittenCalls<'a> {
             _ => reply.rfind(answer).unwrap_or(0),
         };
 
-        let mut starts = reply[from..].char_indices().map(|(at, _)| from + at);
-        let start = starts.find(|at| {
+        let mentions = self.mentions_in(reply, from);
+        let unmentioned = reply
+            .char_indices()
+            .filter(|(at, _)| *at >= from && !mentions.iter().any(|one| one.contains(at)));
+        let (start, _) = unmentioned.clone().find(|(at, _)| {
             // Some calls begin with a marker that ends the turn, so a reply with nothing but a call has no answer.
             self.begins_call(&reply[*at..])
                 && (!answer.is_empty() || answer_would_follow(&reply[..*at]))
         })?;
 
-        let (speech, written) = reply.split_at(start);
-        if is_quoted(speech, written) || self.is_for_client && may_be_example(speech, written) {
+        let (speech, rest) = reply.split_at(start);
+        if is_quoted(speech, rest) || self.is_for_client && may_be_example(speech, rest) {
             return None;
         }
 
+        let written = unmentioned.skip_while(|(at, _)| *at < start);
+        let written = &String::from_iter(written.map(|(_, c)| c));
         let mut calls = self.calls_in_json(written);
         if calls.is_empty() {
             // Arguments are read only for an action that is really called. Otherwise a call of a tool that the model has
@@ -179,6 +186,33 @@ impl<'a> WrittenCalls<'a> {
             });
         }
         Some((speech, calls))
+    }
+
+    /// Where, from `at` on, the reply only talks about a call: it is in plain text, and speech follows it on its line.
+    fn mentions_in(&self, reply: &str, mut at: usize) -> Vec<Range<usize>> {
+        let mut mentions = Vec::new();
+        while let Some(first) = reply[at..].chars().next() {
+            let text = &reply[at..];
+            let is_call = self.begins_call(text);
+            if is_call && (first == '<' || is_markup(text)) {
+                break;
+            }
+
+            let length = is_call.then(|| bracketed_length(text)).flatten();
+            if let Some(length) = length.filter(|length| self.begins_with_speech(&text[*length..]))
+            {
+                mentions.push(at..at + length);
+            }
+            at += length.unwrap_or(first.len_utf8());
+        }
+        mentions
+    }
+
+    /// True if the first line of the text has a word or a quotation mark before any call.
+    fn begins_with_speech(&self, text: &str) -> bool {
+        text.char_indices()
+            .take_while(|(at, c)| *c != '\n' && !self.begins_call(&text[*at..]) && *c != '<')
+            .any(|(_, c)| c.is_alphanumeric() || CLOSING_QUOTES.contains(&c))
     }
 
     fn begins_call(&self, text: &str) -> bool {
@@ -274,6 +308,32 @@ pub(super) fn has_readable_arguments(call: &ToolCall) -> bool {
     serde_json::from_str::<Map<_, _>>(&call.arguments).is_ok()
 }
 
+/// True if the text begins with one of the markers of a chat template.
+fn is_markup(text: &str) -> bool {
+    MARKERS.iter().any(|marker| text.starts_with(marker))
+}
+
+/// The length of a call, up to the end of the brackets that open on its first line. `None` if there are none, or if they
+/// don't close.
+fn bracketed_length(call: &str) -> Option<usize> {
+    let mut depth = 0_usize;
+    let mut is_in_string = false;
+    let mut chars = call.char_indices();
+    while let Some((at, c)) = chars.next() {
+        match c {
+            '\n' if depth == 0 => return None,
+            '"' => is_in_string = !is_in_string,
+            '\\' if is_in_string => drop(chars.next()),
+            _ if is_in_string => {}
+            '(' | '{' | '[' => depth += 1,
+            ')' | '}' | ']' if depth == 1 => return Some(at + 1),
+            ')' | '}' | ']' => depth = depth.checked_sub(1)?,
+            _ => {}
+        }
+    }
+    None
+}
+
 /// True if the call stands in quotation marks or backticks inside a sentence, where the model only talks about it.
 fn is_quoted(speech: &str, written: &str) -> bool {
     let is_code = written.starts_with('`') && !written.starts_with("```");
@@ -287,7 +347,7 @@ fn is_quoted(speech: &str, written: &str) -> bool {
 /// True if the model may only be showing a call. A client runs whatever it gets, so plain JSON counts only as the whole
 /// answer, and a template's markup only at its end.
 fn may_be_example(speech: &str, written: &str) -> bool {
-    let is_markup = MARKERS.iter().any(|marker| written.starts_with(marker));
+    let is_markup = is_markup(written);
     let before = without_reasoning(speech);
     let before = before.trim();
     let is_introduced = if is_markup {

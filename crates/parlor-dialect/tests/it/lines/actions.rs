@@ -183,12 +183,25 @@ async fn a_malformed_or_unknown_tool_call_is_sent_back_to_the_model() {
 }
 
 #[tokio::test]
+async fn only_the_call_that_ends_its_line_is_taken() {
+    let shop = Shop::open().await;
+    shop.provider.reply_with(|_| {
+        "Two coins.\nsell(item=\"pie\")\nI won't sell({\"item\": \"lantern\"}) today.".to_owned()
+    });
+
+    assert_eq!(shop.answer().await, sold());
+}
+
+#[tokio::test]
 async fn ordinary_brackets_and_calls_in_reasoning_are_not_actions() {
     let shop = Shop::open().await;
     for (thought, said) in [
         ("", "I sell pies (hot ones) [and lanterns] {mostly}."),
         ("", "It has many functions. They all work."),
         ("", r#"You typed 'sell({"item": "pie"})', but I won't."#),
+        ("", r#"I will not run sell({"item": "pie"}) for you."#),
+        ("", r#"sell({"item": "a) pie"}) is not what I do."#),
+        ("", r#"I never say this: "sell(item='pie')"."#),
         (
             r#"<think>I could call sell({"item": "pie"}).</think>"#,
             "Not today.",
