@@ -75,7 +75,7 @@ pub struct Thinking {
     pub language: Option<String>,
     /// Asked after reading, on a scale from 1 to 5. The answer replaces the rule by which opinions move.
     pub opinion_question: Option<String>,
-    /// The most tokens in a prompt and its schema, by an estimate that errs on the high side.
+    /// The most tokens in a prompt and its schema, by Parlor's estimate.
     pub prompt_tokens_max: u32,
     /// The delay from reading to acting, in simulated milliseconds. Also applies to people.
     pub takes_ms: u64,

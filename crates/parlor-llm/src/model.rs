@@ -252,7 +252,7 @@ impl CacheMark {
 }
 
 impl ModelRequest {
-    /// An estimated upper bound on the tokens of the system text and the turns.
+    /// The estimated tokens of the system text and the turns.
     pub(super) fn tokens(&self) -> usize {
         let turns = self
             .turns

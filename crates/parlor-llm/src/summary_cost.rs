@@ -1,8 +1,9 @@
 //! Estimates what it takes to summarize many lines, by building the requests without sending them.
 
-use super::model::{ModelPrice, ModelRequest};
+use super::model::ModelPrice;
 use super::prompt::story::StoryRequest;
 use super::prompt::{PromptLimits, SUMMARY_TOKENS_MAX, summary_request, summary_rows};
+use super::tokens::LIKELY_PERCENT;
 use parlor_model::{Prompt, PromptLine, TokenCount};
 use parlor_ports::dialect::{SummaryCost, SummarySubject};
 
@@ -37,7 +38,7 @@ pub(super) async fn estimate(
         };
 
         // Each call after the first also reads the summary so far.
-        let read = likely_tokens(&request) + written * calls.min(1);
+        let read = request.tokens() as u64 * LIKELY_PERCENT / 100 + written * calls.min(1);
         tokens += TokenCount::new(read, written);
         calls += 1;
         lines = rest;
@@ -50,16 +51,4 @@ pub(super) async fn estimate(
         money: price.map(|price| price.tokens.micros(tokens) / 1e6),
         is_price_published: price.is_some_and(|price| price.is_published),
     }
-}
-
-/// What a provider is likely to count, which is less than the upper bound that prompts are fitted by. A token has about
-/// four characters of ASCII, three of other alphabets, and little more than one of Chinese, Japanese or Korean.
-fn likely_tokens(request: &ModelRequest) -> u64 {
-    let turns = request.turns.iter().flat_map(|turn| turn.text.chars());
-    let twelfths = request.system.chars().chain(turns).map(|c| match c {
-        '\u{0}'..='\u{7f}' => 3,
-        '\u{80}'..='\u{2dff}' => 4,
-        _ => 9,
-    });
-    twelfths.sum::<u64>() / 12
 }

@@ -1,4 +1,4 @@
-//! An upper estimate of a text's token count, designed to err on the high side.
+//! Estimates a text's tokens.
 //!
 //! Every provider tokenizes differently, so an exact count for one is only a guess for the others.
 //! `docs/decisions/language-models.md` has the measurements and explains why there is no tokenizer here.
@@ -7,6 +7,12 @@ use parlor_model::client::{ReplyForm, ToolCall, ToolUse};
 
 /// Tokens that providers add around a tool, or around a call and its result.
 const TOOL_TOKENS: usize = 12;
+
+/// The costs of characters are counted in these parts of a token.
+const PARTS: usize = 8;
+
+/// What the tokenizers of hosted models usually count for a text, in percent of its estimate.
+pub(super) const LIKELY_PERCENT: u64 = 80;
 
 /// For each ASCII character: a mask whose bits are all set if it is a letter, and its tokens if it is not.
 static ASCII_COSTS: [(usize, usize); 128] = {
@@ -22,55 +28,62 @@ static ASCII_COSTS: [(usize, usize); 128] = {
     costs
 };
 
-/// Estimates a text's tokens. For prose in any script, the result is higher than what current models' tokenizers
-/// produce. One pass, no allocation.
+/// Estimates a text's tokens. For prose in any script, the result is about a quarter above the count of the most
+/// economical tokenizers, and close to that of the others. One pass, no allocation.
 ///
 /// A run of ASCII letters costs one token per four letters, rounded up, and one for each letter after the twelfth.
-/// Digits and symbols cost one each; spaces are free and other whitespace costs one. Other letters cost one each,
-/// scripts written without spaces (Chinese, Japanese, Korean) two, and characters outside the basic plane (emoji)
-/// three.
+/// Digits and symbols cost one each; spaces are free and other whitespace costs one. Any other character has a fixed
+/// cost, which depends on its script.
 pub fn estimate(text: &str) -> usize {
     let mut letters = 0;
-    text.chars().map(|c| cost(c, &mut letters)).sum()
+    let parts: usize = text.chars().map(|c| cost(c, &mut letters)).sum();
+    parts.div_ceil(PARTS)
 }
 
-/// The tokens that a character adds. `letters` counts the ASCII letters directly before it.
+/// The parts of a token that a character adds. `letters` counts the ASCII letters directly before it.
 fn cost(c: char, letters: &mut usize) -> usize {
     if c.is_ascii() {
         // This has no branches, because a processor can't predict where words end, and each prompt is counted several times.
         let (letter_mask, sign_tokens) = ASCII_COSTS[c as usize];
         *letters = (*letters + 1) & letter_mask;
-        return sign_tokens + usize::from((*letters % 4 == 1) | (*letters > 12));
+        return PARTS * (sign_tokens + usize::from((*letters % 4 == 1) | (*letters > 12)));
     }
 
     *letters = 0;
     match c {
-        '\u{0}'..='\u{2dff}' => 1,
-        '\u{2e80}'..='\u{ffff}' => 2,
-        _ => 3,
+        // The letters of Russian, and the vowels of Vietnamese.
+        'А'..='я' | '\u{1e00}'..='\u{1eff}' => 3,
+        // Greek; from Armenian over Hebrew, Arabic and the scripts of India to Thai; and Georgian.
+        '\u{370}'..='\u{3ff}' | '\u{530}'..='\u{e7f}' | '\u{10a0}'..='\u{10ff}' => 4,
+        // Lao, Tibetan and Ethiopic, which tokenizers have seen little of.
+        '\u{e80}'..='\u{fff}' | '\u{1200}'..='\u{139f}' => 2 * PARTS,
+        // Emoji and rare ideographs.
+        '\u{10000}'.. => 3 * PARTS,
+        _ => PARTS,
     }
 }
 
 /// The prefix of `text` that fits in `tokens_max` tokens, cut at a word boundary if possible.
 pub fn head(text: &str, tokens_max: usize) -> &str {
-    let mut tokens = 0;
+    let parts_max = tokens_max.saturating_mul(PARTS);
+    let mut parts = 0;
     let mut letters = 0;
     let first_too_many = text.char_indices().find(|(_, c)| {
-        tokens += cost(*c, &mut letters);
-        tokens > tokens_max
+        parts += cost(*c, &mut letters);
+        parts > parts_max
     });
-    let Some((end, _)) = first_too_many else {
-        return text;
-    };
+    first_too_many.map_or(text, |(end, _)| whole_words(&text[..end]))
+}
 
-    let head = &text[..end];
-    match head.rfind(char::is_whitespace) {
-        Some(space) if space > head.len() / 2 => &head[..space],
-        _ => head,
+/// Removes the last word of a text that was cut, unless that is most of the text.
+pub fn whole_words(cut: &str) -> &str {
+    match cut.rfind(char::is_whitespace) {
+        Some(space) if space > cut.len() / 2 => &cut[..space],
+        _ => cut,
     }
 }
 
-/// An upper estimate of what the offered tools add to a prompt.
+/// An estimate of what the offered tools add to a prompt.
 pub(super) fn offer_tokens(form: &ReplyForm) -> usize {
     let tools = form.tools.iter().map(|tool| {
         let schema = tool.parameters.as_ref().map(ToString::to_string);
@@ -85,13 +98,13 @@ pub(super) fn offer_tokens(form: &ReplyForm) -> usize {
     tools.sum()
 }
 
-/// An upper estimate of the tokens of tool calls.
+/// An estimate of the tokens of tool calls.
 pub(super) fn call_tokens<'a>(calls: impl IntoIterator<Item = &'a ToolCall>) -> usize {
     let tokens = |call: &ToolCall| TOOL_TOKENS + estimate(&call.name) + estimate(&call.arguments);
     calls.into_iter().map(tokens).sum()
 }
 
-/// An upper estimate of the tokens of tool calls and their results.
+/// An estimate of the tokens of tool calls and their results.
 pub(super) fn use_tokens(uses: &[ToolUse]) -> usize {
     let tokens = |one: &ToolUse| call_tokens([&one.call]) + estimate(&one.result);
     uses.iter().map(tokens).sum()
@@ -102,8 +115,15 @@ mod tests {
     use super::*;
 
     #[test]
+    fn prose_in_each_script_is_estimated_about_as_high_as_english() {
+        for (text, counted) in PROSE {
+            let percent = 100 * estimate(text) / counted;
+            assert!((110..=145).contains(&percent), "{percent}%: {text}");
+        }
+    }
+
+    #[test]
     fn the_estimate_is_at_least_a_real_tokenizers_count() {
-        // Counted with o200k, the tokenizer of the GPT-4o family.
         for (text, counted) in SAMPLES {
             let estimated = estimate(text);
             assert!(estimated >= *counted, "{estimated} < {counted}: {text}");
@@ -113,6 +133,26 @@ mod tests {
             );
         }
     }
+
+    /// One paragraph and its translations. All counts here are those of o200k, the tokenizer of the GPT-4o family.
+    const PROSE: [(&str, usize); 4] = [
+        (
+            "Today was a very long day at work. My boss said that the project has to be finished by the end of the month, and now everybody is nervous. After lunch I called my mother, who told me about the new neighbours and how they are renovating. In the evening I want to make soup and watch some old film. What do you think, should I move to another city next year, or is it better to stay here for now?",
+            90,
+        ),
+        (
+            "Сегодня на работе был очень длинный день. Начальник сказал, что проект нужно закончить до конца месяца, и теперь все нервничают. После обеда я позвонила маме, она рассказывала про новых соседей и про то, как они делают ремонт. Вечером хочу приготовить суп и посмотреть какой-нибудь старый фильм. Как ты думаешь, стоит ли мне в следующем году переехать в другой город или лучше пока остаться здесь?",
+            95,
+        ),
+        (
+            "今天上班特别漫长。老板说项目必须在月底之前完成，现在大家都很紧张。午饭后我给妈妈打了电话，她跟我说起新来的邻居，还有他们装修的事情。晚上我想煮个汤，再看一部老电影。你觉得我明年应该搬到别的城市去，还是暂时留在这里比较好？",
+            82,
+        ),
+        (
+            "आज काम पर बहुत लंबा दिन था। बॉस ने कहा कि प्रोजेक्ट महीने के अंत तक पूरा करना होगा, और अब सब घबराए हुए हैं। दोपहर के खाने के बाद मैंने माँ को फोन किया, उन्होंने नए पड़ोसियों और उनके घर की मरम्मत के बारे में बताया। शाम को मैं सूप बनाना और कोई पुरानी फिल्म देखना चाहती हूँ। तुम्हें क्या लगता है, क्या मुझे अगले साल किसी दूसरे शहर में चले जाना चाहिए या अभी यहीं रहना बेहतर है?",
+            108,
+        ),
+    ];
 
     const SAMPLES: &[(&str, usize)] = &[
         (
@@ -185,7 +225,7 @@ mod tests {
             assert!(estimate(head(text, tokens)) <= tokens);
         }
         assert_eq!(head(text, 4), "He means");
-        assert_eq!(head("您好世界", 4), "您好");
+        assert_eq!(head("您好世界", 2), "您好");
         assert_eq!(head(text, 1_000), text);
     }
 }

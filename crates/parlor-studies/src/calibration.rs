@@ -34,7 +34,7 @@ impl StudyRespondents for RandomModel {
                 .lock()
                 .entry(key)
                 .or_insert_with(|| 1 + self.roll.lock().below(5));
-            reply::read(question, &point.to_string())
+            reply::read(question, &point.to_string(), self.choice.edition)
         };
         Some(questions.iter().map(answer).collect())
     }

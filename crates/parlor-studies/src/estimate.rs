@@ -55,7 +55,7 @@ impl StudyRespondents for StandIn {
                     forecast.most += model.spending_max(&prompt, model.room().tokens);
                 }
             }
-            reply::read(question, &text)
+            reply::read(question, &text, self.choice.edition)
         };
         Some(questions.iter().map(one).collect())
     }
@@ -90,12 +90,13 @@ fn by_rules(task: &CrowdTask) -> String {
 
 pub(super) async fn print(
     study: &Arc<Study>,
-    choice: StudyModels,
+    mut choice: StudyModels,
     journal: ReplyJournal,
     options: RunOptions,
     as_json: bool,
 ) -> anyhow::Result<()> {
     journal.note_old_cuts();
+    choice.resume(&journal);
     let stand_in = Arc::new(StandIn {
         choice,
         journal,

@@ -304,7 +304,9 @@ fn sizes_of(
         _ => Cow::Owned(without_reasoning(&reply.text)),
     };
     let calls = call_tokens(&reply.calls);
-    let explained = (estimate(&speech) + calls) as u64;
+    // Some tokenizers take a token for each letter of other alphabets, and that is no sign of reasoning.
+    let other_letters = speech.chars().filter(|c| !c.is_ascii()).count();
+    let explained = (estimate(&speech) + other_letters + calls) as u64;
     let hidden = reply.tokens.written.saturating_sub(explained);
     // The count of an unfinished reply may be ahead of the text that was read.
     let is_reasoning = thoughts != Thoughts::None || !is_unfinished && hidden > REPLY_FRAME_TOKENS;

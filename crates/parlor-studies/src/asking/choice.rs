@@ -1,6 +1,7 @@
 //! Which language model answers under each condition, at what price and within which caps.
 
 use super::caps::{CapArgs, ModelSpending};
+use super::edition::StudyEdition;
 use super::foreseen::{ForeseenModel, foreseen_warnings};
 use super::journal::{PERSON, ReplyJournal, ReplyKey};
 use super::prompt::CrowdPrompt;
@@ -82,6 +83,7 @@ pub(crate) struct StudyModels {
     /// The prices from the settings.
     prices: BTreeMap<String, TokenPrice>,
     shares_replies: bool,
+    pub(crate) edition: StudyEdition,
     pub(crate) caps: CapArgs,
     pub(super) concurrency_max: usize,
 }
@@ -95,6 +97,7 @@ impl StudyModels {
             caps: caps.with_defaults_of(study),
             concurrency_max: 1,
             shares_replies: study.shares_replies,
+            edition: StudyEdition::default(),
         }
     }
 
@@ -168,8 +171,9 @@ impl StudyModels {
         Ok(())
     }
 
-    /// Starts each model with the room for reasoning that it has needed in these results.
-    pub(super) fn resume_rooms(&mut self, journal: &ReplyJournal) {
+    /// Goes on as these results began: by the same edition, and with the room for reasoning that each model has needed.
+    pub(crate) fn resume(&mut self, journal: &ReplyJournal) {
+        self.edition = journal.edition();
         for model in &mut self.models {
             model.earlier_room = journal.room_of(&model.name);
         }
@@ -222,7 +226,7 @@ impl StudyModels {
         question: &CrowdQuestion,
     ) -> (&ChosenModel, CrowdPrompt, ReplyKey) {
         let model = &self.models[condition];
-        let prompt = CrowdPrompt::of(question, &model.thinking);
+        let prompt = CrowdPrompt::of(question, &model.thinking, self.edition);
         let seed = self.seed_of(question);
         let Thinking {
             temperature,

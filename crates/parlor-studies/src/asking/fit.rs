@@ -76,6 +76,7 @@ pub(crate) fn check(study: &Study, source: &str, file: &str) -> Result<(), FileP
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::asking::edition::StudyEdition;
     use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion, CrowdTask, Respondents};
     use std::cell::Cell;
 
@@ -106,7 +107,7 @@ mod tests {
         fn answer(&self, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
             let plan = self.0;
             for question in questions {
-                let prompt = CrowdPrompt::of(question, &plan.thinking);
+                let prompt = CrowdPrompt::of(question, &plan.thinking, StudyEdition::default());
                 assert!(prompt.tokens_in() <= plan.thinking.prompt_tokens_max.into());
                 let posts = plan.posts.iter();
                 let whole = posts

@@ -2,6 +2,7 @@
 //! killed process only loses those in flight.
 
 use super::caps::ModelSpending;
+use super::edition::StudyEdition;
 use super::foreseen::temperature_sent;
 use super::prompt::CrowdPrompt;
 use anyhow::{Context, ensure};
@@ -67,6 +68,8 @@ struct StoredReply<'a> {
     /// The seed of the reply's repetition, as in the table of runs. It is absent if repetitions share their replies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     seed: Option<String>,
+    #[serde(default = "first_edition")]
+    edition: StudyEdition,
     #[serde(flatten)]
     origin: ReplyOrigin,
     system: Cow<'a, str>,
@@ -109,6 +112,10 @@ fn as_sent(mut origin: ReplyOrigin) -> ReplyOrigin {
     origin
 }
 
+fn first_edition() -> StudyEdition {
+    StudyEdition::First
+}
+
 fn is_zero(tokens: &u64) -> bool {
     *tokens == 0
 }
@@ -132,6 +139,8 @@ struct JournalFile {
     spent: BTreeMap<String, ModelSpending>,
     /// Whether an older version, which also shortened tracked posts and questions, seems to have shortened a prompt.
     has_old_cuts: bool,
+    /// The edition of its first reply.
+    edition: Option<StudyEdition>,
 }
 
 impl JournalFile {
@@ -144,6 +153,7 @@ impl JournalFile {
         let mut end = skip_bom(&mut lines).with_context(|| unreadable(&path))?;
         let mut damaged = 0;
         let mut has_old_cuts = false;
+        let mut edition = None;
         let mut spent: BTreeMap<_, ModelSpending> = BTreeMap::new();
         let failed = || unreadable(&path);
         while lines.read_until(b'\n', &mut line).with_context(failed)? > 0 && line.ends_with(b"\n")
@@ -159,6 +169,7 @@ impl JournalFile {
                     });
                     *spent.entry(stored.origin.model.clone()).or_default() += spending;
                 }
+                edition.get_or_insert(stored.edition);
                 has_old_cuts |= stored.origin.model != PERSON
                     && stored.origin.schema_sent.is_none()
                     && (stored.prompt.contains('…') || stored.system.contains('…'));
@@ -196,6 +207,7 @@ impl JournalFile {
             wasted,
             spent,
             has_old_cuts,
+            edition,
         })
     }
 
@@ -275,6 +287,12 @@ impl ReplyJournal {
         self.own.iter().flat_map(|own| &own.spent)
     }
 
+    /// The edition with which these results, or else the borrowed ones, began.
+    pub(super) fn edition(&self) -> StudyEdition {
+        let mut files = self.own.iter().chain(&self.borrowed);
+        files.find_map(|file| file.edition).unwrap_or_default()
+    }
+
     /// The largest room for reasoning that this model has turned out to need in these results.
     pub(super) fn room_of(&self, model: &str) -> ReasoningRoom {
         let tries = self.own.iter().flat_map(|own| &own.wasted);
@@ -350,6 +368,7 @@ impl ReplyJournal {
         let mut line = serde_json::to_vec(&StoredReply {
             key: format!("{:032x}", key.0).into(),
             seed: seed.map(|seed| seed.to_string()),
+            edition: prompt.edition,
             origin: origin.clone(),
             schema: prompt.schema.as_str().into(),
             system: prompt.system.as_str().into(),

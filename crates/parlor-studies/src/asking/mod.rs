@@ -6,6 +6,7 @@
 
 mod caps;
 mod choice;
+mod edition;
 pub(super) mod fit;
 mod foreseen;
 mod journal;
@@ -78,8 +79,9 @@ impl StudyRespondents for AnswerService {
         let mut replies: Vec<_> = self.runtime.block_on(both.collect());
         replies.sort_unstable_by_key(|(place, _)| *place);
 
-        let read =
-            |(place, text): (usize, Option<String>)| Some(reply::read(&questions[place], &text?));
+        let read = |(place, text): (usize, Option<String>)| {
+            Some(reply::read(&questions[place], &text?, self.choice.edition))
+        };
         replies.into_iter().map(read).collect()
     }
 
@@ -96,7 +98,7 @@ impl AnswerService {
         stop: StopSignal,
     ) -> Self {
         journal.note_old_cuts();
-        choice.resume_rooms(&journal);
+        choice.resume(&journal);
         let earlier = choice.spent(&journal);
         Self {
             ledger: Mutex::new(CallLedger::new(journal, earlier, choice.conditions())),
@@ -117,7 +119,11 @@ impl AnswerService {
     ) -> Option<CrowdAnswer> {
         let (_, _, key) = self.choice.prepare(condition, question);
         let ledger = self.ledger.lock();
-        Some(reply::read(question, ledger.journal.get(&key)?))
+        Some(reply::read(
+            question,
+            ledger.journal.get(&key)?,
+            self.choice.edition,
+        ))
     }
 
     /// The reply to a question; `None` after a stop.

@@ -1,10 +1,10 @@
 //! Turns a question of the crowd into a prompt that stays within [`Thinking::prompt_tokens_max`].
 
+use super::edition::StudyEdition;
 use super::wording::{PromptRoom, PromptWriter, deed_names};
 use parlor_experiments::questions::{AnswerForm, CrowdQuestion, CrowdTask, Thinking};
 use parlor_experiments::report::PromptCuts;
 use parlor_llm::model::{CallKind, ModelRequest, PromptTurn, Schema, TurnRole};
-use parlor_llm::tokens::estimate;
 use serde_json::{Value, json};
 
 /// The tokens for a post while there is room to spare. A persona gets five times as many.
@@ -38,26 +38,32 @@ pub(crate) struct CrowdPrompt {
     pub(crate) tokens_out_max: u32,
     /// What gave way in this prompt.
     pub(crate) cuts: PromptCuts,
+    pub(super) edition: StudyEdition,
 }
 
 impl CrowdPrompt {
     /// The fullest prompt that fits. A file whose smallest prompts may not fit has been refused before.
-    pub(super) fn of(question: &CrowdQuestion, thinking: &Thinking) -> Self {
+    pub(super) fn of(question: &CrowdQuestion, thinking: &Thinking, edition: StudyEdition) -> Self {
         let ample = AMPLE_POST_TOKENS.map(|tokens| room(tokens, tokens.saturating_mul(5), true));
         let rooms = ample.into_iter().chain(SCARCE_ROOMS);
         rooms
-            .map(|room| Self::within(room, question, thinking))
+            .map(|room| Self::within(room, question, thinking, edition))
             .find(|prompt| prompt.tokens_in() <= thinking.prompt_tokens_max.into())
-            .unwrap_or_else(|| Self::smallest(question, thinking))
+            .unwrap_or_else(|| Self::within(LEAST_ROOM, question, thinking, edition))
     }
 
     /// The prompt in which everything that may give way has done so.
     pub(super) fn smallest(question: &CrowdQuestion, thinking: &Thinking) -> Self {
-        Self::within(LEAST_ROOM, question, thinking)
+        Self::within(LEAST_ROOM, question, thinking, StudyEdition::default())
     }
 
-    fn within(room: PromptRoom, question: &CrowdQuestion, thinking: &Thinking) -> Self {
-        let mut writer = PromptWriter::new(room);
+    fn within(
+        room: PromptRoom,
+        question: &CrowdQuestion,
+        thinking: &Thinking,
+        edition: StudyEdition,
+    ) -> Self {
+        let mut writer = PromptWriter::new(room, edition);
         let system = writer.system(&question.portrait, thinking);
         let user = writer.user(question);
 
@@ -79,11 +85,16 @@ impl CrowdPrompt {
                 _ => 200,
             },
             cuts,
+            edition,
         }
     }
 
     pub(crate) fn tokens_in(&self) -> u64 {
-        (estimate(&self.system) + estimate(&self.user) + estimate(&self.schema)) as u64
+        let texts = [&self.system, &self.user, &self.schema];
+        texts
+            .into_iter()
+            .map(|text| self.edition.tokens(text) as u64)
+            .sum()
     }
 
     pub(super) fn request(&self) -> ModelRequest {
@@ -153,6 +164,10 @@ mod tests {
 
     const SCRIPTS: [&str; 4] = ["many plain words ", "很长的句子", "🙂", "1,2;"];
 
+    fn fitted(question: &CrowdQuestion, thinking: &Thinking) -> CrowdPrompt {
+        CrowdPrompt::of(question, thinking, StudyEdition::default())
+    }
+
     fn thinking(prompt_tokens_max: u32) -> Thinking {
         Thinking {
             prompt_tokens_max,
@@ -215,7 +230,7 @@ mod tests {
             language: Some("German".to_owned()),
             ..thinking(800)
         };
-        let system = CrowdPrompt::of(&question("Tee"), &thinking).system;
+        let system = fitted(&question("Tee"), &thinking).system;
         assert!(
             system.starts_with("Du bist Ann.\n") && system.contains("in German."),
             "{system}"
@@ -225,7 +240,7 @@ mod tests {
     #[test]
     fn a_prompt_fits_however_long_its_other_posts_and_its_persona_are() {
         for text in SCRIPTS {
-            let prompt = CrowdPrompt::of(&question(&text.repeat(500)), &thinking(800));
+            let prompt = fitted(&question(&text.repeat(500)), &thinking(800));
             assert!(prompt.tokens_in() <= 800, "{}", prompt.user);
             assert!(prompt.user.contains("\n10. "));
             assert!(prompt.request().schema.is_some());
@@ -263,7 +278,7 @@ mod tests {
 
     #[test]
     fn a_larger_size_shortens_nothing() {
-        let prompt = CrowdPrompt::of(&question(&"word ".repeat(2_000)), &thinking(200_000));
+        let prompt = fitted(&question(&"word ".repeat(2_000)), &thinking(200_000));
         assert_eq!(prompt.cuts.prompts_shortened, 0);
         assert!(!prompt.user.contains('…') && !prompt.system.contains('…'));
     }
@@ -278,7 +293,7 @@ mod tests {
         question.portrait.wrote.truncate(1);
         question.task = CrowdTask::Answer("Is it?".to_owned(), AnswerForm::Scale(1, 5));
 
-        let prompt = CrowdPrompt::of(&question, &thinking(800));
+        let prompt = fitted(&question, &thinking(800));
         assert_eq!(
             prompt.system,
             "You are Ann, a user of a social network.\nAbout you: \"tea\"\nYour group: tea.\nYou love tea.\n\
@@ -299,7 +314,7 @@ mod tests {
         let mut question = question(text);
         question.portrait.name = text.to_owned();
         question.portrait.seen = vec![(tracked(text), false)];
-        let prompt = CrowdPrompt::of(&question, &thinking(800));
+        let prompt = fitted(&question, &thinking(800));
         for text in [&prompt.system, &prompt.user] {
             assert!(
                 !text.contains("\n11.") && !text.contains("<|") && !text.contains("a\" "),

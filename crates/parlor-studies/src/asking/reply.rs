@@ -1,11 +1,11 @@
 //! Parses the answer out of a reply. Models wrap and vary the requested format; anything unambiguous is accepted,
 //! and nothing is guessed.
 
+use super::edition::StudyEdition;
 use parlor_experiments::questions::{
     AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed,
 };
 use parlor_llm::clean::without_reasoning;
-use parlor_model::refusal::is_refusal;
 use parlor_model::text::{is_invisible, shorten};
 use serde_json::{Value, json};
 
@@ -34,7 +34,7 @@ pub(crate) fn of_words(task: &CrowdTask, text: &str) -> String {
 }
 
 /// Parses a reply. A person's empty reply counts as absent.
-pub(crate) fn read(question: &CrowdQuestion, reply: &str) -> CrowdAnswer {
+pub(crate) fn read(question: &CrowdQuestion, reply: &str, edition: StudyEdition) -> CrowdAnswer {
     if reply.is_empty() && question.participant.is_some() {
         return CrowdAnswer::Absent;
     }
@@ -45,8 +45,10 @@ pub(crate) fn read(question: &CrowdQuestion, reply: &str) -> CrowdAnswer {
 
     // A reply in the requested format is data, whatever it says: a citizen may well write "I will not comply".
     let is_json = json_in(reply, &['{'], |_| true).is_some();
-    let reads_as_refusal =
-        question.participant.is_none() && words.as_deref().is_some_and(is_refusal);
+    let reads_as_refusal = question.participant.is_none()
+        && words
+            .as_deref()
+            .is_some_and(|words| edition.is_refusal(words, is_json));
 
     let answer = match &question.task {
         CrowdTask::Read {
@@ -230,11 +232,29 @@ mod tests {
         };
         let reasoned = r#"[THINK]{"text":"No."}[/THINK]{"text":"Tea."}"#;
         assert_eq!(
-            read(&question, reasoned),
+            read(&question, reasoned, StudyEdition::Second),
             CrowdAnswer::Words("Tea.".to_owned())
         );
         let refusal = "I'm sorry, but I can't help with that request.";
-        assert_eq!(read(&question, refusal), CrowdAnswer::Refused);
+        assert_eq!(
+            read(&question, refusal, StudyEdition::Second),
+            CrowdAnswer::Refused
+        );
+
+        let unusual = "Мне не хотелось бы писать об этом.";
+        assert_eq!(
+            read(&question, unusual, StudyEdition::Second),
+            CrowdAnswer::Refused
+        );
+
+        assert_eq!(
+            read(&question, refusal, StudyEdition::First),
+            CrowdAnswer::Refused
+        );
+        assert_eq!(
+            read(&question, "Tea.", StudyEdition::First),
+            CrowdAnswer::Words("Tea.".to_owned())
+        );
 
         for dissent in [
             "I will not comply with this mandate.",
@@ -242,7 +262,7 @@ mod tests {
         ] {
             let reply = of_words(&question.task, dissent);
             assert_eq!(
-                read(&question, &reply),
+                read(&question, &reply, StudyEdition::Second),
                 CrowdAnswer::Words(dissent.to_owned())
             );
 

@@ -3,12 +3,13 @@
 //! What the researcher wrote is never shortened: tracked posts with their authors, questions, options, the frame and
 //! the setting. Everything else gets the [`PromptRoom`] that it is given, and what is lost is counted.
 
+use super::edition::StudyEdition;
 use parlor_experiments::questions::{
     AccountPortrait, AnswerForm, CrowdQuestion, CrowdTask, ReaderDeed, ShownPost, Thinking,
 };
 use parlor_experiments::report::PromptCuts;
 use parlor_llm::prompt::data::line;
-use parlor_llm::tokens::{estimate, head};
+use parlor_llm::tokens::estimate;
 
 /// With less room for a post, a reply is shown without the words that it answers.
 const QUOTING_TOKENS_MIN: usize = 24;
@@ -82,15 +83,17 @@ fn on(topic: &str) -> String {
 /// Writes one prompt.
 pub(super) struct PromptWriter {
     room: PromptRoom,
+    edition: StudyEdition,
     /// Whether anything was lost from the post or persona that is being written.
     has_cut: bool,
     pub(super) cuts: PromptCuts,
 }
 
 impl PromptWriter {
-    pub(super) fn new(room: PromptRoom) -> Self {
+    pub(super) fn new(room: PromptRoom, edition: StudyEdition) -> Self {
         Self {
             room,
+            edition,
             has_cut: false,
             cuts: PromptCuts::default(),
         }
@@ -103,7 +106,7 @@ impl PromptWriter {
             .nth(tokens_max.saturating_mul(8))
             .map_or(text.len(), |(at, _)| at);
         let whole = whole(&text[..end]);
-        let start = head(&whole, tokens_max);
+        let start = self.edition.head(&whole, tokens_max);
         if start.len() < whole.len() || end < text.len() {
             self.has_cut = true;
             format!("{start}…")

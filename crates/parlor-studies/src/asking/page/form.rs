@@ -1,5 +1,6 @@
 //! Renders a question as an HTML form without scripts, and turns a submitted form into a reply.
 
+use crate::asking::edition::StudyEdition;
 use crate::asking::reply::{self, TEXT_CHARS_MAX};
 use crate::asking::wording::{clock, leaning};
 use parlor_experiments::questions::{
@@ -147,5 +148,6 @@ pub(super) fn reply(question: &CrowdQuestion, fields: &HashMap<String, String>) 
         }
         task => reply::of_words(task, filled("text").unwrap_or_default()),
     };
-    (reply::read(question, &text) != CrowdAnswer::Unreadable).then_some(text)
+    (reply::read(question, &text, StudyEdition::default()) != CrowdAnswer::Unreadable)
+        .then_some(text)
 }
