@@ -157,6 +157,8 @@ pub struct ModelHabits {
     pub prompt_tokens_max: Option<u32>,
     /// The context size to assume if the provider reports none.
     pub assumed_context: Option<u32>,
+    /// The server allocates as much context as a request needs, even beyond [`Model::context_tokens`].
+    pub has_growing_context: bool,
     /// The server accepts tools, but has said that it doesn't show them to the model.
     pub ignores_tools: bool,
 }

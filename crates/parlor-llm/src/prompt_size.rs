@@ -1,4 +1,4 @@
-//! Learns from a provider's refusals how long a prompt may be. Prompts are measured by
+//! Learns from a provider's refusals and counts how long a prompt may be. Prompts are measured by
 //! [`estimate`](super::tokens::estimate).
 //!
 //! Everything learned here expires, because a server may be restarted with a larger context, and another refusal costs
@@ -17,6 +17,9 @@ const PROMPT_TOKENS_MIN: u32 = 256;
 const REPLY_TOKENS_USUAL: u32 = 2_048;
 /// If the context is tight, the reply gets 1/n of it.
 pub(super) const REPLY_SHARE: u32 = 4;
+
+/// A provider's count is believed up to this many percent of the estimate.
+const COUNTED_PERCENT_MAX: u32 = 600;
 
 /// The numbers in a refusal, in the provider's tokens.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -63,11 +66,38 @@ pub(super) struct AcceptedSize {
     /// A short-lived limit, learned from a prompt that was mostly one message. Such a prompt says little about other
     /// people's.
     passing: Option<SizeLesson>,
+    /// The highest recent count of the provider's, in percent of the estimate, and when that expires.
+    counted: Option<(u32, DateTime<Utc>)>,
 }
 
 impl AcceptedSize {
-    pub(super) fn accepted(&mut self, prompt: usize) {
+    /// Learns from an answered prompt, for which the provider has `counted` this many tokens.
+    pub(super) fn accepted(&mut self, prompt: usize, counted: u64, now: DateTime<Utc>) {
         self.worked = self.worked.max(bounded(prompt));
+        if bounded(prompt) <= PROMPT_TOKENS_MIN {
+            return;
+        }
+
+        // Whole tens keep the size of a talk's prompts steady, and leave a margin for the next lines.
+        let share = counted
+            .saturating_mul(10)
+            .div_ceil(prompt as u64)
+            .saturating_mul(10);
+        let share = u32::try_from(share).unwrap_or(u32::MAX);
+        if share >= self.counted_percent(now) {
+            self.counted = Some((share.min(COUNTED_PERCENT_MAX), now + STATED_FOR));
+        }
+    }
+
+    /// Never below 100.
+    fn counted_percent(&self, now: DateTime<Utc>) -> u32 {
+        let recent = self.counted.filter(|(_, until)| now < *until);
+        recent.map_or(100, |(share, _)| share)
+    }
+
+    /// The most that the provider is expected to count for a prompt of this estimate.
+    pub(super) fn as_counted(&self, prompt: usize, now: DateTime<Utc>) -> usize {
+        percent(bounded(prompt), self.counted_percent(now)) as usize
     }
 
     /// Learns from a refusal. Returns true if the same prompt can be sent again, because its reply now gets less room.
@@ -138,9 +168,11 @@ impl AcceptedSize {
         (now < until).then_some(tokens)
     }
 
-    /// Returns the context size, given the size that was `known` before any refusal. A refusal never makes prompts
-    /// longer.
+    /// Returns the context size by Parlor's estimate, given the size that was `known` before any refusal. A refusal never
+    /// makes prompts longer.
     pub(super) fn context_tokens(&self, known: Option<u32>, now: DateTime<Utc>) -> Option<u32> {
+        let share = self.counted_percent(now) as usize;
+        let known = known.map(|tokens| bounded(tokens as usize * 100 / share));
         let Some(lesson) = self.lesson(now) else {
             return known;
         };
@@ -235,12 +267,28 @@ mod tests {
     #[test]
     fn a_refusal_without_numbers_temporarily_limits_prompts_to_a_size_that_worked() {
         let mut size = AcceptedSize::default();
-        size.accepted(6_000);
+        size.accepted(6_000, 5_000, NOW);
         size.refused(&chat(8_000), None, NOW);
         assert_eq!(size.prompt_tokens_max(NOW), Some(6_000));
         assert_eq!(size.context_tokens(Some(100_000), NOW), Some(7_000));
         assert_eq!(size.context_tokens(None, NOW), None);
         assert_eq!(size.prompt_tokens_max(NOW + GUESSED_FOR), None);
+    }
+
+    #[test]
+    fn a_count_above_the_estimate_shrinks_a_known_context_for_a_while() {
+        let mut size = AcceptedSize::default();
+        size.accepted(1_000, 800, NOW);
+        assert_eq!(size.context_tokens(Some(8_000), NOW), Some(8_000));
+
+        size.accepted(1_000, 1_530, NOW);
+        size.accepted(1_000, 800, NOW);
+        assert_eq!(size.context_tokens(Some(8_000), NOW), Some(5_000));
+        assert_eq!(size.as_counted(5_000, NOW), 8_000);
+        assert_eq!(
+            size.context_tokens(Some(8_000), NOW + STATED_FOR),
+            Some(8_000)
+        );
     }
 
     #[test]

@@ -167,9 +167,7 @@ impl Transport {
 
         let started = Instant::now();
         let mut plan = self.plan(request, sink.is_some(), now);
-        if self.model.provider() == Provider::Ollama
-            && let Err(failure) = self.choose_window(&mut plan, now).await
-        {
+        if let Err(failure) = self.fit_into_context(&mut plan, now).await {
             return Err(self.learn_from_failure(&plan, failure, now));
         }
 
@@ -212,7 +210,8 @@ impl Transport {
                     next_room: None,
                     tokens: tokens.unwrap_or_default(),
                 };
-                self.learn_from_reply(&plan, &mut reply, is_unfinished, slot.due_since().elapsed());
+                let took = slot.due_since().elapsed();
+                self.learn_from_reply(&plan, &mut reply, is_unfinished, took, now);
 
                 if let Some(end) = answer_end {
                     reply.text.truncate(end);
@@ -256,6 +255,7 @@ impl Transport {
         let mut plan = RequestPlan::new(request, settings);
 
         let mut learned = self.learned.lock();
+        plan.counted_tokens = learned.size.as_counted(plan.prompt_tokens, now);
         plan.waits_for_reasoning = learned.settings.reasoning(request.kind).is_waited_for();
         if learned.settings.has_no_system_role {
             plan.put_system_into_first_turn();
@@ -273,6 +273,24 @@ impl Transport {
         plan
     }
 
+    async fn fit_into_context(
+        &self,
+        plan: &mut RequestPlan<'_>,
+        now: DateTime<Utc>,
+    ) -> Result<(), RequestFailure> {
+        match self.model.provider() {
+            Provider::Ollama => return self.choose_window(plan, now).await,
+            Provider::OpenAi => {
+                if let Some(size) = self.reported_context().await {
+                    plan.fit_into_reported(size.tokens);
+                }
+            }
+            // The sizes that these report are for the prompt alone.
+            Provider::Gemini | Provider::Anthropic => {}
+        }
+        Ok(())
+    }
+
     /// Fails if the prompt doesn't fit the largest window, because Ollama would silently drop its beginning.
     async fn choose_window(
         &self,
@@ -285,7 +303,7 @@ impl Transport {
             .map(|size| size.tokens);
         // A larger window takes memory and reloads the model, so it doesn't grow for room that may not be needed.
         let room = plan.room_tokens().min(plan.request.room.needed);
-        let needed = plan.prompt_tokens + plan.request.tokens_out_max as usize + room as usize;
+        let needed = plan.counted_tokens + plan.request.tokens_out_max as usize + room as usize;
         let window = self.learned.lock().window.choose(needed, own, now);
 
         if plan.prompt_tokens
@@ -299,6 +317,7 @@ impl Transport {
 
         let was_cramped = plan.is_cramped;
         plan.fit_into(window);
+        plan.fit_into_reported(window);
         plan.is_cramped =
             was_cramped || needed > window as usize || own.is_some() && plan.is_cramped;
         plan.window = Some(window);
@@ -310,6 +329,7 @@ impl Transport {
         ModelHabits {
             prompt_tokens_max: learned.size.prompt_tokens_max(now),
             ignores_tools: self.context.ignores_tools(),
+            has_growing_context: self.model.provider() == Provider::Ollama,
             assumed_context: super::context::assumed_context(&self.model),
             ..learned.settings.habits(&self.model)
         }

@@ -30,6 +30,7 @@ use super::model::{
     ReplySink, SentSettings,
 };
 use super::prompt::PromptLimits;
+use super::prompt_size::prompt_room;
 use parlor_model::{Sampling, TokenCount};
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -189,6 +190,11 @@ impl<'a> Call<'a> {
         }
         if let Some(size) = self.talk_size {
             limits = size.apply(limits, self.model).await;
+        } else if !self.model.habits().has_growing_context
+            && let Some(context) = self.model.context_tokens().await
+        {
+            let room = prompt_room(context, limits.reply_tokens_max);
+            limits.context_tokens_max = limits.context_tokens_max.min(room);
         }
         if let Some(learned) = self.model.habits().prompt_tokens_max {
             limits.context_tokens_max = limits.context_tokens_max.min(learned);

@@ -3,7 +3,7 @@
 //! Models accept far more than is worth paying for: recall finds nearly every line that matters within a few thousand
 //! tokens. So the default is modest, and grows only for what can't be left out.
 
-use crate::model::Model;
+use crate::model::{CallKind, Model};
 use crate::prompt::PromptLimits;
 use crate::prompt::chat::ChatLayout;
 use crate::prompt::client::ClientLayout;
@@ -29,9 +29,11 @@ impl TalkSize<'_> {
     /// Replaces the size in `limits`, which is only a guess at what an unknown model accepts.
     pub(super) async fn apply(self, mut limits: PromptLimits, model: &dyn Model) -> PromptLimits {
         let reported = model.context_tokens().await;
+        let reasoning = self.reasoning_tokens(model);
         let mut prompt_room = |context: u32| {
             limits.reply_tokens_max = limits.reply_tokens_max.min(context / REPLY_SHARE).max(1);
-            (context - limits.reply_tokens_max).max(Llm::CONTEXT_TOKENS_MIN)
+            let written = limits.reply_tokens_max + reasoning.min(context / REPLY_SHARE);
+            context.saturating_sub(written).max(Llm::CONTEXT_TOKENS_MIN)
         };
         let room = reported.map(&mut prompt_room);
 
@@ -47,6 +49,16 @@ impl TalkSize<'_> {
         limits.context_tokens_max = room.or(assumed).unwrap_or(guess).min(Llm::TALK_TOKENS);
         limits.has_modest_memory = true;
         self.grown(limits, room.unwrap_or(Llm::CONTEXT_TOKENS_MAX))
+    }
+
+    /// The part of the context that is kept free for the reasoning that the model is expected to do.
+    fn reasoning_tokens(self, model: &dyn Model) -> u32 {
+        let kind = match self.prompt.and_then(Prompt::client) {
+            Some(_) => CallKind::ClientAnswer,
+            None => CallKind::Answer,
+        };
+        let needed = model.habits().rooms.of(kind).needed;
+        needed.next_multiple_of(2 * GROWTH_STEP)
     }
 
     /// The tokens of what a client of `/v1` has sent and that can't be left out.

@@ -30,6 +30,7 @@ impl Transport {
         reply: &mut Reply,
         is_unfinished: bool,
         took: Duration,
+        now: DateTime<Utc>,
     ) {
         let request = &plan.request;
         let thoughts = thoughts_of(&reply.text);
@@ -38,7 +39,9 @@ impl Transport {
         let mut learned = self.learned.lock();
         learned.settings.wrote(thoughts);
         learned.settings.answered(request.kind, &plan.settings);
-        learned.size.accepted(plan.prompt_tokens);
+        learned
+            .size
+            .accepted(plan.prompt_tokens, reply.tokens.read, now);
         learned.window.accepted(plan.window);
 
         let lessons = learned.settings.reasoning(request.kind);

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use crate::model::{ModelRequest, PromptTurn, SentSettings, TurnRole};
-use crate::prompt_size::reply_room;
+use crate::prompt_size::{REPLY_SHARE, reply_room};
 use crate::settings::{RequestSetting, effort_in, reply_tokens};
 use crate::spec::Provider;
 
@@ -12,6 +12,8 @@ pub(super) struct RequestPlan<'a> {
     pub(super) settings: Vec<RequestSetting>,
     /// An estimate.
     pub(super) prompt_tokens: usize,
+    /// The most that the provider is expected to count for the prompt.
+    pub(super) counted_tokens: usize,
     /// The model gets fewer tokens than were wanted, so it would be of no use to ask for more.
     pub(super) is_cramped: bool,
     /// The model can't be asked to reason any less, so it may use the whole time of the call.
@@ -22,8 +24,10 @@ pub(super) struct RequestPlan<'a> {
 
 impl<'a> RequestPlan<'a> {
     pub(super) fn new(request: &'a ModelRequest, settings: Vec<RequestSetting>) -> Self {
+        let prompt_tokens = request.tokens();
         Self {
-            prompt_tokens: request.tokens(),
+            prompt_tokens,
+            counted_tokens: prompt_tokens,
             request: Cow::Borrowed(request),
             settings,
             is_cramped: false,
@@ -70,6 +74,15 @@ impl<'a> RequestPlan<'a> {
         let with_room = reply_room(context, self.prompt_tokens, self.reply_tokens());
         let without = reply_room(context, self.prompt_tokens, self.request.tokens_out_max);
         self.limit_reply(with_room.max(without));
+    }
+
+    /// Lowers the limit that is sent, so that it fits a context of this size together with the prompt. Some servers don't
+    /// refuse a larger request, but drop the beginning of its prompt.
+    pub(super) fn fit_into_reported(&mut self, context: u32) {
+        let left = context.saturating_sub(u32::try_from(self.counted_tokens).unwrap_or(u32::MAX));
+        // A prompt that couldn't be shortened may still be accepted, since its size is only estimated.
+        let least = self.request.tokens_out_max.min(context / (2 * REPLY_SHARE));
+        self.limit_reply(left.max(least).max(1));
     }
 
     /// For a model without a system role.

@@ -409,3 +409,25 @@ async fn a_model_that_always_runs_out_is_given_up_on() {
 
     assert_eq!(limits_sent(&provider), [1_084, 4_156, 16_444, 16_444]);
 }
+
+#[tokio::test]
+async fn a_request_with_its_room_fits_the_context_that_the_server_reports() {
+    let provider = reasoning_for(450, RunningOut::Empty).await;
+    let props = json!({"default_generation_settings": {"n_ctx": 4_096}});
+    provider.describe("/props", props);
+    let model = client(&provider, Provider::OpenAi, &options());
+
+    for kind in KINDS {
+        let asked = ModelRequest {
+            kind,
+            ..request(&"tea ".repeat(3_400))
+        };
+        assert_eq!(call(&*model, &asked).await.unwrap().value, REPLY);
+    }
+
+    let limits = limits_sent(&provider);
+    assert!(
+        limits.iter().all(|limit| 3_400 + limit <= 4_096),
+        "{limits:?}"
+    );
+}
