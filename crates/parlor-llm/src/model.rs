@@ -190,8 +190,8 @@ pub struct ModelRequest {
     pub tokens_out_max: u32,
     #[serde(skip)]
     pub room: ReasoningRoom,
-    /// The effort that the caller insists on: the call fails if the model refuses it. Otherwise the effort follows from
-    /// the kind of call.
+    /// The effort that the caller has chosen. If the model refuses it, a study's call fails, and any other goes on as if
+    /// there were none. Without one, the effort follows from the kind of call.
     #[serde(skip)]
     pub fixed_effort: Option<ReasoningEffort>,
     /// Settings that are unset are not sent. The reply length is taken from `tokens_out_max`.
@@ -207,10 +207,9 @@ pub struct ModelRequest {
     /// A client's tools and format. Unlike `schema`, they are never left out.
     #[serde(default, skip_serializing_if = "ReplyForm::is_plain")]
     pub form: ReplyForm,
-    /// A client has set `tokens_out_max`. It receives whatever was written up to that limit, and there is no room for
-    /// reasoning beyond it.
+    /// A client's limit for the reply and its reasoning together.
     #[serde(skip)]
-    pub has_firm_limit: bool,
+    pub client_tokens_max: Option<u32>,
     /// Limits this call to fewer requests than the client would make.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempts_max: Option<u32>,
@@ -219,9 +218,6 @@ pub struct ModelRequest {
     pub payer: Option<Uuid>,
     #[serde(skip)]
     pub rank: CallRank,
-    /// How much a client wants the model to reason, as a value of OpenAI's API.
-    #[serde(skip)]
-    pub client_effort: Option<String>,
     /// A client's seed for the model's sampling.
     #[serde(skip)]
     pub seed: Option<i64>,
@@ -265,7 +261,9 @@ impl ModelRequest {
 
     /// The most tokens that the model may write, including its reasoning.
     pub(super) fn written_tokens_max(&self) -> u32 {
-        self.tokens_out_max.saturating_add(self.room.tokens)
+        let with_room = self.tokens_out_max.saturating_add(self.room.tokens);
+        let allowed = self.client_tokens_max.unwrap_or(u32::MAX);
+        with_room.min(allowed).max(self.tokens_out_max)
     }
 
     /// The turns in the form that every provider accepts: a user turn first, then alternating roles. Consecutive
@@ -339,7 +337,7 @@ pub struct Schema {
 pub struct SentSettings {
     /// `None` if it was left to the provider.
     pub temperature: Option<f64>,
-    /// `None` if it was left to the provider, or was a client's.
+    /// `None` if it was left to the provider.
     pub effort: Option<ReasoningEffort>,
     /// It includes the room for reasoning.
     pub tokens_out_max: u32,

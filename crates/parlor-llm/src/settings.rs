@@ -9,7 +9,8 @@ pub(super) use reasoning::{ReasoningLessons, ReasoningOutlook, ReplySizes};
 
 use super::model::{CallKind, ModelHabits, ModelRequest, ReasoningRooms, ThinksAloud};
 use parlor_model::{ReasoningEffort, Sampling};
-use refusals::{RefusalsByProfile, RefusedParts};
+use reasoning::least_efforts;
+use refusals::RefusalsByProfile;
 use std::ops::RangeInclusive;
 
 use super::caches::MarkStyle;
@@ -32,8 +33,6 @@ const PLAIN_REPLIES: u32 = 10;
 pub(super) enum RequestSetting {
     /// How much the model is to reason.
     Effort(ReasoningEffort),
-    /// The effort that a client wants, as the client has written it.
-    ClientEffort,
     /// The room for reasoning, added to the token limit.
     Room,
     /// The bounds on numbers and lengths in the schema, which not every provider can enforce.
@@ -60,7 +59,7 @@ impl RequestSetting {
     /// The setting's name in a provider's API.
     pub(super) const fn name(self, provider: Provider) -> &'static str {
         match (self, provider) {
-            (Self::Effort(_), Provider::OpenAi) | (Self::ClientEffort, _) => "reasoning_effort",
+            (Self::Effort(_), Provider::OpenAi) => "reasoning_effort",
             (Self::Effort(_), Provider::Gemini) => "thinkingConfig",
             (
                 Self::Effort(ReasoningEffort::Off | ReasoningEffort::Minimal),
@@ -98,7 +97,7 @@ impl RequestSetting {
     /// Prefixes of the words that refer to this setting, in lower case and without `_`.
     const fn stems(self) -> &'static [&'static str] {
         match self {
-            Self::Effort(_) | Self::ClientEffort => &["think", "reasoning", "effort"],
+            Self::Effort(_) => &["think", "reasoning", "effort"],
             Self::Schema | Self::SchemaBounds => &[
                 "responseformat",
                 "responsejson",
@@ -152,7 +151,7 @@ pub(super) fn reply_tokens(request: &ModelRequest, settings: &[RequestSetting]) 
     }
 }
 
-/// The effort that is sent, unless it is a client's.
+/// The effort that is sent, if one is.
 pub(super) fn effort_in(settings: &[RequestSetting]) -> Option<ReasoningEffort> {
     settings.iter().find_map(|setting| match setting {
         RequestSetting::Effort(effort) => Some(*effort),
@@ -248,7 +247,10 @@ impl AcceptedSettings {
         let schema = request.schema.as_ref();
         let has_bounds = schema.is_some_and(|one| schema_bounds::has_bounds(&one.schema));
         let wanted = [
-            (S::Room, request.room.tokens > 0),
+            (
+                S::Room,
+                request.written_tokens_max() > request.tokens_out_max,
+            ),
             (
                 S::SchemaBounds,
                 has_bounds && provider != Provider::Anthropic,
@@ -269,32 +271,27 @@ impl AcceptedSettings {
         let wanted = wanted.map(|(s, _)| s).chain(sampling);
         let mut chosen: Vec<_> = wanted.filter(is_free).collect();
         chosen.extend(limits.into_iter().find(is_free));
-        chosen.extend(self.effort(request, provider, &refused));
+        chosen.extend(self.effort(request, provider).map(S::Effort));
         chosen.sort_unstable();
         chosen
     }
 
-    /// The setting for the effort of a request, if it gets one.
-    fn effort(
+    /// The effort of a request, if it gets one.
+    pub(super) fn effort(
         &self,
         request: &ModelRequest,
         provider: Provider,
-        refused: &RefusedParts,
-    ) -> Option<RequestSetting> {
-        if let Some(effort) = refused.required_effort(request) {
-            return Some(RequestSetting::Effort(effort));
-        }
+    ) -> Option<ReasoningEffort> {
+        let refused = self.refused.of(request);
+        let usual = match request.fixed_effort {
+            Some(ReasoningEffort::Off | ReasoningEffort::Minimal) => least_efforts(provider),
+            _ => self.reasoning[request.kind as usize].efforts(provider),
+        };
+        let mut efforts = request.fixed_effort.iter().chain(usual).copied();
 
-        let is_free = |setting: &RequestSetting| !refused.settings.contains(setting);
-        if provider == Provider::OpenAi && request.client_effort.is_some() {
-            return Some(RequestSetting::ClientEffort).filter(is_free);
-        }
-        let efforts = self.reasoning[request.kind as usize].efforts(provider);
-        efforts
-            .iter()
-            .copied()
-            .map(RequestSetting::Effort)
-            .find(is_free)
+        refused.required_effort(request).or_else(|| {
+            efforts.find(|effort| !refused.settings.contains(&RequestSetting::Effort(*effort)))
+        })
     }
 
     /// Works out from the provider's complaint which of the `sent` settings it refuses, and remembers that. If the

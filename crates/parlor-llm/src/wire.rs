@@ -68,9 +68,6 @@ pub(super) fn chat_options(
     if let Some(effort) = effort_in(settings) {
         add_effort(&mut body, effort, provider, &options);
     }
-    if has(RequestSetting::ClientEffort) {
-        body["reasoning_effort"] = json!(request.client_effort);
-    }
 
     if provider == Provider::Gemini
         && (has(RequestSetting::Seed) || !further.is_empty())

@@ -1,6 +1,7 @@
 //! What a program that keeps its own talk sends along with the lines: notes between them, its tools, and the format
 //! that it wants. Parlor passes all this on to the model, and never runs a tool itself.
 
+use crate::ReasoningEffort;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -12,8 +13,8 @@ pub struct ClientParts {
     pub form: ReplyForm,
     /// The answer ends before any of these.
     pub stops: Vec<String>,
-    /// How much the model should reason, as a value of OpenAI's API.
-    pub reasoning_effort: Option<String>,
+    /// How much the model should reason.
+    pub reasoning_effort: Option<ReasoningEffort>,
     /// The seed for the model's sampling.
     pub seed: Option<i64>,
     /// True if the person has said that the alarms for the already answered lines were false.

@@ -52,8 +52,9 @@ async fn a_question_that_runs_out_is_answered_and_leaves_the_limit_of_answers_al
     let mut questions = chat.provider.requests();
     questions.retain(is_question);
     assert_eq!(questions.len(), 2);
-    for question in questions {
-        assert_eq!(question.body["reasoning_effort"], "none");
+    // A model that reasons although it was told not to may still take a level.
+    for (question, effort) in questions.iter().zip(["none", "low"]) {
+        assert_eq!(question.body["reasoning_effort"], effort);
         assert_eq!(question.body.get("temperature"), None);
     }
     assert_eq!(answer_limits(&chat)[0], 150);
@@ -123,5 +124,31 @@ async fn a_clients_limit_includes_the_reasoning_even_if_running_out_is_an_error(
 
     assert_eq!(answer["choices"][0]["finish_reason"], "length");
     assert_eq!(answer["usage"]["completion_tokens"], 50);
-    assert_eq!(answer_limits(&chat), [50]);
+    // Each lesser effort is tried once, and never again.
+    assert_eq!(answer_limits(&chat), [50; 3]);
+    let request = chat.api.request(Method::POST, "/v1/chat/completions");
+    Api::send(request.bearer_auth(&ann.token).json(&body))
+        .await
+        .expect(200);
+    assert_eq!(answer_limits(&chat), [50; 4]);
+}
+
+#[tokio::test]
+async fn a_client_whose_limit_is_above_the_servers_is_told_when_reasoning_has_used_it_up() {
+    let chat = storyteller(LIMIT, 700).await;
+    let ann = Signed::up(&chat.api, "ann").await;
+    let body = json!({
+        "model": format!("{}/tony-stark", chat.scratch.world.name),
+        "messages": [{ "role": "user", "content": "Hello." }],
+        "max_tokens": 300,
+        "reasoning_effort": "high",
+    });
+
+    let request = chat.api.request(Method::POST, "/v1/chat/completions");
+    let answer = Api::send(request.bearer_auth(&ann.token).json(&body))
+        .await
+        .expect(200);
+
+    assert_eq!(answer["choices"][0]["finish_reason"], "length");
+    assert_eq!(answer_limits(&chat).last(), Some(&300));
 }

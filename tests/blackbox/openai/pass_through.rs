@@ -278,17 +278,18 @@ async fn settings_reach_the_model_and_its_finish_reason_and_usage_are_returned()
     assert_eq!(told(&stream), "Unquestionably");
     assert!(stream.contains(&answer["usage"].to_string()), "{stream}");
 
-    for (fault, finish) in [
-        (Fault::CutOff, "length"),
-        (Fault::OutOfTokens, "length"),
-        (Fault::Refused, "content_filter"),
+    // A model that spends the limit on reasoning is asked again with each lesser effort.
+    for (fault, finish, requests) in [
+        (Fault::CutOff, "length", 1),
+        (Fault::OutOfTokens, "length", 3),
+        (Fault::Refused, "content_filter", 1),
     ] {
         let before = ross.provider.count();
-        ross.provider.fail_next([Some(fault)]);
+        ross.provider.fail_where(move |_| Some(fault.clone()));
         let ended = ross.ask(json!({ "max_tokens": 5 })).await.expect(200);
         assert_eq!(ended["choices"][0]["finish_reason"], finish);
         assert_eq!(ended["usage"], answer["usage"]);
-        assert_eq!(ross.provider.count(), before + 1);
+        assert_eq!(ross.provider.count(), before + requests);
     }
 }
 

@@ -40,14 +40,14 @@ impl Call<'_> {
         }
 
         let chat = wanted.prompt.chat.as_ref();
-        let has_firm_limit = chat.is_some_and(|chat| chat.sampling.reply_tokens_max.is_some());
+        let client_tokens_max = chat.and_then(|chat| chat.sampling.reply_tokens_max);
         let request = |limits: &PromptLimits| ModelRequest {
             form: client.form.clone(),
             stop: self.stops(client),
-            has_firm_limit,
+            client_tokens_max,
             is_long: true,
             kind: CallKind::ClientAnswer,
-            client_effort: client.reasoning_effort.clone(),
+            fixed_effort: client.reasoning_effort,
             seed: client.seed,
             ..prompt(limits)
         };
@@ -59,7 +59,7 @@ impl Call<'_> {
             return Ok(self.ask(request, reader).await?.value);
         }
         let wanted = LineWanted { watcher, ..wanted };
-        self.line_or_calls(request, wanted, &client.form, has_firm_limit)
+        self.line_or_calls(request, wanted, &client.form, client_tokens_max.is_some())
             .await
     }
 
@@ -69,7 +69,7 @@ impl Call<'_> {
         request: impl Fn(&PromptLimits) -> ModelRequest + Sync,
         wanted: LineWanted<'_>,
         form: &ReplyForm,
-        has_firm_limit: bool,
+        has_client_limit: bool,
     ) -> Result<Utterance, ModelError> {
         let before = SaidBefore::of(wanted.prompt, wanted.speakers);
         let reader = CallingReader {
@@ -77,7 +77,7 @@ impl Call<'_> {
             written: WrittenCalls::new(wanted.prompt),
             is_for_client: wanted.prompt.client().is_some(),
             form,
-            has_firm_limit,
+            has_client_limit,
             has_line_ended: false,
         };
         Ok(self.ask(request, reader).await?.value)
@@ -122,7 +122,7 @@ struct CallingReader<'a> {
     written: WrittenCalls<'a>,
     is_for_client: bool,
     form: &'a ReplyForm,
-    has_firm_limit: bool,
+    has_client_limit: bool,
     has_line_ended: bool,
 }
 
@@ -142,7 +142,7 @@ impl ReplyReader for CallingReader<'_> {
 
     fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
         let mut reply = reply.clone();
-        let is_at_limit = reply.is_cut && self.has_firm_limit;
+        let is_at_limit = reply.is_cut && self.has_client_limit;
         let mut are_whole = reply.calls.iter().all(has_readable_arguments);
         if let Some((speech, calls)) = self.written.split(&reply.text) {
             are_whole &= calls.iter().all(|call| self.written.is_whole(call));
@@ -162,7 +162,7 @@ impl ReplyReader for CallingReader<'_> {
         }
 
         let line = self.line.read(&reply);
-        let is_used_up = reply.is_cut && self.has_firm_limit;
+        let is_used_up = reply.is_cut && self.has_client_limit;
         if reply.calls.is_empty() && !is_used_up {
             return line;
         }

@@ -214,16 +214,12 @@ impl<'a> Call<'a> {
         }
 
         let request = prompt(&limits);
-        let room = match self.fixed_room {
-            Some(room) => room,
-            None if request.has_firm_limit => ReasoningRoom::default(),
-            None => self.model.habits().rooms.of(request.kind),
-        };
+        let learned = self.model.habits().rooms.of(request.kind);
         ModelRequest {
             payer: self.payer,
             rank: self.rank,
             sampling: self.sampling,
-            room,
+            room: self.fixed_room.unwrap_or(learned),
             ..request
         }
     }

@@ -22,6 +22,7 @@ const RAMBLING_TOKENS: u32 = 256;
 pub(crate) struct ReplySizes {
     pub(crate) limit: u32,
     pub(crate) room: u32,
+    pub(crate) effort: Option<ReasoningEffort>,
     pub(crate) spoken: u32,
     /// `None` if the reply was ended before the provider could report it.
     pub(crate) reasoned: Option<u32>,
@@ -51,6 +52,8 @@ pub(crate) struct ReasoningLessons {
     room: ReasoningRoom,
     has_reasoned: bool,
     reasons_at_length: bool,
+    /// It has reasoned at length although it was told not to reason. Such a model takes only a level.
+    ignores_off: bool,
     /// It has used its room to go on talking, and has never reasoned.
     rambles: bool,
     /// The settings that a successful request has used.
@@ -64,6 +67,7 @@ impl ReasoningLessons {
             room: kind.first_room(),
             has_reasoned: false,
             reasons_at_length: false,
+            ignores_off: false,
             rambles: false,
             proven: BTreeSet::new(),
         }
@@ -84,16 +88,16 @@ impl ReasoningLessons {
     /// to the provider. That is the choice for an answer at first, since many models reason less by default than at
     /// their low effort.
     pub(super) fn efforts(&self, provider: Provider) -> &'static [ReasoningEffort] {
-        use ReasoningEffort::{Low, Minimal, Off};
-        let is_lowered = self.reasons_at_length && self.kind != CallKind::Study;
+        use ReasoningEffort::{Low, Off};
+        let is_study = self.kind == CallKind::Study;
         match provider {
-            // Ollama's models think for minutes unless told not to. Those that reason all the same take only a level.
-            Provider::Ollama if is_lowered => &[Low, Off],
+            _ if self.ignores_off && !is_study => &[Low, Off],
+            // Ollama's models think for minutes unless told not to.
+            Provider::Ollama if self.reasons_at_length && !is_study => &[Low, Off],
             Provider::Ollama => &[Off],
-            // Current models take a level, and only older ones can be given a budget of zero.
-            Provider::Gemini if self.kind.wants_least_effort() => &[Minimal, Low, Off],
-            _ if self.kind.wants_least_effort() => &[Off, Minimal, Low],
-            _ if is_lowered => &[Low],
+            _ if self.kind.wants_least_effort() || self.reasons_at_length && !is_study => {
+                least_efforts(provider)
+            }
             _ => &[],
         }
     }
@@ -103,9 +107,16 @@ impl ReasoningLessons {
         self.reasons_at_length || self.kind == CallKind::Study
     }
 
-    /// Records that the model's reasoning takes too long.
-    pub(crate) fn was_slow(&mut self) {
+    /// Records that the model's reasoning at this effort takes too long, or too many tokens.
+    pub(crate) fn reasoned_too_much(&mut self, effort: Option<ReasoningEffort>) {
         self.reasons_at_length = true;
+        self.ignores_off |= effort == Some(ReasoningEffort::Off);
+    }
+
+    fn note_reasoning(&mut self, sizes: ReplySizes) {
+        if sizes.reasoned > Some(THOUGHT_TOKENS_MANY) {
+            self.reasoned_too_much(sizes.effort);
+        }
     }
 
     /// The reasoning tokens to charge for a reply that was ended before the provider could report them. Reasoning varies
@@ -122,7 +133,7 @@ impl ReasoningLessons {
     pub(crate) fn replied(&mut self, sizes: ReplySizes) {
         if let Some(reasoned) = sizes.reasoned {
             self.has_reasoned |= reasoned > 0;
-            self.reasons_at_length |= reasoned > THOUGHT_TOKENS_MANY;
+            self.note_reasoning(sizes);
             if sizes.is_crowded() {
                 self.grow(sizes);
             }
@@ -148,7 +159,7 @@ impl ReasoningLessons {
     pub(crate) fn ran_out(&mut self, sizes: ReplySizes) -> Option<ReasoningRoom> {
         let had = sizes.limit.saturating_add(sizes.room);
         self.has_reasoned |= sizes.reasoned != Some(0);
-        self.reasons_at_length |= sizes.reasoned > Some(THOUGHT_TOKENS_MANY);
+        self.note_reasoning(sizes);
         self.grow(sizes);
         self.room.needed = had.max(self.room.needed).min(self.room.tokens);
 
@@ -167,6 +178,16 @@ impl ReasoningLessons {
     }
 }
 
+/// The efforts for as little reasoning as a model allows, of which the first that it accepts is used.
+pub(super) fn least_efforts(provider: Provider) -> &'static [ReasoningEffort] {
+    use ReasoningEffort::{Low, Minimal, Off};
+    match provider {
+        // Current models take a level, and only older ones can be given a budget of zero.
+        Provider::Gemini => &[Minimal, Low, Off],
+        _ => &[Off, Minimal, Low],
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -175,6 +196,7 @@ mod tests {
         ReplySizes {
             limit,
             room,
+            effort: None,
             spoken,
             reasoned: Some(reasoned),
         }

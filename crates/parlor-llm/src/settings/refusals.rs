@@ -19,7 +19,6 @@ struct RequestProfile {
     sampling: Sampling,
     stop: Vec<String>,
     fixed_effort: Option<ReasoningEffort>,
-    client_effort: Option<String>,
     seed: Option<i64>,
 }
 
@@ -31,7 +30,6 @@ impl RequestProfile {
             sampling: request.sampling,
             stop: request.stop.clone(),
             fixed_effort: request.fixed_effort,
-            client_effort: request.client_effort.clone(),
             seed: request.seed,
         }
     }
@@ -47,11 +45,14 @@ pub(super) struct RefusedParts {
 }
 
 impl RefusedParts {
-    /// The effort that `request` can't be sent without: the caller's, or none at all for a model that takes its tools
+    /// The effort that `request` can't be sent without: a study's, or none at all for a model that takes its tools
     /// only then.
     pub(super) fn required_effort(&self, request: &ModelRequest) -> Option<ReasoningEffort> {
         let for_tools = self.is_reasoning_refused.then_some(ReasoningEffort::Off);
-        request.fixed_effort.or(for_tools)
+        let of_study = request
+            .fixed_effort
+            .filter(|_| request.kind == CallKind::Study);
+        of_study.or(for_tools)
     }
 }
 

@@ -14,7 +14,7 @@ use crate::fault::{Clue, RequestFailure};
 use crate::model::{CallKind, FittingSize, ModelError, ModelFault, ReasoningRoom};
 use crate::prompt_size::{AcceptedSize, RefusedRequest, StatedSize, reply_room};
 use crate::settings::{
-    AcceptedSettings, ReasoningLessons, ReasoningOutlook, ReplySizes, RequestSetting,
+    AcceptedSettings, ReasoningLessons, ReasoningOutlook, ReplySizes, RequestSetting, effort_in,
 };
 use crate::tokens::{call_tokens, estimate, use_tokens};
 
@@ -53,12 +53,18 @@ impl Transport {
 
         let before = lessons.outlook();
         lessons.replied(sizes);
-        if took > self.options.timeout && sizes.reasoned > Some(sizes.spoken) {
-            lessons.was_slow();
+        let is_silenced = reply.is_cut && sizes.spoken == 0 && sizes.reasoned > Some(0);
+        if is_silenced || took > self.options.timeout && sizes.reasoned > Some(sizes.spoken) {
+            lessons.reasoned_too_much(sizes.effort);
         }
-        let is_json = request.schema.is_some();
-        if reply.is_cut && !request.has_firm_limit && lessons.has_run_out(sizes, is_json) {
-            reply.next_room = second_room(plan, &mut learned.settings, sizes);
+
+        let has_run_out = if plan.is_at_clients_limit() {
+            is_silenced
+        } else {
+            reply.is_cut && lessons.has_run_out(sizes, request.schema.is_some())
+        };
+        if has_run_out {
+            reply.next_room = self.second_room(plan, &mut learned.settings, sizes);
         }
         self.log_change(
             request.kind,
@@ -256,7 +262,12 @@ impl Transport {
             return NextAttempt::Never;
         }
         let kind = plan.request.kind;
-        self.learned.lock().settings.reasoning(kind).was_slow();
+        let effort = effort_in(&plan.settings);
+        self.learned
+            .lock()
+            .settings
+            .reasoning(kind)
+            .reasoned_too_much(effort);
         tracing::warn!(
             model = self.name,
             call.kind = ?kind,
@@ -272,6 +283,7 @@ impl Transport {
         let sizes = ReplySizes {
             limit: plan.request.tokens_out_max,
             room: plan.room_tokens(),
+            effort: effort_in(&plan.settings),
             spoken: 0,
             reasoned: Some(plan.reply_tokens()),
         };
@@ -279,20 +291,28 @@ impl Transport {
         let settings = &mut self.learned.lock().settings;
         settings.answered(kind, &plan.settings);
         let before = settings.reasoning(kind).outlook();
-        error.next_room = second_room(plan, settings, sizes).map(Box::new);
+        error.next_room = self.second_room(plan, settings, sizes).map(Box::new);
         self.log_change(kind, settings.reasoning(kind), before);
         NextAttempt::Never
     }
-}
 
-/// Records that a reply has run out of tokens, and returns the room for a second try if that can have more.
-fn second_room(
-    plan: &RequestPlan<'_>,
-    settings: &mut AcceptedSettings,
-    sizes: ReplySizes,
-) -> Option<ReasoningRoom> {
-    let room = settings.reasoning(plan.request.kind).ran_out(sizes)?;
-    (!plan.is_cramped && settings.allow_room(&plan.request)).then_some(room)
+    /// Records that a reply has run out of tokens. Returns the room for a second try, if that can have more room or less
+    /// effort.
+    fn second_room(
+        &self,
+        plan: &RequestPlan<'_>,
+        settings: &mut AcceptedSettings,
+        sizes: ReplySizes,
+    ) -> Option<ReasoningRoom> {
+        let request = &plan.request;
+        let larger = settings.reasoning(request.kind).ran_out(sizes);
+        let larger = larger.filter(|_| {
+            !plan.is_cramped && !plan.is_at_clients_limit() && settings.allow_room(request)
+        });
+
+        let has_other_effort = settings.effort(request, self.model.provider()) != sizes.effort;
+        larger.or(has_other_effort.then_some(request.room))
+    }
 }
 
 /// Divides a reply's tokens into speech and reasoning. Not every provider reports reasoning apart.
@@ -322,6 +342,7 @@ fn sizes_of(
     ReplySizes {
         limit: plan.request.tokens_out_max,
         room: plan.room_tokens(),
+        effort: effort_in(&plan.settings),
         spoken: bounded((usual_tokens(&speech) + calls) as u64),
         reasoned: (reasoned > 0 || !is_unfinished).then(|| bounded(reasoned)),
     }

@@ -431,3 +431,65 @@ async fn a_request_with_its_room_fits_the_context_that_the_server_reports() {
         "{limits:?}"
     );
 }
+
+/// A provider whose model uses up any limit on reasoning, unless it is asked for the least effort.
+async fn reasoning_unless_least() -> FakeProvider {
+    let provider = FakeProvider::start().await;
+    provider.reply_with(|_| REPLY.to_owned());
+    provider.think(20);
+    provider.fail_where(|asked| {
+        let is_least = ["none", "MINIMAL", "disabled"]
+            .contains(&effort_of(asked).as_str().unwrap_or_default());
+        (!is_least).then_some(Fault::OutOfTokens)
+    });
+    provider
+}
+
+#[tokio::test]
+async fn a_client_whose_limit_goes_into_reasoning_is_answered_with_the_least_effort() {
+    for of in [Provider::OpenAi, Provider::Gemini, Provider::Anthropic] {
+        let provider = reasoning_unless_least().await;
+        let model = client(&provider, of, &options());
+        let asked = ModelRequest {
+            client_tokens_max: Some(60),
+            ..of_kind(CallKind::ClientAnswer)
+        };
+
+        for requests in [2, 1] {
+            let answer = call(&*model, &asked).await.unwrap();
+            assert_eq!((&*answer.value, answer.requests), (REPLY, requests), "{of}");
+        }
+        assert_eq!(limits_sent(&provider), [60; 3], "{of}");
+    }
+}
+
+#[tokio::test]
+async fn a_clients_effort_reaches_every_provider_and_gives_way_if_it_is_refused() {
+    let asked = ModelRequest {
+        fixed_effort: Some(ReasoningEffort::High),
+        ..of_kind(CallKind::ClientAnswer)
+    };
+    for of in Provider::ALL {
+        let provider = reasoning_for(0, RunningOut::Empty).await;
+        let model = client(&provider, of, &options());
+        let sent = call(&*model, &asked).await.unwrap().sent.unwrap();
+        assert_eq!(sent.effort, asked.fixed_effort, "{of}");
+
+        provider.fail_next([Some(refusal(400, "This model has no thinking."))]);
+        let sent = call(&*model, &asked).await.unwrap().sent.unwrap();
+        assert_ne!(sent.effort, asked.fixed_effort, "{of}");
+    }
+}
+
+#[tokio::test]
+async fn the_servers_limit_leaves_a_client_the_rest_of_its_own_for_reasoning() {
+    let provider = reasoning_for(500, RunningOut::Empty).await;
+    let model = client(&provider, Provider::OpenAi, &options());
+    let asked = ModelRequest {
+        client_tokens_max: Some(700),
+        ..of_kind(CallKind::ClientAnswer)
+    };
+
+    assert_eq!(call(&*model, &asked).await.unwrap().value, REPLY);
+    assert_eq!(limits_sent(&provider), [60, 700]);
+}

@@ -207,7 +207,7 @@ async fn reasoning_that_outlasts_the_timeout_is_reduced_and_then_waited_for() {
         assert!(done.text.ends_with("Yes."));
         assert!(done.spent.written > done.tokens.written);
         assert_eq!(provider.count(), 2);
-        assert_eq!(last_body(&provider)["reasoning_effort"], "low");
+        assert_eq!(last_body(&provider)["reasoning_effort"], "none");
     }
 }
 
@@ -247,7 +247,7 @@ async fn a_thinking_block_without_text_is_reasoning() {
         .0
         .unwrap();
 
-    assert_eq!(last_body(&provider)["output_config"]["effort"], "low");
+    assert_eq!(last_body(&provider)["thinking"]["type"], "disabled");
 }
 
 #[tokio::test]

@@ -141,14 +141,14 @@ async fn other_errors_are_not_mistaken_for_a_refused_setting() {
 #[tokio::test]
 async fn a_model_that_thinks_much_is_told_to_think_little_unless_it_refuses() {
     let provider = FakeProvider::start().await;
-    for (of, effort, low) in [
-        (Provider::OpenAi, "/reasoning_effort", "low"),
+    for (of, effort, least) in [
+        (Provider::OpenAi, "/reasoning_effort", "none"),
         (
             Provider::Gemini,
             "/generationConfig/thinkingConfig/thinkingLevel",
-            "LOW",
+            "MINIMAL",
         ),
-        (Provider::Anthropic, "/output_config/effort", "low"),
+        (Provider::Anthropic, "/thinking/type", "disabled"),
     ] {
         let model = client(&provider, of, &options());
         let sent = || {
@@ -169,7 +169,7 @@ async fn a_model_that_thinks_much_is_told_to_think_little_unless_it_refuses() {
         assert_eq!(sent(), None, "{of}");
 
         ask(&*model).await.unwrap();
-        assert_eq!(sent(), Some(json!(low)), "{of}");
+        assert_eq!(sent(), Some(json!(least)), "{of}");
 
         // Gemini's error does not always name the setting.
         let vague = json!({"error": {"message": "Request contains an invalid argument."}});

@@ -7,6 +7,7 @@ use super::messages::{SentMessage, SentTalk};
 use super::names::name;
 use crate::extract::{describe_mismatch, parse_json};
 use crate::problem::Problem;
+use parlor_model::ReasoningEffort;
 use parlor_model::Sampling;
 use parlor_model::client::ReplyForm;
 use serde::Deserialize;
@@ -66,7 +67,7 @@ pub(super) struct TalkRequest {
     pub(super) sampling: Sampling,
     pub(super) form: ReplyForm,
     pub(super) stops: Vec<String>,
-    pub(super) reasoning_effort: Option<String>,
+    pub(super) reasoning_effort: Option<ReasoningEffort>,
     pub(super) is_false_alarm: bool,
     pub(super) is_story: Option<bool>,
     pub(super) seed: Option<u64>,
@@ -140,7 +141,7 @@ pub(super) fn model(sent: Option<String>) -> Result<String, Problem> {
 }
 
 /// Checks only the length of a reasoning effort, because the levels depend on the provider.
-pub(super) fn effort(name: &str, sent: Option<String>) -> Result<Option<String>, Problem> {
+pub(super) fn effort(name: &str, sent: Option<String>) -> Result<Option<ReasoningEffort>, Problem> {
     if sent
         .as_ref()
         .is_some_and(|level| level.len() > EFFORT_BYTES_MAX)
@@ -150,7 +151,8 @@ pub(super) fn effort(name: &str, sent: Option<String>) -> Result<Option<String>,
             format!("'{name}' must be a level, such as 'low'"),
         ));
     }
-    Ok(sent)
+    // Clients also send words of their own, such as "auto", which leave the choice to Parlor.
+    Ok(sent.and_then(|level| serde_json::from_value(level.to_lowercase().into()).ok()))
 }
 
 /// Checks each setting against its documented range.

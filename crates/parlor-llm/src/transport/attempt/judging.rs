@@ -77,7 +77,7 @@ impl ModelAttempt<'_> {
         let request = &self.plan.request;
         let text = &self.incoming.text;
         let has_run_out = is_cut
-            && !request.has_firm_limit
+            && !self.plan.is_at_clients_limit()
             && is_all_thought(text, self.transport.begins_with_thoughts());
         if !has_run_out && tools::lacks_required_call(&request.form, &self.incoming.calls.lock()) {
             let what = "did not call the tool that was required";
@@ -85,7 +85,7 @@ impl ModelAttempt<'_> {
         }
 
         let has_calls = self.incoming.calls.lock().calls().next().is_some();
-        if has_calls || is_cut && request.has_firm_limit {
+        if has_calls || is_cut && self.plan.is_at_clients_limit() {
             return self.check_size(0).map(|()| is_cut);
         }
 
