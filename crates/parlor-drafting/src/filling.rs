@@ -4,14 +4,13 @@ use crate::draft::DraftedWorld;
 use crate::form::{FieldValues, PartForm, value_in};
 use crate::forms::form_of;
 use crate::part::DraftPart;
-use parlor_llm::call::Call;
+use parlor_llm::call::{Call, Patience};
 use parlor_llm::model::{CallRank, Model, ModelError, ModelFault, ModelRequest};
 use parlor_llm::prompt::PromptLimits;
 use parlor_llm::tokens::estimate;
 use parlor_model::{TokenCount, TokenPrice};
 use parlor_ports::world_drafter::DraftCost;
 use std::sync::Arc;
-use tokio_util::sync::CancellationToken;
 
 /// The most tokens of a call, with its reply but without the room for reasoning.
 pub const CONTEXT_TOKENS_MAX: usize = 2_048;
@@ -44,7 +43,7 @@ impl DraftFiller {
         &self,
         draft: &mut DraftedWorld,
         part: DraftPart,
-        stop: &CancellationToken,
+        patience: Patience<'_>,
     ) -> Result<(), String> {
         let form = form_of(draft, part);
         // A passage costs too much to be sent twice, and a model that can't translate at the first try won't at the second.
@@ -66,7 +65,7 @@ impl DraftFiller {
                 break;
             };
             draft.second_tries += attempt;
-            let reply = self.ask(&open, &mut draft.spent, stop).await?;
+            let reply = self.ask(&open, &mut draft.spent, patience).await?;
 
             let before = accepted.len();
             for field in &open.fields {
@@ -88,15 +87,9 @@ impl DraftFiller {
         &self,
         form: &PartForm,
         spent: &mut DraftCost,
-        stop: &CancellationToken,
+        patience: Patience<'_>,
     ) -> Result<String, String> {
-        // The client would repeat a request whose reply is empty, so it gets its usual attempts only for an outage.
-        let mut answer = self.request(form, Some(1), spent, stop).await?;
-        if answer.as_ref().is_err_and(is_outage) {
-            answer = self.request(form, None, spent, stop).await?;
-        }
-
-        match answer {
+        match self.request(form, spent, patience).await? {
             Ok(reply) => Ok(reply),
             Err(error) if matches!(error.kind, ModelFault::Garbage | ModelFault::Refused) => {
                 Ok(String::new())
@@ -109,11 +102,11 @@ impl DraftFiller {
     async fn request(
         &self,
         form: &PartForm,
-        attempts_max: Option<u32>,
         spent: &mut DraftCost,
-        stop: &CancellationToken,
+        patience: Patience<'_>,
     ) -> Result<Result<String, ModelError>, String> {
         const STOPPED: &str = "it was interrupted";
+        let stop = patience.stop;
         if stop.is_cancelled() {
             return Err(STOPPED.to_owned());
         }
@@ -125,9 +118,10 @@ impl DraftFiller {
         };
         // People who are talking on the same server go first.
         let call = Call::new(&*self.model, None).ranked(CallRank::Upkeep);
-        let call = call.within(limits).patient_until(stop);
+        let call = call.within(limits).with_patience(patience);
         let prompt = |limits: &PromptLimits| ModelRequest {
-            attempts_max,
+            // Otherwise the client would repeat a request whose reply is empty.
+            attempts_max: Some(1),
             tokens_out_max: limits.reply_tokens_max,
             ..form.request(limits.context_tokens_max as usize)
         };
@@ -188,13 +182,6 @@ fn still_open(form: &PartForm, accepted: &FieldValues) -> Option<PartForm> {
         open.task += &format!(" These are taken: {}.", listed.join("; "));
     }
     (!open.fields.is_empty()).then_some(open)
-}
-
-fn is_outage(error: &ModelError) -> bool {
-    matches!(
-        error.kind,
-        ModelFault::ServerError | ModelFault::Timeout | ModelFault::Unreachable
-    )
 }
 
 fn prompt_tokens_max(form: &PartForm) -> usize {

@@ -24,6 +24,7 @@ impl DraftedWorld {
             language: brief.language.clone(),
             seed: brief.seed,
             state,
+            waiting: None,
             stopped_because: self
                 .stopped_because
                 .clone()

@@ -18,7 +18,7 @@ use reqwest::header::HeaderMap;
 use serde_json::Value;
 
 use super::keys::ProviderKey;
-use super::model::{ModelError, ModelFault, ModelRequest};
+use super::model::{ConnectionFault, ModelError, ModelFault, ModelRequest};
 use super::prompt_size::StatedSize;
 use provider_error::{ProviderError, retry_after};
 
@@ -130,6 +130,12 @@ impl ErrorContext<'_> {
         RequestFailure::processed(self.error(ModelFault::Garbage, what))
     }
 
+    pub(super) fn closed_early(&self, what: &str) -> RequestFailure {
+        let mut failure = self.garbage(what);
+        failure.error.connection = Some(ConnectionFault::ClosedEarly);
+        failure
+    }
+
     fn web(&self, error: &webc::Error) -> RequestFailure {
         match error {
             webc::Error::ResponseFailedStatus {
@@ -142,7 +148,7 @@ impl ErrorContext<'_> {
                 self.error(ModelFault::Garbage, NOT_JSON).into()
             }
             webc::Error::ResponseFailedInvalidJson { .. } | webc::Error::JsonValueExt(_) => {
-                self.garbage("sent broken JSON")
+                self.closed_early("sent broken JSON")
             }
         }
     }
@@ -167,7 +173,10 @@ impl ErrorContext<'_> {
             {
                 what = format!("{what}; {advice}");
             }
-            self.error(ModelFault::Unreachable, &what)
+            ModelError {
+                connection: error.is_connect().then_some(ConnectionFault::Unopened),
+                ..self.error(ModelFault::Unreachable, &what)
+            }
         };
         RequestFailure {
             is_processed: error.is_body() || error.is_decode(),

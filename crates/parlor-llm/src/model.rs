@@ -3,7 +3,7 @@
 mod error;
 mod reasoning;
 
-pub use error::{FittingSize, MESSAGE_CHARS_MAX, ModelError, ModelFault};
+pub use error::{ConnectionFault, FittingSize, MESSAGE_CHARS_MAX, ModelError, ModelFault};
 pub use reasoning::{CallKind, ReasoningRoom, ReasoningRooms};
 
 use super::tokens::{estimate, offer_tokens, use_tokens};
@@ -145,6 +145,8 @@ impl ModelPrice {
 /// What a model's replies have shown so far.
 #[derive(Debug, Default)]
 pub struct ModelHabits {
+    /// It has answered at least once since the process started.
+    pub has_answered: bool,
     /// Request settings that the provider has refused, by their API names. Later requests omit them.
     pub refused_settings: Vec<&'static str>,
     /// The next request for an answer will include a setting that the provider has not seen yet, because a reply showed

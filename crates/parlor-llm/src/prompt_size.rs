@@ -89,6 +89,10 @@ impl AcceptedSize {
         }
     }
 
+    pub(super) fn has_accepted_any(&self) -> bool {
+        self.worked > 0
+    }
+
     /// Never below 100.
     fn counted_percent(&self, now: DateTime<Utc>) -> u32 {
         let recent = self.counted.filter(|(_, until)| now < *until);

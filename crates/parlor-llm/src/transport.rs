@@ -327,6 +327,7 @@ impl Transport {
     pub(super) fn habits(&self, now: DateTime<Utc>) -> ModelHabits {
         let learned = self.learned.lock();
         ModelHabits {
+            has_answered: learned.size.has_accepted_any(),
             prompt_tokens_max: learned.size.prompt_tokens_max(now),
             ignores_tools: self.context.ignores_tools(),
             has_growing_context: self.model.provider() == Provider::Ollama,

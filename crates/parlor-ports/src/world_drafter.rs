@@ -47,6 +47,8 @@ pub struct DraftStatus {
     pub seed: u64,
     pub state: DraftState,
     pub stopped_because: Option<String>,
+    /// Says why a running draft is waiting for its model's provider, if it is.
+    pub waiting: Option<String>,
     pub parts: Vec<DraftPartStatus>,
     /// What the parts that are not done will cost; `None` without a model.
     pub expected: Option<DraftCost>,

@@ -6,11 +6,11 @@ use anyhow::{Context, anyhow};
 use parlor_console::output::unwritable;
 use parlor_drafting::{DraftFiller, DraftPart, DraftedWorld};
 use parlor_llm::Models;
+use parlor_llm::call::Patience;
 use parlor_model::{Slug, World};
 use parlor_worlds::{load_from, read_text, starters, vocabulary};
 use std::path::PathBuf;
 use std::sync::Arc;
-use tokio_util::sync::CancellationToken;
 
 /// The server's model, with its calls counted for the world of this name and within the daily limits. `running` is that
 /// world if it runs already. Returns `None` if there is no model.
@@ -60,7 +60,7 @@ impl DraftFile {
         &self,
         draft: &mut DraftedWorld,
         filler: &DraftFiller,
-        stop: &CancellationToken,
+        patience: Patience<'_>,
         mut on_done: impl FnMut(&DraftedWorld, DraftPart),
     ) -> anyhow::Result<String> {
         draft.stopped_because = None;
@@ -68,7 +68,7 @@ impl DraftFile {
 
         // Which parts there are depends on the language, which the first part may name.
         while let Some(part) = draft.due_parts().first().copied() {
-            let filled = filler.fill(draft, part, stop).await;
+            let filled = filler.fill(draft, part, patience).await;
             self.save_outcome(draft, filled)?;
             on_done(draft, part);
         }

@@ -157,3 +157,24 @@ async fn a_model_that_uses_up_the_largest_room_at_once_stops_the_run() {
         ended.err
     );
 }
+
+#[tokio::test]
+async fn a_study_waits_out_an_overload_and_says_so() {
+    let town = surveyed_town(0).await;
+    let busy = json!({"error": {"message": "This model is in high demand right now."}});
+    let since = std::sync::OnceLock::new();
+    town.model.fail_where(move |_| {
+        let is_busy = since
+            .get_or_init(std::time::Instant::now)
+            .elapsed()
+            .as_secs()
+            < 3;
+        is_busy.then(|| Fault::Says(503, busy.clone()))
+    });
+
+    let ended = town.run(&[]).await;
+
+    assert_eq!(ended.code, Some(0), "{}", ended.err);
+    assert!(ended.err.contains("to ask again"), "{}", ended.err);
+    assert!(!town.text("town/answers.csv").contains("unreadable"));
+}

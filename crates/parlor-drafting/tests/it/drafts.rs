@@ -6,6 +6,7 @@ use crate::tally::{CaseTally, devices_of};
 use parlor_check::load;
 use parlor_drafting::{CONTEXT_TOKENS_MAX, DraftBrief, DraftFiller, DraftedWorld};
 use parlor_engine::plot::{CaseProof, leaked_secrets};
+use parlor_llm::call::Patience;
 use parlor_model::world::vocabulary::Vocabulary;
 use parlor_model::{TokenPrice, World};
 use parlor_ports::world_drafter::DraftWish;
@@ -57,7 +58,14 @@ impl Session {
     async fn fill_next(&mut self) -> Result<(), String> {
         let part = self.draft.due_parts()[0];
         self.filler
-            .fill(&mut self.draft, part, &CancellationToken::new())
+            .fill(
+                &mut self.draft,
+                part,
+                Patience {
+                    stop: &CancellationToken::new(),
+                    tell: &drop,
+                },
+            )
             .await
     }
 
@@ -229,7 +237,7 @@ async fn a_draft_that_has_stopped_resumes_from_its_saved_form_and_asks_for_nothi
     checked(&session.text().await);
     assert_eq!(session.fallbacks(), [""; 0]);
     let spent = session.draft.spent;
-    assert_eq!(spent.calls, 20 + 2);
+    assert_eq!(spent.calls, 20 + 1);
     assert!((spent.money.unwrap() - spent.tokens as f64 * 2e-6).abs() < 1e-9);
 }
 

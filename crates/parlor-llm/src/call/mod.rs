@@ -4,7 +4,7 @@
 //! ```text
 //! prompt ──▶ fit ──▶ model ──▶ read ──▶ answer
 //!             ▲        │         │
-//!             ├────────┘         │      too long: retry with a shorter prompt; rate limit: wait, if patient
+//!             ├────────┘         │      too long: retry with a shorter prompt; busy: wait, if patient
 //!             │                  │      out of tokens: retry with more room for reasoning
 //!             └──────────────────┘      unusable: retry once, saying what was wrong
 //! ```
@@ -16,6 +16,7 @@ mod acting;
 mod client;
 mod fence;
 mod line;
+mod patience;
 mod talk_size;
 mod text;
 mod written_calls;
@@ -23,6 +24,7 @@ mod written_calls;
 pub(super) use acting::ToolSupport;
 pub(super) use fence::unfenced;
 pub(super) use line::LineWanted;
+pub use patience::Patience;
 pub(super) use talk_size::TalkSize;
 
 use super::model::{
@@ -32,8 +34,7 @@ use super::model::{
 use super::prompt::PromptLimits;
 use super::prompt_size::prompt_room;
 use parlor_model::{Sampling, TokenCount};
-use std::time::Duration;
-use tokio_util::sync::CancellationToken;
+use patience::Waits;
 use uuid::Uuid;
 
 /// The call fails after this many unusable replies.
@@ -42,11 +43,6 @@ const REPLIES_MAX: u32 = 2;
 const SHORTENINGS_MAX: u32 = 8;
 /// How many times a model that has run out of tokens is asked again with more room.
 const ENLARGEMENTS_MAX: u32 = 3;
-/// How many times a patient caller waits for a rate limit to pass.
-const WAITS_MAX: u32 = 10;
-/// The length of one wait if the provider does not specify it.
-const WAIT: Duration = Duration::from_secs(15);
-const WAIT_MAX: Duration = Duration::from_secs(120);
 
 /// A call to a model: which model is asked, with which settings, and who pays.
 #[derive(Clone)]
@@ -58,7 +54,7 @@ pub struct Call<'a> {
     talk_size: Option<TalkSize<'a>>,
     sampling: Sampling,
     fixed_room: Option<ReasoningRoom>,
-    patient_until: Option<&'a CancellationToken>,
+    patience: Option<Patience<'a>>,
 }
 
 /// The result of a call.
@@ -110,7 +106,7 @@ struct CallProgress {
     replies: u32,
     shortenings: u32,
     enlargements: u32,
-    waits: u32,
+    waits: Waits,
 }
 
 impl CallProgress {
@@ -137,7 +133,7 @@ impl<'a> Call<'a> {
             talk_size: None,
             sampling: Sampling::default(),
             fixed_room: None,
-            patient_until: None,
+            patience: None,
         }
     }
 
@@ -173,11 +169,10 @@ impl<'a> Call<'a> {
         self
     }
 
-    /// Waits for long rate limits to pass, unless `stop` is cancelled first. This is for callers that nobody is waiting
-    /// for.
+    /// This is for callers that nobody is waiting for.
     #[must_use]
-    pub fn patient_until(mut self, stop: &'a CancellationToken) -> Self {
-        self.patient_until = Some(stop);
+    pub fn with_patience(mut self, patience: Patience<'a>) -> Self {
+        self.patience = Some(patience);
         self
     }
 
@@ -307,14 +302,13 @@ impl<'a> Call<'a> {
                 let next = self.request(prompt, error.fitting.as_deref()).await;
                 (size(&next) < size(failed)).then_some(next)
             }
-            ModelFault::RateLimited if progress.waits < WAITS_MAX => {
-                progress.waits += 1;
-                let wait = error.retry_after.unwrap_or(WAIT).min(WAIT_MAX);
-                let stopped = tokio::time::timeout(wait, self.patient_until?.cancelled()).await;
-                stopped.is_err().then(|| failed.clone())
-            }
             ModelFault::BadRequest => super::tools::without_rejected_reasoning(failed, error),
-            _ => None,
+            _ => {
+                let waiting = self
+                    .patience?
+                    .wait_out(error, self.model, &mut progress.waits);
+                waiting.await.then(|| failed.clone())
+            }
         }
     }
 

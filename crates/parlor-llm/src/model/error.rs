@@ -114,12 +114,21 @@ pub struct ModelError {
     pub provider_said: Option<String>,
     /// The spent budget is the payer's own, so other people can still make calls.
     pub is_payers_budget: bool,
+    pub connection: Option<ConnectionFault>,
     /// If a client's request was too long, the sizes that may fit.
     pub fitting: Option<Box<FittingSize>>,
     /// The settings of the last request, if one went to a provider.
     pub sent: Option<Box<SentSettings>>,
     /// Set if the model ran out of tokens before it said anything, and a second try with this room may succeed.
     pub next_room: Option<Box<ReasoningRoom>>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ConnectionFault {
+    /// No connection to the provider could be opened.
+    Unopened,
+    /// It ended without an error, but in the middle of the reply.
+    ClosedEarly,
 }
 
 /// Limits for one call, in tokens.
@@ -140,6 +149,7 @@ impl ModelError {
             spent: TokenCount::default(),
             provider_said: None,
             is_payers_budget: false,
+            connection: None,
             fitting: None,
             sent: None,
             next_room: None,
@@ -162,6 +172,12 @@ impl ModelError {
             Some(said) => format!("{account}. It says: {said}"),
             None => account,
         }
+    }
+
+    /// What happened, and what the provider says about it. For the operator only.
+    pub fn without_advice(&self) -> String {
+        let what = self.message.split("; ").next().unwrap_or_default();
+        self.with_providers_words(what)
     }
 
     pub fn is_retryable(&self) -> bool {

@@ -296,7 +296,7 @@ impl<'a> ModelAttempt<'a> {
             self.check_size(lines.waiting())?;
             self.check_reasoning()?;
             if is_end {
-                return Err(self.failure(ModelFault::Garbage, BROKE_OFF));
+                return Err(self.errors.closed_early(BROKE_OFF));
             }
         }
     }

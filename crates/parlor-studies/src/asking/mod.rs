@@ -33,13 +33,18 @@ use page::ParticipantPage;
 use parking_lot::Mutex;
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
 use parlor_experiments::report::{ConditionModelUse, efforts_in_words};
+use parlor_llm::call::Patience;
 use parlor_llm::model::ReasoningRoom;
 use parlor_model::text::grouped;
 use prompt::CrowdPrompt;
 use serde_json::{Value, json};
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, Semaphore};
+
+/// Many calls wait at once, so only some of them say so.
+const WAIT_TOLD_EVERY: Duration = Duration::from_secs(30);
 
 enum CallVerdict {
     Stored(String),
@@ -57,6 +62,7 @@ pub(super) struct AnswerService {
     ledger: Mutex<CallLedger>,
     call_ended: Notify,
     slots: Semaphore,
+    wait_told_at: Mutex<Option<Instant>>,
     runtime: Handle,
 }
 
@@ -104,6 +110,7 @@ impl AnswerService {
             ledger: Mutex::new(CallLedger::new(journal, earlier, choice.conditions())),
             call_ended: Notify::new(),
             slots: Semaphore::new(choice.concurrency_max),
+            wait_told_at: Mutex::default(),
             runtime: Handle::current(),
             choice,
             stop,
@@ -220,7 +227,19 @@ impl AnswerService {
             return Err(WastedTry::stopped());
         }
         let is_first = !self.ledger.lock().is_proven(condition);
-        ask_model(model, prompt, room, is_first, &self.stop).await
+        let patience = Patience {
+            stop: self.stop.token(),
+            tell: &|waiting| self.tell_of_wait(&waiting),
+        };
+        ask_model(model, prompt, room, is_first, patience).await
+    }
+
+    fn tell_of_wait(&self, waiting: &str) {
+        let mut told_at = self.wait_told_at.lock();
+        if told_at.is_none_or(|at| at.elapsed() >= WAIT_TOLD_EVERY) {
+            *told_at = Some(Instant::now());
+            eprintln!("{waiting}");
+        }
     }
 
     /// Stores a reply, and returns its text.

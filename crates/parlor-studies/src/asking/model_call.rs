@@ -3,9 +3,8 @@
 use super::caps::ModelSpending;
 use super::choice::ChosenModel;
 use super::prompt::CrowdPrompt;
-use crate::stop::StopSignal;
 use parlor_experiments::report::{DEFAULT_EFFORT, ReplyOrigin};
-use parlor_llm::call::{Call, ModelAnswer};
+use parlor_llm::call::{Call, ModelAnswer, Patience};
 use parlor_llm::model::{ModelError, ModelFault, ModelRequest, ReasoningRoom};
 use parlor_model::{Clock, ReasoningEffort, Sampling, SystemClock, TokenCount};
 
@@ -68,7 +67,7 @@ pub(super) async fn ask_model(
     prompt: &CrowdPrompt,
     room: ReasoningRoom,
     is_first: bool,
-    stop: &StopSignal,
+    patience: Patience<'_>,
 ) -> Result<FreshReply, WastedTry> {
     let client = model.client.clone();
     let client = client.map_err(|why| WastedTry::failed(TokenCount::default(), why))?;
@@ -80,7 +79,7 @@ pub(super) async fn ask_model(
     let call = Call::new(&*client, None)
         .with_sampling(sampling)
         .with_room(room)
-        .patient_until(stop.token());
+        .with_patience(patience);
     // The prompt is never shortened: that would change the experiment.
     let request = ModelRequest {
         fixed_effort: model.thinking.reasoning_effort,

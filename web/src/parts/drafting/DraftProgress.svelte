@@ -79,7 +79,7 @@
 
   function stateOf(shown: Drafting): string {
     const progress = `${doneOf(shown)} of ${shown.parts.length} parts are done.`;
-    if (shown.state === 'running') return `${progress} It goes on if you leave this page.`;
+    if (shown.state === 'running') return `${progress} ${shown.waiting ? `${sentence(shown.waiting)} ` : ''}It goes on if you leave this page.`;
     if (shown.state === 'stopped') return `${progress} ${sentence(`the draft has stopped: ${shown.stoppedBecause ?? 'the server was stopped'}`)}`;
     return shown.mystery ? 'It is done, and the mystery is proved to be solvable.' : 'It is done.';
   }

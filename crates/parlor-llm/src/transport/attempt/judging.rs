@@ -35,11 +35,10 @@ impl ModelAttempt<'_> {
         match ending? {
             ReplyEnd::Enough => return Ok(false),
             ReplyEnd::Closed if !has_events => {
-                let error = self.errors.error(ModelFault::Garbage, BROKE_OFF);
-                return Err(RequestFailure::processed(error).with(Clue::CannotStream));
+                return Err(self.errors.closed_early(BROKE_OFF).with(Clue::CannotStream));
             }
             ReplyEnd::Closed if facts.stop.is_none() => {
-                return Err(self.failure(ModelFault::Garbage, BROKE_OFF));
+                return Err(self.errors.closed_early(BROKE_OFF));
             }
             ReplyEnd::Closed | ReplyEnd::Complete => {}
         }

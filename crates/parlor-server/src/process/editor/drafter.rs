@@ -6,6 +6,7 @@ use crate::drafting::{self, DraftFile};
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_drafting::{DraftBrief, DraftFiller, DraftedWorld};
+use parlor_llm::call::Patience;
 use parlor_macros::outlined;
 use parlor_model::Slug;
 use parlor_model::spelling::shorten;
@@ -27,6 +28,8 @@ pub(super) struct RunningDrafts(Mutex<HashMap<Slug, DraftTask>>);
 struct DraftTask {
     stop: CancellationToken,
     ended: CancellationToken,
+    /// Why the part that is being drafted has had to wait, if it has.
+    waiting: Arc<Mutex<Option<String>>>,
 }
 
 impl RunningDrafts {
@@ -35,6 +38,10 @@ impl RunningDrafts {
             .lock()
             .get(name)
             .is_some_and(|task| !task.ended.is_cancelled())
+    }
+
+    fn waiting(&self, name: &Slug) -> Option<String> {
+        self.0.lock().get(name)?.waiting.lock().clone()
     }
 
     fn add(&self, name: &Slug) -> EditorResult<DraftTask> {
@@ -221,7 +228,13 @@ impl EditorState {
                     .ok()
                     .map(|filler| filler.estimate(&draft)),
             };
-            Ok(draft.status(is_running, expected))
+            Ok(DraftStatus {
+                waiting: state
+                    .drafting
+                    .waiting(&draft.brief.name)
+                    .filter(|_| is_running),
+                ..draft.status(is_running, expected)
+            })
         })
         .await
     }
@@ -245,7 +258,14 @@ impl EditorState {
         tokio::spawn(async move {
             let _ended = ended;
             let drafted = async {
-                let text = file.run(&mut draft, &filler, &task.stop, |_, _| {}).await?;
+                let patience = Patience {
+                    stop: &task.stop,
+                    tell: &|waiting| *task.waiting.lock() = Some(waiting),
+                };
+                let running = file.run(&mut draft, &filler, patience, |_, _| {
+                    *task.waiting.lock() = None
+                });
+                let text = running.await?;
                 let written = state.write_drafted(&name, text, version).await;
                 file.save_outcome(&mut draft, written.map_err(|error| error.to_string()))?;
                 file.mark_written(&mut draft)

@@ -9,6 +9,7 @@ use parlor_console::ExitStatus;
 use parlor_console::output::unwritable;
 use parlor_drafting::{DraftFiller, DraftedWorld};
 use parlor_llm::UsageMeter;
+use parlor_llm::call::Patience;
 use parlor_model::SystemClock;
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
@@ -115,9 +116,13 @@ async fn fill(
 
     let ended = CancellationToken::new();
     let filling = async {
+        let patience = Patience {
+            stop: &stop,
+            tell: &|waiting| eprintln!("{waiting}"),
+        };
         let text = files
             .draft
-            .run(draft, filler, &stop, report::progress)
+            .run(draft, filler, patience, report::progress)
             .await;
         ended.cancel();
         text

@@ -102,6 +102,9 @@ pub(crate) struct Drafting {
     /// Why it has stopped. It is also null if the server was stopped.
     #[schema(required = true)]
     stopped_because: Option<String>,
+    /// Present while a running draft waits for a provider that is busy or can't be reached. It says why.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    waiting: Option<String>,
     /// Its parts, in the order in which they are filled in.
     parts: Vec<DraftingPart>,
     /// What the remaining parts will cost if the model's first replies can be used; otherwise it is up to twice that. It is
@@ -189,6 +192,7 @@ impl From<DraftStatus> for Drafting {
                 DraftState::Done => DraftingState::Done,
             },
             stopped_because: status.stopped_because,
+            waiting: status.waiting,
             parts: status.parts.into_iter().map(Into::into).collect(),
             expected: status.expected.map(Into::into),
             spent: status.spent.into(),
