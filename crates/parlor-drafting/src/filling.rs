@@ -94,7 +94,7 @@ impl DraftFiller {
             Err(error) if matches!(error.kind, ModelFault::Garbage | ModelFault::Refused) => {
                 Ok(String::new())
             }
-            Err(error) => Err(error.with_providers_words(&error)),
+            Err(error) => Err(error.explained()),
         }
     }
 

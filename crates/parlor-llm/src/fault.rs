@@ -209,7 +209,8 @@ impl ErrorContext<'_> {
     }
 
     fn reported(&self, reported: &ProviderError, what: &str) -> RequestFailure {
-        let kind = reported.kind(reported.status);
+        let (_, model) = self.name.split_once(':').unwrap_or_default();
+        let kind = reported.kind_for(model);
         let clue = clue_in(reported, kind);
         let is_safe = |word: &&String| !self.key.is_some_and(|key| key.is_in(word));
         let word = reported.words.iter().find(is_safe);
@@ -228,10 +229,12 @@ impl ErrorContext<'_> {
             _ if kind == ModelFault::BadKey && self.key.is_none() => {
                 "it was sent no key: set a key that it accepts (llm_keys gives an address its own)"
             }
+            _ if kind == ModelFault::BadRequest && reported.explains_itself() => "",
             _ => advice(kind),
         };
 
-        let mut error = self.error(kind, &format!("{what}{word}; {advice}"));
+        let message = format!("{what}{word}; {advice}");
+        let mut error = self.error(kind, message.trim_end_matches("; "));
         error.retry_after = reported.retry_delay;
         error.provider_said = echoes::for_operator(&reported.text, self.key, self.request);
         RequestFailure {
@@ -335,6 +338,64 @@ fn inside<'e>(error: &'e (dyn Error + 'static)) -> Option<&'e (dyn Error + 'stat
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn no_cause_is_guessed_where_the_provider_explains_itself() {
+        use ModelFault::{BadKey, BadRequest, UnknownModel};
+        let asked = ErrorContext {
+            name: "openai:oak-7b",
+            host: "h:1",
+            key: None,
+            request: None,
+            now: DateTime::UNIX_EPOCH,
+        };
+
+        for (status, said, kind, has_advice) in [
+            (
+                404,
+                "No endpoints found matching your data policy.",
+                BadRequest,
+                false,
+            ),
+            (
+                404,
+                "There are no endpoints for Oak-7B.",
+                UnknownModel,
+                true,
+            ),
+            (404, "Not Found", UnknownModel, true),
+            (
+                404,
+                "The requested model was retired in May.",
+                UnknownModel,
+                true,
+            ),
+            (
+                403,
+                "Your country or region is not supported.",
+                BadRequest,
+                false,
+            ),
+            (403, "This key may not use that route.", BadKey, true),
+            (
+                400,
+                "User location is not supported for the API use.",
+                BadRequest,
+                false,
+            ),
+            (400, "Bad Request", BadRequest, true),
+        ] {
+            let body = json!({"error": {"message": said}}).to_string();
+            let status = StatusCode::from_u16(status).unwrap();
+            let error = asked.rejection(status, &body, &HeaderMap::new()).error;
+
+            assert_eq!(
+                (error.kind, error.message.contains("; ")),
+                (kind, has_advice),
+                "{said}"
+            );
+        }
+    }
 
     #[test]
     fn an_error_quotes_the_code_but_never_the_message_or_the_key() {

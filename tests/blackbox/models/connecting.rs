@@ -199,7 +199,11 @@ async fn a_failed_connection_reports_the_reason_and_the_remedy_and_changes_nothi
     let file = std::fs::read(model_file(&scratch)).unwrap();
     let broke_address = broke.url(Provider::OpenAi);
     for (field, value, reason) in [
-        ("key", WRONG_KEY, "401 (invalid_api_key); set a key"),
+        (
+            "key",
+            WRONG_KEY,
+            "key *** or time. What may help: set a key",
+        ),
         ("key", "two words", "that is not a key"),
         (
             "address",

@@ -10,6 +10,9 @@ use crate::keys::WORKSPACE_HEADER;
 use crate::model::ModelFault;
 use crate::prompt_size::StatedSize;
 
+/// The subject of an explanation is among this many of its first words.
+const SUBJECT_WORDS_MAX: usize = 3;
+
 /// How a kind of failure is recognised.
 struct Signs {
     kind: ModelFault,
@@ -214,15 +217,50 @@ fn pattern(text: &str) -> Regex {
 }
 
 impl ProviderError {
+    /// The kind of failure that the error's own codes or words show.
+    fn named_kind(&self) -> Option<ModelFault> {
+        let text = self.text.to_lowercase();
+        let fits = |signs: &&Signs| {
+            signs.codes.iter().any(|code| self.has_code(code))
+                || signs.phrases.iter().any(|phrase| text.contains(phrase))
+        };
+        SIGNS.iter().find(fits).map(|signs| signs.kind)
+    }
+
+    fn has_code(&self, code: &str) -> bool {
+        self.words.iter().any(|word| word == code)
+    }
+
+    /// The kind of failure of a request to `model`. The statuses 403 and 404 usually blame the key and the model, but not
+    /// if the provider explains them in words that mention neither.
+    pub(super) fn kind_for(&self, model: &str) -> ModelFault {
+        let kind = self.kind(self.status);
+        let text = self.text.to_lowercase();
+        // "The model does not exist" is about the model, but a mention further on may be about anything.
+        let mut subject = text.split_whitespace().take(SUBJECT_WORDS_MAX);
+        let is_mentioned = match (self.status, kind) {
+            (Some(403), ModelFault::BadKey) => text.contains("key"),
+            (Some(404), ModelFault::UnknownModel) => {
+                text.contains(&model.to_lowercase()) || subject.any(|word| word == "model")
+            }
+            _ => return kind,
+        };
+        let is_about_other = self.explains_itself()
+            && !self.is_about_workspace()
+            && self.named_kind() != Some(kind)
+            && !is_mentioned;
+        if is_about_other {
+            ModelFault::BadRequest
+        } else {
+            kind
+        }
+    }
+
     /// The kind of failure. `status` is the response's, or the one that the error names if it came with a 200.
-    pub(super) fn kind(&self, status: Option<u16>) -> ModelFault {
+    fn kind(&self, status: Option<u16>) -> ModelFault {
         use ModelFault as F;
         let text = self.text.to_lowercase();
-        let has = |code: &&str| self.words.iter().any(|word| word == code);
-        let fits = |signs: &&Signs| {
-            signs.codes.iter().any(has) || signs.phrases.iter().any(|phrase| text.contains(phrase))
-        };
-        let matched = SIGNS.iter().find(fits).map(|signs| signs.kind);
+        let matched = self.named_kind();
 
         match (status, matched) {
             _ if self.is_about_workspace() => F::BadKey,
@@ -230,7 +268,7 @@ impl ProviderError {
             (None, matched) => matched.unwrap_or(F::ServerError),
             (Some(300..=399), _) => F::BadRequest,
             (Some(401), _) => F::BadKey,
-            (Some(402), _) if has(&CREDIT_IN_FLIGHT) => F::RateLimited,
+            (Some(402), _) if self.has_code(CREDIT_IN_FLIGHT) => F::RateLimited,
             (Some(402), _) => F::BudgetSpent,
             (Some(413), _) => F::TooLong,
             (Some(429), Some(F::TooLong)) if !text.contains(TOO_LARGE) => F::RateLimited,
@@ -248,7 +286,7 @@ impl ProviderError {
     /// True if Anthropic wants the key's workspace to be named, or doesn't accept the one that was.
     pub(super) fn is_about_workspace(&self) -> bool {
         let text = self.text.to_lowercase();
-        let is_not_found = self.words.iter().any(|word| word == "not_found_error");
+        let is_not_found = self.has_code("not_found_error");
         text.contains(WORKSPACE_HEADER) || is_not_found && text.starts_with("workspace ")
     }
 

@@ -12,6 +12,8 @@ const BODY_BYTES_READ: usize = 4 << 20;
 /// How much of an explanation is kept, in characters.
 const TEXT_CHARS_MAX: usize = 4_096;
 const WORDS_MAX: usize = 16;
+/// "404 page not found" explains nothing.
+const EXPLANATION_WORDS_MIN: usize = 5;
 /// Maximum length of a provider's code that may be quoted in an error.
 const WORD_CHARS_MAX: usize = 40;
 
@@ -61,7 +63,7 @@ pub(super) struct ProviderError {
     /// The size of the context, which llama.cpp names in a field.
     pub(super) context: Option<u32>,
     pub(super) retry_delay: Option<Duration>,
-    /// Gemini has named a daily quota, which applies whatever retry delay it asks for.
+    /// Gemini or OpenRouter has named a daily quota, which applies whatever retry delay it asks for.
     pub(super) is_daily_quota: bool,
 }
 
@@ -87,6 +89,11 @@ impl ProviderError {
     /// What is wrong with the request: the field that the provider names, or else its explanation.
     pub(super) fn complaint(&self) -> String {
         self.field.as_ref().unwrap_or(&self.text).clone()
+    }
+
+    /// True if the error has a sentence, and not just the name of its status.
+    pub(super) fn explains_itself(&self) -> bool {
+        self.text.split_whitespace().count() >= EXPLANATION_WORDS_MIN
     }
 
     /// Collects the error's fields recursively. The JSON parser bounds the depth.
@@ -142,6 +149,9 @@ impl ProviderError {
         let context = number("n_ctx").and_then(|tokens| u32::try_from(tokens).ok());
         self.context = context.filter(|tokens| *tokens > 0).or(self.context);
         self.is_daily_quota |= text("quotaId").is_some_and(|id| id.contains("PerDay"));
+        self.is_daily_quota |= text("limit_source")
+            .is_some_and(|source| source.ends_with("_daily"))
+            || text("message").is_some_and(|message| message.contains("-per-day"));
         let delay = text("retryDelay").and_then(|delay| http::seconds(delay.strip_suffix('s')?));
         self.retry_delay = delay.or(self.retry_delay);
 

@@ -164,13 +164,9 @@ impl ModelError {
 
     /// Appends the provider's own message to `account`, a description of this error. For the operator only.
     pub fn with_providers_words(&self, account: impl fmt::Display) -> String {
-        let account = account.to_string();
         match &self.provider_said {
-            Some(said) if account.ends_with(ends_sentence) => {
-                format!("{account} It says: {said}")
-            }
-            Some(said) => format!("{account}. It says: {said}"),
-            None => account,
+            Some(said) => format!("{} It says: {said}", as_sentence(&account.to_string())),
+            None => account.to_string(),
         }
     }
 
@@ -178,6 +174,19 @@ impl ModelError {
     pub fn without_advice(&self) -> String {
         let what = self.message.split("; ").next().unwrap_or_default();
         self.with_providers_words(what)
+    }
+
+    /// What happened, what the provider says about it, and then Parlor's advice. For the operator only.
+    pub fn explained(&self) -> String {
+        match self.message.split_once("; ") {
+            Some((_, advice)) if self.provider_said.is_some() => {
+                format!(
+                    "{} What may help: {advice}",
+                    as_sentence(&self.without_advice())
+                )
+            }
+            _ => self.with_providers_words(self),
+        }
     }
 
     pub fn is_retryable(&self) -> bool {
@@ -193,6 +202,15 @@ impl From<ModelError> for PortError {
             Self::terminal("language model", error)
         }
     }
+}
+
+fn as_sentence(text: &str) -> String {
+    let stop = if text.ends_with(ends_sentence) {
+        ""
+    } else {
+        "."
+    };
+    format!("{text}{stop}")
 }
 
 /// Collapses control characters and runs of whitespace into single spaces, and truncates at [`MESSAGE_CHARS_MAX`]
@@ -219,6 +237,18 @@ mod tests {
 
         assert_eq!(error.with_providers_words("Why?"), "Why? It says: No.");
         assert_eq!(error.with_providers_words("So"), "So. It says: No.");
+    }
+
+    #[test]
+    fn the_providers_words_come_before_the_advice() {
+        let mut error = ModelError::new(ModelFault::RateLimited, "it answered 429; ask less often");
+        assert_eq!(error.explained(), error.message);
+
+        error.provider_said = Some("Slow down".to_owned());
+        assert_eq!(
+            error.explained(),
+            "it answered 429. It says: Slow down. What may help: ask less often"
+        );
     }
 
     #[test]

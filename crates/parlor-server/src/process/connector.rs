@@ -423,6 +423,6 @@ fn failure(error: ModelError) -> ConnectError {
     };
     ConnectError::Provider {
         fault: error.kind.as_str(),
-        reason: error.with_providers_words(format!("{error}{remedy}")),
+        reason: error.explained() + remedy,
     }
 }

@@ -155,6 +155,6 @@ fn with_remedy(error: &ModelError, effort: Option<ReasoningEffort>) -> String {
             "the model refuses the request with reasoning_effort = \"{}\": write a level that it takes under [thinking], or leave it out",
             effort.as_str()
         )),
-        _ => error.message.clone(),
+        _ => error.explained(),
     }
 }

@@ -146,7 +146,7 @@ async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World, config: &Config
             error.with_providers_words(format!("{name} answers, but not to hello: {error}"))
         }
         Err(error) => {
-            let detail = error.with_providers_words(&error);
+            let detail = error.explained();
             return Finding::bad(CHECK, detail, remedy(error.kind, spec, config));
         }
     };
