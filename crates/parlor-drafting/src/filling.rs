@@ -155,8 +155,8 @@ impl DraftFiller {
     fn count(&self, cost: &mut DraftCost, calls: u32, tokens: TokenCount) {
         cost.calls = cost.calls.saturating_add(calls.into());
         cost.tokens = cost.tokens.saturating_add(tokens.total());
-        if let Some(price) = self.price {
-            *cost.money.get_or_insert_default() += price.micros(tokens) / 1e6;
+        if let Some(micros) = TokenPrice::charged(self.price, tokens) {
+            *cost.money.get_or_insert_default() += micros / 1e6;
         }
     }
 }

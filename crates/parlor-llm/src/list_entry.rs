@@ -108,14 +108,18 @@ impl ListReading {
     }
 }
 
-/// Finds a model by its name or an alias. A server with only one model serves it under any name.
+/// Finds a model by its name, by an alias, or by its name without a suffix such as OpenRouter's `:nitro`. A server with only one model serves it under any name.
 pub(super) fn entry_of<'a>(list: &'a Value, name: &str) -> Option<&'a Value> {
     match list.get("data").unwrap_or(list).as_array()?.as_slice() {
         [only] => Some(only),
         all => all
             .iter()
             .find(|entry| entry["id"] == name)
-            .or_else(|| all.iter().find(|entry| has_alias(entry, name))),
+            .or_else(|| all.iter().find(|entry| has_alias(entry, name)))
+            .or_else(|| {
+                let (plain, _) = name.rsplit_once(':')?;
+                all.iter().find(|entry| entry["id"] == plain)
+            }),
     }
 }
 
@@ -196,6 +200,7 @@ mod tests {
 
         assert_eq!(entry_of(&list, "b").unwrap()["id"], "b");
         assert_eq!(entry_of(&list, "c").unwrap()["id"], "a");
+        assert_eq!(entry_of(&list, "b:nitro").unwrap()["id"], "b");
         assert_eq!(entry_of(&list, "d"), None);
     }
 }

@@ -320,7 +320,7 @@ impl MeteredCall<'_> {
         let spent = priced(price, calls, tokens);
         self.metered.count(day, |usage| {
             usage.calls += spent.calls;
-            if price.is_some() {
+            if TokenPrice::charged(price, tokens).is_some() {
                 usage.priced_calls += spent.calls;
             }
             usage.tokens += spent.tokens;
@@ -372,5 +372,6 @@ fn capped(tokens: TokenCount) -> TokenCount {
         cache_written: tokens.cache_written.min(read - cached),
         written,
         reasoning: tokens.reasoning.min(written),
+        ..tokens
     }
 }

@@ -70,9 +70,12 @@ impl SpendingRules {
 pub(super) fn priced(price: Option<TokenPrice>, calls: u64, tokens: TokenCount) -> Spending {
     Spending {
         calls,
-        tokens,
+        tokens: TokenCount {
+            reported_nanos: None,
+            ..tokens
+        },
         // Prices are checked not to be negative.
-        cost_micros: price.map_or(0, |price| price.micros(tokens).round() as u64),
+        cost_micros: TokenPrice::charged(price, tokens).map_or(0, |micros| micros.round() as u64),
     }
 }
 

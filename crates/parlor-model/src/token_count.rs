@@ -14,6 +14,8 @@ pub struct TokenCount {
     /// All output tokens, including `reasoning`.
     pub written: u64,
     pub reasoning: u64,
+    /// What the provider says that these tokens have cost, in billionths of a US dollar.
+    pub reported_nanos: Option<u64>,
 }
 
 impl TokenCount {
@@ -38,5 +40,7 @@ impl AddAssign for TokenCount {
         self.cache_written = self.cache_written.saturating_add(more.cache_written);
         self.written = self.written.saturating_add(more.written);
         self.reasoning = self.reasoning.saturating_add(more.reasoning);
+        let costs = self.reported_nanos.into_iter().chain(more.reported_nanos);
+        self.reported_nanos = costs.reduce(u64::saturating_add);
     }
 }

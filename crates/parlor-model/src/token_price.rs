@@ -40,6 +40,12 @@ impl TokenPrice {
             + tokens.written as f64 * self.written
     }
 
+    /// What `tokens` have cost, in millionths: as their provider has reported it, or else at this price.
+    pub fn charged(price: Option<Self>, tokens: TokenCount) -> Option<f64> {
+        let reported = tokens.reported_nanos.map(|nanos| nanos as f64 / 1e3);
+        reported.or_else(|| Some(price?.micros(tokens)))
+    }
+
     /// The worst-case price for a request that has not been made yet: all input is charged at the highest input price.
     #[must_use]
     pub fn at_most(&self) -> Self {

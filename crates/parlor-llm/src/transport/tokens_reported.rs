@@ -1,4 +1,4 @@
-//! Token counts, in the places where providers report them.
+//! Token counts and costs, in the places where providers report them.
 
 use parlor_model::TokenCount;
 use serde_json::Value;
@@ -40,6 +40,8 @@ const TOTAL: &[&str] = &["/total_tokens", "/totalTokenCount"];
 
 /// Keeps the sums from overflowing.
 const COUNT_MAX: u64 = u32::MAX as u64;
+/// No request costs this many dollars.
+const COST_MAX: f64 = 1_000.0;
 
 /// The counts of one request. Zero means "not reported", which is also what servers that don't count send.
 #[derive(Debug, Default, Clone, Copy)]
@@ -52,6 +54,7 @@ pub(super) struct TokensReported {
     spoken: u64,
     reasoning: u64,
     total: u64,
+    cost_nanos: Option<u64>,
 }
 
 impl TokensReported {
@@ -82,6 +85,7 @@ impl TokensReported {
                     .filter_map(|name| usage.pointer(name)?.as_u64());
                 *count = named.fold(*count, u64::max).min(COUNT_MAX);
             }
+            self.cost_nanos = cost_nanos(usage).or(self.cost_nanos);
         }
     }
 
@@ -112,8 +116,20 @@ impl TokensReported {
             cache_written: self.cache_written.min(read - cached),
             written,
             reasoning: self.reasoning.max(unexplained),
+            reported_nanos: self.cost_nanos,
         }
     }
+}
+
+/// Reads OpenRouter's cost. For an account with its own key at the model's vendor, that is only a fee, and the vendor's
+/// bill comes on top.
+fn cost_nanos(usage: &Value) -> Option<u64> {
+    let of_vendor = usage["cost_details"]["upstream_inference_cost"].as_f64();
+    let of_vendor = of_vendor.filter(|_| usage["is_byok"] == true);
+    let dollars = usage["cost"].as_f64()? + of_vendor.unwrap_or(0.0);
+    (0.0..COST_MAX)
+        .contains(&dollars)
+        .then(|| (dollars * 1e9).round() as u64)
 }
 
 #[cfg(test)]
@@ -127,6 +143,26 @@ mod tests {
         events.iter().for_each(|event| reported.read(event));
         let c = reported.count();
         [c.read, c.cached, c.cache_written, c.written, c.reasoning]
+    }
+
+    #[test]
+    fn a_reported_cost_includes_the_vendors_bill_only_if_that_is_separate() {
+        let details = json!({"upstream_inference_cost": 0.002});
+        for (usage, nanos) in [
+            (
+                json!({"cost": 0.000_25, "cost_details": details}),
+                Some(250_000),
+            ),
+            (
+                json!({"cost": 0.000_1, "cost_details": details, "is_byok": true}),
+                Some(2_100_000),
+            ),
+            (json!({"cost": 0}), Some(0)),
+            (json!({"cost": -1}), None),
+            (json!({"prompt_tokens": 9}), None),
+        ] {
+            assert_eq!(cost_nanos(&usage), nanos, "{usage}");
+        }
     }
 
     #[test]

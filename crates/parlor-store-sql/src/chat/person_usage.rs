@@ -4,6 +4,7 @@ use crate::database::Database;
 use crate::decode_fields;
 use crate::query::query;
 use crate::statement::statements;
+use crate::{ColumnReader, DecodeRow, SqlResult};
 use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::{ConversationId, TokenCount};
@@ -32,10 +33,23 @@ const USAGE: &str = "SELECT account, day, model, calls, tokens_in, tokens_out,
     LEFT JOIN person_memory_usage m USING (account, day, model)";
 
 decode_fields! {
-    TokenCount: read, written, cached, cache_written, reasoning;
     Spending: calls, tokens, cost_micros;
     MemorySpending: tokens, cost_micros;
     PersonUsage: account, day, model, spent, for_memory;
+}
+
+impl DecodeRow for TokenCount {
+    fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self> {
+        Ok(Self {
+            read: DecodeRow::decode(row)?,
+            written: DecodeRow::decode(row)?,
+            cached: DecodeRow::decode(row)?,
+            cache_written: DecodeRow::decode(row)?,
+            reasoning: DecodeRow::decode(row)?,
+            // The cost has a column of its own.
+            reported_nanos: None,
+        })
+    }
 }
 
 statements! {

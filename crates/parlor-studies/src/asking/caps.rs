@@ -59,7 +59,7 @@ impl CapArgs {
 pub(crate) struct ModelSpending {
     pub(crate) calls: u64,
     pub(crate) tokens: TokenCount,
-    /// 0 where there is no price.
+    /// 0 where there is neither a price nor a reported cost.
     pub(crate) cost: f64,
 }
 
@@ -74,7 +74,7 @@ impl ModelSpending {
     }
 
     pub(super) fn priced(self, price: Option<TokenPrice>) -> Self {
-        let cost = price.map_or(0.0, |price| price.micros(self.tokens) / 1e6);
+        let cost = TokenPrice::charged(price, self.tokens).unwrap_or(0.0) / 1e6;
         Self { cost, ..self }
     }
 }

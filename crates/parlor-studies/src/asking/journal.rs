@@ -87,6 +87,9 @@ struct StoredReply<'a> {
     /// The part of `tokens_out` that was reasoning.
     #[serde(default, skip_serializing_if = "is_zero")]
     tokens_reasoning: u64,
+    /// The cost that the provider has reported, in billionths of a US dollar.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    cost_nanos: Option<u64>,
 }
 
 /// A line of the file for a try that gave no reply. It is kept so that the caps count it after a resume.
@@ -135,8 +138,9 @@ struct JournalFile {
     end: u64,
     entries: HashMap<ReplyKey, JournalEntry>,
     wasted: Vec<StoredTry>,
-    /// Calls and tokens per model at the time the file was read; cost is not included.
-    spent: BTreeMap<String, ModelSpending>,
+    /// The calls and tokens at the time the file was read, without a price. They are summed by the model, and by whether
+    /// their cost was reported.
+    spent: BTreeMap<(String, bool), ModelSpending>,
     /// Whether an older version, which also shortened tracked posts and questions, seems to have shortened a prompt.
     has_old_cuts: bool,
     /// The edition of its first reply.
@@ -165,9 +169,11 @@ impl JournalFile {
                     let spending = ModelSpending::of_call(TokenCount {
                         cached: stored.tokens_cached,
                         cache_written: stored.tokens_cache_written,
+                        reported_nanos: stored.cost_nanos,
                         ..TokenCount::new(stored.tokens_in, stored.tokens_out)
                     });
-                    *spent.entry(stored.origin.model.clone()).or_default() += spending;
+                    let group = (stored.origin.model.clone(), stored.cost_nanos.is_some());
+                    *spent.entry(group).or_default() += spending;
                 }
                 edition.get_or_insert(stored.edition);
                 has_old_cuts |= stored.origin.model != PERSON
@@ -181,7 +187,9 @@ impl JournalFile {
                 };
                 entries.insert(ReplyKey(key), entry);
             } else if let Ok(stored) = serde_json::from_slice::<StoredTry>(&line) {
-                let spent = spent.entry(stored.no_reply_from.clone()).or_default();
+                let spent = spent
+                    .entry((stored.no_reply_from.clone(), false))
+                    .or_default();
                 spent.tokens += TokenCount::new(stored.tokens_in, stored.tokens_out);
                 wasted.push(stored);
             } else {
@@ -284,7 +292,8 @@ impl ReplyJournal {
 
     /// Each model's usage for the replies that these results already held when they were read.
     pub(super) fn spent(&self) -> impl Iterator<Item = (&String, &ModelSpending)> {
-        self.own.iter().flat_map(|own| &own.spent)
+        let groups = self.own.iter().flat_map(|own| &own.spent);
+        groups.map(|((model, _), spending)| (model, spending))
     }
 
     /// The edition with which these results, or else the borrowed ones, began.
@@ -379,6 +388,7 @@ impl ReplyJournal {
             tokens_cached: spending.tokens.cached,
             tokens_cache_written: spending.tokens.cache_written,
             tokens_reasoning: spending.tokens.reasoning,
+            cost_nanos: spending.tokens.reported_nanos,
         })?;
 
         line.push(b'\n');

@@ -321,6 +321,10 @@ impl AnswerService {
         self.ledger.lock().journal.sort()
     }
 
+    fn knows_cost(&self, asked: ModelSpending) -> bool {
+        self.choice.is_priced() || asked.tokens.reported_nanos.is_some()
+    }
+
     /// This process's model usage, as JSON.
     pub(super) fn asked(&self) -> Value {
         let CallLedger {
@@ -335,7 +339,7 @@ impl AnswerService {
             "tokens_out": asked.tokens.written,
             "tokens_reasoning": asked.tokens.reasoning,
             "ran_out": ran_out,
-            "cost": self.choice.is_priced().then_some(asked.cost),
+            "cost": self.knows_cost(asked).then_some(asked.cost),
             "kept": reused,
         })
     }
@@ -360,7 +364,7 @@ impl AnswerService {
         if asked.tokens.reasoning > 0 {
             line += &format!(" ({} for reasoning)", grouped(asked.tokens.reasoning));
         }
-        if self.choice.is_priced() {
+        if self.knows_cost(asked) {
             line += &format!(", money {:.4}", asked.cost);
         }
         if ran_out > 0 {
