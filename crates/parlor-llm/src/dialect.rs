@@ -187,7 +187,13 @@ impl LlmDialect {
         let request = |limits: &PromptLimits| self.request(prompt, limits);
         let call = self.call(model, prompt);
         match prompt.client() {
-            Some(client) => call.for_client(client, request, wanted).await,
+            Some(client) => match call.for_client(client, request, wanted).await {
+                Err(error) if ToolSupport::is_lacking(&error) => {
+                    let plain = tools::without_offer(prompt).ok_or(error)?;
+                    Box::pin(self.ask(model, &plain, watcher)).await
+                }
+                said => said,
+            },
             None if prompt.actions().is_empty() => call.line(request, wanted).await,
             None => Box::pin(self.ask_with_actions(model, wanted)).await,
         }

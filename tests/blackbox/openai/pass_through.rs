@@ -309,7 +309,7 @@ async fn a_refusal_of_tools_is_reported_and_does_not_affect_later_requests() {
         ross.provider.fail_next([Some(refusal)]);
 
         let refused = ross
-            .ask(json!({ "tools": door_tool(), "temperature": 1.0 }))
+            .ask(json!({ "tools": door_tool(), "tool_choice": "required", "temperature": 1.0 }))
             .await;
 
         assert_eq!(refused.expect(400)["error"]["param"], "tools", "{words}");
@@ -507,4 +507,20 @@ async fn a_clients_closing_instruction_ends_the_prompt() {
         body["messages"].as_array().unwrap().last().unwrap()["content"],
         "[Note: Write the user's next line.]"
     );
+}
+
+#[tokio::test]
+async fn tools_that_are_only_offered_are_dropped_for_a_model_that_has_none() {
+    let ross = RossByModel::plain().await;
+    ross.provider.reply_counting("Hi there, number {}.");
+    ross.provider.fail_where(|asked| {
+        let error = json!({ "error": { "message": "gpt-test does not support tools" } });
+        asked.body.get("tools").map(|_| Fault::Says(400, error))
+    });
+    let tools = json!([{ "type": "function", "function": { "name": "search_notes" } }]);
+
+    let offered = ross.ask(json!({ "tools": tools })).await.expect(200);
+    assert!(offered.to_string().contains("Hi there"), "{offered}");
+    let required = json!({ "tools": tools, "tool_choice": "required" });
+    ross.ask(required).await.expect(400);
 }

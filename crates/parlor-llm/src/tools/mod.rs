@@ -1,8 +1,8 @@
 //! Converts a client's tools and reply format for each provider. Parlor never runs a tool: calls are returned to the
 //! client.
 //!
-//! Unlike a [`super::settings::RequestSetting`], none of this is ever omitted. If the provider refuses it, the client
-//! gets an error.
+//! Unlike a [`super::settings::RequestSetting`], none of this is omitted if the provider refuses it, and the client
+//! gets an error. The one exception is [`without_offer`].
 
 mod calls;
 mod history;
@@ -18,7 +18,7 @@ pub(super) use offer::add_form;
 
 use super::fault::{Clue, RequestFailure};
 use super::model::{ModelError, ModelFault, ModelRequest};
-use parlor_model::client::{InterludeContent, ReplyForm};
+use parlor_model::client::{ClientParts, InterludeContent, ReplyForm};
 use parlor_model::{Prompt, TokenCount, Utterance};
 use parlor_ports::PortError;
 use parlor_ports::error::ModelObjection;
@@ -72,16 +72,32 @@ fn speaks_of_form(said: &str) -> bool {
     words.any(|word| FORM_STEMS.iter().any(|stem| word.starts_with(stem)))
 }
 
+fn has_rounds(client: &ClientParts) -> bool {
+    let mut interludes = client.interludes.iter();
+    interludes.any(|one| matches!(one.content, InterludeContent::ToolRound { .. }))
+}
+
+/// A client's prompt without its tools, for a model that has none. `None` unless the tools are merely offered: the client
+/// wants speech, requires no call, and has had none.
+pub(super) fn without_offer(prompt: &Prompt) -> Option<Prompt> {
+    let mut client = prompt.client()?.clone();
+    let form = std::mem::take(&mut client.form);
+    if form.tools.is_empty() || form.must_call() || form.json.is_some() || has_rounds(&client) {
+        return None;
+    }
+
+    let mut plain = prompt.clone();
+    plain.chat.as_mut()?.client = Some(client.into());
+    Some(plain)
+}
+
 /// Returns what `error` says about a client's request, or `None` if the prompt is not a client's.
 pub(super) fn objection(error: &ModelError, prompt: &Prompt) -> Option<ModelObjection> {
     let client = prompt.client()?;
-    let mut interludes = client.interludes.iter();
-    let has_rounds =
-        interludes.any(|one| matches!(one.content, InterludeContent::ToolRound { .. }));
     match error.kind {
         ModelFault::TooLong => Some(ModelObjection::TooLong),
         ModelFault::Refused => Some(ModelObjection::Filtered),
-        ModelFault::BadRequest if has_rounds || !client.form.is_plain() => {
+        ModelFault::BadRequest if has_rounds(client) || !client.form.is_plain() => {
             Some(ModelObjection::Form)
         }
         _ => None,

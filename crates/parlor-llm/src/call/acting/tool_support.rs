@@ -28,6 +28,14 @@ impl ToolSupport {
         !is_paused && !model.habits().ignores_tools
     }
 
+    /// True if the error says that the model or its server never takes tools, rather than objecting to a certain one.
+    pub(crate) fn is_lacking(error: &ModelError) -> bool {
+        let said = error.provider_said.as_deref().unwrap_or_default();
+        error.kind == ModelFault::BadRequest
+            && LASTING_WORDS.iter().any(|word| said.contains(word))
+            && !said.to_lowercase().contains("schema")
+    }
+
     pub(crate) fn note_success(&self, model: &dyn Model) {
         self.0.lock().remove(model.name());
     }
@@ -37,12 +45,10 @@ impl ToolSupport {
         if error.kind != ModelFault::BadRequest || error.message.contains(BAD_CALL_CODE) {
             return;
         }
-        let said = error.provider_said.as_deref().unwrap_or_default();
-        let is_lasting = LASTING_WORDS.iter().any(|word| said.contains(word));
 
         let mut models = self.0.lock();
         let before = models.get(model.name()).map_or(0, |(count, _)| *count);
-        let count = if is_lasting {
+        let count = if Self::is_lacking(error) {
             REJECTIONS_MAX
         } else {
             REJECTIONS_MAX.min(before + 1)
