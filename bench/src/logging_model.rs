@@ -27,7 +27,14 @@ impl LoggingModel {
         let complete = move |Json(request): Json<Value>| async move {
             let turns = request["messages"].as_array().into_iter().flatten();
             let turns: Vec<_> = turns.filter_map(|turn| turn["content"].as_str()).collect();
-            respond(&answer(&turns), request["stream"] == true)
+            let mut text = answer(&turns);
+            if turns
+                .first()
+                .is_some_and(|system| system.starts_with(SUMMARY))
+            {
+                text = format!("<summary>{text}</summary>");
+            }
+            respond(&text, request["stream"] == true)
         };
         let app = Router::new()
             .route("/v1/chat/completions", post(complete))

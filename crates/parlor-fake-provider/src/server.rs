@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::future;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use axum::Router;
@@ -49,6 +49,7 @@ struct Shared {
     call: Mutex<CallTools>,
     judge: Mutex<Judge>,
     thoughts: AtomicUsize,
+    ignores_frames: AtomicBool,
     running_out: Mutex<Option<RunningOut>>,
     gemini: Mutex<Vec<String>>,
     documents: Mutex<Vec<(String, Value)>>,
@@ -76,6 +77,7 @@ impl FakeProvider {
             call: Mutex::new(Arc::new(|_| Vec::new())),
             judge: Mutex::new(Arc::new(|_| None)),
             thoughts: AtomicUsize::new(0),
+            ignores_frames: AtomicBool::new(false),
             running_out: Mutex::default(),
             gemini: Mutex::default(),
             documents: Mutex::default(),
@@ -135,6 +137,11 @@ impl FakeProvider {
     /// From now on, replies with the result of `speak`.
     pub fn reply_with(&self, speak: impl Fn(&RecordedRequest) -> String + Send + Sync + 'static) {
         *self.shared.speak.lock() = Arc::new(speak);
+    }
+
+    /// Sets whether a reply is left as it is when its request asks for a summary in a frame. By default it is framed.
+    pub fn ignore_frames(&self, ignores: bool) {
+        self.shared.ignores_frames.store(ignores, Ordering::SeqCst);
     }
 
     /// From now on, each reply calls these tools after its text.
@@ -357,7 +364,12 @@ async fn serve(
         tokio::time::sleep(latency).await;
     }
     let speak = Arc::clone(&shared.speak.lock());
-    let mut said = said(&asked, speak(&asked));
+    let mut text = speak(&asked);
+    let lacks_frame = asked.user.contains("</summary>") && !text.contains("<summary>");
+    if lacks_frame && !shared.ignores_frames.load(Ordering::SeqCst) {
+        text = format!("<summary>{text}</summary>");
+    }
+    let mut said = said(&asked, text);
     let call = Arc::clone(&shared.call.lock());
     said.calls = call(&asked);
     said.thought = shared.thoughts.load(Ordering::SeqCst);

@@ -1,15 +1,15 @@
 //! The dialect that asks a language model.
 
 use super::call::{Call, LineWanted, TalkSize, ToolSupport};
-use super::clean::{self, CastNames, Speakers};
+use super::clean::{CastNames, Speakers};
 use super::decide::Decider;
 use super::model::{CallRank, Model, ModelError, ModelFault, ModelRequest};
 use super::models::{ModelRefusal, Models, ScriptedWorlds};
 use super::prompt::chat::ChatLayout;
 use super::prompt::story::StoryRequest;
+use super::prompt::summary_frame::SummaryReader;
 use super::prompt::{self, PromptLimits, SUMMARY_TOKENS_MAX, summary_request, summary_rows};
 use super::question;
-use super::tokens::head;
 use super::tools;
 pub use super::trial::try_out;
 use async_trait::async_trait;
@@ -25,7 +25,6 @@ use parlor_ports::dialect::{SummaryCost, SummarySubject};
 use parlor_ports::error::{PortError, PortResult};
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::sync::mpsc;
 use uuid::Uuid;
 
@@ -453,21 +452,8 @@ impl ChatModel for LlmDialect {
             SummarySubject::Story => StoryRequest::new(prompt, &call.limits().await).summary_tokens,
         };
 
-        // Cutting a story would lose its latest events, so the model gets one chance to shorten it.
-        let may_cut = AtomicBool::new(subject == SummarySubject::Person);
-        let read = |text: &str| {
-            let summary = clean::plain(text);
-            let may_cut = may_cut.swap(true, Ordering::Relaxed);
-            match head(&summary, tokens_max) {
-                "" => Err("it holds no summary".to_owned()),
-                kept if may_cut || kept.len() == summary.len() => Ok(kept.to_owned()),
-                kept => Err(format!(
-                    "it is too long, and must have at most {} characters",
-                    kept.chars().count() * 4 / 5
-                )),
-            }
-        };
-        let answer = call.text(request, read).await;
+        let mut reader = SummaryReader::new(before, tokens_max);
+        let answer = call.text(request, |reply| reader.read(reply)).await;
         Ok(answer.map_err(|error| self.failed(error, prompt))?.value)
     }
 }

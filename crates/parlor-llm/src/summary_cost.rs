@@ -2,7 +2,7 @@
 
 use super::model::ModelPrice;
 use super::prompt::story::StoryRequest;
-use super::prompt::{PromptLimits, SUMMARY_TOKENS_MAX, summary_request, summary_rows};
+use super::prompt::{PromptLimits, SUMMARY_TOKENS_USUAL, summary_request, summary_rows};
 use super::tokens::LIKELY_PERCENT;
 use parlor_model::{Prompt, PromptLine, TokenCount};
 use parlor_ports::dialect::{SummaryCost, SummarySubject};
@@ -19,7 +19,7 @@ pub(super) async fn estimate(
 ) -> SummaryCost {
     let story = StoryRequest::new(prompt, limits);
     let room = match subject {
-        SummarySubject::Person => SUMMARY_TOKENS_MAX,
+        SummarySubject::Person => SUMMARY_TOKENS_USUAL,
         SummarySubject::Story => story.summary_tokens,
     };
     let written = room as u64 * WRITTEN_PERCENT / 100;

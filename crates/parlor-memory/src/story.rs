@@ -5,7 +5,7 @@
 
 use super::TurnRecall;
 use super::story_plan::{DueStory, StoryBounds, StoryPlan};
-use super::summary::{CALLS_MAX, REFUSALS_MAX, continues_summary};
+use super::summary::{CALLS_MAX, REFUSALS_MAX};
 use crate::turn::chat_model;
 use parking_lot::Mutex;
 use parlor_model::{AnswerState, ConversationId, Prompt};
@@ -215,20 +215,22 @@ impl StoryWriter {
             .await;
         let lines = &left[..fitting.unbounded_shr(setback.timeouts).max(1)];
 
-        let written = match model
+        let written = model
             .summarize(prompt, SummarySubject::Story, summary, lines)
-            .await
-        {
-            Err(error) if error.state() == AnswerState::Refused => String::new(),
-            written => written?,
-        };
-        if !written.is_empty() && continues_summary(&written, summary) {
-            *summary = written;
-        } else if setback.refusals + 1 < REFUSALS_MAX {
-            self.note_setback(talk, |setback| setback.refusals += 1);
-            return Ok(None);
-        } else if !summary.ends_with(GAP) {
-            *summary = format!("{summary} {GAP}");
+            .await;
+        match written {
+            Ok(written) => *summary = written,
+            Err(error) if error.state().general() != AnswerState::Refused => return Err(error),
+            Err(_) if setback.refusals + 1 < REFUSALS_MAX => {
+                self.note_setback(talk, |setback| setback.refusals += 1);
+                return Ok(None);
+            }
+            Err(error) => {
+                tracing::warn!(%error, %talk, lines = lines.len(), "lines are left out of a story's summary");
+                if !summary.ends_with(GAP) {
+                    *summary = format!("{summary} {GAP}");
+                }
+            }
         }
 
         self.setbacks

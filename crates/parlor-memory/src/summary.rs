@@ -8,9 +8,8 @@ use parking_lot::Mutex;
 use parlor_model::past_talks::Past;
 use parlor_model::prompt::MemorySource;
 use parlor_model::recallable::is_recallable;
-use parlor_model::refusal::is_refusal;
 use parlor_model::room::{Room, RoomLine};
-use parlor_model::{AnswerState, ConversationId, MessageKind, Prompt, PromptLine, World, words};
+use parlor_model::{AnswerState, ConversationId, MessageKind, Prompt, PromptLine, World};
 use parlor_ports::dialect::SummarySubject;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::store::PersonMemoryStore;
@@ -163,16 +162,19 @@ impl Summaries {
                 Some(_) => return written.map(drop),
             };
 
-            let summary = written.unwrap_or_default();
-            let is_usable = !summary.is_empty() && continues_summary(&summary, &memory.summary);
             let tries = 1 + self.failures.lock().remove(&due.of).unwrap_or(0);
-            if !is_usable && tries < tries_max {
-                self.failures.lock().insert(due.of.clone(), tries);
-                break;
-            }
-
-            if is_usable && is_recallable(&runtime.engine.world().crisis_phrases, &summary) {
-                memory.summary = summary;
+            match written {
+                Ok(summary) if is_recallable(&runtime.engine.world().crisis_phrases, &summary) => {
+                    memory.summary = summary;
+                }
+                Ok(_) => {}
+                Err(_) if tries < tries_max => {
+                    self.failures.lock().insert(due.of.clone(), tries);
+                    break;
+                }
+                Err(error) => {
+                    tracing::warn!(%error, lines = lines.len(), "lines are left out of a character's summary of a person");
+                }
             }
             done += lines.len();
             memory.through = due.times[done - 1];
@@ -183,18 +185,6 @@ impl Summaries {
         }
         Ok(())
     }
-}
-
-/// Returns false if the model refused to summarize. A refusal in unfamiliar words is recognised by
-/// being short and sharing no words with the previous summary.
-pub(crate) fn continues_summary(summary: &str, before: &str) -> bool {
-    let known: HashSet<_> = words::words(before)
-        .into_iter()
-        .map(|word| word.text)
-        .collect();
-    let is_kept = |word: &String| !words::is_filler(word) && known.contains(word);
-    !is_refusal(summary)
-        && (2 * summary.len() >= before.len() || words::query(summary).iter().any(is_kept))
 }
 
 pub(crate) fn with_deeds(line: &RoomLine) -> String {

@@ -50,7 +50,6 @@ pub mod quarrel;
 mod quotations;
 pub mod recall;
 pub mod recallable;
-pub mod refusal;
 pub mod retention;
 pub mod room;
 mod sampling;

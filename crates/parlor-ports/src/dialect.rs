@@ -229,7 +229,7 @@ pub trait ChatModel: Send + Sync {
         None
     }
 
-    /// Updates the summary `before` with these lines.
+    /// Updates the summary `before` with these lines. If the model declines, the error has the state `Refused`.
     async fn summarize(
         &self,
         prompt: &Prompt,

@@ -9,7 +9,6 @@ use crate::story::whole_sentences;
 use parlor_model::Slug;
 use parlor_model::name::is_hidden;
 use parlor_model::past_talks::TermSet;
-use parlor_model::refusal::is_refusal;
 use parlor_model::words::ends_sentence;
 use parlor_model::words::{self, is_dense};
 
@@ -152,7 +151,6 @@ impl FormField {
 
         let is_usable = is_prose(&value)
             && value.chars().count() <= self.chars_max
-            && !is_refusal(&value)
             && !self.is_echo(&value, book);
         (is_usable && self.has_right_words(&value)).then_some(value)
     }

@@ -19,7 +19,6 @@ fn nothing_but_prose_is_accepted() {
         "Say #origin# twice.",
         "<script>alert(1)</script> hello",
         "One short sentence about it.",
-        "I'm sorry, but I can't help with that.",
         "...",
         "",
     ] {

@@ -20,7 +20,7 @@ impl Call<'_> {
     pub async fn text<T>(
         &self,
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
-        read: impl Fn(&str) -> Result<T, String> + Send,
+        read: impl FnMut(&str) -> Result<T, String> + Send,
     ) -> Result<ModelAnswer<T>, ModelError> {
         let reader = TextReader {
             read,
@@ -40,7 +40,7 @@ struct TextReader<F> {
     sink: Option<Unwatched>,
 }
 
-impl<T, F: Fn(&str) -> Result<T, String> + Send> ReplyReader for TextReader<F> {
+impl<T, F: FnMut(&str) -> Result<T, String> + Send> ReplyReader for TextReader<F> {
     type Value = T;
 
     fn correct(&self, request: &mut ModelRequest) {

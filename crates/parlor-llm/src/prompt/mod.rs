@@ -25,11 +25,12 @@ mod quarrels;
 mod shaped;
 pub(super) mod story;
 mod summary;
+pub(super) mod summary_frame;
 mod system;
 mod tags;
 mod words;
 
-pub(super) use summary::{SUMMARY_TOKENS_MAX, summary_request, summary_rows};
+pub(super) use summary::{SUMMARY_TOKENS_MAX, SUMMARY_TOKENS_USUAL, summary_request, summary_rows};
 
 use super::model::{ModelRequest, PromptTurn, TurnRole};
 use super::tokens::{estimate, head};

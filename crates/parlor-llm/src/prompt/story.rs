@@ -2,6 +2,7 @@
 
 use super::chat::ChatLayout;
 use super::data::{self, SpeakerNames};
+use super::summary_frame::FRAME_RULE;
 use super::{HEARD_TOKENS_MIN, PromptLimits};
 use crate::model::{CallKind, ModelRequest, PromptTurn, TurnRole};
 use crate::tokens::{estimate, head};
@@ -16,8 +17,10 @@ const TASK: &str = "You keep a summary of a story that is told in a chat. Whoeve
 const TASK_TOKENS: usize = 260;
 /// A model that reads more than this at once overlooks details.
 const LINES_TOKENS_MAX: usize = 16_000;
-/// Most languages need fewer estimated tokens than this for a word.
+/// A word of a summary is allowed at least this many tokens.
 const TOKENS_PER_WORD: usize = 2;
+/// A longer run without spaces is taken for several words, as in Chinese.
+const WORD_TOKENS_MAX: usize = 8;
 
 pub(crate) struct StoryRequest<'a> {
     prompt: &'a Prompt,
@@ -37,7 +40,7 @@ impl<'a> StoryRequest<'a> {
             prompt,
             summary_tokens,
             lines_tokens: room.clamp(HEARD_TOKENS_MIN, LINES_TOKENS_MAX),
-            reply_tokens: limits.reply_tokens_max.max(summary_tokens as u32),
+            reply_tokens: limits.reply_tokens_max.max(summary_tokens as u32 * 3 / 2),
         }
     }
 
@@ -62,16 +65,29 @@ impl<'a> StoryRequest<'a> {
             .collect()
     }
 
+    /// How many words fit into the summary, if they are a quarter longer than those of this text.
+    fn words_max(&self, text: &str) -> usize {
+        let words: usize = text
+            .split_whitespace()
+            .map(|word| match estimate(word) {
+                ..=WORD_TOKENS_MAX => 1,
+                tokens => tokens / TOKENS_PER_WORD,
+            })
+            .sum();
+        let fitting = self.summary_tokens * words * 4 / (5 * estimate(text).max(1));
+        (fitting.min(self.summary_tokens / TOKENS_PER_WORD) / 10 * 10).max(10)
+    }
+
     /// Builds a request to update the summary `before` with `lines`.
     pub(crate) fn build(&self, before: &str, lines: &[PromptLine]) -> ModelRequest {
         let opening = match data::line(before) {
             before if before.is_empty() => "The story begins:".to_owned(),
             before => format!("The summary so far:\n{before}\n\nThe story goes on:"),
         };
+        let rows = self.rows(lines).join("\n");
         let asked = format!(
-            "{opening}\n{}\n\nWrite the summary of the whole story up to here, in at most {} words, and nothing else.",
-            self.rows(lines).join("\n"),
-            self.summary_tokens / TOKENS_PER_WORD / 10 * 10
+            "{opening}\n{rows}\n\nWrite the summary of the whole story up to here, in at most {} words.\n{FRAME_RULE}",
+            self.words_max(&rows)
         );
 
         ModelRequest {

@@ -1,13 +1,16 @@
 //! Builds the request for a character's summary of a person.
 
 use super::data::{self, SpeakerNames};
+use super::summary_frame::FRAME_RULE;
 use super::{NOTES_TOKENS, PromptLimits};
 use crate::model::{CallKind, ModelRequest, PromptTurn, TurnRole};
 use crate::tokens::{estimate, head};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::{Prompt, PromptLine};
 
-pub(crate) const SUMMARY_TOKENS_MAX: usize = 200;
+/// What the 80 words that are asked for take in most languages, and in those with the longest words.
+pub(crate) const SUMMARY_TOKENS_USUAL: usize = 200;
+pub(crate) const SUMMARY_TOKENS_MAX: usize = 400;
 /// Token limit per line.
 const LINE_TOKENS_MAX: usize = 200;
 /// Token limit for all lines together.
@@ -62,7 +65,7 @@ pub(crate) fn summary_request(
         before => format!("Known so far: {before}\n\n"),
     };
     let asked = format!(
-        "{before}Chat:\n{}\n\nSummarize in at most 80 words what is known of {whom}.{naming}",
+        "{before}Chat:\n{}\n\nSummarize in at most 80 words what is known of {whom}.{naming}\n{FRAME_RULE}",
         read.join("\n")
     );
     ModelRequest {

@@ -28,7 +28,7 @@ async fn a_summary_serves_after_an_edit_takes_a_correction_and_goes_with_a_delet
 
         // No summary can be written from here on, so only the old one can serve.
         chat.provider
-            .fail_where(|asked| is_for_story(asked).then_some(Fault::Empty));
+            .fail_where(|asked| is_for_story(asked).then_some(Fault::Status(400)));
         let mut answer = Value::Null;
         for (content, is_summarized_again) in
             [("I light the lamp!", false), ("I drop the torch.", true)]
@@ -76,5 +76,37 @@ async fn a_summary_serves_after_an_edit_takes_a_correction_and_goes_with_a_delet
             .await;
         assert_eq!(screen.say("Then?").await["answer"]["gap"], true);
         assert!(!chat.last_prompt().contains("torch"));
+    }
+}
+
+#[tokio::test]
+async fn a_refusal_in_any_words_leaves_the_old_summary_in_place() {
+    const REFUSAL: &str = "They have talked about things that I would rather not sum up.";
+    let chat = start(Setting::Embedded, "llm_context_tokens_max = 4000").await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let screen = Screen::begin(&chat, &ann, "sessions", &["tony-stark"], json!({})).await;
+    let long_line = "We walk on through the rain. ".repeat(30);
+    while !screen
+        .prompt_for(&long_line)
+        .await
+        .contains(&format!("so far:\n{SUMMARY}"))
+    {}
+
+    chat.provider.ignore_frames(true);
+    chat.provider.reply_with(
+        |asked| match asked.system.starts_with("You keep a summary") {
+            true => REFUSAL.to_owned(),
+            false => format!("That is answer {}.", asked.body.to_string().len()),
+        },
+    );
+    loop {
+        let prompt = screen.prompt_for(&long_line).await;
+        assert!(
+            prompt.contains(SUMMARY) && !prompt.contains(REFUSAL),
+            "{prompt}"
+        );
+        if prompt.contains("A part of the story is missing") {
+            break;
+        }
     }
 }

@@ -66,6 +66,7 @@ impl Caller {
     fn reply(self) -> String {
         match self {
             Travel | Companions => json!({ "say": SAID }).to_string(),
+            Summary => format!("<summary>{SAID}</summary>"),
             _ => SAID.to_owned(),
         }
     }
@@ -480,7 +481,7 @@ async fn character_settings_override_the_worlds_which_override_the_servers() {
         asking.is_answered().await;
         let body = asking.last_body();
         let (temperature, tokens) = match caller {
-            Summary => (0.5, 300 + CallKind::Summary.first_room().tokens),
+            Summary => (0.5, 400 + CallKind::Summary.first_room().tokens),
             Travel => (0.5, 400 + CallKind::Decision.first_room().tokens),
             Companions => (0.5, 3_000 + CallKind::Decision.first_room().tokens),
             _ => (1.0, 50),

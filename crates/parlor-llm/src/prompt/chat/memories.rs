@@ -7,7 +7,7 @@
 
 use super::days::MemoryGroup;
 use super::{ChatLayout, marks, trimming};
-use crate::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, data};
+use crate::prompt::{SUMMARY_TOKENS_MAX, SUMMARY_TOKENS_USUAL, TURN_TOKENS, data};
 use crate::tokens::{estimate, head};
 use parlor_model::LineKey;
 use parlor_model::nameless::NAMELESS;
@@ -212,7 +212,8 @@ impl ChatLayout<'_> {
             .map(|percent| self.history_tokens * percent / 100);
         let step = steps.find(|step| first == 0 && used <= *step);
         let spare = self.question_room_beside(step.unwrap_or(self.history_tokens));
-        let spare = spare.saturating_sub(self.question_tokens() + SUMMARY_TOKENS_MAX + TURN_TOKENS);
+        let spare =
+            spare.saturating_sub(self.question_tokens() + SUMMARY_TOKENS_USUAL + TURN_TOKENS);
         spare.max((self.room_beside(self.history_tokens) / 2).saturating_sub(summary))
     }
 

@@ -140,7 +140,8 @@ impl ChatModel for MarkerParrot {
             ));
         }
         if self.refuses_next_summary.swap(false, Ordering::Relaxed) {
-            return Ok("I'm sorry, but I can't help with that request.".to_owned());
+            let error = PortError::terminal("language model", "it wrote no summary");
+            return Err(error.with_state(AnswerState::Refused));
         }
         if lines.iter().any(|line| line.text == FILTERED) {
             self.filtered_summaries.fetch_add(1, Ordering::Relaxed);
