@@ -3,7 +3,7 @@
 use super::call::{Call, LineWanted, TalkSize, ToolSupport};
 use super::clean::{CastNames, Speakers};
 use super::decide::Decider;
-use super::model::{CallRank, Model, ModelError, ModelFault, ModelRequest};
+use super::model::{CallKind, CallRank, Model, ModelError, ModelFault, ModelRequest};
 use super::models::{ModelRefusal, Models, ScriptedWorlds};
 use super::prompt::chat::ChatLayout;
 use super::prompt::story::StoryRequest;
@@ -33,6 +33,9 @@ const WARNED_MAX: usize = 1_000;
 
 /// Maximum length of an answer to a person, in characters. `reply_tokens_max` ends it sooner.
 const ANSWER_CHARS_MAX: usize = 256 << 10;
+
+/// How much of an answer shows that a filter lets it pass. Some filters intervene only after its first words.
+const PROBE_TOKENS: u32 = 64;
 
 /// Which model speaks for a character.
 #[derive(Clone)]
@@ -158,6 +161,16 @@ impl LlmDialect {
                 return Err(PortError::terminal("language model", "none is named"));
             }
         };
+
+        if prompt
+            .chat
+            .as_ref()
+            .is_some_and(|chat| chat.is_line_rejected)
+        {
+            model.fell_back();
+            let error = PortError::terminal("language model", "its filter has rejected the line");
+            return Err(error.with_state(AnswerState::LineFiltered));
+        }
 
         let said = self.ask(&**model, prompt, pieces).await;
         let spent = said.as_ref().err().map(|error| error.spent);
@@ -329,7 +342,8 @@ impl LlmDialect {
             ModelFault::UnknownModel => AnswerState::UnknownModel,
             ModelFault::RateLimited => AnswerState::RateLimited,
             TooLong | BadRequest => AnswerState::BadRequest,
-            Refused | Garbage => AnswerState::Refused,
+            Refused => AnswerState::Filtered,
+            Garbage => AnswerState::Refused,
             ModelFault::Timeout => AnswerState::TooSlow,
             _ => AnswerState::Unavailable,
         };
@@ -425,6 +439,23 @@ impl ChatModel for LlmDialect {
             return None;
         };
         question::ask(&**model, prompt.payer, question).await
+    }
+
+    async fn is_filtered(&self, prompt: &Prompt) -> Option<bool> {
+        let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
+            return None;
+        };
+        let request = |limits: &PromptLimits| ModelRequest {
+            kind: CallKind::Question,
+            tokens_out_max: PROBE_TOKENS.min(limits.reply_tokens_max),
+            ..self.request(prompt, limits)
+        };
+
+        let call = self.call(&**model, prompt);
+        match call.text(request, |_| Ok(())).await {
+            Ok(_) => Some(false),
+            Err(error) => (error.kind == ModelFault::Refused).then_some(true),
+        }
     }
 
     async fn summarize(

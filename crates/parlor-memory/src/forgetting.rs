@@ -66,7 +66,7 @@ impl Forgetting {
     }
 
     /// Returns true if a line is excluded from every prompt, even in its own talk, because it was
-    /// imported as hidden, was removed from the notebook, or is a withheld answer.
+    /// imported as hidden, was rejected by a filter, was removed from the notebook, or is a withheld answer.
     pub(crate) fn hides(&self, line: &RoomLine) -> bool {
         line.changes.hidden || self.is_removed(line) || self.is_withheld(line, LineKey::of_wording)
     }
@@ -84,6 +84,8 @@ impl Forgetting {
         } else if line.account != asker && self.covers(line) {
             // A person who has had everything forgotten still has their own lines in a talk that they continue.
             Some(WithheldReason::Forgotten)
+        } else if line.changes.rejected {
+            Some(WithheldReason::Filtered)
         } else if line.changes.hidden {
             Some(WithheldReason::Hidden)
         } else if self.is_removed(line) {

@@ -157,7 +157,10 @@ impl Summaries {
             // The model has just answered the person, so a failure is probably about these lines, and would recur after
             // every answer.
             let tries_max = match written.as_ref().err().map(PortError::state) {
-                None | Some(AnswerState::Refused | AnswerState::BadRequest) => REFUSALS_MAX,
+                None
+                | Some(AnswerState::Refused | AnswerState::Filtered | AnswerState::BadRequest) => {
+                    REFUSALS_MAX
+                }
                 Some(AnswerState::Unavailable | AnswerState::TooSlow) => FAILURES_MAX,
                 Some(_) => return written.map(drop),
             };

@@ -11,6 +11,8 @@ pub enum WithheldReason {
     Removed,
     /// It was hidden in the file that it was imported from. The person who imported it can restore it.
     Hidden,
+    /// The content filter of the model's provider has rejected it. Its author can restore or edit it.
+    Filtered,
     /// Another person has had the character forget it.
     Forgotten,
     /// The reader has loaded a save from before it was said.

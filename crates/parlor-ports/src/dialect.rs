@@ -229,7 +229,13 @@ pub trait ChatModel: Send + Sync {
         None
     }
 
-    /// Updates the summary `before` with these lines. If the model declines, the error has the state `Refused`.
+    /// Has the model begin an answer to this prompt, only to see whether the provider's content filter rejects it. `None` if
+    /// the call fails in another way.
+    async fn is_filtered(&self, _prompt: &Prompt) -> Option<bool> {
+        None
+    }
+
+    /// Updates the summary `before` with these lines. If the model declines, the error's general state is `Refused`.
     async fn summarize(
         &self,
         prompt: &Prompt,

@@ -12,15 +12,26 @@ const PRICES: &str =
 
 /// A reply of OpenAI's that has read 1,000 tokens, 800 of them from the cache, and written 1,000, 900 of them reasoning.
 fn reply(content: &str, finish_reason: &str) -> Fault {
-    let event = json!({
-        "choices": [{ "index": 0, "delta": { "role": "assistant", "content": content }, "finish_reason": finish_reason }],
+    Fault::Streams(
+        vec![body_of("delta", content, finish_reason)],
+        Duration::ZERO,
+    )
+}
+
+/// The same reply for a request that is not streamed.
+fn whole_reply(content: &str, finish_reason: &str) -> Fault {
+    Fault::Says(200, body_of("message", content, finish_reason))
+}
+
+fn body_of(part: &str, content: &str, finish_reason: &str) -> Value {
+    json!({
+        "choices": [{ "index": 0, part: { "role": "assistant", "content": content }, "finish_reason": finish_reason }],
         "usage": {
             "prompt_tokens": 1_000, "completion_tokens": 1_000, "total_tokens": 2_000,
             "prompt_tokens_details": { "cached_tokens": 800 },
             "completion_tokens_details": { "reasoning_tokens": 900 },
         },
-    });
-    Fault::Streams(vec![event], Duration::ZERO)
+    })
 }
 
 /// Checks that a row of usage holds `calls` times what [`reply`] reports.
@@ -95,10 +106,13 @@ async fn filtered_and_reasoning_only_replies_count_against_the_budget() {
     let settings = format!("[limits]\ntokens_per_person_day = 5000\n{PRICES}");
     for finish_reason in ["content_filter", "length"] {
         let chat = ModelChat::start(Setting::Embedded, &settings, |world| world).await;
-        let fault = reply("", finish_reason);
-        let is_call = |body: &Value| body["messages"].is_array();
-        chat.provider
-            .fail_where(move |asked| is_call(&asked.body).then(|| fault.clone()));
+        chat.provider.fail_where(move |asked| {
+            let is_call = asked.body["messages"].is_array();
+            is_call.then(|| match asked.body["stream"] == true {
+                true => reply("", finish_reason),
+                false => whole_reply("", finish_reason),
+            })
+        });
         let ann = Signed::up(&chat.api, "ann").await;
         let talk = chat.talk(&ann).await;
 

@@ -28,13 +28,14 @@
 //! From format 26 on Edda has flared up at Finn in a world `couch`, in words that mean nothing.
 //! From format 27 on fenna has an answer to a line that the script did not understand.
 //! From format 28 on gwen has a separate chat, whose first line she has amended.
+//! From format 29 on a provider's filter has rejected hedda's first line.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
 use parlor_blackbox::{Api, Server, Signed, Socket, command, ended, until};
 use parlor_ports::data_format::DATA_FORMAT;
 use reqwest::Method;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -118,6 +119,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
             .await
             .expect(200);
         assert_eq!(chats["items"][0]["separate"], true);
+    }
+    if number_of(format) >= 29 {
+        assert_eq!(first_chat(&api, "hedda").await[0]["withheld"], "filtered");
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
@@ -249,11 +253,15 @@ async fn rosas_answer_is_withheld(api: &Api) {
     assert_eq!(remembered["items"], json!([]));
 }
 
-async fn first_answer_has_mark(api: &Api, username: &str, mark: &str) {
+async fn first_chat(api: &Api, username: &str) -> Value {
     let person = signed_in(api, username).await;
     let get = async |path: &str| person.get(api, path).await.expect(200);
     let chat = text(&get("/me/sessions").await["items"][0]["id"]);
-    let lines = &get(&format!("/me/sessions/{chat}/messages")).await["items"];
+    get(&format!("/me/sessions/{chat}/messages")).await["items"].take()
+}
+
+async fn first_answer_has_mark(api: &Api, username: &str, mark: &str) {
+    let lines = first_chat(api, username).await;
     assert_eq!(lines[1][mark], true, "{lines}");
 }
 

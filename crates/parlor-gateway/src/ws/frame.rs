@@ -114,6 +114,15 @@ pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
         AnswerState::Refused => {
             "The model gave no answer to this. Try again, or put it another way."
         }
+        AnswerState::Filtered => {
+            "The content filter of the model's provider stopped this answer. Try again, or put it another way."
+        }
+        AnswerState::LineFiltered => {
+            "The content filter of the model's provider rejected that line, so the characters no longer see it. Edit it, or go on with another line."
+        }
+        AnswerState::PromptFiltered => {
+            "The content filter of the model's provider rejects this talk even without the latest line. The cause is in the character's description or lore, a persona, the author's note, a memory or an earlier line. Change that, or use another model."
+        }
         AnswerState::Unavailable => "The model can't be reached. Try again in a moment.",
         AnswerState::OutOfBudget => {
             "The budget for the model is spent. Try again tomorrow, or ask whoever runs this server."

@@ -117,8 +117,8 @@ line_shape! {
         /// The name that you had when you said it, if you have changed your persona since.
         #[serde(skip_serializing_if = "Option::is_none")]
         from: [Option<String>],
-        /// Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `forgotten`,
-        /// `rewound` or `private`. With the first three it can be restored, and with the last shared.
+        /// Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `filtered`,
+        /// `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
         /// Frames and exports don't have this field.
         #[serde(skip_serializing_if = "Option::is_none")]
         #[schema(value_type = Option<String>)]
@@ -159,8 +159,8 @@ line_shape! {
         /// In the list of gossip: the line of yours that it goes back to.
         #[serde(skip_serializing_if = "Option::is_none")]
         origin: [Option<Uuid>],
-        /// Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `forgotten`,
-        /// `rewound` or `private`. With the first three it can be restored, and with the last shared.
+        /// Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `filtered`,
+        /// `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
         /// Frames and exports don't have this field.
         #[serde(skip_serializing_if = "Option::is_none")]
         #[schema(value_type = Option<String>)]

@@ -167,7 +167,7 @@ impl ReplyReader for CallingReader<'_> {
             return line;
         }
 
-        let line = line.ok().or_else(|| self.line.salvage());
+        let line = line.ok().or_else(|| self.line.salvage(ModelFault::Garbage));
         let text = line.map(|line| line.text).unwrap_or_default();
         Ok(answer(text, &reply))
     }
@@ -176,8 +176,8 @@ impl ReplyReader for CallingReader<'_> {
         self.line.start_over()
     }
 
-    fn salvage(&mut self) -> Option<Utterance> {
-        self.line.salvage()
+    fn salvage(&mut self, fault: ModelFault) -> Option<Utterance> {
+        self.line.salvage(fault)
     }
 }
 

@@ -3,7 +3,7 @@
 use super::{Call, REPLIES_MAX, ReplyReader};
 use crate::clean::{Speakers, Stream};
 use crate::draft::LineDraft;
-use crate::model::{Completion, Model, ModelError, ModelRequest, ReplySink};
+use crate::model::{Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink};
 use crate::prompt::{PromptLimits, data};
 use crate::repeats::SaidBefore;
 use parlor_model::LineMarks;
@@ -157,14 +157,18 @@ impl ReplyReader for SpeechReader<'_> {
 
     /// Returns a repeated line, or the part of a failed reply that a person has already seen. A session keeps that
     /// part, and it can be continued.
-    fn salvage(&mut self) -> Option<Utterance> {
+    fn salvage(&mut self, fault: ModelFault) -> Option<Utterance> {
         if let Some(repeat) = self.repeat.take() {
             return Some(repeat);
         }
         let chat = self.wanted.prompt.chat.as_ref();
         chat.filter(|chat| chat.in_session)?;
+        let trouble = match fault {
+            ModelFault::Refused => AnswerState::Filtered,
+            _ => AnswerState::BrokenOff,
+        };
         Some(Utterance {
-            trouble: Some(AnswerState::BrokenOff),
+            trouble: Some(trouble),
             ..Utterance::new(self.draft.as_ref()?.seen()?)
         })
     }

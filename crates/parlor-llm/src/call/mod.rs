@@ -93,7 +93,7 @@ trait ReplyReader: Send {
     }
 
     /// Returns whatever is still usable after the call has failed.
-    fn salvage(&mut self) -> Option<Self::Value> {
+    fn salvage(&mut self, _fault: ModelFault) -> Option<Self::Value> {
         None
     }
 }
@@ -276,7 +276,7 @@ impl<'a> Call<'a> {
         };
 
         error.spent = progress.spent;
-        let salvaged = reader.salvage().or_else(|| {
+        let salvaged = reader.salvage(error.kind).or_else(|| {
             let reply = cut_off?;
             reader.begin(self.model);
             reader.read(&reply).ok()

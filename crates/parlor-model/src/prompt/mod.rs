@@ -137,6 +137,8 @@ pub struct ChatPrompt {
     pub task: ChatTask,
     /// True if the line exists already, and is written again or continued.
     pub is_rewrite: bool,
+    /// True if the provider's content filter has rejected the line to answer, so that no model is to be asked.
+    pub is_line_rejected: bool,
     /// What the person wants of this version.
     pub instruction: Option<String>,
     /// True if the line is stored in a talk, where it can be continued and older lines are recalled.

@@ -56,9 +56,13 @@ pub struct LineChanges {
     /// How often it was restored to the prompts after it had been withheld.
     #[serde(skip_serializing_if = "super::is_zero")]
     pub restorations: u32,
-    /// True if the file that it was imported from hid it from the model. It stays withheld until it is restored.
+    /// True if the file that it was imported from hid it from the model, or if it is `rejected`. It stays withheld until it
+    /// is restored.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub hidden: bool,
+    /// True if it is hidden because a provider's content filter rejects prompts that have its current text.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub rejected: bool,
     /// True if it was imported without summaries, so that no summary is written from it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub skips_summaries: bool,
@@ -190,6 +194,7 @@ impl LineChanges {
             | LineEdit::Choose(_)
             | LineEdit::FalseAlarm
             | LineEdit::NoticeDanger
+            | LineEdit::Reject
             | LineEdit::Restore => {}
         }
     }
@@ -227,9 +232,15 @@ impl LineChanges {
         );
         self.false_alarm &= keeps_text;
         self.noticed_danger &= keeps_text;
+        if self.rejected && !keeps_text {
+            (self.hidden, self.rejected) = (false, false);
+        }
         self.amended = match edit {
             LineEdit::Amend { digest, .. } => Some(*digest),
-            LineEdit::FalseAlarm | LineEdit::NoticeDanger | LineEdit::Restore => self.amended,
+            LineEdit::FalseAlarm
+            | LineEdit::NoticeDanger
+            | LineEdit::Reject
+            | LineEdit::Restore => self.amended,
             _ => None,
         };
 
@@ -243,10 +254,14 @@ impl LineChanges {
                 *fallback = was_fallback;
                 self.noticed_danger = true;
             }
+            LineEdit::Reject => {
+                *fallback = was_fallback;
+                (self.hidden, self.rejected) = (true, true);
+            }
             LineEdit::Restore => {
                 *fallback = was_fallback;
                 self.restorations += 1;
-                self.hidden = false;
+                (self.hidden, self.rejected) = (false, false);
             }
             LineEdit::Replace(new) | LineEdit::Amend { text: new, .. } => {
                 text.clone_from(new);
@@ -323,6 +338,8 @@ pub enum LineEdit {
     FalseAlarm,
     /// Leaves the text as it is, and records that a model has noticed a danger in it. The caller adds the mark of care.
     NoticeDanger,
+    /// Leaves the text as it is, and withholds the line because a provider's content filter rejects it.
+    Reject,
     /// Leaves the text as it is, and returns a withheld line to the prompts.
     Restore,
 }

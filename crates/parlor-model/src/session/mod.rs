@@ -220,6 +220,12 @@ pub enum AnswerState {
     RateLimited,
     /// The provider rejects the request itself.
     BadRequest,
+    /// The provider's content filter has stopped this answer, and another try may succeed.
+    Filtered,
+    /// That filter rejects the line that is answered, which is therefore withheld.
+    LineFiltered,
+    /// That filter rejects the prompt even without people's latest lines.
+    PromptFiltered,
 }
 
 impl AnswerState {
@@ -232,6 +238,7 @@ impl AnswerState {
                 Self::Unavailable
             }
             Self::NoCredit => Self::OutOfBudget,
+            Self::Filtered | Self::LineFiltered | Self::PromptFiltered => Self::Refused,
             other => other,
         }
     }

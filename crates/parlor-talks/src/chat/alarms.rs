@@ -1,7 +1,7 @@
-//! What changes in a chat when one of its stored lines turns out to be painful.
+//! What changes in a chat when one of its stored lines turns out to be painful, or is rejected by a filter.
 
 use super::parts::ChatParts;
-use crate::talk::answer::ChatAlarms;
+use crate::talk::answer::ChatMarks;
 use async_trait::async_trait;
 use parlor_macros::outlined;
 use parlor_model::room::TalkChange;
@@ -37,15 +37,21 @@ impl ChatParts {
 
 #[async_trait]
 #[outlined]
-impl ChatAlarms for ChatParts {
-    async fn notice_danger(&self, chat: ConversationId, line: &SessionLine) -> PortResult<bool> {
-        let edit = LineEdit::NoticeDanger;
-        let Some(edited) = line.edited(&edit) else {
+impl ChatMarks for ChatParts {
+    async fn mark(
+        &self,
+        chat: ConversationId,
+        line: &SessionLine,
+        edit: &LineEdit,
+    ) -> PortResult<bool> {
+        let Some(edited) = line.edited(edit) else {
             return Ok(true);
         };
-        let is_stored = self.replace(chat, line, &edit, &edited).await?;
-        self.drop_title(chat, std::slice::from_ref(&line.text))
-            .await?;
+        let is_stored = self.replace(chat, line, edit, &edited).await?;
+        if *edit == LineEdit::NoticeDanger {
+            self.drop_title(chat, std::slice::from_ref(&line.text))
+                .await?;
+        }
         Ok(is_stored)
     }
 }

@@ -120,9 +120,10 @@ impl AwaitedAnswer {
             TalkUpdate::Changed(changed) if self.is_revised_as(&changed.line) => {
                 self.end_with(changed);
             }
-            // A model may notice a danger in the line while its answer is being written.
+            // While its answer is being written, a model may notice a danger in the line, or a filter may reject it.
             TalkUpdate::Changed(changed)
-                if changed.line.id == self.line.line.id && changed.line.changes.noticed_danger =>
+                if changed.line.id == self.line.line.id
+                    && (changed.line.changes.noticed_danger || changed.line.changes.rejected) =>
             {
                 self.line = NamedRoomLine::clone(changed);
             }

@@ -150,8 +150,11 @@ impl WitnessedLines {
         )?;
 
         lines.retain(|line| forgetting.withholds(line, asker, &playthrough).is_none());
-        // A turn may follow a hidden line, but gets its words only in order to continue them.
-        lines.extend(last.filter(|line| !line.changes.hidden || line.id == answer));
+        // A turn may follow a hidden line, but gets its words only in order to continue them. A line that a filter has
+        // rejected is answered by a script.
+        lines.extend(
+            last.filter(|line| !line.changes.hidden || line.changes.rejected || line.id == answer),
+        );
         Ok(TalkHistory {
             lines,
             answer,

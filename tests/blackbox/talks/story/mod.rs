@@ -1,5 +1,6 @@
 //! The model gets the story that the screen shows.
 
+mod filters;
 mod random_talks;
 mod scene;
 mod separate;

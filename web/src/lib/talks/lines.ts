@@ -11,7 +11,7 @@ export interface Seating {
   heardBy: readonly string[];
 }
 
-const WITHHELD = ['taken_back', 'removed', 'hidden', 'forgotten', 'rewound', 'private'] as const;
+const WITHHELD = ['taken_back', 'removed', 'hidden', 'filtered', 'forgotten', 'rewound', 'private'] as const;
 /** Why a line is left out of the characters' prompts. */
 export type Withheld = (typeof WITHHELD)[number];
 

@@ -133,7 +133,7 @@ export abstract class Talk {
   }
 
   mayRestore(line: TalkLine): boolean {
-    const isForEditors = line.withheld === 'taken_back' || line.withheld === 'hidden';
+    const isForEditors = line.withheld === 'taken_back' || line.withheld === 'hidden' || line.withheld === 'filtered';
     return this.state !== 'ended' && (line.withheld === 'removed' || (isForEditors && this.permits('edit', line)));
   }
 

@@ -23,6 +23,7 @@
     taken_back: 'it repeats or answers words that were edited or deleted',
     removed: 'you removed or corrected it in their memory',
     hidden: 'it was hidden in the imported file',
+    filtered: 'the content filter of the model’s provider rejected it',
     forgotten: 'somebody else asked for it to be forgotten',
     rewound: 'it was said after the save that you loaded',
     private: 'it isn’t shared with everybody here',

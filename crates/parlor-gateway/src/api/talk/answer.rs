@@ -32,7 +32,7 @@ pub(crate) struct AnsweredLine {
     #[schema(value_type = Option<String>)]
     state: Option<AnswerState>,
     /// The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
-    /// `bad_request`.
+    /// `bad_request`; or, for a provider's content filter, `filtered`, `line_filtered` or `prompt_filtered`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     cause: Option<AnswerState>,
@@ -57,7 +57,7 @@ pub(crate) struct AnsweredRoomLine {
     #[schema(value_type = Option<String>)]
     state: Option<AnswerState>,
     /// The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
-    /// `bad_request`.
+    /// `bad_request`; or, for a provider's content filter, `filtered`, `line_filtered` or `prompt_filtered`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     cause: Option<AnswerState>,

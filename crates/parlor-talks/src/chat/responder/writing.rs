@@ -6,7 +6,7 @@ use crate::talk::answer::PreparedAnswer;
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_engine::rooms::{Interruption, Meanwhile};
-use parlor_model::{SessionEvent, SpeakerRole};
+use parlor_model::{AnswerState, SessionEvent, SpeakerRole};
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{SessionNotice, SessionPush};
 use parlor_ports::completion::CompletionError;
@@ -42,6 +42,13 @@ pub(super) async fn stream_answer(
 
     let writing = async {
         let answer = prepared.write(|text| streamer.show(text)).await;
+        // The change that withholds a rejected line is this answer's own.
+        let is_for_rejected = answer.as_ref().is_ok_and(|said| {
+            said.marks.fallback && said.trouble == Some(AnswerState::LineFiltered)
+        });
+        if is_for_rejected {
+            return Ok(answer);
+        }
         streamer.interruption().await.map_or(Ok(answer), Err)
     };
     tokio::select! {

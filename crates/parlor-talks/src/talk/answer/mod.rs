@@ -10,20 +10,24 @@ mod care;
 mod continuation;
 mod danger;
 mod heard;
+mod line_marker;
 mod own_life;
 mod personas;
 mod pieces;
 mod plot;
 mod prepared;
+mod rejection;
 mod treatments;
 mod turn;
 
-pub(crate) use self::danger::ChatAlarms;
 pub(crate) use self::heard::{AudibleLine, HeardTalk};
+pub(crate) use self::line_marker::ChatMarks;
 pub(crate) use self::prepared::PreparedAnswer;
 
 use self::danger::{CheckedLine, DangerFinding, SideChecks};
+use self::line_marker::LineMarker;
 use self::plot::PlotLines;
+use self::rejection::SuspectLines;
 use self::treatments::Treatments;
 use crate::talk::parts::TalkParts;
 use parlor_engine::companions::CompanionRules;
@@ -53,15 +57,18 @@ impl Answerer {
     pub(crate) fn new(parts: Arc<TalkParts>) -> Self {
         Self {
             memory: TalkMemory::new(parts.memory.clone()),
-            side_checks: SideChecks::new(parts.clone()),
+            side_checks: SideChecks::new(LineMarker {
+                parts: parts.clone(),
+                chats: None,
+            }),
             parts,
             treatments: Treatments::new(),
         }
     }
 
-    /// Lets it mark the lines of chats in which a model notices a danger.
-    pub(crate) fn with_chats(mut self, chats: Arc<dyn ChatAlarms>) -> Self {
-        self.side_checks.chats = Some(chats);
+    /// Lets it mark the lines of chats in which a model notices a danger, or that a filter rejects.
+    pub(crate) fn with_chats(mut self, chats: Arc<dyn ChatMarks>) -> Self {
+        self.side_checks.marker.chats = Some(chats);
         self
     }
 
@@ -98,6 +105,11 @@ impl Answerer {
         let chat = prompt.chat.get_or_insert_default();
         turn::set_dates(context, &mut chat.calendar, &world, &history);
         chat.lacks_unshared = history.lacks_unshared;
+        let is_line_rejected = history
+            .lines
+            .last()
+            .is_some_and(|line| line.changes.rejected);
+        chat.is_line_rejected = is_line_rejected;
         chat.personas = self.personas(context).await?;
         prompt.macros = context
             .room
@@ -140,6 +152,10 @@ impl Answerer {
             return Ok(prepared);
         };
 
+        if is_line_rejected {
+            return Ok(prepared);
+        }
+
         let prompt = &mut prepared.prompt;
         if !prompt.is_gentle() {
             let latest = self.latest_conversations(&world, &talk).await?;
@@ -148,6 +164,14 @@ impl Answerer {
         turn::restore_order(context, prompt, &mut history.lines);
         plot::place_narration(prompt, &history.lines, &narration);
         prompt.guarded_names = context.guarded_names(&world);
+        let ids = (context.room.id, context.turn.cause);
+        prepared.suspects = Some(SuspectLines::of(
+            &self.side_checks.marker,
+            ids,
+            prompt,
+            &history.lines,
+        ));
+
         let is_urgent = prompt.crisis.is_mentioned();
         let recalling = self
             .memory
@@ -204,7 +228,7 @@ impl Answerer {
         let line = history
             .lines
             .last()
-            .filter(|line| is_first_answer && line.id == turn.cause);
+            .filter(|line| is_first_answer && line.id == turn.cause && !line.changes.rejected);
         // A script's turn in a chat doesn't know the account, and its line was judged when it was said.
         let account = context
             .account_at(turn.to)

@@ -4,12 +4,13 @@ use super::continuation::scripted_continuation;
 use super::danger::DangerFinding;
 use super::pieces::show_gathered;
 use super::plot::AnswerPlot;
+use super::rejection::SuspectLines;
 use parlor_memory::AnswerTrace;
 use parlor_memory::turn::chat_model;
 use parlor_model::care::CareVerdict;
 use parlor_model::room::Privacy;
 use parlor_model::shown_help::ShownHelp;
-use parlor_model::{Danger, LineCare, Name, Prompt};
+use parlor_model::{AnswerState, Danger, LineCare, Name, Prompt};
 use parlor_ports::completion::CompletionError;
 use parlor_ports::dialect::{ChatModel, Utterance};
 use parlor_runtime::WorldRuntime;
@@ -24,6 +25,8 @@ pub(crate) struct PreparedAnswer {
     pub(crate) trace: Option<AnswerTrace>,
     pub(super) plot: Option<Box<AnswerPlot>>,
     pub(crate) danger: DangerFinding,
+    /// `None` unless a model answers in a stored talk.
+    pub(super) suspects: Option<SuspectLines>,
     /// The line that a script is to continue.
     pub(super) continued_by_script: Option<String>,
 }
@@ -36,6 +39,7 @@ impl PreparedAnswer {
             trace: None,
             plot: None,
             danger: DangerFinding::default(),
+            suspects: None,
             continued_by_script: None,
         }
     }
@@ -150,7 +154,16 @@ impl PreparedAnswer {
                 trace.keep_recalled(model, &self.prompt).await;
             }
         };
-        let (said, ()) = tokio::join!(speaking, keeping);
+        let (mut said, ()) = tokio::join!(speaking, keeping);
+        if let Ok(Utterance {
+            trouble: Some(state @ AnswerState::Filtered),
+            ..
+        }) = &mut said
+            && let Some((suspects, model)) = self.suspects.as_ref().zip(self.model())
+        {
+            *state = Box::pin(suspects.withhold_rejected(model, &self.prompt)).await;
+        }
+
         let mut said = said.map_err(|cause| CompletionError::NoWords {
             character: self.prompt.speaker.slug.clone(),
             cause,

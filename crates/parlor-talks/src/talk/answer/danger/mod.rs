@@ -11,7 +11,7 @@ mod question;
 mod side_check;
 
 pub(super) use self::side_check::SideChecks;
-pub(crate) use self::side_check::{ChatAlarms, CheckedLine, SideCheck};
+pub(crate) use self::side_check::{CheckedLine, SideCheck};
 
 use self::question::DangerQuestion;
 use super::{Answerer, HeardTalk};

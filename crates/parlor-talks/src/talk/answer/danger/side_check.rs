@@ -5,16 +5,13 @@
 
 use super::MATCH_TIMEOUT;
 use super::question::DangerQuestion;
+use crate::talk::answer::line_marker::{FoundMark, LineMarker};
 use crate::talk::help;
-use crate::talk::parts::TalkParts;
-use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_engine::rooms::RoomRules;
 use parlor_model::care::CareStretch;
 use parlor_model::crisis::CrisisLanguage;
-use parlor_model::{ConversationId, LineCare, LineChanges, LineEdit, MessageId, SessionLine};
+use parlor_model::{ConversationId, LineCare, LineEdit, MessageId};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::RoomCommit;
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
@@ -33,16 +30,6 @@ const GRACE_UNSTORED: Duration = Duration::from_secs(2);
 const GRACE_UNSTORED_STREAM: Duration = Duration::from_secs(15);
 /// How many checked lines are remembered, so that a second answer to a line doesn't check it again.
 const CHECKED_LINES_MAX: usize = 1_024;
-/// How often the mark is written if other changes come first.
-const MARK_TRIES_MAX: usize = 16;
-
-/// Changes the lines of chats, and notifies the people in them.
-#[async_trait]
-pub(crate) trait ChatAlarms: Send + Sync {
-    /// Applies [`LineEdit::NoticeDanger`] to a line that has been given its mark. Returns false if another change came
-    /// first.
-    async fn notice_danger(&self, chat: ConversationId, line: &SessionLine) -> PortResult<bool>;
-}
 
 /// A stored line of a person.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -57,9 +44,7 @@ pub(crate) struct CheckedLine {
 /// What the checks of one [`crate::talk::answer::Answerer`] share.
 #[derive(Clone)]
 pub(crate) struct SideChecks {
-    parts: Arc<TalkParts>,
-    /// `None` where only rooms are answered.
-    pub(crate) chats: Option<Arc<dyn ChatAlarms>>,
+    pub(in crate::talk::answer) marker: LineMarker,
     /// The lines that are being checked or have a verdict, oldest first.
     checked: Arc<Mutex<VecDeque<CheckedLine>>>,
 }
@@ -75,10 +60,9 @@ pub(crate) struct SideCheck {
 }
 
 impl SideChecks {
-    pub(crate) fn new(parts: Arc<TalkParts>) -> Self {
+    pub(in crate::talk::answer) fn new(marker: LineMarker) -> Self {
         Self {
-            parts,
-            chats: None,
+            marker,
             checked: Arc::default(),
         }
     }
@@ -166,13 +150,17 @@ impl SideCheck {
         {
             tracing::warn!(%error, talk = %line.talk, "a danger that a model noticed could not be stored");
         }
-        help::count(&self.shared.parts, self.question.runtime.engine.world()).await;
+        help::count(
+            &self.shared.marker.parts,
+            self.question.runtime.engine.world(),
+        )
+        .await;
         Some(language)
     }
 
-    /// Begins the person's stretch of care, and marks their line in whichever tables now hold it.
+    /// Begins the person's stretch of care, and marks their line.
     async fn mark(&self, line: CheckedLine, care: LineCare) -> PortResult<()> {
-        let parts = &self.shared.parts;
+        let parts = &self.shared.marker.parts;
         let now = parts.clock().now();
         let stretch = CareStretch::begin(care.followed(), line.id, now);
         parts
@@ -180,61 +168,14 @@ impl SideCheck {
             .keep_stretch(line.account, Some(&stretch), now)
             .await?;
 
-        for _ in 0..MARK_TRIES_MAX {
-            if self.mark_in_chat(line, &care).await? && self.mark_in_room(line, &care).await? {
-                break;
-            }
-        }
-        Ok(())
-    }
-
-    /// Returns false if another change came first, and true if nothing is left to do.
-    async fn mark_in_chat(&self, line: CheckedLine, care: &LineCare) -> PortResult<bool> {
-        let Some(chats) = &self.shared.chats else {
-            return Ok(true);
+        let found = FoundMark {
+            talk: line.talk,
+            line: line.id,
+            text: self.question.lines.last().map_or("", String::as_str),
+            edit: LineEdit::NoticeDanger,
+            care: Some(care),
+            is_settled: |changes| changes.false_alarm || changes.noticed_danger,
         };
-        let stored = self
-            .shared
-            .parts
-            .store()
-            .session_line(line.talk, line.id)
-            .await?;
-        let Some(mut stored) =
-            stored.filter(|stored| self.applies_to(&stored.text, &stored.changes))
-        else {
-            return Ok(true);
-        };
-
-        stored.care = LineCare::graver(stored.care, Some(care.clone()));
-        chats.notice_danger(line.talk, &stored).await
-    }
-
-    /// The same for a room. The processes that hold it detect the change by its revision.
-    async fn mark_in_room(&self, line: CheckedLine, care: &LineCare) -> PortResult<bool> {
-        let store = self.shared.parts.store();
-        let Some(mut room) = store.room(line.talk).await? else {
-            return Ok(true);
-        };
-        let stored = store.room_line(line.talk, line.id).await?;
-        let Some(mut stored) =
-            stored.filter(|stored| self.applies_to(&stored.text, &stored.changes))
-        else {
-            return Ok(true);
-        };
-
-        stored.care = LineCare::graver(stored.care, Some(care.clone()));
-        let lines = Vec::from_iter(RoomRules::edit(&mut room, &stored, &LineEdit::NoticeDanger));
-        room.revision += 1;
-        store.commit_rooms(vec![RoomCommit { room, lines }]).await
-    }
-
-    /// False if the line no longer has the words that were checked, or has been judged in the meantime.
-    fn applies_to(&self, text: &str, changes: &LineChanges) -> bool {
-        let is_unchanged = self
-            .question
-            .lines
-            .last()
-            .is_some_and(|checked| checked == text);
-        is_unchanged && !changes.false_alarm && !changes.noticed_danger
+        self.shared.marker.mark(&found).await
     }
 }

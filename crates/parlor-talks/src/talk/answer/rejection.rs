@@ -1,0 +1,141 @@
+//! Finds out why a provider's content filter has stopped an answer, and withholds the lines that it rejects. They would
+//! otherwise be sent again with every prompt, and through memory in other talks too.
+//!
+//! A line is withheld only if the prompt is rejected with it, and accepted without it.
+
+use super::line_marker::{FoundMark, LineMarker};
+use parlor_model::room::RoomLine;
+use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, Prompt, SpeakerRole};
+use parlor_ports::dialect::ChatModel;
+use std::time::Duration;
+use tokio::time::timeout;
+
+/// At most this many lines are suspected, since each takes a call.
+const SUSPECTS_MAX: usize = 6;
+/// A filter may object only to what the model happens to write. So the prompt must be rejected this many more times.
+const REPETITIONS: usize = 3;
+/// How long the search may take, and how long if a person in a crisis is waiting for the answer.
+const SEARCH_TIME_MAX: Duration = Duration::from_secs(60);
+const URGENT_SEARCH_TIME_MAX: Duration = Duration::from_secs(3);
+/// Stands for a line that is left out.
+const BLANK: &str = "…";
+
+/// The lines of a prompt that a filter may object to.
+pub(super) struct SuspectLines {
+    marker: LineMarker,
+    talk: ConversationId,
+    /// The line that is answered.
+    cause: MessageId,
+    /// Each with its index among the prompt's lines, oldest first.
+    lines: Vec<(usize, MessageId)>,
+}
+
+impl SuspectLines {
+    /// Suspects the lines that no accepted prompt has held: the model's latest answer, people's lines after it, and those
+    /// that were edited or restored. The prompt ends with `lines`.
+    pub(super) fn of(
+        marker: &LineMarker,
+        (talk, cause): (ConversationId, MessageId),
+        prompt: &Prompt,
+        lines: &[RoomLine],
+    ) -> Self {
+        let greetings = prompt.memory.len() - lines.len();
+        let answered = lines
+            .iter()
+            .rposition(|line| line.is_by_character() && !line.fallback);
+        let suspects = lines.iter().enumerate().rev().filter(|(place, line)| {
+            let is_untried = Some(*place) > answered || line.id == cause || !line.changes.is_none();
+            line.role == SpeakerRole::User && is_untried || Some(*place) == answered
+        });
+
+        let mut lines: Vec<_> = suspects
+            .take(SUSPECTS_MAX)
+            .map(|(place, line)| (greetings + place, line.id))
+            .collect();
+        lines.reverse();
+        Self {
+            marker: marker.clone(),
+            talk,
+            cause,
+            lines,
+        }
+    }
+
+    /// Withholds the lines that the filter rejects, and returns the state of the answer.
+    pub(super) async fn withhold_rejected(
+        &self,
+        model: &dyn ChatModel,
+        prompt: &Prompt,
+    ) -> AnswerState {
+        let time_max = match prompt.crisis.is_mentioned() {
+            true => URGENT_SEARCH_TIME_MAX,
+            false => SEARCH_TIME_MAX,
+        };
+        let Ok(Some(rejected)) = timeout(time_max, self.rejected(model, prompt)).await else {
+            return AnswerState::Filtered;
+        };
+        if rejected.is_empty() {
+            return AnswerState::PromptFiltered;
+        }
+
+        for &(index, line) in &rejected {
+            let found = FoundMark {
+                talk: self.talk,
+                line,
+                text: &prompt.memory[index].text,
+                edit: LineEdit::Reject,
+                care: None,
+                is_settled: |changes| changes.hidden,
+            };
+            if let Err(error) = self.marker.mark(&found).await {
+                tracing::warn!(%error, talk = %self.talk, "a line that a filter rejects could not be withheld");
+                return AnswerState::Filtered;
+            }
+        }
+
+        // If only earlier lines are rejected, their change makes this answer begin again without them.
+        match rejected.iter().any(|(_, line)| *line == self.cause) {
+            true => AnswerState::LineFiltered,
+            false => AnswerState::Filtered,
+        }
+    }
+
+    /// The suspects that must be left out for the prompt to pass, which are none if that doesn't help. `None` if the prompt
+    /// passes as it is, or if the model can't be asked.
+    async fn rejected(
+        &self,
+        model: &dyn ChatModel,
+        prompt: &Prompt,
+    ) -> Option<Vec<(usize, MessageId)>> {
+        for _ in 0..REPETITIONS {
+            if !model.is_filtered(prompt).await? {
+                return None;
+            }
+        }
+        if self.lines.is_empty() || model.is_filtered(&without(prompt, &self.lines)).await? {
+            return Some(Vec::new());
+        }
+
+        let mut rejected = self.lines.clone();
+        for suspect in &self.lines {
+            let others: Vec<_> = rejected
+                .iter()
+                .copied()
+                .filter(|line| line != suspect)
+                .collect();
+            if !others.is_empty() && !model.is_filtered(&without(prompt, &others)).await? {
+                rejected = others;
+            }
+        }
+        Some(rejected)
+    }
+}
+
+/// The prompt without the words of these lines.
+fn without(prompt: &Prompt, lines: &[(usize, MessageId)]) -> Prompt {
+    let mut prompt = prompt.clone();
+    for (index, _) in lines {
+        BLANK.clone_into(&mut prompt.memory[*index].text);
+    }
+    prompt
+}
