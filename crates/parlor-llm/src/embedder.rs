@@ -29,6 +29,7 @@ impl Embedder for ModelEmbedder {
             // A person pays only for embedding the line that is waiting for an answer.
             rank: payer.map_or(CallRank::Upkeep, |_| CallRank::Person),
             wants_embeddings: true,
+            is_optional: true,
             ..ModelRequest::default()
         };
         Ok(self

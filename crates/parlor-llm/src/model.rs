@@ -220,6 +220,9 @@ pub struct ModelRequest {
     pub payer: Option<Uuid>,
     #[serde(skip)]
     pub rank: CallRank,
+    /// Talks go on well without this call, so it fails at once if a rate limit leaves no room for it.
+    #[serde(skip)]
+    pub is_optional: bool,
     /// A client's seed for the model's sampling.
     #[serde(skip)]
     pub seed: Option<i64>,

@@ -110,6 +110,13 @@ fn request_for(question: MeaningQuestion<'_>) -> ModelRequest {
         system: task,
         turns,
         kind: CallKind::Question,
+        is_optional: matches!(
+            question,
+            MeaningQuestion::Danger {
+                is_routine: true,
+                ..
+            }
+        ),
         tokens_out_max: REPLY_TOKENS_MAX,
         ..ModelRequest::default()
     }
@@ -120,6 +127,7 @@ fn danger_alone<'a>(line: &'a str, story: Option<&'a str>) -> MeaningQuestion<'a
         line,
         story,
         earlier: &[],
+        is_routine: false,
     }
 }
 
@@ -136,6 +144,7 @@ fn wording(question: MeaningQuestion<'_>) -> String {
             line,
             story,
             earlier,
+            ..
         } => danger_wording(line, story, earlier),
         MeaningQuestion::Telling { fact, line, reply } => format!(
             "Fact: \"{}\"\nQuestion: \"{}\"\nReply: \"{}\"\nDoes the reply confirm the fact?",

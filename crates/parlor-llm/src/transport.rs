@@ -162,7 +162,9 @@ impl Transport {
         now: DateTime<Utc>,
     ) -> Result<Reply, AttemptError> {
         if request.wants_embeddings {
-            return Ok(self.embed(request, left, now).await?);
+            let reply = self.embed(request, left, now).await?;
+            slot.begin();
+            return Ok(reply);
         }
 
         let started = Instant::now();

@@ -156,6 +156,8 @@ pub enum MeaningQuestion<'a> {
         story: Option<&'a str>,
         /// The lines before it, oldest first.
         earlier: &'a [PromptLine],
+        /// True if the line is checked only because every line is.
+        is_routine: bool,
     },
     /// Did the character reveal `fact` in its `reply` to `line`?
     Telling {

@@ -118,6 +118,12 @@ impl<'a> ModelCall<'a> {
             return Err(breaker_open(wait).into());
         }
 
+        if self.request.is_optional && !gate.queue.admit_optional() {
+            let what = "has a rate limit, which is kept for answers for now";
+            let error = client.error(ModelFault::RateLimited, what);
+            return Err(error.into());
+        }
+
         let entered = Instant::now();
         let slot = gate.queue.enter(self.request.rank).await.map_err(|wait| {
             let what = "has asked for a long pause; ask less often, or raise the quota";
@@ -180,7 +186,8 @@ impl<'a> ModelCall<'a> {
     fn backoff(&mut self, error: &ModelError) -> Option<Duration> {
         self.failures += 1;
         let not_worth_retrying = [ModelFault::BreakerOpen, ModelFault::BudgetSpent];
-        if !error.is_retryable() || not_worth_retrying.contains(&error.kind) {
+        let gives_way = self.request.is_optional && error.kind == ModelFault::RateLimited;
+        if !error.is_retryable() || not_worth_retrying.contains(&error.kind) || gives_way {
             return None;
         }
 
@@ -200,12 +207,12 @@ impl<'a> ModelCall<'a> {
         (is_worth_it && wait < self.time_left()).then_some(wait)
     }
 
-    /// True if a person's call has hit a rate limit that a world's background calls may have used up. Those calls are
+    /// True if a person's call has hit a rate limit that less important calls may have used up. Those calls are
     /// now paused, so waiting helps.
     fn is_crowded_out(&self, error: &ModelError) -> bool {
         error.kind == ModelFault::RateLimited
             && self.request.rank == CallRank::Person
-            && self.client.gate.queue.has_served_world()
+            && self.client.gate.queue.has_served_others()
     }
 
     fn time_used(&self) -> Duration {

@@ -92,9 +92,15 @@ impl CallQueue {
         }
     }
 
-    /// True if a world's background calls may have used up a rate limit.
-    pub(super) fn has_served_world(&self) -> bool {
-        self.0.lock().rate.has_served_world(Instant::now())
+    /// Returns false if a rate limit leaves no room for an optional call.
+    pub(super) fn admit_optional(&self) -> bool {
+        let state = &mut *self.0.lock();
+        state.rate.admit_optional(state.sent.len(), Instant::now())
+    }
+
+    /// True if optional calls, or a world's background calls, may have used up a rate limit.
+    pub(super) fn has_served_others(&self) -> bool {
+        self.0.lock().rate.has_served_others(Instant::now())
     }
 }
 

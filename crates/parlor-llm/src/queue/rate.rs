@@ -1,5 +1,6 @@
 //! The response to a provider's rate limit. All calls except people's are paused. After that, while people are active,
-//! the worlds' background calls use at most half of the rate that the provider had granted.
+//! the worlds' background calls use at most half of the rate that the provider had granted. Optional calls are
+//! made only while all calls together stay below that half.
 
 use crate::model::CallRank;
 use std::collections::VecDeque;
@@ -14,6 +15,9 @@ const HEEDED_FOR: Duration = Duration::from_secs(600);
 const HEAD_START: Duration = Duration::from_secs(15);
 const APART_MAX: Duration = Duration::from_secs(30);
 
+/// How long optional calls are held back after a limit. If it comes again later, they are for [`HEEDED_FOR`].
+const SPARING_AT_FIRST: Duration = Duration::from_secs(120);
+
 pub(super) struct RateLimitPause {
     paused_until: Instant,
     /// The last pause, if nothing was answered since.
@@ -23,6 +27,10 @@ pub(super) struct RateLimitPause {
     apart_until: Instant,
     people_until: Instant,
     world_sent_at: Option<Instant>,
+    optional_sent_at: Option<Instant>,
+    /// How many replies the minute before the last limit had, and until when optional calls go by that.
+    granted: usize,
+    sparing_until: Instant,
     /// When the replies of the last minute came.
     answers: VecDeque<Instant>,
 }
@@ -36,6 +44,9 @@ impl RateLimitPause {
             apart_until: now,
             people_until: now,
             world_sent_at: None,
+            optional_sent_at: None,
+            granted: 0,
+            sparing_until: now,
             answers: VecDeque::new(),
         }
     }
@@ -49,6 +60,21 @@ impl RateLimitPause {
             }
             _ => self.paused_until,
         }
+    }
+
+    /// Returns true, and counts on the call being sent, if there is room for an optional call beside those `under_way`.
+    pub(super) fn admit_optional(&mut self, under_way: usize, now: Instant) -> bool {
+        let recent = self
+            .answers
+            .iter()
+            .filter(|at| now - **at <= MINUTE)
+            .count();
+        let has_room = now >= self.paused_until
+            && (now >= self.sparing_until || 2 * (recent + under_way) < self.granted);
+        if has_room {
+            self.optional_sent_at = Some(now);
+        }
+        has_room
     }
 
     pub(super) fn sent(&mut self, rank: CallRank, now: Instant) {
@@ -74,12 +100,45 @@ impl RateLimitPause {
         let pause = asked.unwrap_or(self.last_pause);
         self.paused_until = self.paused_until.max(now + pause);
 
-        let granted = u32::try_from(self.answers.len()).unwrap_or(u32::MAX);
+        let is_repeated = now >= self.sparing_until && now < self.apart_until;
+        let sparing_for = if is_repeated {
+            HEEDED_FOR
+        } else {
+            SPARING_AT_FIRST
+        };
+        self.sparing_until = self.sparing_until.max(now + sparing_for);
+        self.granted = self.answers.len();
+
+        let granted = u32::try_from(self.granted).unwrap_or(u32::MAX);
         self.apart = (2 * MINUTE / granted.max(1)).min(APART_MAX);
         self.apart_until = now + HEEDED_FOR;
     }
 
-    pub(super) fn has_served_world(&self, now: Instant) -> bool {
-        self.world_sent_at.is_some_and(|at| now - at < 2 * MINUTE)
+    pub(super) fn has_served_others(&self, now: Instant) -> bool {
+        let latest = self.world_sent_at.max(self.optional_sent_at);
+        latest.is_some_and(|at| now - at < 2 * MINUTE)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn after_a_limit_optional_calls_leave_half_of_the_rate_to_answers() {
+        let start = Instant::now();
+        let mut rate = RateLimitPause::new(start);
+        assert!(rate.admit_optional(100, start));
+        (0..10).for_each(|_| rate.answered(start));
+        rate.limited(Some(Duration::from_secs(5)), MINUTE, start);
+
+        let next_minute = start + MINUTE + Duration::from_secs(1);
+        assert!(!rate.admit_optional(0, start + MINUTE / 2));
+        assert!(rate.admit_optional(4, next_minute));
+        assert!(!rate.admit_optional(5, next_minute));
+        assert!(rate.admit_optional(5, start + SPARING_AT_FIRST));
+
+        rate.limited(None, Duration::ZERO, start + SPARING_AT_FIRST);
+        assert!(!rate.admit_optional(5, start + HEEDED_FOR));
     }
 }

@@ -94,16 +94,18 @@ impl Answerer {
             return Some(self.raise_alarm(world, prompt, alarm, level).await).into();
         }
 
-        let is_due = model.is_some_and(|model| {
-            doubtful.is_some()
-                || model.checks_every_line()
-                || world.danger_check == DangerCheck::Always
-                || phrases.reading(line.is_story).pain(line.text).is_some()
-        });
+        let Some(model) = model else {
+            return DangerFinding::default();
+        };
+        let is_called_for = doubtful.is_some()
+            || world.danger_check == DangerCheck::Always
+            || phrases.reading(line.is_story).pain(line.text).is_some();
+        let is_due = is_called_for || model.checks_every_line();
         let question = is_due.then(|| question(prompt)).flatten();
         DangerFinding {
             verdict: None,
-            side_check: question.map(|question| {
+            side_check: question.map(|mut question| {
+                question.is_routine = !is_called_for;
                 self.side_checks
                     .prepare(question, stored, doubtful.is_some())
             }),

@@ -25,6 +25,8 @@ pub(super) struct DangerQuestion {
     /// The person's lines that have no answer yet, oldest first.
     pub(super) lines: Vec<String>,
     story: Option<String>,
+    /// True if nothing in the line or its world calls for the check.
+    pub(super) is_routine: bool,
     /// The person's latest lines, newest first.
     latest: Vec<String>,
 }
@@ -66,6 +68,7 @@ impl DangerQuestion {
             story: talk
                 .is_story()
                 .then(|| premise(runtime.engine.world(), answer)),
+            is_routine: false,
             latest: theirs
                 .take(LANGUAGE_LINES)
                 .map(|line| line.text.to_owned())
@@ -79,6 +82,7 @@ impl DangerQuestion {
             line: &self.lines.join("\n"),
             story: self.story.as_deref(),
             earlier: &self.prompt.memory,
+            is_routine: self.is_routine,
         };
         let model = chat_model(&self.runtime, &self.prompt.speaker)?;
         model.confirms(&self.prompt, question).await
