@@ -25,6 +25,7 @@ const provider = createServer(async (request, response) => {
   const send = (status, body) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   const reply = async () => `Line ${asked.length} of ${(await json(request)).model}.`;
   if (request.url === '/api/tags') return send(200, { models: [{ name: 'nomic-embed-text' }, { name: 'pebble' }, { name: 'boulder' }] });
+  if (request.url === '/api/embed') return send(200, { embeddings: (await json(request)).input.map(() => [1, 0]) });
   if (request.url === '/api/chat') return send(200, { message: { content: await reply() }, done: true, done_reason: ending });
   if (!request.url.startsWith('/v1/')) return send(404, {});
   if (request.headers['x-api-key']) return request.headers['anthropic-workspace-id'] === WORKSPACE ? send(200, { data: [{ id: 'lark' }] }) : send(400, NO_WORKSPACE);
@@ -80,6 +81,9 @@ test('a local model is connected in one click, and answers the next line of the 
   await checkSizes(page, 'model-sheet');
   await press(page, 'Use Ollama');
   await page.getByRole('heading', { name: 'pebble is connected' }).waitFor();
+  await page.getByRole('switch', { name: 'Recall by meaning', checked: true }).waitFor();
+  await page.getByText(/including all earlier talks, to nomic-embed-text/).waitFor();
+  assert.equal(await page.getByRole('switch', { name: 'Have the model check every line' }).isChecked(), false);
   await checkSizes(page, 'model-connected');
   await press(page, 'Done');
   await elsewhere.evaluate(() => dispatchEvent(new Event('focus')));
@@ -165,7 +169,7 @@ test('the limits are saved in the dialog, and a rejected key leads back to it', 
   await checkSizes(page, 'model-bad-key');
   await trouble.getByRole('button', { name: 'Change the model' }).click();
 
-  await page.getByText(/tokens a line, or about \$[\d.]+ for 100 lines/).waitFor();
+  await page.getByText(/tokens \(\$[\d.]+ for 100 lines\)/).waitFor();
   await page.getByRole('switch', { name: 'Have the model check every line' }).check();
   await page.getByLabel('Context size').fill('4k');
   await press(page, 'Save the limits');

@@ -12,12 +12,48 @@ use super::list_entry::LIST_BYTES_MAX;
 use super::model::{ModelError, ModelFault};
 use super::spec::{NamedModel, Provider};
 use super::transport::Transport;
-use chrono::{DateTime, NaiveDate, Utc};
+use chrono::{DateTime, Utc};
 use serde_json::Value;
+
+/// Of several embedding models, this one is offered if it is there, because it costs least.
+const USUAL_EMBEDDINGS: &str = "text-embedding-3-small";
+
+/// Says whether a list's entry, which has this name, is wanted.
+type EntryFilter<'a> = &'a (dyn Fn(&Value, &str) -> bool + Sync);
 
 /// Returns the names of the models for chat at the transport's endpoint, in the provider's order.
 pub(super) async fn names(
     transport: &Transport,
+    now: DateTime<Utc>,
+) -> Result<Vec<String>, ModelError> {
+    let provider = transport.model.provider();
+    let chats = |entry: &Value, name: &str| {
+        chat_models::is_offered(entry, name, provider, now.date_naive())
+    };
+    listed(transport, address(&transport.model), &chats, now).await
+}
+
+/// Returns the name of an embedding model at the transport's endpoint, if it lists one.
+pub(super) async fn embedding_model(transport: &Transport, now: DateTime<Utc>) -> Option<String> {
+    let endpoint = &transport.model;
+    let embeds = |entry: &Value, name: &str| chat_models::embeds(entry, name, now.date_naive());
+    let mut names = listed(transport, address(endpoint), &embeds, now)
+        .await
+        .ok()?;
+    if names.is_empty() && endpoint.provider() == Provider::OpenAi {
+        // OpenRouter has a list of its own for them.
+        let apart = format!("{}/embeddings/models", endpoint.base());
+        names = listed(transport, apart, &embeds, now).await.ok()?;
+    }
+
+    let usual = names.iter().find(|name| name.ends_with(USUAL_EMBEDDINGS));
+    usual.or(names.first()).cloned()
+}
+
+async fn listed(
+    transport: &Transport,
+    address: String,
+    is_wanted: EntryFilter<'_>,
     now: DateTime<Utc>,
 ) -> Result<Vec<String>, ModelError> {
     let errors = ErrorContext {
@@ -25,7 +61,7 @@ pub(super) async fn names(
         ..transport.errors(now)
     };
 
-    let request = transport.http.get(address(&transport.model));
+    let request = transport.http.get(address);
     let response = request.timeout(transport.options.timeout).send().await;
     let response = response.map_err(|error| *errors.connection(&error).error)?;
     let status = response.status();
@@ -49,7 +85,7 @@ pub(super) async fn names(
 
     let list = serde_json::from_str(&body);
     let list = list.map_err(|_| errors.error(ModelFault::Garbage, NOT_JSON))?;
-    let names = names_in(&list, transport.model.provider(), now.date_naive());
+    let names = names_in(&list, transport.model.provider(), is_wanted);
     let mut names = names.ok_or_else(no_list)?;
     names.retain(|name| !errors.key.is_some_and(|key| key.is_in(name)));
     Ok(names)
@@ -66,7 +102,7 @@ fn address(endpoint: &NamedModel) -> String {
 }
 
 /// Returns `None` if `list` is not in the provider's list format.
-fn names_in(list: &Value, provider: Provider, today: NaiveDate) -> Option<Vec<String>> {
+fn names_in(list: &Value, provider: Provider, is_wanted: EntryFilter<'_>) -> Option<Vec<String>> {
     let (entries, field) = match provider {
         Provider::OpenAi | Provider::Anthropic => (list.get("data").unwrap_or(list), "id"),
         Provider::Gemini | Provider::Ollama => (list.get("models")?, "name"),
@@ -77,7 +113,7 @@ fn names_in(list: &Value, provider: Provider, today: NaiveDate) -> Option<Vec<St
             Provider::Gemini => name.strip_prefix("models/").unwrap_or(name),
             _ => name,
         };
-        chat_models::is_offered(entry, name, provider, today).then(|| name.to_owned())
+        is_wanted(entry, name).then(|| name.to_owned())
     });
     Some(names.collect())
 }
@@ -89,7 +125,7 @@ mod tests {
 
     #[test]
     fn every_form_of_a_list_is_read() {
-        let today = NaiveDate::default();
+        let today = chrono::NaiveDate::default();
         let gemini = json!({"models": [
             {"name": "models/a", "supportedGenerationMethods": ["generateContent"]},
             {"name": "models/b", "supportedGenerationMethods": ["embedContent"]},
@@ -104,8 +140,13 @@ mod tests {
             (Provider::Anthropic, json!({"data": [{"id": "a"}]})),
             (Provider::Ollama, json!({"models": [{"name": "a"}]})),
         ] {
-            assert_eq!(names_in(&list, provider, today), Some(vec!["a".to_owned()]));
-            assert_eq!(names_in(&json!({"hello": 1}), provider, today), None);
+            let chats =
+                |entry: &Value, name: &str| chat_models::is_offered(entry, name, provider, today);
+            assert_eq!(
+                names_in(&list, provider, &chats),
+                Some(vec!["a".to_owned()])
+            );
+            assert_eq!(names_in(&json!({"hello": 1}), provider, &chats), None);
         }
     }
 }

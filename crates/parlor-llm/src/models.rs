@@ -6,7 +6,7 @@
 
 use super::embedder::ModelEmbedder;
 use super::http::ClientBuildError;
-use super::model::{Model, ModelPrice};
+use super::model::{Model, ModelError, ModelPrice, ModelRequest, PromptTurn, TurnRole};
 use super::pool::Clients;
 use super::spec::{ModelSpec, NamedModel, SpecError};
 use super::typical_answer;
@@ -88,6 +88,20 @@ impl Models {
     pub fn with_embeddings(mut self, model: &NamedModel) -> Result<Self, ClientBuildError> {
         self.embeddings = Some(self.clients.apart(model)?);
         Ok(self)
+    }
+
+    /// Has the embedding model, if there is one, embed a word.
+    pub async fn try_embeddings(&self) -> Result<(), ModelError> {
+        let Some(model) = &self.embeddings else {
+            return Ok(());
+        };
+        let request = ModelRequest {
+            turns: vec![PromptTurn::new(TurnRole::User, "Hello.")],
+            attempts_max: Some(1),
+            wants_embeddings: true,
+            ..ModelRequest::default()
+        };
+        model.complete(&request, None).await.map(drop)
     }
 
     /// The embedding model, wrapped for this world.

@@ -68,6 +68,13 @@ impl Clients {
         Ok(async move { listing::names(&transport, now).await })
     }
 
+    /// The embedding model to offer beside the model `at`, if its endpoint lists one.
+    pub async fn embedding_model(&self, at: &NamedModel) -> Option<NamedModel> {
+        let transport = self.setup.transport(at).ok()?;
+        let name = listing::embedding_model(&transport, self.setup.clock.now()).await?;
+        NamedModel::new(at.provider().as_str(), &name, at.url()).ok()
+    }
+
     /// Creates a client with its own breaker, so that its failures don't block other models at the same endpoint.
     pub(super) fn apart(&self, named: &NamedModel) -> Result<Arc<dyn Model>, ClientBuildError> {
         let mut gate = Gate::new(named, &self.setup.options, Arc::clone(&self.setup.clock));

@@ -85,6 +85,24 @@ pub struct TypicalAnswer {
     pub ignores_temperature: bool,
 }
 
+/// Whether characters recall lines by their meaning, and the embedding model for that.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct MeaningRecall {
+    pub is_on: bool,
+    /// The one in use, or else one that the current model's provider has.
+    pub model: Option<EmbeddingModel>,
+    /// The variable or file that names the embedding model, if one does. It can then be changed only there.
+    pub set_by: Option<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct EmbeddingModel {
+    pub name: String,
+    /// The host that receives the lines.
+    pub host: String,
+    pub is_local: bool,
+}
+
 /// Why no model can be connected to this server while it runs.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConnectObstacle {
@@ -198,6 +216,17 @@ pub trait ModelConnector: Send + Sync {
     /// Replaces the limits that the settings don't fix, from the next call on. They persist across restarts and changes of
     /// the model.
     async fn set_limits(&self, limits: ModelLimits) -> Result<(), ConnectError>;
+
+    /// Asks the provider for its list of models, unless an embedding model is in use.
+    async fn meaning_recall(&self) -> MeaningRecall;
+
+    /// Switches recall by meaning on or off. Switching it on tests the embedding model, which then receives the lines of all
+    /// talks. The choice persists across restarts, and "on" ends when the provider changes.
+    async fn switch_meaning_recall(&self, is_on: bool) -> Result<(), ConnectError>;
+
+    /// Switches on what suits the current model, unless the operator has decided otherwise. That is the check of every line
+    /// for a hosted model, and recall by meaning if it sends no earlier talks to a hosted provider.
+    async fn preselect(&self) -> Result<(), ConnectError>;
 
     /// Estimates an answer of this model, or else of the current one. It asks the provider for the context size and the
     /// prices, which costs nothing.

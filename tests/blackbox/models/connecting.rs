@@ -557,3 +557,50 @@ async fn background_conversations_stay_scripted_until_the_model_is_enabled_for_t
         .expect(200);
     assert!(!uses_model(&api).await);
 }
+
+#[tokio::test]
+async fn recall_by_meaning_is_preselected_only_on_request_and_ends_with_its_provider() {
+    let (provider, other) = (provider().await, provider().await);
+    let models = json!({ "data": [{ "id": "fake" }, { "id": "nomic-embed-text" }] });
+    provider.describe("/v1/models", models);
+    provider.describe(
+        "/v1/embeddings",
+        json!({ "data": [{ "embedding": [1.0, 0.0] }] }),
+    );
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let mut server = scratch.up(&[]).await;
+    let recall = async |api: &Api| {
+        ask(api, Method::GET, "/api/model/recall", &json!({}))
+            .await
+            .expect(200)
+    };
+    let plain = choice(&provider, Provider::OpenAi);
+    let preselecting = with(plain.clone(), "preselect", json!(true));
+
+    let api = server.api().await;
+    connect(&api, &plain).await.expect(200);
+    let offer = recall(&api).await;
+    assert_eq!(
+        (&offer["on"], &offer["model"]["name"]),
+        (&json!(false), &json!("nomic-embed-text"))
+    );
+    connect(&api, &preselecting).await.expect(200);
+    server.kill();
+
+    let server = scratch.up(&[]).await;
+    let api = server.api().await;
+    assert_eq!(recall(&api).await["on"], true);
+    connect(&api, &choice(&other, Provider::OpenAi))
+        .await
+        .expect(200);
+    assert_eq!(recall(&api).await["model"], Value::Null);
+    connect(&api, &plain).await.expect(200);
+    assert_eq!(recall(&api).await["on"], false);
+
+    let off = json!({ "on": false });
+    ask(&api, Method::PUT, "/api/model/recall", &off)
+        .await
+        .expect(200);
+    connect(&api, &preselecting).await.expect(200);
+    assert_eq!(recall(&api).await["on"], false);
+}

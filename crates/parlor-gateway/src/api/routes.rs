@@ -13,8 +13,8 @@ use super::companions::{self, team};
 use super::mount::{routes, served_by};
 use super::operations::health::{self, Vitals};
 use super::operations::{
-    dead_letters, faults, inboxes, inspect, model, model_limits, own_life, roles, stats, storage,
-    usage,
+    dead_letters, faults, inboxes, inspect, model, model_limits, model_recall, own_life, roles,
+    stats, storage, usage,
 };
 use super::rooms::operations as of_room;
 use super::rooms::{self, members};
@@ -184,6 +184,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(model::discover_models))
         .routes(routes!(model::list_provider_models))
         .routes(routes!(model_limits::model_limits, model_limits::change_model_limits))
+        .routes(routes!(model_recall::meaning_recall, model_recall::switch_meaning_recall))
         .routes(routes!(model_limits::estimate_answer))
         .routes(routes!(own_life::switch_own_life))
         .routes(routes!(inspect::message))

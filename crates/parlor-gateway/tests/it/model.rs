@@ -4,8 +4,8 @@ use crate::house::House;
 use async_trait::async_trait;
 use parlor_model::World;
 use parlor_ports::model_connector::{
-    ConnectError, LocalProvider, ModelConnector, ModelLimits, ModelStatus, ModelTrial, OwnLife,
-    OwnLifeMode, ProviderAccess, TypicalAnswer,
+    ConnectError, LocalProvider, MeaningRecall, ModelConnector, ModelLimits, ModelStatus,
+    ModelTrial, OwnLife, OwnLifeMode, ProviderAccess, TypicalAnswer,
 };
 use parlor_ports::usage::DailyLimits;
 use std::time::Duration;
@@ -62,6 +62,18 @@ impl ModelConnector for House {
     }
 
     async fn set_limits(&self, _: ModelLimits) -> Result<(), ConnectError> {
+        Ok(())
+    }
+
+    async fn meaning_recall(&self) -> MeaningRecall {
+        MeaningRecall::default()
+    }
+
+    async fn switch_meaning_recall(&self, _: bool) -> Result<(), ConnectError> {
+        Ok(())
+    }
+
+    async fn preselect(&self) -> Result<(), ConnectError> {
         Ok(())
     }
 

@@ -45,6 +45,16 @@ pub(super) fn is_offered(entry: &Value, name: &str, provider: Provider, today: N
     is_named_for_chat && !is_described_as_other(entry) && !is_leaving(entry, today)
 }
 
+/// True if the entry, or else the name, shows that the model embeds texts, and it is not about to be withdrawn.
+pub(super) fn embeds(entry: &Value, name: &str, today: NaiveDate) -> bool {
+    let name = name.to_lowercase();
+    let is_for_search = SEARCH_PARTS.iter().any(|part| name.contains(part));
+    is_for_search
+        && !name.contains("rerank")
+        && !lacks(&entry["supportedGenerationMethods"], "embedContent")
+        && !is_leaving(entry, today)
+}
+
 /// Reads the fields of Gemini, OpenRouter, Mistral and Together. Most lists have no such field.
 fn is_described_as_other(entry: &Value) -> bool {
     let kind = entry["type"].as_str().unwrap_or_default();

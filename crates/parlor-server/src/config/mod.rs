@@ -31,6 +31,7 @@ use figment::providers::{Format, Serialized};
 use figment::value::{Dict, Map, Value};
 use figment::{Figment, Metadata, Profile, Provider, Source};
 use parlor_gateway::auth::SignUp;
+use parlor_llm::ModelSpec;
 use parlor_model::TokenPrice;
 use parlor_model::cached::DEFAULT_CACHE_MIB;
 use parlor_model::retention::{Retention, RetentionSetting};
@@ -329,6 +330,8 @@ pub struct Config {
     connected: Option<ConnectedModel>,
     /// The limits from the page that nothing else overrides.
     page_limits: ModelLimits,
+    /// The embedding model that was chosen on the page. It is `none` if the operator has switched recall by meaning off.
+    pub(crate) page_embeddings: Option<ModelSpec>,
 }
 
 /// The settings file, read by the same crate as worlds (figment's own feature brings an older one).
@@ -450,6 +453,7 @@ impl Config {
             warnings,
             connected: None,
             page_limits: ModelLimits::default(),
+            page_embeddings: None,
         };
         let config = config.with_stored_limits()?;
         if config.is_set("llm") {
@@ -492,6 +496,14 @@ impl Config {
         } else {
             name
         })
+    }
+
+    /// The variable or settings file that sets `embeddings`, if one does.
+    pub(crate) fn source_of_embeddings(&self) -> Option<String> {
+        let metadata = self.figment.find_metadata("embeddings");
+        metadata
+            .filter(|metadata| !is_default(metadata))
+            .map(layer_name)
     }
 
     /// Every setting with its value (secrets redacted) and its origin.

@@ -1,10 +1,12 @@
-//! The limits that the operator entered in "Connect a model", stored in a file in the data directory. Every other source
+//! The limits and the embedding model that the operator chose in "Connect a model", stored in a file in the data directory. Every other source
 //! of these settings overrides them.
 
 use super::{Config, Settings, is_default, layer_name};
 use crate::data_dir::{LIMITS_FILE, replace_file};
 use anyhow::Context;
+use parlor_llm::ModelSpec;
 use parlor_ports::model_connector::ModelLimits;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -18,6 +20,14 @@ const NAMES: [&str; 6] = [
     "tokens_per_day_max",
     "check_every_line",
 ];
+
+#[derive(Serialize, Deserialize)]
+struct LimitsFile {
+    #[serde(flatten)]
+    limits: ModelLimits,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    embeddings: Option<ModelSpec>,
+}
 
 fn path(data_dir: &Path) -> PathBuf {
     data_dir.join(LIMITS_FILE)
@@ -45,7 +55,12 @@ impl Config {
             return Ok(self);
         }
 
-        let read = || self.with_page_limits(serde_json::from_slice(&std::fs::read(&path)?)?);
+        let read = || {
+            let file: LimitsFile = serde_json::from_slice(&std::fs::read(&path)?)?;
+            let mut config = self.with_page_limits(file.limits)?;
+            config.page_embeddings = file.embeddings;
+            anyhow::Ok(config)
+        };
         read().with_context(|| {
             format!(
                 "the limits that were set on the page can't be read from '{}' (delete that file, and set them again)",
@@ -84,7 +99,10 @@ impl Config {
 
     pub(crate) fn save_page_limits(&self) -> anyhow::Result<()> {
         let path = path(&self.settings.data_dir);
-        let text = serde_json::to_string_pretty(&self.page_limits)?;
+        let text = serde_json::to_string_pretty(&LimitsFile {
+            limits: self.page_limits,
+            embeddings: self.page_embeddings.clone(),
+        })?;
         replace_file(&path, &text).with_context(|| {
             format!(
                 "'{}' can't be written (let the server write there, or put the limits into parlor.toml)",

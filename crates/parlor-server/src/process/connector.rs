@@ -1,6 +1,7 @@
 //! Connects a language model to a server while it runs.
 
 mod local_programs;
+mod recall;
 
 use crate::config::Config;
 use crate::config::connected_model::ConnectedModel;
@@ -21,8 +22,8 @@ use parlor_llm::{
 use parlor_macros::outlined;
 use parlor_model::{Clock, World};
 use parlor_ports::model_connector::{
-    ConnectError, ConnectObstacle, DefaultModel, LocalProvider, ModelConnector, ModelLimits,
-    ModelStatus, ModelTrial, OwnLife, ProviderAccess, TypicalAnswer,
+    ConnectError, ConnectObstacle, DefaultModel, LocalProvider, MeaningRecall, ModelConnector,
+    ModelLimits, ModelStatus, ModelTrial, OwnLife, ProviderAccess, TypicalAnswer,
 };
 use parlor_ports::usage::DailyLimits;
 use parlor_workers::StepRunner;
@@ -177,12 +178,22 @@ impl LiveConnector {
         let _held = self.registry.hold().await;
 
         let worlds = self.runner.worlds().all();
-        let next = self.slot.prepare(self.config_with(connected));
-        let next = next.map_err(invalid)?;
+        let mut config = self.config_with(connected);
+        // Talks that are held with another provider must not go to this one if it is connected again.
+        let is_chosen = config
+            .page_embeddings
+            .as_ref()
+            .is_some_and(|spec| !spec.is_none());
+        let ends_recall = is_chosen && models::page_embedding_model(&config).is_none();
+        config.page_embeddings.take_if(|_| ends_recall);
+        let next = self.slot.prepare(config).map_err(invalid)?;
         check_worlds(&worlds, &next).map_err(invalid)?;
         self.slot.switches.forget_all().map_err(not_saved)?;
         let deciders = runtime::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
 
+        if ends_recall {
+            next.config.save_page_limits().map_err(not_saved)?;
+        }
         save(&next.config)?;
         let model = next.config.settings.llm.clone();
         strangers::warn(&worlds, &next.config);
@@ -191,6 +202,26 @@ impl LiveConnector {
         self.runner.let_decide(deciders);
         self.registry.rebuild().map_err(invalid)?;
         tracing::info!(model, "the operator changed the language model");
+        Ok(())
+    }
+
+    /// Stores a change of the limits or of the embedding model, and rebuilds every world with it.
+    async fn change_page_settings(
+        &self,
+        change: impl FnOnce(&Config) -> anyhow::Result<Config>,
+    ) -> Result<(), ConnectError> {
+        self.check_can_rebuild()?;
+        let _held = self.registry.hold().await;
+
+        let worlds = self.runner.worlds().all();
+        let config = change(&self.slot.current().config).map_err(invalid)?;
+        let next = self.slot.prepare(config).map_err(invalid)?;
+        let deciders = runtime::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
+
+        next.config.save_page_limits().map_err(not_saved)?;
+        self.slot.replace(next);
+        self.runner.let_decide(deciders);
+        self.registry.rebuild().map_err(invalid)?;
         Ok(())
     }
 }
@@ -302,26 +333,34 @@ impl ModelConnector for LiveConnector {
     }
 
     async fn set_limits(&self, limits: ModelLimits) -> Result<(), ConnectError> {
-        self.check_can_rebuild()?;
-        let _held = self.registry.hold().await;
-
-        let worlds = self.runner.worlds().all();
-        let config = self.slot.current().config.with_page_limits(limits);
-        let next = self
-            .slot
-            .prepare(config.map_err(invalid)?)
-            .map_err(invalid)?;
-        let deciders = runtime::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
-
-        next.config.save_page_limits().map_err(not_saved)?;
-        self.slot.replace(next);
-        self.runner.let_decide(deciders);
-        self.registry.rebuild().map_err(invalid)?;
+        self.change_page_settings(|config| config.with_page_limits(limits))
+            .await?;
         tracing::info!(
             ?limits,
             "the operator changed the limits of the language model"
         );
         Ok(())
+    }
+
+    async fn meaning_recall(&self) -> MeaningRecall {
+        self.recall().await
+    }
+
+    async fn switch_meaning_recall(&self, is_on: bool) -> Result<(), ConnectError> {
+        self.switch_recall(is_on).await
+    }
+
+    async fn preselect(&self) -> Result<(), ConnectError> {
+        let limits = self.slot.current().config.settings.model_limits();
+        let is_hosted = self.default_model().is_some_and(|model| !model.is_local());
+        if is_hosted && limits.check_every_line.is_none() {
+            self.set_limits(ModelLimits {
+                check_every_line: Some(true),
+                ..limits
+            })
+            .await?;
+        }
+        self.preselect_recall().await
     }
 
     async fn typical_answer(

@@ -118,7 +118,7 @@ fn with_options(
     }
 
     let mut models = Models::new(clients);
-    if let Some(model) = embedding_model(settings)? {
+    if let Some(model) = embedding_model(config)? {
         models = models
             .with_embeddings(&model)
             .context("setting 'embeddings'")?;
@@ -133,9 +133,23 @@ fn with_options(
         .context("setting 'llm_endpoints'")
 }
 
-/// The model that embeds lines for recall, if the operator names one.
-pub(crate) fn embedding_model(settings: &Settings) -> anyhow::Result<Option<NamedModel>> {
-    let Some(text) = settings
+/// The embedding model that was chosen on the page, as long as the default model is at the same endpoint.
+pub(super) fn page_embedding_model(config: &Config) -> Option<&NamedModel> {
+    let chosen = config.page_embeddings.as_ref()?.named()?;
+    let default = spec(&config.settings, &config.keys().ok()?).ok()?;
+    default
+        .named()?
+        .shares_endpoint_with(chosen)
+        .then_some(chosen)
+}
+
+/// The model that embeds lines for recall, if the operator has named or chosen one.
+pub(crate) fn embedding_model(config: &Config) -> anyhow::Result<Option<NamedModel>> {
+    if config.settings.embeddings.is_none() {
+        return Ok(page_embedding_model(config).cloned());
+    }
+    let Some(text) = config
+        .settings
         .embeddings
         .as_deref()
         .filter(|text| !text.is_empty())
@@ -264,7 +278,7 @@ pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Re
     let for_people = worlds.iter().filter(|world| has_talks(world));
     let mut names = for_people
         .flat_map(|world| named(world, settings, &keys))
-        .chain(embedding_model(settings)?)
+        .chain(embedding_model(config)?)
         .map(|model| model.name());
     match names.find(|name| !settings.prices.contains_key(name)) {
         Some(name) => anyhow::bail!(

@@ -1259,6 +1259,31 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/model/recall": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Recall by meaning
+         * @description Asks the current model's provider for its list of models, which costs nothing.
+         */
+        get: operations["meaning_recall"];
+        /**
+         * Switch recall by meaning
+         * @description Switching it on tests the embedding model, and then sends it the lines of all talks, including earlier ones. It stays
+         *     on after a restart, but not when the provider changes.
+         */
+        put: operations["switch_meaning_recall"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/model/test": {
         parameters: {
             query?: never;
@@ -4125,7 +4150,7 @@ export interface components {
             answer?: components["schemas"]["LineShape"] | null;
             /**
              * @description The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
-             *     `bad_request`.
+             *     `bad_request`; or, for a provider's content filter, `filtered`, `line_filtered` or `prompt_filtered`.
              */
             cause?: string | null;
             /** @description The line that was answered; for a regenerated or continued line, its previous state. */
@@ -4145,7 +4170,7 @@ export interface components {
             answers: components["schemas"]["RoomLineShape"][];
             /**
              * @description The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
-             *     `bad_request`.
+             *     `bad_request`; or, for a provider's content filter, `filtered`, `line_filtered` or `prompt_filtered`.
              */
             cause?: string | null;
             /** @description The line that was answered. */
@@ -4846,6 +4871,11 @@ export interface components {
             key?: string | null;
             /** @description Its name at the provider. */
             model: string;
+            /**
+             * @description Only for connecting. True: also switch on what suits the model, unless the operator has decided otherwise. That is
+             *     the check of every line if it is hosted, and recall by meaning if it is local or there are no talks yet.
+             */
+            preselect?: boolean;
             /** @description `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`. */
             provider: string;
             /**
@@ -5206,6 +5236,8 @@ export interface components {
             stoppedBecause: string | null;
             /** @description The world's title, once that is drafted. */
             title: string | null;
+            /** @description Present while a running draft waits for a provider that is busy or can't be reached. It says why. */
+            waiting?: string | null;
         };
         /**
          * @description The use of a language model by a draft.
@@ -6534,8 +6566,8 @@ export interface components {
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
             withdrawn?: string[];
             /**
-             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `forgotten`,
-             *     `rewound` or `private`. With the first three it can be restored, and with the last shared.
+             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `filtered`,
+             *     `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
              *     Frames and exports don't have this field.
              */
             withheld?: string | null;
@@ -6750,6 +6782,8 @@ export interface components {
                 stoppedBecause: string | null;
                 /** @description The world's title, once that is drafted. */
                 title: string | null;
+                /** @description Present while a running draft waits for a provider that is busy or can't be reached. It says why. */
+                waiting?: string | null;
             }[];
             /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
@@ -8423,6 +8457,30 @@ export interface components {
             /** @description `ready` or `unready`. */
             status: string;
         };
+        /** @description An embedding model. */
+        RecallModel: {
+            /** @description The host that receives the lines. */
+            host: string;
+            /** @description True at an `http://` address. */
+            local: boolean;
+            name: string;
+        };
+        /** @description Whether characters recall lines by their meaning, and not only by their words. */
+        RecallState: {
+            model: components["schemas"]["RecallModel"] | null;
+            on: boolean;
+            /** @description The variable or file with the setting `embeddings`, which then decides; otherwise null. */
+            setBy: string | null;
+        };
+        /**
+         * @description Whether characters are to recall by meaning.
+         * @example {
+         *       "on": false
+         *     }
+         */
+        RecallSwitch: {
+            on: boolean;
+        };
         /** @description An attempt to win somebody back. */
         Recovered: {
             /**
@@ -8641,8 +8699,8 @@ export interface components {
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
             withdrawn?: string[];
             /**
-             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `forgotten`,
-             *     `rewound` or `private`. With the first three it can be restored, and with the last shared.
+             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `filtered`,
+             *     `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
              *     Frames and exports don't have this field.
              */
             withheld?: string | null;
@@ -16897,6 +16955,167 @@ export interface operations {
                 };
             };
             /** @description `model_is_set`, `recording`, `roles_apart` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `model_failed`, `invalid_model` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    meaning_recall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As it is now. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallState"];
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    switch_meaning_recall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["RecallSwitch"];
+            };
+        };
+        responses: {
+            /** @description It is in force. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallState"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_saved`, `model_is_set`, `recording`, `roles_apart` */
             409: {
                 headers: {
                     [name: string]: unknown;

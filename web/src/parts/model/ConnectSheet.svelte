@@ -105,7 +105,10 @@
         <LocalModels {connect} />
         <ProviderForm {status} {connect} {limitChanges} />
       {/if}
-      <LimitsForm model={status.current?.model ?? null} ignoresTemperature={estimate?.ignoresTemperature === true} onsaved={limitsSaved} />
+      <!-- Connecting a model may switch something on. -->
+      {#key status}
+        <LimitsForm model={status.current?.model ?? null} ignoresTemperature={estimate?.ignoresTemperature === true} onsaved={limitsSaved} />
+      {/key}
     {:else if !failure}
       <p class="soft" role="status">One moment …</p>
     {/if}

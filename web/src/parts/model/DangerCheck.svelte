@@ -27,11 +27,11 @@
   });
 
   const cost = $derived.by(() => {
-    const calls = 'It takes one more call for each line, which counts against the limits and doesn’t delay the answer.';
-    if (estimate === null) return calls;
+    const sent = 'This sends each of a person’s lines to the model a second time, with the four before it, in one more call';
+    if (estimate === null) return `${sent} that counts against the limits.`;
     const { checkTokensIn, checkCost, currency } = estimate;
-    const price = checkCost ? `, or about ${inMoney(checkCost * 100, currency)} for 100 lines` : '';
-    return `${calls} That is about ${checkTokensIn.toLocaleString('en')} tokens a line${price}. A model that reasons needs more.`;
+    const price = checkCost ? ` (${inMoney(checkCost * 100, currency)} for 100 lines)` : '';
+    return `${sent} of about ${checkTokensIn.toLocaleString('en')} tokens${price} that counts against the limits.`;
   });
 </script>
 

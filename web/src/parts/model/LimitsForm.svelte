@@ -2,6 +2,7 @@
   import { decimalOf, wholeNumberOf } from '../../lib/model/limits';
   import { type LimitState, type LimitValues, modelRequests, reasonOf } from '../../lib/model/requests';
   import DangerCheck from './DangerCheck.svelte';
+  import MeaningRecall from './MeaningRecall.svelte';
 
   /** The server's limits for the size and cost of answers. A field is saved as soon as it is left, so that none is lost. */
   let { model, ignoresTemperature, onsaved }: { model: string | null; ignoresTemperature: boolean; onsaved: () => void } = $props();
@@ -73,6 +74,7 @@
   }
 </script>
 
+{#if limits && model !== null}<MeaningRecall canChange={limits.canChange} />{/if}
 {#if limits}<DangerCheck {limits} {model} save={saveCheck} />{/if}
 <form aria-labelledby="model-limits" onsubmit={save} onchange={save} oninput={() => (outcome = '')}>
   <h3 id="model-limits">Size and cost</h3>

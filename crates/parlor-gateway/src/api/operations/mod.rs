@@ -9,6 +9,7 @@ pub(crate) mod json;
 pub(crate) mod metrics;
 pub(crate) mod model;
 pub(crate) mod model_limits;
+pub(crate) mod model_recall;
 pub(crate) mod own_life;
 pub(crate) mod roles;
 pub(crate) mod stats;

@@ -92,6 +92,10 @@ pub(crate) struct ConnectRequest {
     /// The ID of the workspace, for a key of Anthropic's that is not tied to one. An empty text means none. If it and
     /// `key` are left out, the one that is kept for this address is used.
     workspace: Option<String>,
+    /// Only for connecting. True: also switch on what suits the model, unless the operator has decided otherwise. That is
+    /// the check of every line if it is hosted, and recall by meaning if it is local or there are no talks yet.
+    #[serde(default)]
+    preselect: bool,
 }
 
 /// The programs on the server's machine that serve models.
@@ -154,8 +158,12 @@ pub(crate) async fn connect_model(
     State(app): State<AppState>,
     JsonBody(request): JsonBody<ConnectRequest>,
 ) -> Result<Json<ModelState>, Problem> {
+    let preselects = request.preselect;
     let (access, model) = request.into_parts();
     app.models.connect(&access, &model).await?;
+    if preselects && let Err(error) = app.models.preselect().await {
+        tracing::warn!(%error, "the model is connected, but not all that suits it could be switched on");
+    }
     Ok(state(&app))
 }
 
