@@ -1,8 +1,8 @@
 //! Reads each file that an experiment refers to once, and collects problems and notes about them.
 
-use crate::inputs::network::{ColumnChoice, EdgeList, NetworkOptions};
+use crate::inputs::network::{EdgeList, NetworkOptions};
 use crate::inputs::packed::FileText;
-use crate::inputs::profiles::{LineFinding, Profiles};
+use crate::inputs::profiles::{LineFinding, ProfileColumns, Profiles};
 use crate::inputs::texts::{StockText, read_texts};
 use parlor_model::file_problem::FileProblem;
 use std::cell::RefCell;
@@ -15,8 +15,8 @@ const REPORTED_MAX: usize = 20;
 
 type ByName<K, T> = RefCell<HashMap<K, Result<T, String>>>;
 
-/// The name of a profiles file, and the setting `id_column` that it is read with.
-pub(super) type ProfilesKey = (String, Option<ColumnChoice>);
+/// The name of a profiles file, and the settings that it is read with.
+pub(super) type ProfilesKey = (String, ProfileColumns);
 
 /// The files next to the experiment file.
 pub(super) struct NamedFiles<'a> {
@@ -73,10 +73,10 @@ impl<'a> NamedFiles<'a> {
 
     /// Loads profiles and records the file's problems. `None` if fewer than two profiles are usable.
     pub(super) fn profiles(&self, key: &ProfilesKey) -> Result<Option<Arc<Profiles>>, String> {
-        let (file, id_column) = key;
+        let (file, columns) = key;
         let mut profiles = self.profiles.borrow_mut();
         let known = profiles.entry(key.clone()).or_insert_with(|| {
-            let (profiles, problems) = Profiles::parse(&(self.read)(file)?, id_column.as_ref())?;
+            let (profiles, problems) = Profiles::parse(&(self.read)(file)?, columns)?;
             for note in &profiles.notes {
                 self.note_at(file, note);
             }

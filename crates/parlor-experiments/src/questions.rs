@@ -111,6 +111,9 @@ pub struct SurveyQuestion {
     pub name: String,
     pub text: String,
     pub form: AnswerForm,
+    /// Each account gets the options in an order of its own.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub shuffle: bool,
     /// The account state to read instead of asking, and the post it refers to.
     pub state: Option<(AccountState, usize)>,
 }

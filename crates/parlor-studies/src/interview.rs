@@ -111,6 +111,7 @@ impl InterviewArgs {
             name: String::new(),
             text: text.clone(),
             form: form.clone(),
+            shuffle: false,
             state: None,
         };
         Ok(Survey {

@@ -79,6 +79,12 @@ pub(super) fn summaries(study: &Study) -> Vec<String> {
             .map(|own| own.name.as_str())
             .collect();
         lines.extend([one.summary(), format!("  the first: {}", first.join(", "))]);
+        if one.has_unused_columns() && study.plans().any(|plan| plan.asks_model()) {
+            lines.push(
+                "  to tell the model a column, name it under [population], as in facts = [\"age\"]"
+                    .to_owned(),
+            );
+        }
     }
     for one in graphs(study) {
         lines.extend([

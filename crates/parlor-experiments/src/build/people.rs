@@ -2,7 +2,7 @@
 
 use super::Builder;
 use crate::file::GroupTable;
-use crate::inputs::profiles::{LineFinding, plain_name};
+use crate::inputs::profiles::{LineFinding, ProfileColumns, plain_name};
 use crate::named_files::ProfilesKey;
 use crate::plan::{Experiment, PopulationGroup, Roster};
 use parlor_model::spelling::suggest;
@@ -22,12 +22,24 @@ fn index_of<'n>(name: &str, mut names: impl Iterator<Item = &'n String> + Clone)
 impl Builder<'_> {
     pub(super) fn profiles_key(&self) -> Option<ProfilesKey> {
         let table = &self.file.population;
-        Some((table.file.clone()?, table.id_column.clone()))
+        let columns = ProfileColumns {
+            id: table.id_column.clone(),
+            facts: table.facts.clone(),
+        };
+        Some((table.file.clone()?, columns))
     }
 
     /// Loads the profiles, if the file names any. Returns false if they can't be used.
     pub(super) fn read_profiles(&mut self) -> bool {
         let Some(key) = self.profiles_key() else {
+            if self.file.population.facts.is_some() {
+                let help = "add file = \"profiles.csv\", or take this line out";
+                self.report(
+                    "/population/facts",
+                    "there are no profiles with these columns",
+                    help,
+                );
+            }
             return true;
         };
         match self.files.profiles(&key) {

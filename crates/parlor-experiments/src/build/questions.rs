@@ -213,12 +213,22 @@ impl Builder<'_> {
             self.report(format!("{at}/state"), message, help);
         }
 
+        if table.shuffle && table.options.is_empty() {
+            let help = "add options, or take this line out";
+            self.report(
+                format!("{at}/shuffle"),
+                "there are no options to shuffle",
+                help,
+            );
+        }
+
         let form = AnswerForm::new(&table.options, &table.scale);
         let form = form.map_err(|(message, help)| self.report(at, message, help));
         SurveyQuestion {
             name: table.name.clone(),
             text: table.text.clone(),
             form: form.unwrap_or(AnswerForm::Free),
+            shuffle: table.shuffle,
             state: table
                 .state
                 .map(|state| (state, self.state_post(experiment, state, table, at))),

@@ -142,6 +142,10 @@ pub(super) struct PopulationTable {
     /// without a profile are left out. Default: the column whose values fit, which is printed.
     #[schemars(with = "Value", extend("type" = ["string", "integer"], "minimum" = 1))]
     pub(super) id_column: Option<ColumnChoice>,
+    /// The headings of the profiles' columns that a model is told beside the persona: ["age", "party"]. Default: age,
+    /// gender, country, profession, occupation and mbti, as far as the file has them.
+    #[schemars(with = "Vec<String>", length(max = 100))]
+    pub(super) facts: Option<Vec<String>>,
 }
 
 impl Default for PopulationTable {
@@ -151,6 +155,7 @@ impl Default for PopulationTable {
             spread: 0.3,
             file: None,
             id_column: None,
+            facts: None,
         }
     }
 }

@@ -133,6 +133,8 @@ pub(crate) struct QuestionTable {
     /// The answers to choose from: ["yes", "no"].
     #[schemars(length(max = 20))]
     pub(crate) options: Vec<String>,
+    /// Each account gets the options in an order of its own, which the seed decides.
+    pub(crate) shuffle: bool,
     /// The least and the greatest whole number that may be answered: [1, 5].
     #[schemars(length(max = 2))]
     pub(crate) scale: Vec<i32>,

@@ -37,6 +37,7 @@ pub(super) fn paragraph(
     sentences.extend([population(plan), network(plan)]);
     sentences.extend(feed(study));
     sentences.extend(behaviour(study));
+    sentences.extend(told_facts(study));
     sentences.extend(deciders(study));
 
     sentences.extend(treatment(study));
@@ -70,6 +71,33 @@ fn population(plan: &Experiment) -> String {
         Some(_) => format!("Their profiles were read from a file, and they formed {groups}."),
         None => format!("They were generated anew for each repetition, in {groups}."),
     }
+}
+
+/// Says which columns of the profiles a model was told, under each condition if they differ.
+fn told_facts(study: &Study) -> Vec<String> {
+    let mut told: Vec<(usize, &[String])> = Vec::new();
+    for (condition, plan) in study.plans().enumerate() {
+        if let Some(roster) = plan.roster.as_ref().filter(|_| plan.asks_model())
+            && told
+                .iter()
+                .all(|(_, facts)| *facts != roster.profiles.facts)
+        {
+            told.push((condition, &roster.profiles.facts));
+        }
+    }
+
+    let sentences = told.iter().map(|(condition, facts)| {
+        let label = match told.len() {
+            1 => String::new(),
+            _ => format!(" with {}", condition_name(study, *condition)),
+        };
+        let columns = match facts {
+            [] => "no other column of its profile".to_owned(),
+            facts => format!("these columns of its profile: {}", facts.join(", ")),
+        };
+        format!("Beside an account's name and any persona, group, interests and opinion, the model was told{label} {columns}.")
+    });
+    sentences.collect()
 }
 
 fn feed(study: &Study) -> Vec<String> {

@@ -4,7 +4,7 @@ use super::deciding::BATCH_MAX;
 use super::{RunStop, Simulation};
 use crate::file::AccountState;
 use crate::outcome::SurveyAnswer;
-use crate::questions::{AccountKind, CrowdAnswer, CrowdTask, SurveyQuestion};
+use crate::questions::{AccountKind, AnswerForm, CrowdAnswer, CrowdTask, SurveyQuestion};
 
 impl Simulation<'_> {
     /// Runs a survey on its sample, which is the same each time.
@@ -27,7 +27,10 @@ impl Simulation<'_> {
             let mut asked = Vec::new();
             for (account, (_, one)) in pairs.clone() {
                 if one.state.is_none() {
-                    let task = CrowdTask::Answer(one.text.clone(), one.form.clone());
+                    let task = CrowdTask::Answer(
+                        one.text.clone(),
+                        self.form_for(account, &survey.name, one),
+                    );
                     asked.push(self.question(account, task));
                 }
             }
@@ -56,6 +59,21 @@ impl Simulation<'_> {
             }
         }
         Ok(())
+    }
+
+    /// The form in which an account is asked a question, which is the same each time that the survey runs.
+    fn form_for(&self, account: u32, survey: &str, question: &SurveyQuestion) -> AnswerForm {
+        let mut form = question.form.clone();
+        if let AnswerForm::Options(options) = &mut form
+            && question.shuffle
+        {
+            let label = format!("experiment.survey.{survey}.{}.{account}", question.name);
+            let mut roll = self.dice.roll(&label);
+            for last in (1..options.len()).rev() {
+                options.swap(last, roll.below(last + 1));
+            }
+        }
+        form
     }
 
     fn read_state(&self, answer: &mut SurveyAnswer, state: AccountState, post: usize) {

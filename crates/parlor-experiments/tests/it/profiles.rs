@@ -443,3 +443,31 @@ fn a_duplicated_id_is_not_reported_as_missing() {
     let told = loaded(people, "source,target\nu1,u2\nu3,u4\nu4,u5\n", BESIDE).unwrap_err();
     assert!(told.contains("'u5' has more than one profile"), "{told}");
 }
+
+const VOTERS: &str = "name;Age (years);Party;income\nann;30;Greens;low\nbo;61;Liberals;high\n";
+const POLL: &str = "[follows]\nfile = \"follows.csv\"\n[[survey]]\nname = \"s\"\nat = [\"0\"]\n\
+                    questions = [{ name = \"q\", text = \"Well?\" }]\n";
+
+fn with_facts(facts: &str) -> Result<Study, String> {
+    loaded(
+        VOTERS.as_bytes(),
+        "source,target\nbo,ann\n",
+        &format!("{facts}\n{POLL}"),
+    )
+}
+
+#[test]
+fn a_study_names_the_columns_that_a_model_is_told() {
+    for (facts, persona) in [
+        ("", "age: 30"),
+        ("facts = ['party', 'age']", "party: Greens, age: 30"),
+        ("facts = []", ""),
+    ] {
+        let study = with_facts(facts).unwrap();
+        let roster = study.conditions[0].experiment.roster.as_ref().unwrap();
+        assert_eq!(roster.profiles.accounts[0].persona, persona);
+    }
+
+    let refusal = with_facts("facts = ['partie']").unwrap_err();
+    assert!(refusal.contains("did you mean 'Party'?"), "{refusal}");
+}

@@ -2,7 +2,8 @@
 
 use crate::{RUMOUR, study};
 use parlor_experiments::questions::{
-    AccountKind, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed, Respondents,
+    AccountKind, AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed,
+    Respondents,
 };
 use parlor_experiments::{CrowdEventKind, RunOutcome};
 use std::cell::Cell;
@@ -141,4 +142,41 @@ fn a_timeline_that_is_too_long_for_a_prompt_loses_only_untracked_posts() {
     let (reached, shown_max, left_out) = run(800);
     assert!(reached > 0 && shown_max == 10 && left_out > 0);
     assert_eq!(run(8_000), (reached, 64, 0));
+}
+
+/// Always chooses the option that it is shown first.
+struct FirstOption;
+
+impl Respondents for FirstOption {
+    fn answer(&self, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
+        let first = |question: &CrowdQuestion| match &question.task {
+            CrowdTask::Answer(_, AnswerForm::Options(options)) => {
+                Some(CrowdAnswer::Words(options[0].clone()))
+            }
+            _ => None,
+        };
+        questions.iter().map(first).collect()
+    }
+}
+
+#[test]
+fn shuffled_options_come_first_equally_often_and_keep_their_numbers() {
+    let study = study(&format!(
+        "{RUMOUR}[[survey]]\nname = 's'\nat = ['0', '1h']\nsample = 600\n\
+         questions = [{{ name = 'q', text = 'Which?', options = ['1', '2', '3'], shuffle = true }}]"
+    ));
+    let plan = &study.conditions[0].experiment;
+    let answers = plan.run(study.seed_of(0), &FirstOption).unwrap().answers;
+
+    let texts: Vec<_> = answers.iter().map(|answer| answer.text.as_str()).collect();
+    assert_eq!(texts[..600], texts[600..]);
+    for option in ["1", "2", "3"] {
+        let count = texts[..600].iter().filter(|text| **text == option).count();
+        assert!((160..240).contains(&count), "{option}: {count}");
+    }
+    assert!(
+        answers
+            .iter()
+            .all(|answer| answer.value == answer.text.parse().ok())
+    );
 }

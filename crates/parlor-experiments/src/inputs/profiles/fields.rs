@@ -64,7 +64,7 @@ const PERSONAS: [&str; 6] = [
     "description",
     "bio",
 ];
-/// Headings for facts that are prepended to the persona.
+/// Headings for facts that are prepended to the persona, unless the experiment names its own.
 const FACTS: [&str; 6] = [
     "age",
     "gender",
@@ -128,7 +128,8 @@ pub(super) struct ProfileLayout {
     /// Whether the personas are self-descriptions, as in OASIS's Twitter profiles.
     pub(super) has_self_descriptions: bool,
     personas: Vec<usize>,
-    facts: Vec<(usize, &'static str)>,
+    facts: Vec<(usize, String)>,
+    has_chosen_facts: bool,
     fields: [Option<usize>; 7],
 }
 
@@ -175,8 +176,9 @@ impl ProfileLayout {
             personas: PERSONAS.into_iter().filter_map(column).collect(),
             facts: FACTS
                 .into_iter()
-                .filter_map(|fact| Some((column(fact)?, fact)))
+                .filter_map(|fact| Some((column(fact)?, fact.to_owned())))
                 .collect(),
+            has_chosen_facts: false,
             fields: FIELDS.map(|names| names.iter().find_map(|name| column(name))),
         };
 
@@ -188,6 +190,46 @@ impl ProfileLayout {
             .collect();
         layout.used.sort_unstable();
         layout
+    }
+
+    /// Replaces the usual facts with these columns. Fails with the first name that is none of the `headings`.
+    pub(super) fn choose_facts<'n>(
+        &mut self,
+        names: &'n [String],
+        headings: &[String],
+    ) -> Result<(), &'n str> {
+        let mut facts: Vec<(usize, String)> = Vec::new();
+        for name in names {
+            let exact = headings
+                .iter()
+                .position(|heading| plain_name(heading) == plain_name(name));
+            let column = exact.or_else(|| {
+                headings
+                    .iter()
+                    .position(|heading| word(heading) == word(name))
+            });
+            let column = column
+                .filter(|_| !word(name).is_empty())
+                .ok_or(name.as_str())?;
+            if facts.iter().all(|(other, _)| *other != column) {
+                facts.push((column, name.trim().to_owned()));
+            }
+        }
+
+        let usual = std::mem::replace(&mut self.facts, facts);
+        self.used.retain(|used| {
+            usual.iter().all(|(column, _)| column != used) || Some(*used) == self.name
+        });
+        self.used
+            .extend(self.facts.iter().map(|(column, _)| *column));
+        self.used.sort_unstable();
+        self.used.dedup();
+        self.has_chosen_facts = true;
+        Ok(())
+    }
+
+    pub(super) fn fact_names(&self) -> impl Iterator<Item = &str> {
+        self.facts.iter().map(|(_, fact)| fact.as_str())
     }
 
     /// How many headings are recognised.
@@ -260,12 +302,9 @@ impl ProfileLayout {
     }
 
     /// The facts that the file has a column for, but this profile lacks.
-    pub(super) fn missing_facts(
-        &self,
-        record: &ProfileRecord,
-    ) -> impl Iterator<Item = &'static str> {
+    pub(super) fn missing_facts(&self, record: &ProfileRecord) -> impl Iterator<Item = &str> {
         let facts = self.facts.iter();
-        facts.filter_map(|(column, fact)| is_missing(record.cell(*column)).then_some(*fact))
+        facts.filter_map(|(column, fact)| is_missing(record.cell(*column)).then_some(fact.as_str()))
     }
 
     /// A profile's most detailed persona, prefixed with its facts.
@@ -280,7 +319,7 @@ impl ProfileLayout {
         match persona {
             Some(persona) if !facts.is_empty() => format!("({facts}) {persona}"),
             Some(persona) => persona.to_owned(),
-            None if self.personas.is_empty() => facts,
+            None if self.personas.is_empty() || self.has_chosen_facts => facts,
             None => String::new(),
         }
     }

@@ -60,6 +60,15 @@ impl ProfileRecord {
     }
 }
 
+/// The columns that an experiment's file has chosen.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
+pub struct ProfileColumns {
+    /// How a network names the profiles. Without it, that is found out from their values.
+    pub id: Option<ColumnChoice>,
+    /// The headings of what a model is told beside the persona, in place of the usual ones.
+    pub facts: Option<Vec<String>>,
+}
+
 /// An account's profile from a file. Missing values come from its group.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct AccountProfile {
@@ -96,6 +105,8 @@ pub struct Profiles {
     pub notes: Vec<LineFinding>,
     /// The personas are self-descriptions, which some people left empty.
     pub may_lack_personas: bool,
+    /// What a model is told beside the persona.
+    pub facts: Vec<String>,
     /// The columns by which a network may name accounts. If the user has chosen one, it is the only one.
     id_columns: Vec<IdColumn>,
     /// What the setting `id_column` asks for.
@@ -110,14 +121,13 @@ pub struct Profiles {
 
 impl Profiles {
     /// Parses a file into the usable profiles and the problems found, by line. Fails if the file is not text.
-    /// `id_column` says how a network names the profiles; without it, that is found out from their values.
     pub fn parse(
         bytes: &[u8],
-        id_column: Option<&ColumnChoice>,
+        columns: &ProfileColumns,
     ) -> Result<(Self, Vec<LineFinding>), String> {
         let file = FileText::of(bytes)?;
         let (table, problems) = records::read(&file.text);
-        let (mut profiles, problems) = reader::read(table, id_column, problems);
+        let (mut profiles, problems) = reader::read(table, columns, problems);
         let note = file
             .note
             .map(|(note, help)| LineFinding::new(1, note, help));
@@ -127,6 +137,10 @@ impl Profiles {
 
     pub fn find(&self, name: &str) -> Option<u32> {
         self.by_name.get(&name_key(name)).copied()
+    }
+
+    pub fn has_unused_columns(&self) -> bool {
+        !self.unused.is_empty()
     }
 
     /// A one-line summary: `120 profiles with name, persona, group; not used: email`.

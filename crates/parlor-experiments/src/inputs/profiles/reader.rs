@@ -4,11 +4,15 @@ use super::fields::{ProfileField, ProfileLayout};
 use super::identifiers::{IdColumn, IdSource};
 use super::naming::NameOrigin;
 use super::records::ProfileTable;
-use super::{AccountProfile, LineFinding, ProfileRecord, Profiles, name_key, plain_name, values};
+use super::{
+    AccountProfile, LineFinding, ProfileColumns, ProfileRecord, Profiles, name_key, plain_name,
+    values,
+};
 use crate::inputs::network::cells::{entries, is_missing, is_nobody, whole_number};
-use crate::inputs::network::{ACCOUNTS_MAX, ColumnChoice, NAME_BYTES_MAX, composed};
+use crate::inputs::network::{ACCOUNTS_MAX, NAME_BYTES_MAX, composed};
 use foldhash::HashMap;
 use indexmap::IndexMap;
+use parlor_model::spelling::suggest;
 use parlor_model::text::{searchable, shorten};
 use std::sync::Arc;
 
@@ -18,14 +22,14 @@ const TOPICS_MAX: usize = 2_000;
 /// Returns the usable profiles, and `problems` together with those that are found here.
 pub(super) fn read(
     table: ProfileTable,
-    id_column: Option<&ColumnChoice>,
+    columns: &ProfileColumns,
     problems: Vec<LineFinding>,
 ) -> (Profiles, Vec<LineFinding>) {
     let mut reader = ProfileReader {
         problems,
         ..ProfileReader::default()
     };
-    match reader.layout(&table, id_column) {
+    match reader.layout(&table, columns) {
         Ok((layout, name)) => reader.read(layout, name, table),
         Err(problem) if reader.problems.is_empty() => reader.problems.push(problem),
         Err(_) => {}
@@ -46,7 +50,7 @@ struct ProfileReader {
     has_ids: bool,
     renamed: Vec<LineFinding>,
     /// For each fact that some profiles lack, a note on the first of them, and how many others there are.
-    missing_facts: IndexMap<&'static str, (LineFinding, usize)>,
+    missing_facts: IndexMap<String, (LineFinding, usize)>,
 }
 
 impl ProfileReader {
@@ -54,10 +58,13 @@ impl ProfileReader {
     fn layout(
         &mut self,
         table: &ProfileTable,
-        id_column: Option<&ColumnChoice>,
+        columns: &ProfileColumns,
     ) -> Result<(ProfileLayout, usize), LineFinding> {
         let mut layout = ProfileLayout::find(&table.headings);
-        let chosen = id_column.map(|choice| IdSource::chosen(choice, table));
+        let chosen = columns
+            .id
+            .as_ref()
+            .map(|choice| IdSource::chosen(choice, table));
         self.profiles.chosen_id = chosen.transpose()?;
         let chosen = match self.profiles.chosen_id {
             Some(IdSource::Column(column)) => Some(column),
@@ -88,6 +95,20 @@ impl ProfileReader {
                         needed, or write 'id_column' under [population]";
             LineFinding::new(table.line, message, help)
         })?;
+
+        if let Some(facts) = &columns.facts {
+            layout
+                .choose_facts(facts, &table.headings)
+                .map_err(|unknown| {
+                    let headings = table.headings.iter().map(String::as_str);
+                    let help = suggest(unknown, "the columns", headings).unwrap_or_default();
+                    LineFinding::new(
+                        table.line,
+                        format!("'facts' names the column '{unknown}', which is not there"),
+                        help,
+                    )
+                })?;
+        }
         Ok((layout, name))
     }
 
@@ -115,6 +136,7 @@ impl ProfileReader {
         self.has_ids = layout.tells_apart(&table.records);
         self.profiles.id_columns = IdColumn::candidates(&layout, &table, self.profiles.chosen_id);
         self.profiles.may_lack_personas = layout.has_self_descriptions;
+        self.profiles.facts = layout.fact_names().map(str::to_owned).collect();
         self.profiles.used = layout.used.iter().map(heading).collect();
         let unused = (0..table.headings.len()).filter(|column| !layout.used.contains(column));
         self.profiles.unused = unused
@@ -206,7 +228,7 @@ impl ProfileReader {
             column.cells.push(record.cell(column.index).to_owned());
         }
         for fact in layout.missing_facts(record) {
-            let entry = self.missing_facts.entry(fact);
+            let entry = self.missing_facts.entry(fact.to_owned());
             entry
                 .and_modify(|(_, others)| *others += 1)
                 .or_insert_with(|| {

@@ -101,7 +101,7 @@ mod tests {
     use crate::inputs::profiles::{LineFinding, Profiles};
 
     fn parse(text: &str) -> (Profiles, Vec<LineFinding>) {
-        Profiles::parse(text.as_bytes(), None).unwrap()
+        Profiles::parse(text.as_bytes(), &Default::default()).unwrap()
     }
 
     fn in_short(text: &str) -> Vec<String> {

@@ -50,6 +50,10 @@ pub(super) fn question(question: &SurveyQuestion) -> String {
     match &question.form {
         _ if question.state.is_some() => format!("{name} (read off the account's state)"),
         AnswerForm::Free => format!("\"{text}\""),
+        AnswerForm::Options(options) if question.shuffle => format!(
+            "\"{text}\" ({}, in an order that the seed shuffled for each account)",
+            options.join(" / ")
+        ),
         AnswerForm::Options(options) => format!("\"{text}\" ({})", options.join(" / ")),
         AnswerForm::Scale(least, most) => format!("\"{text}\" ({least} to {most})"),
     }

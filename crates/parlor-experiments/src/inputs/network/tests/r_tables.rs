@@ -358,8 +358,14 @@ fn a_count_does_not_outweigh_a_column_of_ties_among_all_pairs() {
 /// Reads a network beside profiles.
 fn joined(text: &str, people: &str, id_column: Option<&str>) -> Result<String, String> {
     let choice = id_column.map(|heading| ColumnChoice::Heading(heading.to_owned()));
-    let (profiles, _) =
-        crate::inputs::profiles::Profiles::parse(people.as_bytes(), choice.as_ref()).unwrap();
+    let (profiles, _) = crate::inputs::profiles::Profiles::parse(
+        people.as_bytes(),
+        &crate::inputs::profiles::ProfileColumns {
+            id: choice,
+            facts: None,
+        },
+    )
+    .unwrap();
     let (list, unknown) = profiles.network(parse(text), text, "people.csv")?;
     assert_eq!(unknown, []);
     Ok(in_short(&list))
