@@ -161,6 +161,8 @@ pub struct ModelHabits {
     pub assumed_context: Option<u32>,
     /// The server allocates as much context as a request needs, even beyond [`Model::context_tokens`].
     pub has_growing_context: bool,
+    /// Its requests have marks for the provider's cache.
+    pub has_cache_marks: bool,
     /// The server accepts tools, but has said that it doesn't show them to the model.
     pub ignores_tools: bool,
 }

@@ -457,6 +457,8 @@ impl AcceptedSettings {
         refused_settings.dedup();
         ModelHabits {
             refused_settings,
+            has_cache_marks: MarkStyle::of(model).is_some()
+                && !refused.contains(&RequestSetting::CacheMarks),
             has_untried_settings: next.any(|setting| !answers.proven.contains(&setting)),
             rooms: ReasoningRooms(self.reasoning.each_ref().map(ReasoningLessons::room)),
             thinks_aloud: self.thinks_aloud(model.is_official()),

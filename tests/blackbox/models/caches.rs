@@ -274,3 +274,19 @@ async fn other_servers_get_plain_text_without_cache_markers() {
         "{body}"
     );
 }
+
+#[tokio::test]
+async fn most_of_a_chat_of_long_lines_is_read_from_the_cache() {
+    let chat = ModelChat::with_model(Provider::Anthropic, "claude-test").await;
+    let ann = Signed::up(&chat.api, "ann").await;
+    chat.provider.reply_counting(LONG_ANSWER);
+    let talk = chat.talk(&ann).await;
+    let sentence = "We carried the timber up the hill, and then we sat down to rest for a while. ";
+    for n in 0..28 {
+        let said = talk.say(&format!("Day {n}. {}", sentence.repeat(12))).await;
+        assert_eq!(said["answer"]["gap"], Value::Null);
+    }
+
+    let share = cached_share("long lines", &chat.provider.requests(), ANTHROPIC);
+    assert!(share >= 55, "{share}%");
+}

@@ -180,18 +180,20 @@ impl<'a> Call<'a> {
     /// from the provider's refusals.
     pub async fn limits(&self) -> PromptLimits {
         let mut limits = self.limits;
+        let habits = self.model.habits();
+        limits.has_costly_cache = habits.has_cache_marks;
         if let Some(tokens) = self.sampling.reply_tokens_max {
             limits.reply_tokens_max = tokens;
         }
         if let Some(size) = self.talk_size {
             limits = size.apply(limits, self.model).await;
-        } else if !self.model.habits().has_growing_context
+        } else if !habits.has_growing_context
             && let Some(context) = self.model.context_tokens().await
         {
             let room = prompt_room(context, limits.reply_tokens_max);
             limits.context_tokens_max = limits.context_tokens_max.min(room);
         }
-        if let Some(learned) = self.model.habits().prompt_tokens_max {
+        if let Some(learned) = habits.prompt_tokens_max {
             limits.context_tokens_max = limits.context_tokens_max.min(learned);
         }
         limits

@@ -296,7 +296,15 @@ impl<'a> ChatLayout<'a> {
 
     /// How many of the oldest lines don't fit.
     fn lines_out_of_sight(&self) -> usize {
-        trimming::first_kept(&self.line_tokens, self.history_tokens)
+        self.trimming().first_kept(&self.line_tokens)
+    }
+
+    /// Only a stored talk has a summary, which keeps the story of a large block.
+    fn trimming(&self) -> trimming::Trimming {
+        trimming::Trimming {
+            budget: self.history_tokens,
+            has_large_blocks: self.limits.has_costly_cache && self.chat.in_session,
+        }
     }
 
     fn cost(&self, index: usize, line: &PromptLine) -> usize {

@@ -6,7 +6,7 @@
 //! a growing history in a few large steps, so that it rarely changes.
 
 use super::days::MemoryGroup;
-use super::{ChatLayout, marks, trimming};
+use super::{ChatLayout, marks};
 use crate::prompt::{SUMMARY_TOKENS_MAX, SUMMARY_TOKENS_USUAL, TURN_TOKENS, data};
 use crate::tokens::{estimate, head};
 use parlor_model::LineKey;
@@ -133,10 +133,9 @@ impl ChatLayout<'_> {
         let tokens = self.room_beside(self.tokens_from(lines_out_of_sight));
         MemoryRoom {
             lines_out_of_sight,
-            lines_leaving: trimming::lines_leaving(
-                &self.line_tokens[lines_out_of_sight..],
-                self.history_tokens,
-            ),
+            lines_leaving: self
+                .trimming()
+                .lines_leaving(&self.line_tokens[lines_out_of_sight..]),
             tokens,
             relevant_tokens: tokens.min(self.question_tokens()),
         }
