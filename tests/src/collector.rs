@@ -128,16 +128,20 @@ fn one(about: &BTreeMap<String, String>, span: Span) -> Told {
     Told {
         service: of("service.name"),
         pid: of("process.pid"),
-        trace: hex(&span.trace_id),
-        id: hex(&span.span_id),
-        parent: hex(&span.parent_span_id),
+        trace: hex::encode(&span.trace_id),
+        id: hex::encode(&span.span_id),
+        parent: hex::encode(&span.parent_span_id),
         name: span.name,
         kind: span.kind,
         times: (span.start_time_unix_nano, span.end_time_unix_nano),
         // 2 is an error.
         failed: span.status.is_some_and(|status| status.code == 2),
         attributes: texts(span.attributes),
-        links: span.links.iter().map(|link| hex(&link.trace_id)).collect(),
+        links: span
+            .links
+            .iter()
+            .map(|link| hex::encode(&link.trace_id))
+            .collect(),
     }
 }
 
@@ -155,8 +159,4 @@ fn texts(attributes: Vec<KeyValue>) -> BTreeMap<String, String> {
             (pair.key, value.map(text).unwrap_or_default())
         })
         .collect()
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }

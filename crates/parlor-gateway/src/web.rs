@@ -19,7 +19,6 @@ use bytes::Bytes;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use include_dir::{Dir, include_dir};
-use parlor_model::hex::hex;
 use sha2::{Digest, Sha256};
 use std::collections::HashMap;
 use std::io::Write as _;
@@ -315,7 +314,7 @@ fn read_directory(root: &std::path::Path) -> std::io::Result<HashMap<String, Pag
 
 impl PageAsset {
     fn new(path: String, plain: Bytes) -> Self {
-        let tag = hex(&Sha256::digest(&plain)[..8]);
+        let tag = hex::encode(&Sha256::digest(&plain)[..8]);
         let tag = HeaderValue::from_str(&format!("W/\"{tag}\""))
             .expect("hexadecimal digits and quotes are a header's value");
         Self {

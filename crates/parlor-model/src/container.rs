@@ -1,6 +1,7 @@
 //! Advice for processes that run in a container, where a loopback address does not lead to the host.
 
 use std::net::IpAddr;
+use url::Url;
 
 /// The name under which a container reaches the machine that runs it.
 pub const HOST_NAME: &str = "host.docker.internal";
@@ -31,20 +32,18 @@ pub fn connection_advice(address: &str) -> Option<String> {
 
 /// Returns `address` with the host's name in place of a loopback address, or `None` if it has no loopback address.
 pub fn on_the_host(address: &str) -> Option<String> {
-    Some(address.replacen(loopback_host(address)?, HOST_NAME, 1))
+    Some(address.replacen(&loopback_host(address)?, HOST_NAME, 1))
 }
 
-fn host_of(address: &str) -> Option<&str> {
-    let after_scheme = address.split_once("://").map_or(address, |(_, rest)| rest);
-    let after_user = after_scheme.rsplit('@').next()?;
-    let authority = after_user.split(['/', '?', ',']).next()?;
-    match authority.find(']') {
-        Some(end) => Some(&authority[..=end]),
-        None => authority.split(':').next(),
-    }
+fn host_of(address: &str) -> Option<String> {
+    // Kafka's brokers are a list, and have no scheme.
+    let rest = address.split_once("://").map_or(address, |(_, rest)| rest);
+    let first = rest.rsplit('@').next()?.split(',').next()?;
+    let url = Url::parse(&format!("tcp://{first}")).ok()?;
+    url.host_str().map(str::to_owned)
 }
 
-fn loopback_host(address: &str) -> Option<&str> {
+fn loopback_host(address: &str) -> Option<String> {
     let host = host_of(address)?;
     let ip = host.trim_matches(['[', ']']).parse::<IpAddr>();
     let is_loopback = host.eq_ignore_ascii_case("localhost") || ip.is_ok_and(|ip| ip.is_loopback());
@@ -64,9 +63,10 @@ mod tests {
             ("postgres://ann:p@ss@localhost:5432/db", Some("localhost")),
             ("amqp://localhost:secret@rabbitmq:5672", None),
             ("http://192.168.1.7:1234/localhost", None),
+            ("localhost:9092,kafka:9092", Some("localhost")),
             ("embedded", None),
         ] {
-            assert_eq!(loopback_host(address), host, "{address}");
+            assert_eq!(loopback_host(address).as_deref(), host, "{address}");
         }
     }
 

@@ -30,7 +30,6 @@ pub mod encoding;
 pub mod envelope;
 pub mod feed;
 pub mod file_problem;
-pub mod hex;
 pub mod http;
 pub mod id;
 pub mod injected_fault;

@@ -1,6 +1,5 @@
 //! Names: as people read them, and as slugs, their form in URLs, queue templates and files.
 
-use crate::hex::hex;
 use compact_str::CompactString;
 use deunicode::deunicode;
 use serde::{Deserialize, Serialize};
@@ -107,7 +106,7 @@ impl Slug {
     /// A stem with the first digits of the name's hash.
     fn hashed(stem: &str, name: &str, digits: usize) -> Self {
         let stem = &stem[..stem.len().min(SLUG_BYTES_MAX - 1 - digits)];
-        let hash = hex(&Sha256::digest(name.as_bytes()));
+        let hash = hex::encode(Sha256::digest(name.as_bytes()));
         let slug = format!("{}-{}", stem.trim_end_matches('-'), &hash[..digits]);
         Self::new(slug).expect("a slug, a hyphen and digits")
     }

@@ -10,7 +10,6 @@ use parlor_console::output::unwritable;
 use parlor_experiments::report::{ConditionModelUse, ModelDescription, StudyReport};
 use parlor_experiments::tables::Table;
 use parlor_experiments::{Comparison, FinishedRun, Study};
-use parlor_model::hex::hex;
 use serde::Serialize;
 use sha2::{Digest, Sha256};
 use std::fs::File;
@@ -50,7 +49,7 @@ impl FileDigest {
     pub(super) fn of((file, bytes): &(String, Vec<u8>)) -> Self {
         Self {
             file: file.clone(),
-            sha256: hex(&Sha256::digest(bytes)),
+            sha256: hex::encode(Sha256::digest(bytes)),
             rows: None,
         }
     }
@@ -253,7 +252,7 @@ fn hash(path: &Path) -> anyhow::Result<String> {
     loop {
         let count = file.read(&mut buffer)?;
         if count == 0 {
-            return Ok(hex(&hash.finalize()));
+            return Ok(hex::encode(hash.finalize()));
         }
         hash.update(&buffer[..count]);
     }

@@ -6,7 +6,6 @@ use super::bundle::WorldBundle;
 use super::watched::{self, FileStamps};
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
-use parlor_model::hex::hex;
 use parlor_model::{Slug, World};
 use parlor_os::private;
 use sha2::{Digest, Sha256};
@@ -230,7 +229,7 @@ impl OwnWorlds {
 pub fn history_of_started(data_dir: &Path, name: &Slug, file: &Path) -> PathBuf {
     // Files in different directories may hold worlds of the same name.
     let key = parlor_os::files::fold_case(file);
-    let place = hex(&Sha256::digest(key.as_os_str().as_encoded_bytes())[..4]);
+    let place = hex::encode(&Sha256::digest(key.as_os_str().as_encoded_bytes())[..4]);
     data_dir
         .join(EARLIER_WORLDS_DIR)
         .join(format!("{name}-{place}"))

@@ -7,7 +7,6 @@ use crate::bundled;
 use anyhow::{Context, anyhow, ensure};
 use parlor_import::card::read_uploaded_card;
 use parlor_model::Slug;
-use parlor_model::hex::hex;
 use parlor_model::name::NAME_CHARS_MAX;
 use parlor_model::spelling::shorten;
 use parlor_ports::world_editor::FormChange;
@@ -163,7 +162,7 @@ pub fn attachment_path(world: &Slug, stem: &Slug, bytes: &[u8]) -> String {
     format!(
         "{}/{stem}-{}.{extension}",
         attachments_dir(world),
-        hex(&Sha256::digest(bytes)[..4])
+        hex::encode(&Sha256::digest(bytes)[..4])
     )
 }
 

@@ -9,7 +9,6 @@ use crate::form::{FieldValues, PartForm};
 use crate::part::DraftPart;
 use crate::phrasebook::DraftPhrases;
 use parlor_model::Slug;
-use parlor_model::hex::hex;
 use parlor_model::spelling::{shorten, suggest};
 use parlor_ports::world_drafter::DraftCost;
 use serde::{Deserialize, Serialize};
@@ -383,5 +382,5 @@ pub(crate) fn numbered(key: &str, number: usize) -> String {
 }
 
 fn hash_of(text: &str) -> String {
-    hex(&Sha256::digest(text.replace("\r\n", "\n"))[..12])
+    hex::encode(&Sha256::digest(text.replace("\r\n", "\n"))[..12])
 }

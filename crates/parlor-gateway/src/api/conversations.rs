@@ -13,7 +13,6 @@ use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use parlor_macros::operation;
-use parlor_model::hex::hex;
 use parlor_model::{self as model, ConversationId, Slug, World};
 use parlor_ports::director::StartRequest;
 use serde::{Deserialize, Serialize};
@@ -229,7 +228,7 @@ pub(crate) async fn derived_key(
 /// SHA-256 of the request's content, independent of its JSON formatting.
 fn digest(body: &impl Serialize) -> String {
     let json = serde_json::to_vec(body).expect("texts are always JSON");
-    hex(&Sha256::digest(&json))
+    hex::encode(Sha256::digest(&json))
 }
 
 /// A conversation

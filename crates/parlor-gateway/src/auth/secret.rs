@@ -1,6 +1,5 @@
 //! The secret that keeps a person signed in: a refresh token, or the value of a cookie.
 
-use parlor_model::hex::hex;
 use parlor_ports::accounts::KeyDigest;
 use sha2::{Digest, Sha256};
 use std::fmt;
@@ -23,7 +22,7 @@ impl GrantToken {
     pub fn random(id: Uuid) -> Option<Self> {
         let mut bytes = [0; SECRET_BYTES];
         getrandom::fill(&mut bytes).ok()?;
-        let secret = hex(&bytes);
+        let secret = hex::encode(bytes);
         Some(Self { id, secret })
     }
 
@@ -56,7 +55,7 @@ impl GrantToken {
             .chain_update(b"csrf\0")
             .chain_update(self.secret.as_bytes())
             .finalize();
-        hex(&digest)
+        hex::encode(digest)
     }
 
     /// The full token, to give to its owner.

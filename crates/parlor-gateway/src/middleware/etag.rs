@@ -3,7 +3,6 @@
 use crate::problem::Problem;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use parlor_model::hex::hex;
 use ring::digest::{SHA256, digest};
 use serde::Serialize;
 
@@ -45,7 +44,10 @@ fn has(headers: &HeaderMap, tag: &HeaderValue) -> bool {
 
 /// A tag that is unique to these bytes.
 fn tag_of(bytes: &[u8]) -> HeaderValue {
-    let tag = format!("\"{}\"", hex(&digest(&SHA256, bytes).as_ref()[..TAG_BYTES]));
+    let tag = format!(
+        "\"{}\"",
+        hex::encode(&digest(&SHA256, bytes).as_ref()[..TAG_BYTES])
+    );
     HeaderValue::from_str(&tag).expect("hexadecimal digits and quotes")
 }
 

@@ -10,6 +10,7 @@
 use crate::middleware::cors::Origins;
 use crate::problem::{Problem, excerpt};
 use axum::extract::{Request, State};
+use axum::http::uri::Authority;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
@@ -127,10 +128,10 @@ fn is_foreign_address(host: &str) -> bool {
         .is_ok_and(|address| !address.to_canonical().is_loopback())
 }
 
-/// The host of `host:port`, `[::1]:port` or `host`.
+/// The host of `host:port`, `[::1]:port` or `host`. Anything else is returned whole, so it matches no host.
 pub(crate) fn host_of(authority: &str) -> &str {
-    match authority.rfind(':') {
-        Some(colon) if !authority[colon..].contains(']') => &authority[..colon],
+    match authority.parse::<Authority>() {
+        Ok(parsed) if !authority.contains('@') => &authority[..parsed.host().len()],
         _ => authority,
     }
 }
@@ -203,6 +204,7 @@ mod tests {
             ("[::1]:8000", "[::1]"),
             ("[::1]", "[::1]"),
             ("127.0.0.1", "127.0.0.1"),
+            ("other.example@localhost", "other.example@localhost"),
         ] {
             assert_eq!(host_of(authority), host);
         }

@@ -10,7 +10,6 @@ use crate::talk::commands::busy;
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
 use parlor_engine::rooms::RoomRules;
-use parlor_model::hex::hex;
 use parlor_model::room::{MemberStanding, Room, RoomCharacter, RoomMember, SeatNumber};
 use parlor_model::transcript::TranscriptSpeaker;
 use parlor_model::{ConversationId, Name, SessionLine};
@@ -432,5 +431,5 @@ fn room_of(code: &str) -> Result<ConversationId, TalkError> {
 }
 
 fn digest(code: &str) -> String {
-    hex(&Sha256::digest(code))
+    hex::encode(Sha256::digest(code))
 }

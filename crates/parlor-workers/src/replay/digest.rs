@@ -1,6 +1,5 @@
 //! The digest of a prompt.
 
-use parlor_model::hex::hex;
 use parlor_model::{Prompt, PromptLine, Purpose};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -10,7 +9,7 @@ use sha2::{Digest, Sha256};
 /// and bond.
 pub fn digest(prompt: &Prompt) -> String {
     let hash = Sha256::digest(canonical(prompt).to_string());
-    hex(&hash)
+    hex::encode(hash)
 }
 
 /// The input of the digest, as JSON whose keys keep this order.

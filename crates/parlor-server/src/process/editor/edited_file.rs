@@ -2,7 +2,6 @@
 
 use crate::process::registry::RunningFile;
 use parlor_model::Slug;
-use parlor_model::hex::hex;
 use parlor_os::private;
 use parlor_ports::world_editor::{EarlierVersion, EditorError, EditorResult, WORLD_TEXT_BYTES_MAX};
 use parlor_worlds::{directory_of, footprint};
@@ -27,7 +26,7 @@ pub(super) struct EditedFile {
 }
 
 pub(super) fn version_of(text: &str) -> String {
-    hex(&Sha256::digest(text)[..12])
+    hex::encode(&Sha256::digest(text)[..12])
 }
 
 /// A text with the line ends that a browser's text field has.
