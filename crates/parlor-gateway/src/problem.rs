@@ -6,7 +6,7 @@ use crate::described::ToSchema;
 use axum::Json;
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use parlor_model::plot::{FACT_CHARS_MAX, FACTS_MAX};
+use parlor_model::plot::{AccusationRefusal, FACT_CHARS_MAX, FACTS_MAX};
 use parlor_ports::PortError;
 use parlor_ports::director::DirectorError;
 use parlor_ports::playthroughs::PlaythroughRefusal;
@@ -238,6 +238,16 @@ impl From<TalkError> for Problem {
                 PlaythroughRefusal::TooManySaves => Self::refused("too_many_saves", detail),
                 PlaythroughRefusal::TooLarge => Self::refused("save_too_large", detail),
                 PlaythroughRefusal::UnknownSave => Self::not_found("unknown_save", detail),
+            },
+            TalkError::Accusation(refusal) => match refusal {
+                AccusationRefusal::NoMystery => Self::not_found("no_mystery", detail),
+                AccusationRefusal::TooFewNotes { .. } | AccusationRefusal::NotQuestioned(_) => {
+                    Self::refused("too_early", detail)
+                }
+                AccusationRefusal::NoSuspect => Self::refused("unknown_character", detail),
+                AccusationRefusal::UnaskedEvidence
+                | AccusationRefusal::MissingEvidence(_)
+                | AccusationRefusal::UnknownNote => refused("invalid_evidence", "evidence"),
             },
             TalkError::NoChatsHere => Self::not_found("no_talks_here", detail),
             TalkError::NoRoomsHere | TalkError::NoRooms(_) => {

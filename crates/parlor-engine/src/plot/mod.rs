@@ -8,6 +8,7 @@
 //!
 //! What is told in a talk counts only for the people who heard it, so each has a [`PlayerCase`] of their own.
 
+mod accusing;
 mod acting;
 mod asking;
 mod case;

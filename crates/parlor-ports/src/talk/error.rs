@@ -3,7 +3,7 @@
 use crate::error::PortError;
 use crate::playthroughs::{PlaythroughRefusal, SAVE_DATA_BYTES_MAX, SAVE_NAME_CHARS_MAX};
 use parlor_model::persona::PERSONAS_MAX;
-use parlor_model::plot::{FACT_CHARS_MAX, FACTS_MAX};
+use parlor_model::plot::{AccusationRefusal, FACT_CHARS_MAX, FACTS_MAX};
 use parlor_model::talk_options::InvalidTalkOption;
 use parlor_model::{ConversationId, MessageId, Slug};
 use std::time::Duration;
@@ -19,6 +19,8 @@ pub enum TalkError {
     UnknownTalk(ConversationId),
     #[error("no world with rooms has a place '{0}'")]
     UnknownPlace(String),
+    #[error(transparent)]
+    Accusation(#[from] AccusationRefusal),
     /// Only administrators may see the places of this world.
     #[error("only administrators may see all of the world '{0}'")]
     ClosedWorld(Slug),

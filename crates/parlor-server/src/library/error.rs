@@ -1,5 +1,6 @@
 //! The library's errors.
 
+use parlor_model::plot::AccusationRefusal;
 use parlor_ports::PortError;
 use parlor_ports::talk::error::TalkError;
 use std::time::Duration;
@@ -71,7 +72,9 @@ impl ParlorError {
             TalkError::LineTooLong { bytes_max } => Self::Invalid(format!(
                 "the line is longer than {bytes_max} bytes: shorten it, or raise limits.message_bytes"
             )),
-            TalkError::UnknownPlace(_)
+            TalkError::Accusation(AccusationRefusal::NoSuspect) => Self::UnknownCharacter(text),
+            TalkError::Accusation(_)
+            | TalkError::UnknownPlace(_)
             | TalkError::NobodyThere
             | TalkError::MissingCharacters { .. }
             | TalkError::InvalidOption(_)

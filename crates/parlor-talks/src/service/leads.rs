@@ -83,7 +83,7 @@ impl Talks {
     }
 
     /// The latest talk in which both the player and this suspect have a seat.
-    pub async fn talk_with_suspect(
+    pub(super) async fn talk_with_suspect(
         &self,
         player: &WorldPlayer,
         suspect: &Character,

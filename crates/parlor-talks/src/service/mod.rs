@@ -3,6 +3,7 @@
 //! The HTTP API, the WebSockets and the library all call it, so a rule about talks is written here once. It knows which
 //! tables hold a talk and it knows nothing of HTTP. Below it, a [`TalkPort`] stores lines and has them answered.
 
+mod accusation;
 mod awaited;
 mod begin;
 mod cast;
@@ -24,6 +25,7 @@ mod transcripts;
 mod withholding;
 mod witnesses;
 
+pub use accusation::PlayerAccusation;
 pub use awaited::AwaitedAnswer;
 pub use begin::ChatPartner;
 pub use cast::CastView;

@@ -118,7 +118,7 @@ fn too_few_notes(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Option<CaseFlaw> {
         .notes()
         .filter(|fact| exposed_early(book, fact).is_none())
         .count();
-    (certain < mystery.facts_min).then(|| {
+    (!mystery.has_enough(certain)).then(|| {
         let message = format!(
             "a player may never be allowed to accuse: they can count on only {certain} notes, since a lie isn't told \
              once it is exposed"

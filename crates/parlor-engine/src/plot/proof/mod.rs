@@ -76,7 +76,7 @@ impl CaseProof {
                 let note = "no fact accuses the culprit, so players can find them only by ruling out the others";
                 proof.notes.push(note.to_owned());
             }
-            proof.solution = Some(CaseSolution::shortest(&sleuth, culprit, mystery.facts_min));
+            proof.solution = Some(CaseSolution::shortest(&sleuth, culprit, mystery));
         }
         Some(proof)
     }

@@ -1,7 +1,7 @@
 //! Finds the solution of a mystery that takes the fewest moves.
 
 use super::sleuth::{Sleuth, SleuthMove, SolutionStep};
-use parlor_model::plot::{CastCircle, Fact};
+use parlor_model::plot::{CastCircle, Fact, Mystery};
 use parlor_model::{Character, FactId, World};
 use std::sync::Arc;
 
@@ -22,7 +22,7 @@ impl CaseSolution {
     pub(super) fn shortest(
         thorough: &Sleuth<'_>,
         culprit: &Arc<Character>,
-        notes_min: usize,
+        mystery: &Mystery,
     ) -> Self {
         let mut longest = thorough.clone();
         longest.meet(culprit);
@@ -31,7 +31,7 @@ impl CaseSolution {
             thorough,
             culprit,
             goals: goals(thorough, culprit),
-            notes_min,
+            mystery,
             best: longest.steps,
             choices_left: CHOICES_MAX,
         };
@@ -169,7 +169,7 @@ struct MoveSearch<'a, 'b> {
     thorough: &'b Sleuth<'a>,
     culprit: &'b Arc<Character>,
     goals: Vec<Vec<FactId>>,
-    notes_min: usize,
+    mystery: &'b Mystery,
     best: Vec<SolutionStep>,
     choices_left: u32,
 }
@@ -204,7 +204,7 @@ impl<'a> MoveSearch<'a, '_> {
     fn finish(&mut self, mut sleuth: Sleuth<'a>) {
         for moves_max in [1, usize::MAX] {
             for fact in self.thorough.notes() {
-                if sleuth.notes().count() >= self.notes_min || sleuth.knows(fact.id) {
+                if self.mystery.has_enough(sleuth.notes().count()) || sleuth.knows(fact.id) {
                     continue;
                 }
                 let mut further = sleuth.clone();
@@ -215,7 +215,7 @@ impl<'a> MoveSearch<'a, '_> {
         }
 
         sleuth.meet(self.culprit);
-        if sleuth.notes().count() >= self.notes_min && sleuth.steps.len() <= self.best.len() {
+        if sleuth.may_accuse(self.culprit, self.mystery) && sleuth.steps.len() <= self.best.len() {
             self.best = sleuth.steps;
         }
     }

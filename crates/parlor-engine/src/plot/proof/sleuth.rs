@@ -4,7 +4,7 @@ use crate::mood::{TREATED_LINES_MAX, bond_treated};
 use crate::plot::mystery::COMPLIMENTS;
 use crate::plot::{FactMind, OpenTopics, PlotListener, PlotTurn};
 use crate::treatment::Treatment;
-use parlor_model::plot::{Fact, FactBook};
+use parlor_model::plot::{Fact, FactBook, Mystery};
 use parlor_model::{Character, Dice, FactId, Prompt, Purpose, Slug, World};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -147,6 +147,18 @@ impl<'a> Sleuth<'a> {
                 told: Vec::new(),
             });
         }
+    }
+
+    /// True if the game would take an accusation of this suspect, with evidence that holds.
+    pub(super) fn may_accuse(&self, suspect: &Character, mystery: &Mystery) -> bool {
+        let answers = mystery
+            .evidence
+            .iter()
+            .filter_map(|asked| asked.notes.iter().copied().find(|note| self.knows(*note)));
+        let evidence: Vec<_> = answers.collect();
+        let case = &self.listeners[0].case;
+        case.check_accusation(self.world, Some(suspect), &evidence)
+            .is_ok()
     }
 
     /// Hears a fact, after those that lead to it. Returns false if that is impossible.

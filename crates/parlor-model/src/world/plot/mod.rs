@@ -4,6 +4,7 @@
 //! recorded with the line ([`LinePlot`]), as actions are, so it is stored, copied and deleted
 //! together with the line.
 
+mod accusation;
 mod action;
 mod book;
 mod circle;
@@ -13,6 +14,7 @@ mod question;
 mod reaction;
 pub mod tables;
 
+pub use self::accusation::AccusationRefusal;
 pub use self::action::{ActionRule, WorldAction};
 pub use self::book::FactBook;
 pub use self::circle::{CastCircle, CircleMember, CircleNames};
@@ -119,11 +121,24 @@ pub struct Mystery {
     pub hides_solution: bool,
 }
 
+impl Mystery {
+    /// True if a player with this many notes may accuse somebody.
+    pub fn has_enough(&self, notes: usize) -> bool {
+        notes >= self.facts_min
+    }
+}
+
 /// A question that an accusation must answer with one of these notes.
 #[derive(Debug, Clone)]
 pub struct EvidenceQuestion {
     pub question: String,
     pub notes: Vec<FactId>,
+}
+
+impl EvidenceQuestion {
+    pub fn is_answered_by(&self, note: FactId) -> bool {
+        self.notes.contains(&note)
+    }
 }
 
 /// A line that tells a fact or makes an accusation, in a talk in which the player has or had

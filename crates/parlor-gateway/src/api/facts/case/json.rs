@@ -203,7 +203,6 @@ impl CaseVerdict {
                 }
             });
 
-        // A case that was closed before its author added a question is not judged by that question.
         let evidence: Vec<_> = mystery
             .evidence
             .iter()
@@ -211,7 +210,7 @@ impl CaseVerdict {
             .map(|(asked, named)| JudgedEvidence {
                 question: asked.question.clone(),
                 named: notes.get(named).map(|note| note.text.clone()),
-                holds: asked.notes.contains(named),
+                holds: asked.is_answered_by(*named),
                 answers: asked
                     .notes
                     .iter()
@@ -223,7 +222,7 @@ impl CaseVerdict {
         Self {
             accused: name_of(world, accused),
             culprit: name_of(world, &mystery.culprit),
-            solved: *accused == mystery.culprit && evidence.iter().all(|one| one.holds),
+            solved: case.is_solved(mystery),
             evidence,
             truth: mystery.truth.clone(),
             secrets: secrets.collect(),

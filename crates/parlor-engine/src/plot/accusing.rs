@@ -1,0 +1,54 @@
+//! When an accusation counts, and when it solves the case. A player's game and the proof of a mystery both ask here.
+
+use super::PlayerCase;
+use parlor_model::plot::{AccusationRefusal, Mystery};
+use parlor_model::{Character, FactId, World};
+
+impl PlayerCase {
+    /// Returns the accused if the player may accuse them now, with one note of `evidence` for each of the mystery's
+    /// questions. `accused` is `None` if the player has named nobody of the cast.
+    pub fn check_accusation<'a>(
+        &self,
+        world: &World,
+        accused: Option<&'a Character>,
+        evidence: &[FactId],
+    ) -> Result<&'a Character, AccusationRefusal> {
+        let mystery = world
+            .plot
+            .mystery
+            .as_ref()
+            .ok_or(AccusationRefusal::NoMystery)?;
+        let notes = self.learned().len();
+        if !mystery.has_enough(notes) {
+            let notes_min = mystery.facts_min;
+            return Err(AccusationRefusal::TooFewNotes { notes, notes_min });
+        }
+
+        let suspect = accused.filter(|one| world.plot.is_suspect(one));
+        let suspect = suspect.ok_or(AccusationRefusal::NoSuspect)?;
+
+        if evidence.len() != mystery.evidence.len() {
+            let questions: Vec<_> = mystery
+                .evidence
+                .iter()
+                .map(|asked| asked.question.as_str())
+                .collect();
+            return Err(match questions.is_empty() {
+                true => AccusationRefusal::UnaskedEvidence,
+                false => AccusationRefusal::MissingEvidence(questions.join(" ")),
+            });
+        }
+        if !evidence.iter().all(|note| self.knows(*note)) {
+            return Err(AccusationRefusal::UnknownNote);
+        }
+        Ok(suspect)
+    }
+
+    /// True if the player has accused the culprit, and all their evidence holds. A case that was closed before its author
+    /// added a question is not judged by that question.
+    pub fn is_solved(&self, mystery: &Mystery) -> bool {
+        let mut answers = mystery.evidence.iter().zip(self.evidence());
+        self.accused() == Some(&mystery.culprit)
+            && answers.all(|(asked, note)| asked.is_answered_by(*note))
+    }
+}
