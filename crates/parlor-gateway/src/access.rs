@@ -18,11 +18,12 @@
 //! Only administrators may enter a world with `access = "session"` as a whole. People's own data in such a world has
 //! separate routes, which take a [`Person`].
 
-use crate::auth::{Auth, Person, bearer, invalid_key, invalid_token, sign_in_required};
+use crate::auth::{Person, bearer, sign_in_required};
 use crate::operator::{self, Ops};
 use crate::problem::{Problem, unknown_character};
 use axum::http::HeaderMap;
 use axum::http::request::Parts;
+use parlor_accounts::{AccountError, Auth, invalid_token};
 use parlor_model::account::AccountRole;
 use parlor_model::plot::FactPoster;
 use parlor_model::room::Room;
@@ -76,7 +77,7 @@ impl From<Option<KeyRecord>> for Viewer {
 
 impl Identity {
     async fn of(parts: &Parts, auth: &Auth, store: &dyn AccountStore) -> Self {
-        let person = match auth.person_of(&parts.method, &parts.headers).await {
+        let person = match Person::of_request(auth, &parts.method, &parts.headers).await {
             Ok(Some(person)) => person,
             Ok(None) => return Self::Nobody(None),
             Err(problem) => return Self::Nobody(Some(problem)),
@@ -87,7 +88,7 @@ impl Identity {
                 person,
                 is_admin: account.role == AccountRole::Admin,
             },
-            Ok(None) => Self::Nobody(Some(invalid_token(false))),
+            Ok(None) => Self::Nobody(Some(invalid_token(false).into())),
             Err(error) => Self::Nobody(Some(error.into())),
         }
     }
@@ -113,7 +114,7 @@ impl Viewer {
 
     /// The holder of this access token, with access to their own data only.
     pub(crate) async fn with_token(token: &str, auth: &Auth) -> Self {
-        match auth.person(token).await {
+        match Person::of_token(auth, token).await {
             Ok(person) => person.into(),
             Err(problem) => Self::plain(Identity::Nobody(Some(problem))),
         }
@@ -140,7 +141,7 @@ impl Viewer {
         }
         self.may_enter(world)
             .then_some(self)
-            .ok_or_else(|| invalid_key(NEEDS_BACKEND))
+            .ok_or_else(|| AccountError::InvalidKey(NEEDS_BACKEND.to_owned()).into())
     }
 
     fn plain(who: Identity) -> Self {

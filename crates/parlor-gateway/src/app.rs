@@ -6,8 +6,7 @@ use crate::api::chat::endpoint::{self, ChatEndpoint};
 use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
 use crate::api::{rooms, routes, v1};
-use crate::auth::{AuthService, forget_silent_guests, last_use, no_guests};
-use crate::docs;
+use crate::auth::{AuthService, last_use};
 use crate::document::document;
 use crate::limits::RequestLimits;
 use crate::middleware::cors::Origins;
@@ -16,15 +15,17 @@ use crate::middleware::drain_body::drain_body;
 use crate::middleware::guard::{HostGuard, guard};
 use crate::middleware::observe::{measure, panicked};
 use crate::options::{AuthMode, GatewayOptions};
-use crate::quota;
+use crate::problem::Problem;
 use crate::responses::send_in_pieces;
 use crate::state::AppState;
 use crate::web::page_beneath;
+use crate::{docs, quota};
 use axum::Router;
 use axum::extract::Request;
 use axum::middleware::{from_fn, from_fn_with_state};
 use axum::routing::post;
 use parking_lot::Mutex;
+use parlor_accounts::{AccountError, forget_silent_guests};
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::World;
 use std::collections::HashSet;
@@ -172,7 +173,10 @@ fn guests(options: &GatewayOptions) -> Router {
     if worlds.iter().any(|world| world.visiting.guests) {
         return by_auth(&options.sign_in, routes::auth_guests());
     }
-    Router::new().route("/guests", post(async || no_guests()))
+    Router::new().route(
+        "/guests",
+        post(async || Problem::from(AccountError::NoGuests)),
+    )
 }
 
 /// Routes for chat characters: served here, or proxied to the `characters` role.

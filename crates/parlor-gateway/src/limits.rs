@@ -4,9 +4,6 @@ use parlor_ports::catalogue::{CatalogueQuota, DEFAULT_ACCOUNT_QUOTA};
 use parlor_ports::person_usage::PersonLimits;
 use std::time::Duration;
 
-/// Maximum number of roles read from the store.
-pub(crate) const ROLES_MAX: u32 = 1_000;
-
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RequestLimits {
     pub body_bytes_max: usize,

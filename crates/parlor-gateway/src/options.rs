@@ -1,12 +1,13 @@
 //! The options for a gateway.
 
-use crate::auth::{AuthService, Issuer};
-use crate::ids::Ids;
+use crate::auth::AuthService;
 use crate::limits::RequestLimits;
 use crate::operator::Ops;
 use crate::proxy::HttpProxy;
 use crate::ws::proxy::WebSocketProxy;
+use parlor_accounts::Issuer;
 use parlor_model::Clock;
+use parlor_model::id::Ids;
 use parlor_ports::bots::BotApi;
 use parlor_ports::bundled_worlds::BundledWorlds;
 use parlor_ports::bus::Bus;

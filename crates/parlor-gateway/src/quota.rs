@@ -1,5 +1,6 @@
 //! Limits how often one person may call the routes that cost as much as a line, and say none.
 
+use crate::auth::Person;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::extract::{MatchedPath, Request, State};
@@ -60,7 +61,7 @@ pub(crate) async fn count(
         _ => parts.method.clone(),
     };
     if is_counted(&method, route.as_str())
-        && let Ok(Some(person)) = app.auth.person_of(&method, &parts.headers).await
+        && let Ok(Some(person)) = Person::of_request(&app.auth, &method, &parts.headers).await
         && !(route.as_str().starts_with(CARD_ROUTES) && app.viewer(&mut parts).await.has_no_quota())
     {
         let kind = format!("{method} {}", route.as_str());

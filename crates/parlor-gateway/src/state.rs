@@ -1,10 +1,9 @@
 //! What the handlers share: the worlds and the ports.
 
 use crate::access::Viewer;
-use crate::auth::Auth;
 use crate::inboxes::{self, InboxAddress};
 use crate::json;
-use crate::limits::{ROLES_MAX, RequestLimits};
+use crate::limits::RequestLimits;
 use crate::live::LiveView;
 use crate::operator::Operator;
 use crate::options::{AuthMode, GatewayOptions};
@@ -12,10 +11,11 @@ use crate::problem::Problem;
 use axum::extract::{FromRef, FromRequestParts};
 use axum::http::request::Parts;
 use parking_lot::Mutex;
+use parlor_accounts::Auth;
 use parlor_engine::companions::CompanionRules;
 use parlor_model::{AccountId, Conversation, ConversationId, ConversationKind, Slug, World};
 use parlor_ports::chat::Chat;
-use parlor_ports::presence::{RoleReport, RoleStatus};
+use parlor_ports::presence::{ROLES_MAX, RoleReport, RoleStatus};
 use parlor_ports::worlds::WorldList;
 use parlor_talks::Talks;
 use std::collections::HashMap;

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use sha1::{Digest, Sha1};
 use std::fmt;
 use std::str::FromStr;
+use std::sync::Arc;
 use uuid::Uuid;
 
 macro_rules! uuid_id {
@@ -110,6 +111,9 @@ fn derived(cause: Uuid, part: &str) -> Uuid {
     first.copy_from_slice(&hash[..16]);
     uuid::Builder::from_sha1_bytes(first).into_uuid()
 }
+
+/// A source of new random ids.
+pub type Ids = Arc<dyn Fn() -> Uuid + Send + Sync>;
 
 #[cfg(test)]
 mod tests {

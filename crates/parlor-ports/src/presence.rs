@@ -203,6 +203,9 @@ pub trait Presence: Send + Sync {
     async fn set_desired_state(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool>;
 }
 
+/// Maximum number of roles read from the store.
+pub const ROLES_MAX: u32 = 1_000;
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -5,7 +5,7 @@
 //! ```text
 //! /// An empty cache of its own per test, with what tidies up after it.
 //! async fn make() -> (Arc<dyn Cache>, impl Drop) { .. }
-//! parlor_testkit::cache_conformance!(make);
+//! crate::cache_conformance!(make);
 //! ```
 
 use chrono::{DateTime, TimeDelta, Utc};

@@ -2,9 +2,9 @@
 
 use crate::orders;
 use chrono::TimeDelta;
+use parlor_accounts::{Signer, SigningKey};
 use parlor_blackbox::{Api, SOON, Scratch, Server, Setting, Signed, Socket, until};
 use parlor_fake_provider::{FAKE_KEY, FakeProvider, Fault, Script};
-use parlor_gateway::auth::{Signer, SigningKey};
 use parlor_llm::Provider;
 use parlor_model::account::{Account, AccountRole, Username};
 use parlor_model::{AccountId, Clock, SystemClock};

@@ -2,7 +2,6 @@
 
 use super::cursor;
 use crate::access::Viewer;
-use crate::auth::SignInWatch;
 use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::live::EventFilter;
@@ -15,6 +14,7 @@ use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use futures::StreamExt;
 use futures::future::OptionFuture;
+use parlor_accounts::SignInWatch;
 use parlor_macros::operation;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::watchers::Watchers;

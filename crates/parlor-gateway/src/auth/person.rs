@@ -1,20 +1,16 @@
 //! Extractors that identify the caller from a request's credentials.
 
-use super::secret::{GrantToken, is_same};
-use super::{Auth, signed_out};
 use crate::extract::header_text;
 use crate::problem::Problem;
 use axum::extract::{FromRef, FromRequestParts, OptionalFromRequestParts};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
-use chrono::{DateTime, Utc};
-use parlor_model::AccountId;
-use parlor_model::account::{AccountRole, Username};
-use parlor_ports::accounts::GrantKind;
+use parlor_accounts::{Auth, GrantToken, SignedInPerson, is_same, signed_out};
+use parlor_model::account::AccountRole;
 use parlor_ports::keys::KEY_SIGN;
 use parlor_ports::talk::error::TalkError;
 use parlor_talks::CastView;
-use uuid::Uuid;
+use std::ops::Deref;
 
 /// The cookie of somebody who signed in on the page.
 pub const COOKIE: &str = "parlor_session";
@@ -24,18 +20,14 @@ pub const CSRF_HEADER: HeaderName = HeaderName::from_static("x-parlor-csrf");
 /// A signed-in person. As an extractor it responds with 401 `sign_in_required` to an anonymous caller;
 /// `Option<Person>` gives `None` instead. Invalid credentials are refused either way.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Person {
-    /// Their account, which may have just been deleted.
-    pub account: AccountId,
-    pub username: Username,
-    /// Their role when their token was issued, a few minutes ago at most.
-    pub role: AccountRole,
-    /// The id of the sign-in they are using.
-    pub sign_in: Uuid,
-    /// When the token or cookie that they presented expires.
-    pub expires_at: DateTime<Utc>,
-    /// The name that characters may call them. Only looked up for a `NamedPerson` or a cookie.
-    pub name: Option<String>,
+pub struct Person(pub(crate) SignedInPerson);
+
+impl Deref for Person {
+    type Target = SignedInPerson;
+
+    fn deref(&self) -> &SignedInPerson {
+        &self.0
+    }
 }
 
 impl Person {
@@ -80,6 +72,13 @@ impl PresentedCredential {
             _ => cookie(headers).map_or(Self::Nothing, Self::Cookie),
         }
     }
+
+    pub(crate) fn into_cookie(self) -> Option<GrantToken> {
+        match self {
+            Self::Cookie(cookie) => Some(cookie),
+            Self::Bearer(_) | Self::Nothing => None,
+        }
+    }
 }
 
 impl<S: Send + Sync> FromRequestParts<S> for Person
@@ -90,7 +89,7 @@ where
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let auth = Auth::from_ref(state);
-        let person = auth.person_of(&parts.method, &parts.headers).await?;
+        let person = Person::of_request(&auth, &parts.method, &parts.headers).await?;
         let detail = "this is for signed-in people: send an access token as 'Authorization: Bearer ..' \
                       (POST /login gives one)";
         person.ok_or_else(|| sign_in_required(detail))
@@ -105,7 +104,7 @@ where
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Option<Self>, Problem> {
         let auth = Auth::from_ref(state);
-        auth.person_of(&parts.method, &parts.headers).await
+        Person::of_request(&auth, &parts.method, &parts.headers).await
     }
 }
 
@@ -122,7 +121,7 @@ where
         }
         let account = Auth::from_ref(state).store.account(person.account).await?;
         let name = account.ok_or_else(signed_out)?.called();
-        Ok(Self(Person { name, ..person }))
+        Ok(Self(Person(SignedInPerson { name, ..person.0 })))
     }
 }
 
@@ -147,41 +146,30 @@ where
     }
 }
 
-impl Auth {
+impl Person {
     /// Identifies the sender of a request from its method and headers; `None` if they are not signed in.
     ///
     /// # Errors
     /// 401 if the credential is invalid or expired; 403 `csrf` if the request uses a cookie in a way that only a
     /// page of this server may.
-    pub async fn person_of(
-        &self,
+    pub(crate) async fn of_request(
+        auth: &Auth,
         method: &Method,
         headers: &HeaderMap,
-    ) -> Result<Option<Person>, Problem> {
+    ) -> Result<Option<Self>, Problem> {
         match PresentedCredential::in_headers(headers) {
-            PresentedCredential::Bearer(token) => self.person(&token).await.map(Some),
+            PresentedCredential::Bearer(token) => Self::of_token(auth, &token).await.map(Some),
             PresentedCredential::Cookie(cookie) => {
                 check_page(method, headers, &cookie)?;
-                self.person_with(&cookie).await
+                Ok(auth.person_with(&cookie).await?.map(Self))
             }
             PresentedCredential::Nothing => Ok(None),
         }
     }
 
-    /// The person that a cookie belongs to; `None` if it is no longer valid.
-    pub(crate) async fn person_with(&self, cookie: &GrantToken) -> Result<Option<Person>, Problem> {
-        let granted = self.store.granted(cookie.id(), self.clock.now()).await?;
-        let good = granted.filter(|(grant, digest, _)| {
-            grant.kind == GrantKind::Cookie && digest.matches(&cookie.digest())
-        });
-        Ok(good.map(|(grant, _, account)| Person {
-            account: account.id,
-            name: account.called(),
-            username: account.username,
-            role: account.role,
-            sign_in: grant.id,
-            expires_at: grant.expires_at,
-        }))
+    /// The person that an access token belongs to.
+    pub(crate) async fn of_token(auth: &Auth, token: &str) -> Result<Self, Problem> {
+        Ok(Self(auth.checked(token).await?.person))
     }
 }
 

@@ -3,7 +3,7 @@
 use super::CloseReason;
 use super::socket::WebSocket;
 use crate::access_log;
-use crate::auth::{Auth, Person};
+use crate::auth::Person;
 use crate::problem::Problem;
 use axum::body::Body;
 use axum::extract::FromRequestParts;
@@ -13,6 +13,7 @@ use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::response::Response;
 use hyper::upgrade::OnUpgrade;
 use hyper_util::rt::TokioIo;
+use parlor_accounts::Auth;
 use tokio_tungstenite::tungstenite::handshake::derive_accept_key;
 use tokio_tungstenite::tungstenite::protocol::{Role, WebSocketConfig};
 
@@ -108,9 +109,9 @@ pub(crate) async fn person(
 ) -> Result<Person, CloseReason> {
     let found = match token_in(headers).or(token) {
         Some(token) if !headers.contains_key(header::AUTHORIZATION) => {
-            auth.person(token).await.map(Some)
+            Person::of_token(auth, token).await.map(Some)
         }
-        _ => auth.person_of(method, headers).await,
+        _ => Person::of_request(auth, method, headers).await,
     };
     match found {
         Ok(Some(person)) => Ok(person),

@@ -1,7 +1,6 @@
 //! A person's WebSocket, whatever it carries, with limits on send time, silence and malformed frames.
 
 use crate::access_log;
-use crate::auth::SignInEnd;
 use crate::limits::ChatLimits;
 use crate::problem::Problem;
 use axum::extract::ws::Utf8Bytes;
@@ -10,6 +9,7 @@ use bytes::Bytes;
 use futures::{SinkExt, StreamExt};
 use hyper::upgrade::Upgraded;
 use hyper_util::rt::TokioIo;
+use parlor_accounts::SignInEnd;
 use parlor_ports::PortError;
 use std::time::Duration;
 use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, timeout};

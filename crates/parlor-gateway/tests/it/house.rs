@@ -11,10 +11,12 @@ use bytes::Bytes;
 use chrono::{DateTime, Utc};
 use http_body_util::BodyExt;
 use parking_lot::Mutex;
-use parlor_gateway::auth::{Proxies, SigningKey};
+use parlor_accounts::{Accounts, Auth, SigningKey};
+use parlor_gateway::auth::Proxies;
 use parlor_gateway::{
-    Auth, AuthMode, AuthService, Gateway, GatewayOptions, Ids, Ops, RequestLimits, Upstreams,
+    AuthMode, AuthService, Gateway, GatewayOptions, Ops, RequestLimits, Upstreams,
 };
+use parlor_model::id::Ids;
 use parlor_model::world::{
     Access, ExchangeKind, InboxKind, Llm, Memory, Pace, Routing, Template, Topology, Trigger,
 };
@@ -414,7 +416,7 @@ pub(crate) fn auth_service(house: &Arc<House>, clock: Arc<ManualClock>) -> AuthS
     let directory = tempfile::tempdir().unwrap();
     let key = SigningKey::load_or_make(directory.path()).unwrap();
     let auth = Auth::new(house.clone(), clock);
-    AuthService::new(auth, key, counting_ids(), Proxies::default())
+    AuthService::new(Accounts::new(auth, key, counting_ids()), Proxies::default())
 }
 
 /// Ids 1, 2, 3, ..

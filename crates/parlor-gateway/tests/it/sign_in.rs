@@ -6,8 +6,8 @@ use axum::Router;
 use axum::body::Body;
 use axum::http::{Method, Request, StatusCode};
 use futures::FutureExt;
+use parlor_accounts::{TokenError, Verifier};
 use parlor_gateway::Gateway;
-use parlor_gateway::auth::{TokenError, Verifier};
 use parlor_ports::accounts::{AccountStore, PublicKey};
 use serde_json::{Value, json};
 

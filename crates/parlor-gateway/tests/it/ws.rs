@@ -5,10 +5,9 @@ use crate::house::{House, counting_ids, house, noon, talk_parts, world};
 use async_trait::async_trait;
 use futures::{SinkExt, StreamExt};
 use parking_lot::Mutex;
-use parlor_gateway::auth::{Signer, SigningKey};
+use parlor_accounts::{Auth, Signer, SigningKey};
 use parlor_gateway::{
-    Auth, ChatEndpoint, ChatLimits, Gateway, GatewayOptions, RoleListener, Router, role_router,
-    serve,
+    ChatEndpoint, ChatLimits, Gateway, GatewayOptions, RoleListener, Router, role_router, serve,
 };
 use parlor_model::account::{Account, AccountRole, Username};
 use parlor_model::plot::CastCircle;

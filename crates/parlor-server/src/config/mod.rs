@@ -30,7 +30,7 @@ use anyhow::Context;
 use figment::providers::{Format, Serialized};
 use figment::value::{Dict, Map, Value};
 use figment::{Figment, Metadata, Profile, Provider, Source};
-use parlor_gateway::auth::SignUp;
+use parlor_accounts::SignUp;
 use parlor_llm::ModelSpec;
 use parlor_model::TokenPrice;
 use parlor_model::cached::DEFAULT_CACHE_MIB;

@@ -3,7 +3,7 @@
 
 use super::Settings;
 use anyhow::{Context, bail};
-use parlor_gateway::auth::{Issuer, IssuerOptions};
+use parlor_accounts::{Issuer, IssuerOptions};
 use parlor_llm::SpendingRules;
 use parlor_ports::catalogue::{CatalogueQuota, CatalogueSize};
 use parlor_ports::person_usage::PersonLimits;

@@ -1,5 +1,6 @@
 //! The library's errors.
 
+use parlor_accounts::AccountError;
 use parlor_model::plot::AccusationRefusal;
 use parlor_ports::PortError;
 use parlor_ports::talk::error::TalkError;
@@ -55,6 +56,16 @@ pub enum ParlorError {
 
 /// These conversions are functions, so that the types of Parlor's other crates stay out of the public API.
 impl ParlorError {
+    #[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
+    pub(super) fn of_account(error: AccountError) -> Self {
+        match error {
+            AccountError::Port(_) | AccountError::Unavailable(_) | AccountError::Internal => {
+                Self::Unavailable(error.to_string())
+            }
+            _ => Self::Invalid(error.to_string()),
+        }
+    }
+
     pub(super) fn of(error: impl Into<TalkError>) -> Self {
         let error = error.into();
         let text = error.to_string();

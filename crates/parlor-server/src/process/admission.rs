@@ -4,9 +4,9 @@
 use crate::config::Settings;
 use crate::process::runtime;
 use anyhow::bail;
+use parlor_accounts::SignUp;
 use parlor_dialect::registry;
 use parlor_engine::companions::CompanionRules;
-use parlor_gateway::auth::SignUp;
 use parlor_model::World;
 use parlor_model::world::{Access, InboxKind, TriggerStart};
 use parlor_ports::bus::{Bus, BusCapabilities};

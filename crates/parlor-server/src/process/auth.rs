@@ -3,8 +3,9 @@
 use crate::config::Settings;
 use crate::process::server::Server;
 use anyhow::Context;
-use parlor_gateway::auth::{Proxies, SigningKey};
-use parlor_gateway::{Auth, AuthMode, AuthService, HttpProxy, Upstreams, WebSocketProxy};
+use parlor_accounts::{Accounts, Auth, SigningKey};
+use parlor_gateway::auth::Proxies;
+use parlor_gateway::{AuthMode, AuthService, HttpProxy, Upstreams, WebSocketProxy};
 use parlor_runtime::ids::random_id;
 use std::io;
 use std::sync::Arc;
@@ -33,9 +34,10 @@ impl Server {
 
     fn auth_service_with(&self, key: SigningKey) -> anyhow::Result<AuthService> {
         let settings = &self.parts.settings;
-        let service = AuthService::new(self.auth()?, key, Arc::new(random_id), proxies(settings)?);
-        let service = service.on_own_machine(!self.is_public());
-        Ok(service.with_sign_up(settings.sign_up))
+        let accounts = Accounts::new(self.auth()?, key, Arc::new(random_id))
+            .on_own_machine(!self.is_public())
+            .with_sign_up(settings.sign_up);
+        Ok(AuthService::new(accounts, proxies(settings)?))
     }
 
     /// The verifier of access tokens.

@@ -2,7 +2,7 @@
 
 use crate::config::Config;
 use crate::process::models;
-use parlor_gateway::auth::SignUp;
+use parlor_accounts::SignUp;
 use parlor_model::World;
 use parlor_model::world::Access;
 use std::sync::Arc;

@@ -45,6 +45,7 @@ pub use transcripts::{ImportSummaries, ImportedTalk};
 use crate::error;
 use crate::rooms::RoomService;
 use crate::talk::parts::TalkParts;
+use parlor_model::id::Ids;
 use parlor_model::{AccountId, World};
 use parlor_ports::chat::Chat;
 use parlor_ports::store::TalkStore;
@@ -67,18 +68,12 @@ pub struct Talks {
     chats: Option<Arc<dyn Chat>>,
     /// `None` in a process that only reads rooms.
     rooms: Option<RoomService>,
-    /// The source of new random ids.
-    pub ids: Arc<dyn Fn() -> Uuid + Send + Sync>,
+    pub ids: Ids,
 }
 
 impl Talks {
     /// A service that reads talks and deletes people's data, but takes no lines.
-    pub fn new(
-        store: Arc<dyn TalkStore>,
-        worlds: Worlds,
-        parts: Arc<TalkParts>,
-        ids: Arc<dyn Fn() -> Uuid + Send + Sync>,
-    ) -> Self {
+    pub fn new(store: Arc<dyn TalkStore>, worlds: Worlds, parts: Arc<TalkParts>, ids: Ids) -> Self {
         Self {
             store,
             worlds,

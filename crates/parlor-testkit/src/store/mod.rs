@@ -5,7 +5,7 @@
 //! ```text
 //! /// A store of its own per test, empty and not migrated, with what tidies up after it.
 //! async fn make() -> (Arc<dyn Store>, impl Drop) { .. }
-//! parlor_testkit::store_conformance!(make);
+//! crate::store_conformance!(make);
 //! ```
 //!
 //! The store made must use the machine's clock. The suite migrates it, closes it at the end, and

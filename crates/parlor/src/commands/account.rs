@@ -7,10 +7,10 @@ use crate::running_worlds::RunningWorlds;
 use anyhow::{Context, bail};
 use chrono::TimeDelta;
 use clap::Subcommand;
+use parlor_accounts::{PASSWORD_CHARS_MAX, Passwords, objection};
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::{Terminal, minute, plain, timestamp};
-use parlor_gateway::auth::{PASSWORD_CHARS_MAX, Passwords, objection};
 use parlor_model::account::{Account, AccountRole, NAME_RULE, Username, is_person_name};
 use parlor_model::name::is_hidden;
 use parlor_model::{AccountId, Clock, ConversationId, SystemClock};
@@ -191,7 +191,7 @@ async fn invite(store: &dyn Store, count: u32, expires: TimeDelta) -> anyhow::Re
 
 async fn hash(password: String) -> anyhow::Result<parlor_ports::accounts::PasswordHash> {
     let hash = Passwords::default().hash(password).await;
-    hash.map_err(|problem| anyhow::anyhow!(problem.detail().to_owned()))
+    hash.map_err(|problem| anyhow::anyhow!(problem.to_string()))
 }
 
 /// Reads the password from the first line of standard input, prompting if that is a terminal.

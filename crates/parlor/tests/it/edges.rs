@@ -30,7 +30,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ),
     (
         "gateway",
-        "engine ports telemetry import talks runtime macros",
+        "engine ports telemetry import talks runtime macros accounts",
     ),
     ("llm", "ports telemetry"),
     ("fake-provider", "llm"),
@@ -44,7 +44,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ("console", "ports"),
     (
         "server",
-        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check worlds macros",
+        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check worlds macros accounts",
     ),
     ("top", "console server"),
     (
@@ -55,6 +55,7 @@ const ALLOWED: &[(&str, &str)] = &[
         "studies",
         "console server engine dialect experiments import llm runtime check worlds",
     ),
+    ("accounts", "ports"),
 ];
 
 /// What the tests of any crate may use.

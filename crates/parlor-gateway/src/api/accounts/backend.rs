@@ -3,7 +3,7 @@
 use super::json::Account;
 use super::no_store;
 use crate::api::trimmed;
-use crate::auth::{ACCESS_LIFE, AuthService, FormOrJson, bearer, invalid_key};
+use crate::auth::{AuthService, FormOrJson, bearer};
 use crate::described::ToSchema;
 use crate::openapi::errors::FormErrors;
 use crate::problem::Problem;
@@ -11,8 +11,8 @@ use axum::Json;
 use axum::extract::{FromRequestParts, State};
 use axum::http::request::Parts;
 use axum::response::Response;
+use parlor_accounts::{ACCESS_LIFE, AccountError};
 use parlor_macros::operation;
-use parlor_model::account::{NAME_RULE, is_person_name};
 use serde::{Deserialize, Serialize};
 
 const REMEDY: &str = "'parlor key create --people' makes one";
@@ -25,7 +25,7 @@ impl FromRequestParts<AuthService> for Backend {
 
     async fn from_request_parts(parts: &mut Parts, service: &AuthService) -> Result<Self, Problem> {
         let missing = || {
-            invalid_key(&format!(
+            AccountError::InvalidKey(format!(
                 "send a backend's key as 'Authorization: Bearer pk-..': {REMEDY}"
             ))
         };
@@ -82,9 +82,6 @@ pub(crate) async fn create_tokens(
     FormOrJson(body): FormOrJson<BackendUser>,
 ) -> Result<Response, Problem> {
     let name = trimmed(body.name.as_deref());
-    if name.is_some_and(|name| !is_person_name(name)) {
-        return Err(Problem::refused("invalid_name", NAME_RULE));
-    }
     let (account, pair) = service.vouched_for(&body.user, name).await?;
     let tokens = UserTokens {
         access_token: pair.access,

@@ -1,7 +1,7 @@
 //! Signing in as a guest. The `auth` role also serves this on its own.
 
 use super::sign_in::{SignedIn, signed_in_now};
-use crate::auth::{AuthService, ClientAddress};
+use crate::auth::{AuthService, ClientAddress, user_agent};
 use crate::operator::FromHere;
 use crate::problem::Problem;
 use axum::extract::State;
@@ -28,7 +28,11 @@ pub(crate) async fn come_as_guest(
 ) -> Result<Response, Problem> {
     let (account, token) = match service.on_page(&headers).await? {
         Some(signed_in) => signed_in,
-        None => service.welcome_guest(origin.0, here.0, &headers).await?,
+        None => {
+            service
+                .welcome_guest(origin.0, here.0, user_agent(&headers))
+                .await?
+        }
     };
     signed_in_now(&service, account, &token, &headers).await
 }

@@ -3,9 +3,7 @@
 use super::json::Account;
 use super::no_store;
 use crate::auth::{
-    ACCESS_LIFE, AuthService, COOKIE, ClientAddress, Credentials, FormOrJson, GRANT_LIFE,
-    GrantToken, Person, PresentedCredential, SignUp, SignUpRequest, TokenPair, invalid_token,
-    key_set,
+    AuthService, COOKIE, ClientAddress, FormOrJson, Person, PresentedCredential, user_agent,
 };
 use crate::described::ToSchema;
 use crate::extract::header_text;
@@ -18,6 +16,10 @@ use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use chrono::{DateTime, Utc};
+use parlor_accounts::{
+    ACCESS_LIFE, Credentials, GRANT_LIFE, GrantToken, SignUp, SignUpRequest, TokenPair,
+    invalid_token, key_set,
+};
 use parlor_macros::operation;
 use parlor_ports::accounts::GrantKind;
 use serde::{Deserialize, Serialize};
@@ -61,22 +63,14 @@ pub(crate) async fn register(
     headers: HeaderMap,
     FormOrJson(body): FormOrJson<Register>,
 ) -> Result<Response, Problem> {
-    let guest = service.guest_on_page(&headers).await?;
-    let name = if body.name.is_empty() {
-        let chosen = guest.as_ref().and_then(|guest| guest.called());
-        chosen.unwrap_or_else(|| body.username.clone())
-    } else {
-        body.name
-    };
-
     let request = SignUpRequest {
         username: body.username,
-        name,
+        name: body.name,
         password: body.password,
         address: origin.0,
         invitation: body.invitation,
         is_here: here.0,
-        guest,
+        cookie: PresentedCredential::in_headers(&headers).into_cookie(),
     };
 
     let account = service.register(request).await?;
@@ -152,7 +146,7 @@ pub(crate) async fn login(
                 password: login.password,
                 address: origin.0,
             };
-            let signed_in = service.sign_in(credentials, GrantKind::Refresh, &headers);
+            let signed_in = service.sign_in(credentials, GrantKind::Refresh, user_agent(&headers));
             let (account, refresh) = signed_in.await?;
             Ok(tokens(&service.tokens(&account, refresh).await?))
         }
@@ -217,7 +211,7 @@ pub(crate) async fn validate(
 ) -> Result<Response, Problem> {
     let token = match (body.token, PresentedCredential::in_headers(&headers)) {
         (Some(token), _) | (None, PresentedCredential::Bearer(token)) => token,
-        _ => return Err(invalid_token(false)),
+        _ => return Err(invalid_token(false).into()),
     };
     let checked = service.auth.checked(&token).await?;
     Ok(no_store(Json(Valid {
@@ -279,7 +273,7 @@ pub(crate) async fn logout(
     match PresentedCredential::in_headers(&headers) {
         PresentedCredential::Bearer(token) => service.end_of(&token).await?,
         PresentedCredential::Cookie(cookie) => {
-            service.auth.person_of(&Method::POST, &headers).await?;
+            Person::of_request(&service.auth, &Method::POST, &headers).await?;
             service.end(&cookie).await?;
             set_cookie(&mut response, "", 0, &headers);
         }
@@ -308,7 +302,27 @@ pub(crate) struct SignedIn {
     csrf: Option<String>,
     /// Who may sign up.
     #[serde(rename = "signUp")]
-    sign_up: SignUp,
+    sign_up: SignUpShape,
+}
+
+/// Who may sign up.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+#[schema(as = SignUp)]
+enum SignUpShape {
+    Open,
+    Invitation,
+    Closed,
+}
+
+impl From<SignUp> for SignUpShape {
+    fn from(sign_up: SignUp) -> Self {
+        match sign_up {
+            SignUp::Open => Self::Open,
+            SignUp::Invitation => Self::Invitation,
+            SignUp::Closed => Self::Closed,
+        }
+    }
 }
 
 /// Sign in on the page
@@ -334,20 +348,9 @@ pub(crate) async fn sign_in(
         password: body.password,
         address: origin.0,
     };
-    let signed_in = service.sign_in(credentials, GrantKind::Cookie, &headers);
-    let (mut account, token) = signed_in.await?;
-
-    if let Some(guest) = service.guest_on_page(&headers).await? {
-        service.hand_over(guest.id, &account).await?;
-        // Show the account as it is now stored: if the guest refused gossip, so does the account.
-        account.gossip &= guest.gossip;
-    }
-
-    if let PresentedCredential::Cookie(old) = PresentedCredential::in_headers(&headers) {
-        // The browser is about to replace this cookie, so end its sign-in.
-        service.end(&old).await?;
-    }
-
+    let old = PresentedCredential::in_headers(&headers).into_cookie();
+    let signed_in = service.sign_in_on_page(credentials, old.as_ref(), user_agent(&headers));
+    let (account, token) = signed_in.await?;
     signed_in_now(&service, account, &token, &headers).await
 }
 
@@ -361,7 +364,7 @@ pub(super) async fn signed_in_now(
     let mut response = no_store(Json(SignedIn {
         account: Some(Account::with_guest(&*service.auth.store, account).await?),
         csrf: Some(token.csrf()),
-        sign_up: service.sign_up,
+        sign_up: service.sign_up.into(),
     }));
     let seconds = GRANT_LIFE.num_seconds();
     set_cookie(&mut response, &token.reveal(), seconds, headers);
@@ -378,7 +381,7 @@ pub(crate) async fn session(
     let mut session = SignedIn {
         account: None,
         csrf: None,
-        sign_up: service.sign_up,
+        sign_up: service.sign_up.into(),
     };
     if let Some((account, cookie)) = service.on_page(&headers).await? {
         session.account = Some(Account::with_guest(&*service.auth.store, account).await?);

@@ -1,7 +1,7 @@
 //! Check-ins: which characters may message the caller first.
 
 use super::acquaintance::{known, present};
-use crate::auth::{Person, signed_out};
+use crate::auth::Person;
 use crate::described::ToSchema;
 use crate::extract::{JsonBody, Path};
 use crate::problem::Problem;
@@ -10,6 +10,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use chrono::{DateTime, NaiveTime, Utc};
+use parlor_accounts::signed_out;
 use parlor_macros::operation;
 use parlor_model::check_in::{CheckIn, PER_WEEK_MAX, REASON_CHARS_MAX, is_zone};
 use parlor_model::session::character_id;
@@ -150,7 +151,7 @@ pub(crate) async fn allow_check_ins(
         due_at,
     };
     if !store.keep_check_in(&kept, None).await? {
-        return Err(signed_out());
+        return Err(signed_out().into());
     }
     Ok(Json(kept.into()))
 }

@@ -6,7 +6,6 @@ use crate::api::operations::json::Role;
 use crate::described::IntoParams;
 use crate::extract::{Id, Query};
 use crate::json::List;
-use crate::limits::ROLES_MAX;
 use crate::openapi::errors::{IdErrors, OperatorErrors};
 use crate::operator::Operator;
 use crate::problem::Problem;
@@ -15,7 +14,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_macros::operation;
-use parlor_ports::presence::{DesiredState, RoleRecord};
+use parlor_ports::presence::{DesiredState, ROLES_MAX, RoleRecord};
 use serde::Deserialize;
 use uuid::Uuid;
 

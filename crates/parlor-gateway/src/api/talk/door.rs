@@ -1,12 +1,13 @@
 //! What the routes of chats and rooms share: their state, and how a path names a talk.
 
-use crate::auth::{Auth, Person};
+use crate::auth::Person;
 use crate::extract::{Path, parse_id};
 use crate::limits::ChatLimits;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::extract::{FromRef, FromRequestParts, MatchedPath};
 use axum::http::request::Parts;
+use parlor_accounts::Auth;
 use parlor_model::MessageId;
 use parlor_ports::talk::error::TalkResult;
 use parlor_ports::talk::visitor::Visitor;

@@ -1,10 +1,10 @@
 //! A person's WebSocket in a talk, from the first frame to the last.
 
 use super::client::TalkClient;
-use crate::auth::SignInWatch;
 use crate::ws::frame::ServerFrame;
 use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket, WebSocket};
 use axum::extract::ws::Utf8Bytes;
+use parlor_accounts::SignInWatch;
 use parlor_model::room::NamedRoomLine;
 use parlor_ports::retention::UsedThing;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};

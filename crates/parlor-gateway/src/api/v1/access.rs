@@ -2,10 +2,11 @@
 
 use super::OpenAiState;
 use crate::access::Viewer;
-use crate::auth::{bearer, invalid_key};
+use crate::auth::bearer;
 use crate::problem::Problem;
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
+use parlor_accounts::AccountError;
 use parlor_model::World;
 use parlor_ports::keys::KEY_SIGN;
 
@@ -34,9 +35,9 @@ impl FromRequestParts<OpenAiState> for Caller {
 
 /// The error for a world that is not open to everybody.
 pub(super) fn key_required(world: &World) -> Problem {
-    invalid_key(&format!(
+    Problem::from(AccountError::InvalidKey(format!(
         "the world '{}' is not open to everybody: send an API key ('parlor key create' makes one) as \
          'Authorization: Bearer pk-..'",
         world.name
-    ))
+    )))
 }

@@ -5,7 +5,7 @@ mod talk;
 pub use talk::TalkHandle;
 
 use super::ParlorError;
-use parlor_gateway::auth::Auth;
+use parlor_accounts::Auth;
 use parlor_model::account::{NAME_RULE, is_person_name};
 use parlor_model::plot::{FactPoster, PostedFact};
 use parlor_model::room::TalkChange;
@@ -59,14 +59,7 @@ impl ParlorTalks {
         }
         let parts = self.parts()?;
         let account = parts.auth.backend_account(user, Some(name)).await;
-        let account = account.map_err(|problem| {
-            let text = problem.detail().to_owned();
-            if problem.status().is_client_error() {
-                ParlorError::Invalid(text)
-            } else {
-                ParlorError::Unavailable(text)
-            }
-        })?;
+        let account = account.map_err(ParlorError::of_account)?;
 
         Ok(ParlorPerson {
             talks: self.clone(),

@@ -2,8 +2,8 @@
 //! to its new one.
 
 use anyhow::{Context, bail, ensure};
+use parlor_accounts::is_account_of;
 use parlor_console::output::say;
-use parlor_gateway::auth::is_account_of;
 use parlor_ports::PortResult;
 use parlor_ports::accounts::ACCOUNTS_MAX;
 use parlor_ports::store::Store;

@@ -4,10 +4,10 @@
 use super::roles::RunningRoles;
 use super::{ANSWER_WITHIN, DoctorArgs, Finding};
 use chrono::{DateTime, Utc};
+use parlor_accounts::issuer_addresses::describe_change;
+use parlor_accounts::{TokenError, Verifier};
 use parlor_console::http::client_for;
 use parlor_gateway::GrpcCourier;
-use parlor_gateway::auth::issuer_addresses::describe_change;
-use parlor_gateway::auth::{TokenError, Verifier};
 use parlor_model::World;
 use parlor_model::world::Access;
 use parlor_ports::accounts::AccountStore;

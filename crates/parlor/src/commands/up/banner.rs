@@ -1,9 +1,9 @@
 //! What `parlor up` prints when it starts. What a newcomer needs comes first, and the rest is shown only where it differs
 //! from the defaults.
 
+use parlor_accounts::SignUp;
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
-use parlor_gateway::auth::SignUp;
 use parlor_llm::ProviderKeys;
 use parlor_model::World;
 use parlor_model::retention::{Retention, RetentionScope};

@@ -5,7 +5,7 @@ pub(crate) mod sign_ins;
 
 use crate::api::accounts::json::Account;
 use crate::api::chat::characters;
-use crate::auth::{Person, signed_out};
+use crate::auth::Person;
 use crate::described::ToSchema;
 use crate::extract::JsonBody;
 use crate::problem::Problem;
@@ -15,9 +15,9 @@ use axum::extract::State;
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use export::PersonExport;
+use futures::TryFutureExt;
+use parlor_accounts::AccountEdit;
 use parlor_macros::operation;
-use parlor_model::account::{self, NAME_RULE, is_person_name};
-use parlor_model::check_in::is_zone;
 use serde::Deserialize;
 
 /// Your account
@@ -28,7 +28,7 @@ pub(crate) async fn me(
     person: Person,
     State(app): State<AppState>,
 ) -> Result<Json<Account>, Problem> {
-    let account = own(&app, &person).await?;
+    let account = app.auth.account_of(&person).await?;
     let account = Account::with_guest(&*app.store, account).await?;
     Ok(Json(account))
 }
@@ -62,31 +62,12 @@ pub(crate) async fn change(
     State(app): State<AppState>,
     JsonBody(body): JsonBody<AccountChange>,
 ) -> Result<Json<Account>, Problem> {
-    if body
-        .zone
-        .as_ref()
-        .is_some_and(|zone| !zone.is_empty() && !is_zone(zone))
-    {
-        let detail = "'zone' must be the name of a time zone, such as Europe/Lisbon";
-        return Err(Problem::refused("invalid_zone", detail).with("field", "zone"));
-    }
-
-    if let Some(name) = body.name {
-        let name = match name.trim() {
-            "" => person.username.as_str(),
-            name if is_person_name(name) => name,
-            _ => return Err(Problem::refused("invalid_name", NAME_RULE)),
-        };
-        app.store.set_name(person.account, name).await?;
-    }
-    if let Some(gossip) = body.gossip {
-        app.store.set_gossip(person.account, gossip).await?;
-    }
-    if let Some(zone) = body.zone.as_deref() {
-        let zone = Some(zone).filter(|zone| !zone.is_empty());
-        app.store.set_zone(person.account.0, zone).await?;
-    }
-
+    let edit = AccountEdit {
+        name: body.name.as_deref(),
+        gossip: body.gossip,
+        zone: body.zone.as_deref(),
+    };
+    app.auth.change_account(&person, edit).await?;
     me(person, State(app)).await
 }
 
@@ -99,7 +80,7 @@ pub(crate) async fn export_account(
     State(app): State<AppState>,
 ) -> Result<Response, Problem> {
     app.auth.is_still(&person).await?;
-    let account = own(&app, &person).await?;
+    let account = app.auth.account_of(&person).await?;
     let body = export::body(&app, account).await?;
     let file = "attachment; filename=\"parlor-export.json\"";
     let headers = [
@@ -120,18 +101,11 @@ pub(crate) async fn delete(
     person: Person,
     State(app): State<AppState>,
 ) -> Result<StatusCode, Problem> {
-    app.auth.is_still(&person).await?;
-    if app.talks.delete_person(person.account.0).await? {
-        app.auth.ended.look().await;
-        characters::refresh_casts(&app).await;
-        Ok(StatusCode::NO_CONTENT)
-    } else {
-        Err(signed_out())
-    }
-}
-
-/// Loads the caller's account, which may have just been deleted.
-pub(crate) async fn own(app: &AppState, person: &Person) -> Result<account::Account, Problem> {
-    let account = app.store.account(person.account).await?;
-    account.ok_or_else(signed_out)
+    let deletion = app
+        .talks
+        .delete_person(person.account.0)
+        .map_err(Problem::from);
+    app.auth.delete_account(&person, deletion).await?;
+    characters::refresh_casts(&app).await;
+    Ok(StatusCode::NO_CONTENT)
 }

@@ -1,7 +1,7 @@
 //! Listing and ending a person's sign-ins.
 
 use crate::api::accounts::json::{Grant, SignIn};
-use crate::auth::{Person, SignInWatch};
+use crate::auth::Person;
 use crate::described::ToSchema;
 use crate::extract::Id;
 use crate::limits::ChatLimits;
@@ -17,6 +17,7 @@ use axum::response::Response;
 use axum::routing::get;
 use axum::{Json, Router};
 use futures::{SinkExt, StreamExt};
+use parlor_accounts::SignInWatch;
 use parlor_macros::operation;
 use parlor_ports::accounts::GrantFilter;
 use serde::Serialize;
@@ -76,7 +77,9 @@ pub(crate) async fn end_others(
     person: Person,
     State(app): State<AppState>,
 ) -> Result<StatusCode, Problem> {
-    end(&app, &person, GrantFilter::Others(person.sign_in)).await?;
+    app.auth
+        .end_sign_ins(&person, GrantFilter::Others(person.sign_in))
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -93,17 +96,11 @@ pub(crate) async fn end_one(
     State(app): State<AppState>,
     Id(id): Id<Uuid>,
 ) -> Result<StatusCode, Problem> {
-    if end(&app, &person, GrantFilter::One(id)).await? == 0 {
+    if app.auth.end_sign_ins(&person, GrantFilter::One(id)).await? == 0 {
         let detail = format!("you have no sign-in {id}: GET /me/sign-ins lists them");
         return Err(Problem::not_found("unknown_sign_in", detail));
     }
     Ok(StatusCode::NO_CONTENT)
-}
-
-async fn end(app: &AppState, person: &Person, which: GrantFilter) -> Result<u64, Problem> {
-    let ended = app.store.revoke_grants(person.account, which).await?;
-    app.auth.ended.look().await;
-    Ok(ended)
 }
 
 async fn watch(

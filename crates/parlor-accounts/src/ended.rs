@@ -172,14 +172,14 @@ async fn follow(shared: Weak<EndedSignIns>) {
 
 /// Why a connection is no longer signed in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum SignInEnd {
+pub enum SignInEnd {
     SignedOut,
     /// The token or cookie that opened it has expired.
     Expired,
 }
 
 /// Signals when a sign-in ends, or the token that opened a connection expires.
-pub(crate) struct SignInWatch {
+pub struct SignInWatch {
     shared: Arc<EndedSignIns>,
     sign_in: Uuid,
     over: CancellationToken,
@@ -189,7 +189,7 @@ pub(crate) struct SignInWatch {
 
 impl SignInWatch {
     /// Waits until the sign-in ends or its token expires. For connections that would otherwise stay open indefinitely.
-    pub(crate) async fn ended(&self) -> SignInEnd {
+    pub async fn ended(&self) -> SignInEnd {
         let left = self.valid_for.saturating_sub(self.began_at.elapsed());
         tokio::select! {
             () = self.signed_out() => SignInEnd::SignedOut,
@@ -199,7 +199,7 @@ impl SignInWatch {
 
     /// Waits until the sign-in ends. For a request that waits for one answer, which it gets even if its token expires
     /// meanwhile.
-    pub(crate) async fn signed_out(&self) {
+    pub async fn signed_out(&self) {
         self.over.cancelled().await;
     }
 }

@@ -1,18 +1,17 @@
 //! Authenticates programs by API key.
 
 use super::Auth;
-use crate::problem::Problem;
-use axum::http::StatusCode;
+use crate::AccountError;
 use parlor_ports::keys::{ApiKey, KeyRecord};
 
 impl Auth {
     /// Verifies a key and returns its record. Reads the store every time, so revocation takes effect at once.
-    pub(crate) async fn key(&self, text: &str) -> Result<KeyRecord, Problem> {
+    pub async fn key(&self, text: &str) -> Result<KeyRecord, AccountError> {
         // The same error, whatever is wrong with the key.
         let wrong = || {
-            invalid_key(
-                "the API key is wrong, revoked or expired: 'parlor key create' makes a new one",
-            )
+            let why =
+                "the API key is wrong, revoked or expired: 'parlor key create' makes a new one";
+            AccountError::InvalidKey(why.to_owned())
         };
         let key = ApiKey::parse(text).ok_or_else(wrong)?;
         let now = self.clock.now();
@@ -25,8 +24,4 @@ impl Auth {
         }
         Ok(record)
     }
-}
-
-pub(crate) fn invalid_key(detail: &str) -> Problem {
-    Problem::new(StatusCode::UNAUTHORIZED, "invalid_api_key", detail)
 }

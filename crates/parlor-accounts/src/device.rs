@@ -1,8 +1,6 @@
 //! A short description of the device that somebody signs in with, so that they can tell their sign-ins apart. Only
 //! the description is stored, not the header it comes from.
 
-use axum::http::{HeaderMap, header};
-
 /// Maximum length of an unknown program's name.
 const PROGRAM_CHARS_MAX: usize = 40;
 /// `User-Agent` substrings and the browsers they identify. Many browsers also name others, so the first match wins.
@@ -28,9 +26,8 @@ const SYSTEMS: [(&str, &str); 7] = [
     ("Linux", "Linux"),
 ];
 
-/// Describes a request's client: `Firefox on Linux`, `curl`; `None` if the request doesn't say.
-pub(super) fn of(headers: &HeaderMap) -> Option<String> {
-    let agent = headers.get(header::USER_AGENT)?.to_str().ok()?;
+/// Describes a client by its `User-Agent`: `Firefox on Linux`, `curl`.
+pub(super) fn of(agent: &str) -> Option<String> {
     let find = |names: &[(&str, &'static str)]| {
         let found = names.iter().find(|(sign, _)| agent.contains(sign));
         found.map(|(_, name)| *name)
@@ -71,9 +68,7 @@ mod tests {
             ("", None),
             ("/", None),
         ] {
-            let headers = HeaderMap::from_iter([(header::USER_AGENT, agent.parse().unwrap())]);
-            assert_eq!(of(&headers).as_deref(), device, "{agent}");
+            assert_eq!(of(agent).as_deref(), device, "{agent}");
         }
-        assert_eq!(of(&HeaderMap::new()), None);
     }
 }

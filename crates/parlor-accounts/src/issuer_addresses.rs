@@ -4,8 +4,7 @@
 
 use parking_lot::Mutex;
 use parlor_ports::PortResult;
-use parlor_ports::issuers::IssuerStore;
-use parlor_ports::issuers::KnownIssuer;
+use parlor_ports::issuers::{IssuerStore, KnownIssuer};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 

@@ -1,5 +1,5 @@
 use super::*;
-use crate::auth::key::SigningKey;
+use crate::key::SigningKey;
 
 fn now() -> DateTime<Utc> {
     DateTime::from_timestamp(1_800_000_000, 0).unwrap()

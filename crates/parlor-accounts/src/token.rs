@@ -1,9 +1,8 @@
 //! Access tokens: JSON Web Tokens (RFC 7519) signed with Ed25519 (RFC 8037), and nothing else.
 
-use super::crypto;
 use super::jwt::{TokenError, UnverifiedToken};
 use super::key::SigningKey;
-use super::person::Person;
+use super::{SignedInPerson, crypto};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -27,7 +26,7 @@ const CLOCK_SKEW_MAX: TimeDelta = TimeDelta::seconds(60);
 /// The contents of a valid token.
 #[derive(Debug, PartialEq, Eq)]
 pub struct VerifiedToken {
-    pub person: Person,
+    pub person: SignedInPerson,
     pub ends_at: DateTime<Utc>,
 }
 
@@ -134,7 +133,7 @@ impl Claims {
             return Err(TokenError::Expired);
         }
         Ok(VerifiedToken {
-            person: Person {
+            person: SignedInPerson {
                 account: self.sub,
                 username: self.username,
                 role: self.role,

@@ -71,7 +71,7 @@ impl fmt::Debug for GrantToken {
 }
 
 /// Compares two strings in constant time, wherever they differ.
-pub(crate) fn is_same(one: &str, other: &str) -> bool {
+pub fn is_same(one: &str, other: &str) -> bool {
     digest_of(one).matches(&digest_of(other))
 }
 

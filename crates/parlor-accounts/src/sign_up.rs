@@ -1,15 +1,14 @@
 //! Who may make an account for themselves.
 
 use super::Auth;
-use crate::described::ToSchema;
-use crate::problem::Problem;
+use crate::AccountError;
 use parlor_model::account::Account;
 use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::invitations;
 use serde::{Deserialize, Serialize};
 
 /// Who may sign up.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum SignUp {
     /// Everybody.
@@ -23,13 +22,10 @@ pub enum SignUp {
 
 impl SignUp {
     /// Refuses early if sign-up is closed, or if a required invitation is missing.
-    pub(super) fn check(self, invitation: &str) -> Result<(), Problem> {
+    pub(super) fn check(self, invitation: &str) -> Result<(), AccountError> {
         match self {
-            Self::Closed => Err(Problem::forbidden(
-                "sign_up_closed",
-                "nobody can sign up here: ask whoever runs this server for an account",
-            )),
-            Self::Invitation if invitation.trim().is_empty() => Err(uninvited(
+            Self::Closed => Err(AccountError::SignUpClosed),
+            Self::Invitation if invitation.trim().is_empty() => Err(AccountError::Uninvited(
                 "signing up here needs an invitation: ask whoever runs this server for one",
             )),
             Self::Open | Self::Invitation => Ok(()),
@@ -43,7 +39,7 @@ impl SignUp {
         (account, is_guest): (&Account, bool),
         password: &PasswordHash,
         invitation: &str,
-    ) -> Result<CreateResult, Problem> {
+    ) -> Result<CreateResult, AccountError> {
         let store = &auth.store;
         let create = || match is_guest {
             true => store.register_guest(account, password),
@@ -56,7 +52,9 @@ impl SignUp {
         let code = invitations::digest(invitation);
         let expires_at = store.take_invitation(&code).await?;
         let expires_at = expires_at.filter(|at| *at > account.created_at);
-        let wrong = || uninvited("the invitation is wrong, used or expired: ask for a new one");
+        let wrong = || {
+            AccountError::Uninvited("the invitation is wrong, used or expired: ask for a new one")
+        };
         let expires_at = expires_at.ok_or_else(wrong)?;
 
         let made = create().await?;
@@ -65,8 +63,4 @@ impl SignUp {
         }
         Ok(made)
     }
-}
-
-fn uninvited(detail: &str) -> Problem {
-    Problem::forbidden("invitation_required", detail).with("field", "invitation")
 }

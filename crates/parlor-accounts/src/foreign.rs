@@ -6,8 +6,8 @@
 use super::issuer::IssuedClaims;
 use super::secret::GrantToken;
 use super::token::VerifiedToken;
-use super::{Auth, GRANT_LIFE, Person, new_account, refuse_if_suspended, signed_out};
-use crate::problem::Problem;
+use super::{Auth, GRANT_LIFE, SignedInPerson, new_account, refuse_if_suspended, signed_out};
+use crate::AccountError;
 use chrono::{DateTime, NaiveTime, TimeDelta, Utc};
 use parlor_model::AccountId;
 use parlor_model::account::{Account, Username, is_person_name};
@@ -60,16 +60,16 @@ impl Auth {
         &self,
         user: &str,
         name: Option<&str>,
-    ) -> Result<Account, Problem> {
+    ) -> Result<Account, AccountError> {
         if !(1..=USER_BYTES_MAX).contains(&user.len()) {
             let detail = format!("'user' must be your user's id, 1 to {USER_BYTES_MAX} bytes long");
-            return Err(Problem::refused("invalid_user", detail));
+            return Err(AccountError::InvalidUser(detail));
         }
         self.foreign_account(BACKEND, user, name).await
     }
 
     /// The account of the person whom the backend knows as `user`, if it has ever signed them in.
-    pub(crate) async fn existing_backend_account(&self, user: &str) -> PortResult<Option<Account>> {
+    pub async fn existing_backend_account(&self, user: &str) -> PortResult<Option<Account>> {
         self.existing_foreign(BACKEND, user).await
     }
 
@@ -80,7 +80,7 @@ impl Auth {
         source: &str,
         subject: &str,
         name: Option<&str>,
-    ) -> Result<Account, Problem> {
+    ) -> Result<Account, AccountError> {
         let name = name.map(str::trim).filter(|name| is_person_name(name));
         let mut account = match self.existing_foreign(source, subject).await? {
             Some(account) => account,
@@ -113,8 +113,8 @@ impl Auth {
         source: &str,
         subject: &str,
         name: Option<&str>,
-    ) -> Result<Account, Problem> {
-        let username = username_of(subject).ok_or_else(Problem::internal)?;
+    ) -> Result<Account, AccountError> {
+        let username = username_of(subject).ok_or(AccountError::Internal)?;
         let name = name.unwrap_or(username.as_str()).to_owned();
         let id = account_id(source, subject);
         let account = new_account(id, username, name, self.clock.now());
@@ -126,7 +126,7 @@ impl Auth {
         // If several first requests race, one creates the account and the other inserts fail.
         let made = self.store.create_account(&account, &password).await;
         let found = self.store.account(id).await?;
-        found.ok_or_else(|| made.err().map_or_else(signed_out, Problem::from))
+        found.ok_or_else(|| made.err().map_or_else(signed_out, AccountError::from))
     }
 
     /// Warns if another issuer's account has the same subject as a new one. This notices a changed address even if the
@@ -154,7 +154,10 @@ impl Auth {
     }
 
     /// Resolves an issuer's token to a person. Each session at the issuer is a sign-in, which can end like any other.
-    pub(super) async fn admit(&self, mut claims: IssuedClaims) -> Result<VerifiedToken, Problem> {
+    pub(super) async fn admit(
+        &self,
+        mut claims: IssuedClaims,
+    ) -> Result<VerifiedToken, AccountError> {
         let store = &*self.store;
         self.known_issuers.add(store, &claims.issuer).await?;
         claims.separate_by(&self.known_issuers.linked_to(store, &claims.issuer).await?);
@@ -165,7 +168,7 @@ impl Auth {
             _ => self.sign_in_foreign(&claims).await?,
         };
 
-        let person = Person {
+        let person = SignedInPerson {
             account: account.id,
             username: account.username,
             role: account.role,
@@ -179,7 +182,7 @@ impl Auth {
         })
     }
 
-    async fn sign_in_foreign(&self, claims: &IssuedClaims) -> Result<Account, Problem> {
+    async fn sign_in_foreign(&self, claims: &IssuedClaims) -> Result<Account, AccountError> {
         // A token for an account that was just deleted must not recreate it.
         self.ended.look().await;
         self.refuse_if_ended(claims.sign_in()).await?;
@@ -207,11 +210,11 @@ impl Auth {
             device: None,
         };
         // This secret is never handed out: only the issuer renews its tokens.
-        let secret = GrantToken::random(grant.id).ok_or_else(Problem::internal)?;
+        let secret = GrantToken::random(grant.id).ok_or(AccountError::Internal)?;
         let kept = self.store.grant(&grant, &secret.digest(), now).await;
         match self.store.granted(grant.id, now).await? {
             Some(_) => Ok(account),
-            None => Err(kept.err().map_or_else(signed_out, Problem::from)),
+            None => Err(kept.err().map_or_else(signed_out, AccountError::from)),
         }
     }
 }

@@ -1,9 +1,7 @@
 //! Guests have no password and exist only through their cookie, until they sign up, sign in or are deleted.
 
-use super::{AuthService, too_many};
-use crate::auth::{GrantToken, PresentedCredential, SignUp, device, new_account};
-use crate::problem::Problem;
-use axum::http::HeaderMap;
+use super::{Accounts, too_many};
+use crate::{AccountError, GrantToken, SignUp, device, new_account};
 use chrono::TimeDelta;
 use parlor_model::account::{Account, Username};
 use parlor_model::{AccountId, Clock};
@@ -22,16 +20,16 @@ const KEPT_FOR: TimeDelta = TimeDelta::days(7);
 const FORGET_EVERY: Duration = Duration::from_secs(600);
 const FORGET_BATCH_MAX: u32 = 200;
 
-impl AuthService {
+impl Accounts {
     /// Creates a guest and signs them in. A guest on the server's own machine has no limit of lines.
-    pub(crate) async fn welcome_guest(
+    pub async fn welcome_guest(
         &self,
         address: Option<IpAddr>,
         is_here: bool,
-        headers: &HeaderMap,
-    ) -> Result<(Account, GrantToken), Problem> {
+        user_agent: Option<&str>,
+    ) -> Result<(Account, GrantToken), AccountError> {
         if self.sign_up != SignUp::Open {
-            return Err(no_guests());
+            return Err(AccountError::NoGuests);
         }
 
         let now = self.auth.clock.now();
@@ -54,37 +52,25 @@ impl AuthService {
         }
 
         let token = self
-            .grant(id, GrantKind::Cookie, device::of(headers), now)
+            .grant(id, GrantKind::Cookie, user_agent.and_then(device::of), now)
             .await?;
         Ok((account, token))
     }
 
-    /// The account that a request's cookie belongs to, and that cookie.
-    pub(crate) async fn on_page(
+    /// The guest that a cookie belongs to.
+    pub(super) async fn guest_with(
         &self,
-        headers: &HeaderMap,
-    ) -> Result<Option<(Account, GrantToken)>, Problem> {
-        let PresentedCredential::Cookie(cookie) = PresentedCredential::in_headers(headers) else {
+        cookie: Option<&GrantToken>,
+    ) -> PortResult<Option<Account>> {
+        let Some(cookie) = cookie else {
             return Ok(None);
         };
-        let Some(person) = self.auth.person_with(&cookie).await? else {
-            return Ok(None);
-        };
-        let account = self.auth.store.account(person.account).await?;
-        Ok(account.map(|account| (account, cookie)))
-    }
-
-    /// The guest that a request's cookie belongs to.
-    pub(crate) async fn guest_on_page(
-        &self,
-        headers: &HeaderMap,
-    ) -> Result<Option<Account>, Problem> {
-        let account = self.on_page(headers).await?.map(|(account, _)| account);
+        let account = self.account_with(cookie).await?;
         Ok(account.filter(|account| account.username.is_guest()))
     }
 
     /// Moves a guest's talks to the account that they have signed in to.
-    pub(crate) async fn hand_over(&self, guest: AccountId, to: &Account) -> PortResult<()> {
+    pub(super) async fn hand_over(&self, guest: AccountId, to: &Account) -> PortResult<()> {
         let store = &self.auth.store;
         if guest != to.id && store.guest_lines(guest).await?.is_some() {
             store.hand_over_guest(guest, to).await?;
@@ -95,13 +81,8 @@ impl AuthService {
     }
 }
 
-pub(crate) fn no_guests() -> Problem {
-    let detail = "there are no guests here: sign in, or sign up";
-    Problem::forbidden("no_guests", detail)
-}
-
 /// Periodically deletes guests who have not come back; never returns. Safe to run in several processes.
-pub(crate) async fn forget_silent_guests(store: Arc<dyn Store>, clock: Arc<dyn Clock>) {
+pub async fn forget_silent_guests(store: Arc<dyn Store>, clock: Arc<dyn Clock>) {
     let store = &*store;
     let clock = &*clock;
     let forget = || async move {

@@ -5,7 +5,7 @@
 
 use super::jwk::IssuerKey;
 use super::jwt::UnverifiedToken;
-use crate::problem::Problem;
+use crate::AccountError;
 use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
 use parlor_model::http::USER_AGENT;
@@ -66,7 +66,7 @@ pub(super) struct IssuedClaims {
 }
 
 impl IssuerOptions {
-    fn check_audience(&self, claims: &Value) -> Result<(), Problem> {
+    fn check_audience(&self, claims: &Value) -> Result<(), AccountError> {
         let has_ours = |name: &str| {
             let is_ours = |named: &Value| self.audiences.iter().any(|ours| named == ours);
             claim(claims, name).is_some_and(|named| match named {
@@ -141,7 +141,7 @@ impl Issuer {
         &self,
         token: &str,
         now: DateTime<Utc>,
-    ) -> Result<Option<IssuedClaims>, Problem> {
+    ) -> Result<Option<IssuedClaims>, AccountError> {
         let Ok(token) = UnverifiedToken::parse(token, TOKEN_BYTES_MAX) else {
             return Ok(None);
         };
@@ -193,7 +193,7 @@ impl Issuer {
 
     /// The issuer's keys, refetched if they are stale or lack this id. While the issuer is unavailable, the last
     /// known keys are used.
-    async fn keys(&self, id: Option<&str>) -> Result<Arc<[IssuerKey]>, Problem> {
+    async fn keys(&self, id: Option<&str>) -> Result<Arc<[IssuerKey]>, AccountError> {
         let known = || self.0.keys.lock().clone();
         let usable = known().filter(|(_, keys)| keys.iter().any(|key| key.is_named(id)));
         let mut fetched_at = match (usable, self.0.fetched_at.try_lock()) {
@@ -215,7 +215,7 @@ impl Issuer {
         }
 
         let detail = "the keys of the token's issuer can't be read; the server's log says why";
-        let (_, keys) = known().ok_or_else(|| Problem::unavailable(detail))?;
+        let (_, keys) = known().ok_or(AccountError::Unavailable(detail))?;
         Ok(keys)
     }
 
@@ -274,6 +274,6 @@ fn time(claim: &Value) -> Option<DateTime<Utc>> {
     DateTime::from_timestamp(claim.as_f64()? as i64, 0)
 }
 
-fn refused(why: &str) -> Problem {
-    super::refused_token(&format!("the access token {why}"))
+fn refused(why: &str) -> AccountError {
+    AccountError::InvalidToken(format!("the access token {why}"))
 }

@@ -5,7 +5,7 @@
 //! Sign-ups have their own queue, so that a rush of them can't block sign-ins.
 
 use super::memory::memory_bytes;
-use crate::problem::Problem;
+use crate::AccountError;
 use argon2::password_hash::{PasswordHasher, PasswordVerifier};
 use argon2::{Algorithm, Argon2, Params, Version};
 use parlor_ports::accounts::PasswordHash;
@@ -107,8 +107,8 @@ impl Passwords {
     /// Hashes a password for storage.
     ///
     /// # Errors
-    /// 503 `unavailable` if the queue is full; 500 if the system provides no random bytes.
-    pub async fn hash(&self, password: String) -> Result<PasswordHash, Problem> {
+    /// [`AccountError::Unavailable`] if the queue is full; 500 if the system provides no random bytes.
+    pub async fn hash(&self, password: String) -> Result<PasswordHash, AccountError> {
         let argon2 = self.argon2.clone();
         let hashed = move || {
             let mut salt = [0; SALT_BYTES];
@@ -117,20 +117,20 @@ impl Passwords {
             hash.ok().map(|hash| PasswordHash(hash.to_string()))
         };
         let hash = self.hashing.work_then(|| Ok(()), hashed).await?;
-        hash.ok_or_else(Problem::internal)
+        hash.ok_or(AccountError::Internal)
     }
 
     /// True if the password matches the hash. Without a hash it returns false, but takes just as long. Calls `admit`
     /// when the password reaches the front of the queue.
     ///
     /// # Errors
-    /// Any error from `admit`; 503 `unavailable` if the queue is full.
+    /// Any error from `admit`; [`AccountError::Unavailable`] if the queue is full.
     pub async fn check(
         &self,
         password: String,
         hash: Option<PasswordHash>,
-        admit: impl FnOnce() -> Result<(), Problem>,
-    ) -> Result<bool, Problem> {
+        admit: impl FnOnce() -> Result<(), AccountError>,
+    ) -> Result<bool, AccountError> {
         let argon2 = self.argon2.clone();
         let decoy = self.decoy.clone();
         let checked = move || {
@@ -168,15 +168,16 @@ impl HashQueue {
 
     async fn work_then<T: Send + 'static>(
         &self,
-        admit: impl FnOnce() -> Result<(), Problem>,
+        admit: impl FnOnce() -> Result<(), AccountError>,
         work: impl FnOnce() -> T + Send + 'static,
-    ) -> Result<T, Problem> {
-        let busy =
-            |_| Problem::unavailable("too many people are signing up or in: try again in a moment");
+    ) -> Result<T, AccountError> {
+        let busy = |_| {
+            AccountError::Unavailable("too many people are signing up or in: try again in a moment")
+        };
         let slot = Arc::clone(&self.waiting).try_acquire_owned();
         let slot = slot.map_err(busy)?;
         let turn = Arc::clone(&self.working).acquire_owned().await;
-        let turn = turn.map_err(|_| Problem::internal())?;
+        let turn = turn.map_err(|_| AccountError::Internal)?;
         admit()?;
 
         // The thread releases the permits, even if the caller has gone away.
@@ -185,7 +186,7 @@ impl HashQueue {
             drop((turn, slot));
             done
         });
-        task.await.map_err(|_| Problem::internal())
+        task.await.map_err(|_| AccountError::Internal)
     }
 }
 
@@ -266,7 +267,7 @@ mod tests {
             .check("x".to_owned(), None, || Ok(()))
             .await
             .unwrap_err();
-        assert_eq!(refused.code(), "unavailable");
+        assert!(matches!(refused, AccountError::Unavailable(_)));
         drop(all);
         assert!(
             !passwords
@@ -281,7 +282,7 @@ mod tests {
         let passwords = Passwords::default();
         let _all = filled(&passwords.hashing);
         let refused = passwords.hash("x".to_owned()).await.unwrap_err();
-        assert_eq!(refused.code(), "unavailable");
+        assert!(matches!(refused, AccountError::Unavailable(_)));
         assert!(
             !passwords
                 .check("x".to_owned(), None, || Ok(()))
