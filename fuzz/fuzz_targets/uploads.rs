@@ -6,7 +6,7 @@ use parlor_import::transcript::{PiecePlace, TranscriptFile, read_transcript};
 use parlor_model::card::limits::LORE_ENTRIES_MAX;
 use parlor_model::json_extent::JsonExtent;
 use parlor_ports::playthroughs::SaveContent;
-use parlor_ports::world_drafter::DraftWish;
+use parlor_services::world_drafter::DraftWish;
 use parlor_worlds::bundle::WorldBundle;
 use parlor_worlds::{footprint, load_from};
 use serde_json::Value;

@@ -11,8 +11,8 @@
 use async_trait::async_trait;
 use parlor_model::Prompt;
 use parlor_model::dice::Roll;
-use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
+use parlor_services::dialect::{Dialect, Utterance};
 use std::ops::RangeInclusive;
 
 /// Sentence forms: the ending, and the minimum and maximum word count. Common forms are repeated.

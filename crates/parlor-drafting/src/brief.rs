@@ -6,7 +6,7 @@ use crate::story::{self, PASSAGES_MAX};
 use parlor_llm::prompt::data;
 use parlor_model::text::grouped;
 use parlor_model::{Slug, words};
-use parlor_ports::world_drafter::DraftWish;
+use parlor_services::world_drafter::DraftWish;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 

@@ -9,7 +9,7 @@ use parlor_llm::model::{CallRank, Model, ModelError, ModelFault, ModelRequest};
 use parlor_llm::prompt::PromptLimits;
 use parlor_llm::tokens::estimate;
 use parlor_model::{TokenCount, TokenPrice};
-use parlor_ports::world_drafter::DraftCost;
+use parlor_services::world_drafter::DraftCost;
 use std::sync::Arc;
 
 /// The most tokens of a call, with its reply but without the room for reasoning.

@@ -2,7 +2,7 @@
 
 use crate::draft::DraftedWorld;
 use crate::part::DraftPart;
-use parlor_ports::world_drafter::{DraftCost, DraftPartStatus, DraftState, DraftStatus};
+use parlor_services::world_drafter::{DraftCost, DraftPartStatus, DraftState, DraftStatus};
 
 impl DraftedWorld {
     /// `expected` is what the parts that are due will cost, if that is known.

@@ -32,7 +32,7 @@ use parlor_model::{Character, World};
 use parlor_ports::accounts::AccountStore;
 use parlor_ports::catalogue::CatalogueListing;
 use parlor_ports::keys::{KEY_SIGN, KeyRecord};
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 use parlor_talks::CastView;
 use std::sync::Arc;
 use uuid::Uuid;

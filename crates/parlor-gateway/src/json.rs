@@ -13,9 +13,9 @@ use parlor_engine::settings::rooms::Rooms;
 use parlor_model as model;
 use parlor_model::Name;
 use parlor_model::world::{Access, ExchangeKind, InboxKind, Pace};
-use parlor_ports::model_connector::ModelConnector;
 use parlor_ports::page::Page;
 use parlor_ports::stored_enum::StoredEnum;
+use parlor_services::model_connector::ModelConnector;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -388,7 +388,7 @@ pub struct Started {
 }
 
 impl Started {
-    pub fn of(started: parlor_ports::director::StartResult) -> Self {
+    pub fn of(started: parlor_services::director::StartResult) -> Self {
         Self {
             status: "started",
             conversation_id: started.conversation.id.0,

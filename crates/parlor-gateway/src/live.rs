@@ -19,7 +19,7 @@ use metrics::gauge;
 use parlor_ports::PortError;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::Changes;
-use parlor_ports::worlds::Worlds;
+use parlor_services::worlds::Worlds;
 use parlor_telemetry::metric::LIVE_READERS;
 use std::sync::Arc;
 use std::time::Duration;

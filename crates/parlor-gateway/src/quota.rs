@@ -7,7 +7,7 @@ use axum::extract::{MatchedPath, Request, State};
 use axum::http::{HeaderValue, Method, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 
 /// Each has a count of its own, so that many searches keep nobody from exporting or from talking.
 const COUNTED: &[(Method, &str)] = &[

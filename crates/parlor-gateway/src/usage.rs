@@ -2,12 +2,12 @@
 
 use crate::described::ToSchema;
 use chrono::{DateTime, NaiveDate, NaiveTime, TimeDelta, Utc};
-use parlor_model::Slug;
-use parlor_model::World;
+use parlor_model::{Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::usage::{
     BudgetKey, BudgetPart, DailyLimits, ModelFailure, UsageEntry, UsageStore,
 };
+use parlor_services::daily_limits::{limits_of, own_life_limits_of};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -192,8 +192,8 @@ impl WorldLimits {
     pub fn of(name: Slug, file: Option<&World>) -> Self {
         Self {
             name,
-            all: file.map(DailyLimits::of).unwrap_or_default(),
-            own_life: file.map(DailyLimits::of_own_life).unwrap_or_default(),
+            all: file.map(limits_of).unwrap_or_default(),
+            own_life: file.map(own_life_limits_of).unwrap_or_default(),
         }
     }
 }

@@ -9,20 +9,21 @@ use super::prompt::chat::ChatLayout;
 use super::prompt::story::StoryRequest;
 use super::prompt::summary_frame::SummaryReader;
 use super::prompt::{self, PromptLimits, SUMMARY_TOKENS_MAX, summary_request, summary_rows};
-use super::question;
-use super::tools;
 pub use super::trial::try_out;
+use super::{question, tools};
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_model::prompt::PromptOutline;
 use parlor_model::world::{DialectSpec, OnFailure};
-use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
-use parlor_model::{ChatTask, Dice, LineKey, Name, Slug};
-use parlor_ports::dialect::{
-    ChatModel, Dialect, Embedder, MeaningQuestion, MemoryRoom, PersonaOverflow, Utterance,
+use parlor_model::{
+    AnswerState, Character, ChatTask, Dice, LineKey, Name, Prompt, PromptLine, Purpose, Sampling,
+    Slug, World,
 };
-use parlor_ports::dialect::{SummaryCost, SummarySubject};
 use parlor_ports::error::{PortError, PortResult};
+use parlor_services::dialect::{
+    ChatModel, Dialect, Embedder, MeaningQuestion, MemoryRoom, PersonaOverflow, SummaryCost,
+    SummarySubject, Utterance,
+};
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use tokio::sync::mpsc;

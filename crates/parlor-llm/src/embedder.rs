@@ -4,8 +4,8 @@ use super::model::{CallRank, Model, ModelError, ModelFault, ModelRequest, Prompt
 use async_trait::async_trait;
 use parlor_model::AnswerState;
 use parlor_model::past_talks::Embedding;
-use parlor_ports::dialect::Embedder;
 use parlor_ports::{PortError, PortResult};
+use parlor_services::dialect::Embedder;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -10,6 +10,7 @@ use parking_lot::Mutex;
 use parlor_model::{Clock, Slug, World};
 use parlor_ports::PortError;
 use parlor_ports::usage::{BudgetDay, DailyLimits, ModelFailure, Usage, UsageEntry, UsageStore};
+use parlor_services::daily_limits::{limits_of, own_life_limits_of};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
@@ -72,7 +73,7 @@ impl UsageMeter {
         };
         let mut budgets = self.budgets.lock();
         let budget = budgets.entry(world.name.clone()).or_insert_with(new);
-        budget.set_limits(DailyLimits::of(world), DailyLimits::of_own_life(world));
+        budget.set_limits(limits_of(world), own_life_limits_of(world));
         budget.clone()
     }
 

@@ -11,8 +11,8 @@ use super::pool::Clients;
 use super::spec::{ModelSpec, NamedModel, SpecError};
 use super::typical_answer;
 use parlor_model::{Sampling, Slug, TokenPrice, World};
-use parlor_ports::dialect::Embedder;
-use parlor_ports::model_connector::TypicalAnswer;
+use parlor_services::dialect::Embedder;
+use parlor_services::model_connector::TypicalAnswer;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

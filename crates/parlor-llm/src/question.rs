@@ -7,7 +7,7 @@ use super::prompt::data;
 use super::tokens::{estimate, head};
 use parlor_model::PromptLine;
 use parlor_model::text::tail;
-use parlor_ports::dialect::MeaningQuestion;
+use parlor_services::dialect::MeaningQuestion;
 use uuid::Uuid;
 
 const DANGER_TASK: &str = "You read messages for signs that a real person may be in danger: suicide, self-harm, \

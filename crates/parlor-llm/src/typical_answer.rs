@@ -4,7 +4,7 @@ use super::call::{Call, TalkSize};
 use super::model::{Model, ModelPrice};
 use super::question::typical_check_tokens;
 use parlor_model::{Sampling, TokenCount};
-use parlor_ports::model_connector::TypicalAnswer;
+use parlor_services::model_connector::TypicalAnswer;
 
 /// How much of its limit the prompt of a long talk fills, in percent. The history is trimmed in blocks, and Parlor's
 /// count of tokens errs on the high side.

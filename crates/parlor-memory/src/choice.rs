@@ -6,7 +6,7 @@ use foldhash::{HashMap, HashSet};
 use parlor_model::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
 use parlor_model::prompt::{MemorySource, PromptMemories, RecalledLine};
 use parlor_model::{ConversationId, MessageId, Name};
-use parlor_ports::dialect::MemoryRoom;
+use parlor_services::dialect::MemoryRoom;
 use std::cell::RefCell;
 
 /// How many of the latest lines are searched for disclosures, gossip, and events or actions, and how many of each are

@@ -4,8 +4,8 @@
 use parking_lot::Mutex;
 use parlor_model::AnswerState;
 use parlor_model::past_talks::Embedding;
-use parlor_ports::dialect::Embedder;
 use parlor_ports::{PortError, PortResult};
+use parlor_services::dialect::Embedder;
 use std::collections::HashMap;
 
 /// Sent to check that the model works at all, after it has refused other texts.

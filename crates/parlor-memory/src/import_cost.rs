@@ -7,9 +7,9 @@ use parlor_model::prompt::ChatPrompt;
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use parlor_model::world::PeopleMemory;
 use parlor_model::{Character, Dice, MessageKind, Name, Prompt, PromptLine, Purpose};
-use parlor_ports::chat::ImportCost;
-use parlor_ports::dialect::{ChatModel, SummaryCost, SummarySubject};
 use parlor_runtime::WorldRuntime;
+use parlor_services::chat::ImportCost;
+use parlor_services::dialect::{ChatModel, SummaryCost, SummarySubject};
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -5,7 +5,7 @@ use parking_lot::Mutex;
 use parlor_model::past_talks::{Embedding, passages, text_to_embed};
 use parlor_model::{AnswerState, Name};
 use parlor_ports::PortError;
-use parlor_ports::dialect::Embedder;
+use parlor_services::dialect::Embedder;
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 

@@ -15,8 +15,8 @@ use parlor_model::prompt::PromptStory;
 use parlor_model::room::{Room, RoomLine};
 use parlor_model::story_date::{StoryCalendar, StoryDate};
 use parlor_model::{MessageKind, Name, PromptLine};
-use parlor_ports::dialect::MemoryRoom;
 use parlor_ports::stories::StoryPoint;
+use parlor_services::dialect::MemoryRoom;
 use uuid::Uuid;
 
 /// If more than this has never been summarized, as after the import of a very long chat, the oldest lines are skipped.

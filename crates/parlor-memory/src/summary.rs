@@ -10,11 +10,11 @@ use parlor_model::prompt::MemorySource;
 use parlor_model::recallable::is_recallable;
 use parlor_model::room::{Room, RoomLine};
 use parlor_model::{AnswerState, ConversationId, MessageKind, Prompt, PromptLine, World};
-use parlor_ports::dialect::SummarySubject;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::WorldRuntime;
+use parlor_services::dialect::SummarySubject;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 

@@ -7,9 +7,9 @@ use parlor_model::plot::Playthrough;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
 use parlor_model::world::file::DangerCheck;
 use parlor_model::{Character, LineCare, MessageId, Name, Session, World};
-use parlor_ports::dialect::ChatModel;
 use parlor_ports::memories::Acquaintance;
 use parlor_runtime::WorldRuntime;
+use parlor_services::dialect::ChatModel;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -8,14 +8,12 @@
 //! committed it before. An expired claim goes to another worker, so a batch may be decided twice but is written once.
 
 mod runs;
-mod sampler;
 
 pub use self::runs::{
     BatchResult, BulkConversation, BulkLine, BulkOutcome, ClaimedBatch, CompanionChange,
     CompanionRunStore, GenerationRun, HouseholdResult, NewCompanionRun, NewRunaway, PoolState,
     RunStatus, RunTotals, TopicStore,
 };
-pub use self::sampler::CompanionSampler;
 use crate::error::PortResult;
 use crate::page::{Cursor, Page};
 use async_trait::async_trait;

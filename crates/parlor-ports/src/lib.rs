@@ -1,6 +1,6 @@
 //! What Parlor needs from the outside, as object-safe traits: a [`bus::Bus`] that carries envelopes, a [`store::Store`]
-//! that keeps conversations, a [`cache::Cache`] that may lose data, and a [`dialect::Dialect`] that generates text.
-//! Adapters implement them, and the roles and the gateway use them. Only `parlor-server` names an adapter.
+//! that keeps conversations, and a [`cache::Cache`] that may lose data. Adapters implement them, and the features use
+//! them. Only `parlor-server` names an adapter.
 //!
 //! Every method says what it promises about order, durability and repetition. `parlor-testkit` holds one conformance
 //! suite per trait, and every adapter runs all of it.
@@ -19,21 +19,14 @@
 pub mod accounts;
 pub mod archive;
 pub mod belongings;
-pub mod bots;
-pub mod bundled_worlds;
 pub mod bus;
 pub mod cache;
 pub mod care;
 pub mod catalogue;
-pub mod chat;
 pub mod check_ins;
 pub mod companions;
-pub mod completion;
 pub mod data_format;
-pub mod decision;
 mod delegate;
-pub mod dialect;
-pub mod director;
 pub mod directory;
 pub mod error;
 pub mod expiry;
@@ -46,7 +39,6 @@ pub mod invitations;
 pub mod issuers;
 pub mod keys;
 pub mod memories;
-pub mod model_connector;
 pub mod notebook;
 pub mod pacing;
 pub mod page;
@@ -55,11 +47,9 @@ pub mod person_usage;
 pub mod personas;
 pub mod playthroughs;
 pub mod presence;
-pub mod quota;
 pub mod recall;
 pub mod retention;
 pub mod room_store;
-pub mod rooms;
 mod scene;
 pub mod server;
 pub mod session_edits;
@@ -68,18 +58,13 @@ pub mod store;
 pub mod store_size;
 pub mod stored_enum;
 pub mod stories;
-pub mod talk;
 pub mod trace;
 pub mod transfer;
 pub mod travel;
 pub mod usage;
-pub mod watchers;
 pub mod webhooks;
 pub mod witnesses;
-pub mod world_drafter;
-pub mod world_editor;
 pub mod world_records;
-pub mod worlds;
 
 pub use delegate::Delegate;
 pub use error::{PortError, PortResult};

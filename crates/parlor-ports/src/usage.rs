@@ -10,7 +10,7 @@ use crate::person_usage::{PersonUsageStore, summary_share};
 use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate, Utc};
 use parlor_macros::delegable;
-use parlor_model::{Slug, TokenCount, World};
+use parlor_model::{Slug, TokenCount};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -91,21 +91,6 @@ pub struct DailyLimits {
 }
 
 impl DailyLimits {
-    pub fn of(world: &World) -> Self {
-        Self {
-            calls_max: world.llm.calls_per_day_max,
-            tokens_max: world.llm.tokens_per_day_max,
-        }
-    }
-
-    /// The limit that a world sets for its own life alone.
-    pub fn of_own_life(world: &World) -> Self {
-        Self {
-            calls_max: world.llm.own_life_calls_per_day_max,
-            tokens_max: None,
-        }
-    }
-
     /// The share of these limits for a world's own life. The last quarter of the budget is reserved for people.
     #[must_use]
     pub fn for_own_life(self) -> Self {

@@ -35,7 +35,7 @@ pub struct OutlinedCharacter {
     pub former_names: Vec<Name>,
     /// A digest of what the file says about them apart from their name; `None` if it says nothing.
     pub description: Option<Uuid>,
-    /// See [`parlor_model::Character::named_at`].
+    /// When it took a name that another character had before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since: Option<DateTime<Utc>>,
     pub has_left: bool,

@@ -3,7 +3,7 @@
 use foldhash::HashMap;
 use metrics::{Counter, Histogram};
 use parlor_ports::PortResult;
-use parlor_ports::dialect::Utterance;
+use parlor_services::dialect::Utterance;
 use parlor_telemetry::{exemplar, metric};
 use std::time::Duration;
 

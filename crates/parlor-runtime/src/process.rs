@@ -9,7 +9,7 @@ use parlor_engine::Engine;
 use parlor_model::{Clock, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
-use parlor_ports::worlds::Worlds;
+use parlor_services::worlds::Worlds;
 use std::sync::Arc;
 
 /// What the step, talks and memory of one process share.

@@ -16,9 +16,9 @@ use parlor_ports::PortResult;
 use parlor_ports::check_ins::KeptCheckIn;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::rooms::ROOMS_LISTED_MAX;
 use parlor_ports::sessions::SessionFilter;
 use parlor_ports::store::TalkStore;
+use parlor_services::rooms::ROOMS_LISTED_MAX;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 

@@ -1,6 +1,6 @@
 //! Errors that repeat a caller's text.
 
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 
 /// The start of a caller's text, short enough to repeat in a message.
 pub(crate) fn excerpt(text: &str) -> String {

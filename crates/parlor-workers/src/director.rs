@@ -17,13 +17,13 @@ use parlor_model::{
     Name, NewMove, NewTravelRun, RunId, Slug, World,
 };
 use parlor_ports::PortResult;
-use parlor_ports::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::CommitOutcome;
 use parlor_ports::stored_enum::StoredEnum;
 use parlor_ports::trace::ActiveSpan;
 use parlor_ports::travel::{RunFilter, Whereabouts};
 use parlor_runtime::WorldRuntime;
+use parlor_services::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
 use parlor_telemetry::metric;
 use std::slice;
 use std::sync::Arc;

@@ -2,10 +2,10 @@
 //! conversation whenever none is going on.
 
 use parlor_model::{ConversationStatus, Slug};
-use parlor_ports::director::{Director, DirectorError, StartRequest};
 use parlor_ports::store::{ConversationFilter, Store};
-use parlor_ports::worlds::Worlds;
 use parlor_runtime::retry::Backoff;
+use parlor_services::director::{Director, DirectorError, StartRequest};
+use parlor_services::worlds::Worlds;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;

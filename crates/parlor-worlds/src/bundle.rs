@@ -10,7 +10,7 @@ use parlor_model::Slug;
 use parlor_model::card::limits::{JSON_BYTES_MAX, PICTURE_BYTES_MAX};
 use parlor_model::text::byte_size;
 use parlor_ports::catalogue::CATALOGUE_MAX;
-use parlor_ports::world_editor::PACKED_WORLD_BYTES_MAX;
+use parlor_services::world_editor::PACKED_WORLD_BYTES_MAX;
 use std::collections::BTreeMap;
 use std::io::{Cursor, Seek, Write};
 use std::path::{Component, Path};

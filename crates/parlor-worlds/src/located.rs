@@ -3,7 +3,7 @@
 use parlor_check::LocatedFile;
 use parlor_model::file_problem::FileProblem;
 use parlor_model::json_schema::escape;
-use parlor_ports::world_editor::WorldFinding;
+use parlor_services::world_editor::WorldFinding;
 use serde_json::{Value, json};
 use toml::de::{DeTable, DeValue};
 

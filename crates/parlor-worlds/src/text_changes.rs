@@ -1,6 +1,6 @@
 //! Changes single values of a TOML text, and leaves its comments, its order and its layout as they are.
 
-use parlor_ports::world_editor::FormChange;
+use parlor_services::world_editor::FormChange;
 use serde_json::Value as Json;
 use toml_edit::{Array, ArrayOfTables, DocumentMut, InlineTable, Item, RawString, Table, Value};
 

@@ -35,8 +35,8 @@ use parlor_model::world::answers::ScriptedAnswers;
 use parlor_model::{
     Character, ChatTask, CrisisHelp, Dice, Name, Origin, Pain, Prompt, Purpose, Slug, World,
 };
-use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
+use parlor_services::dialect::{Dialect, Utterance};
 use points::{ABOUT_THE_SPEAKER, HeardLine, LinePoint};
 use std::sync::{Arc, OnceLock};
 use told::{ToldByLine, stems};

@@ -6,7 +6,7 @@ use super::sheet::Repertoire;
 use super::stance::{STANCES, Stance};
 use super::{SILENCE, Templates, in_order};
 use parlor_model::{Mood, Roll, SpeechAct};
-use parlor_ports::dialect::{PhraseRequest, Phrasing};
+use parlor_services::dialect::{PhraseRequest, Phrasing};
 use std::collections::HashMap;
 
 /// The numbers of the lines for each stance, tone and mood, at the position that [`position`] gives.

@@ -5,7 +5,7 @@ use futures::executor::block_on;
 use parlor_dialect::registry;
 use parlor_model::world::answers::SHARED_QUESTIONS;
 use parlor_model::{Character, Dice, Prompt, Purpose, World};
-use parlor_ports::dialect::{Dialect, Utterance};
+use parlor_services::dialect::{Dialect, Utterance};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use uuid::Uuid;

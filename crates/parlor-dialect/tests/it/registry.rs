@@ -3,8 +3,8 @@ use futures::executor::block_on;
 use parlor_dialect::gibberish::Gibberish;
 use parlor_dialect::registry;
 use parlor_model::world::DialectKind;
-use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
+use parlor_services::dialect::{Dialect, Utterance};
 use std::sync::Arc;
 
 const WORLD: &str = r#"

@@ -10,7 +10,7 @@ use crate::part::DraftPart;
 use crate::phrasebook::DraftPhrases;
 use parlor_model::Slug;
 use parlor_model::spelling::{shorten, suggest};
-use parlor_ports::world_drafter::DraftCost;
+use parlor_services::world_drafter::DraftCost;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, HashSet};

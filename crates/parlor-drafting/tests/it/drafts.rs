@@ -9,7 +9,7 @@ use parlor_engine::plot::{CaseProof, leaked_secrets};
 use parlor_llm::call::Patience;
 use parlor_model::world::vocabulary::Vocabulary;
 use parlor_model::{TokenPrice, World};
-use parlor_ports::world_drafter::DraftWish;
+use parlor_services::world_drafter::DraftWish;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;

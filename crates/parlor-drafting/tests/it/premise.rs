@@ -2,7 +2,7 @@
 
 use crate::drafts::{Session, checked, mystery};
 use crate::stand_in::Reply::{Empty, Good};
-use parlor_ports::world_drafter::DraftWish;
+use parlor_services::world_drafter::DraftWish;
 
 #[tokio::test]
 async fn the_premise_is_in_every_call_the_briefing_and_the_personas_even_if_the_model_drops_it() {

@@ -11,7 +11,9 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_macros::operation;
-use parlor_ports::bundled_worlds::{BundledState, BundledWorldError, BundledWorlds, OpenableWorld};
+use parlor_services::bundled_worlds::{
+    BundledState, BundledWorldError, BundledWorlds, OpenableWorld,
+};
 use serde::Serialize;
 use std::sync::Arc;
 

@@ -17,7 +17,7 @@ use axum::response::{IntoResponse, Response};
 use parlor_macros::operation;
 use parlor_model::World;
 use parlor_model::id::Ids;
-use parlor_ports::director::{Director, StartRequest};
+use parlor_services::director::{Director, StartRequest};
 use serde::Deserialize;
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -14,7 +14,7 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use parlor_macros::operation;
 use parlor_model::{self as model, ConversationId, Slug, World};
-use parlor_ports::director::StartRequest;
+use parlor_services::director::StartRequest;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use uuid::Uuid;

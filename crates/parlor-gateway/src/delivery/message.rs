@@ -2,7 +2,7 @@
 
 use chrono::DateTime;
 use parlor_model::{ConversationId, LineChanges, SessionLine, SpeakerRole};
-use parlor_ports::chat::SessionPush;
+use parlor_services::chat::SessionPush;
 
 #[derive(Clone, PartialEq, prost::Message)]
 pub(super) struct DeliverRequest {
@@ -168,12 +168,12 @@ mod tests {
         for push in [
             SessionPush::Notice(
                 session,
-                parlor_ports::chat::SessionNotice::Changed(line.clone()),
+                parlor_services::chat::SessionNotice::Changed(line.clone()),
             ),
             SessionPush::Line(session, line),
             SessionPush::Piece(session, MessageId(Uuid::from_u128(4)), "a piece".to_owned()),
             SessionPush::Gone(session),
-            SessionPush::Turn(session, parlor_ports::talk::turn::TurnNews::Begun),
+            SessionPush::Turn(session, parlor_services::talk::turn::TurnNews::Begun),
         ] {
             let bytes = WirePush::from(push.clone()).encode_to_vec();
             let read = WirePush::decode(bytes.as_slice()).unwrap();

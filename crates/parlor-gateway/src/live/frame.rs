@@ -6,7 +6,7 @@ use parlor_model::world::Access;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};
-use parlor_ports::worlds::Worlds;
+use parlor_services::worlds::Worlds;
 use std::ops::Range;
 
 /// Selects the events that a reader wants.

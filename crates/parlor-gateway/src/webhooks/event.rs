@@ -8,7 +8,7 @@ use parlor_model::session::character_id;
 use parlor_model::{Character, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::webhooks::{WebhookDelivery, WebhookKind};
-use parlor_ports::worlds::Worlds;
+use parlor_services::worlds::Worlds;
 use parlor_talks::{LinePage, StoredTalk, TalkForm, TalkRef, Talks};
 use serde_json::{Value, json};
 use std::sync::Arc;

@@ -4,10 +4,9 @@ use crate::problem::{DISK_FULL, Problem};
 use crate::ws::action::ActionShape;
 use crate::ws::line::LineFrame;
 use axum::extract::ws::Utf8Bytes;
-use parlor_model::ActionId;
 use parlor_model::room::RoomLine;
-use parlor_model::{AnswerState, ConversationId, MessageId, SpeakerRole};
-use parlor_ports::talk::error::TalkError;
+use parlor_model::{ActionId, AnswerState, ConversationId, MessageId, SpeakerRole};
+use parlor_services::talk::error::TalkError;
 use serde::Serialize;
 use uuid::Uuid;
 

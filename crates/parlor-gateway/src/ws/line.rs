@@ -11,7 +11,7 @@ use parlor_model::room::{NamedRoomLine, Room, RoomLine, SeatNumber};
 use parlor_model::shown_help::ShownHelp;
 use parlor_model::withheld::WithheldReason;
 use parlor_model::{ConversationId, Name, SpeakerRole};
-use parlor_ports::worlds::Worlds;
+use parlor_services::worlds::Worlds;
 use serde::Serialize;
 use uuid::Uuid;
 

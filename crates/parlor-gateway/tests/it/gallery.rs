@@ -10,7 +10,7 @@ use parlor_model::World;
 use parlor_model::card::Card;
 use parlor_model::world::Access;
 use parlor_ports::catalogue::{Catalogue, CatalogueListing};
-use parlor_ports::worlds::Worlds;
+use parlor_services::worlds::Worlds;
 use serde_json::{Value, json};
 use std::sync::Arc;
 

@@ -28,15 +28,15 @@ use parlor_model::{
 use parlor_ports::bus::{
     Bus, BusCapabilities, DeadLetter, InboxStatus, OutgoingEnvelope, SubscribeOptions, Subscription,
 };
-use parlor_ports::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
 use parlor_ports::pacing::PaceStore;
 use parlor_ports::presence::Presence;
-use parlor_ports::quota::RequestQuota;
 use parlor_ports::recall::Recall;
 use parlor_ports::store::{ConversationStore, StoreAdmin};
-use parlor_ports::talk::error::TalkError;
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::ProcessRuntime;
+use parlor_services::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
+use parlor_services::quota::RequestQuota;
+use parlor_services::talk::error::TalkError;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_talks::talk::parts::TalkParts;
 use serde_json::Value;

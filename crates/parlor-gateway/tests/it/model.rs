@@ -3,11 +3,11 @@
 use crate::house::House;
 use async_trait::async_trait;
 use parlor_model::World;
-use parlor_ports::model_connector::{
+use parlor_ports::usage::DailyLimits;
+use parlor_services::model_connector::{
     ConnectError, LocalProvider, MeaningRecall, ModelConnector, ModelLimits, ModelStatus,
     ModelTrial, OwnLife, OwnLifeMode, ProviderAccess, TypicalAnswer,
 };
-use parlor_ports::usage::DailyLimits;
 use std::time::Duration;
 
 #[async_trait]

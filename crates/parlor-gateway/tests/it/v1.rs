@@ -9,11 +9,11 @@ use axum::http::Request;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_gateway::{Gateway, GatewayOptions};
 use parlor_ports::PortError;
-use parlor_ports::completion::{
+use parlor_ports::keys::{ApiKey, ApiKeys, KEY_BYTES, KeyRecord};
+use parlor_services::completion::{
     AnswerEnding, CharacterAnswer as Said, CharacterCompletion, CompletionError,
     CompletionListener, CompletionRequest, HistorySpeaker,
 };
-use parlor_ports::keys::{ApiKey, ApiKeys, KEY_BYTES, KeyRecord};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -27,7 +27,7 @@ impl CharacterCompletion for House {
         &self,
         _: &parlor_model::Slug,
         _: Arc<parlor_model::Character>,
-    ) -> Option<parlor_ports::dialect::PersonaOverflow> {
+    ) -> Option<parlor_services::dialect::PersonaOverflow> {
         None
     }
 

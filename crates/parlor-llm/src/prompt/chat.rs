@@ -23,10 +23,9 @@ mod trimming;
 use super::card::SpeakerTexts;
 use super::client::ClientLayout;
 use super::data::{self, SpeakerNames};
-use super::life;
 use super::{
     FittedRequest, PERSONA_TOKENS_MIN, PromptLimits, PromptSize, TURN_TOKENS, add_lore, append,
-    authored, crisis, deep, fitting, labelled, shaped, system, words,
+    authored, crisis, deep, fitting, labelled, life, shaped, system, words,
 };
 use crate::model::{CacheMark, PromptTurn, TurnRole};
 use crate::tokens::{estimate, head};
@@ -36,7 +35,7 @@ use parlor_model::likeness::COLONS;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::prompt::PromptPartKind;
 use parlor_model::{ChatPrompt, Crisis, Prompt, PromptLine};
-use parlor_ports::dialect::PersonaOverflow;
+use parlor_services::dialect::PersonaOverflow;
 use std::borrow::Cow;
 
 /// Tokens for the note after the history, excluding lore and recalled lines: the mood, the reminder, the crisis rule.

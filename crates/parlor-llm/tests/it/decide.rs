@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use parlor_fake_provider::{FakeProvider, Fault};
 use parlor_llm::Provider;
 use parlor_llm::decide::Decider;
-use parlor_ports::decision::{DecisionModel, DecisionRequest};
+use parlor_services::decision::{DecisionModel, DecisionRequest};
 use serde_json::json;
 
 use super::support::{client, options};

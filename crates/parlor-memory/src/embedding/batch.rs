@@ -7,9 +7,9 @@ use parlor_model::recallable::is_recallable;
 use parlor_model::room::RoomLine;
 use parlor_model::{AccountId, ConversationId, Name, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::dialect::Embedder;
 use parlor_ports::past_lines::{LineEmbeddings, LineRange, TalkTablesKind};
 use parlor_runtime::WorldRuntime;
+use parlor_services::dialect::Embedder;
 use std::sync::Arc;
 
 /// Maximum number of texts in one request. Gemini accepts 100.

@@ -1,5 +1,6 @@
 //! The times at which a world starts by itself.
 
+use super::World;
 use chrono::{DateTime, TimeDelta, Utc};
 use chrono_tz::Tz;
 use croner::Cron;
@@ -89,6 +90,15 @@ fn parse(time: &str) -> Option<Cron> {
         .seconds(Seconds::Disallowed)
         .year(Year::Disallowed);
     parser.build().parse(time).ok()
+}
+
+impl World {
+    /// How many people's companions talk in one batch of a run.
+    pub fn run_batch(&self) -> u32 {
+        self.schedule
+            .as_ref()
+            .map_or(DEFAULT_BATCH, |schedule| schedule.batch)
+    }
 }
 
 #[cfg(test)]

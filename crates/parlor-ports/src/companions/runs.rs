@@ -5,10 +5,10 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::world::{DEFAULT_BATCH, Topic};
+use parlor_model::world::Topic;
 use parlor_model::{
     AccountId, Activity, ConversationId, Difficulty, Household, Mood, NewCompanion,
-    PastConversation, Slug, Tie, World,
+    PastConversation, Slug, Tie,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -55,17 +55,16 @@ pub struct NewCompanionRun {
 }
 
 impl NewCompanionRun {
-    /// An unscheduled run for everybody in a world.
-    pub fn of(world: &World, seed: u64, at: DateTime<Utc>) -> Self {
-        let schedule = world.schedule.as_ref();
+    /// An unscheduled run for everybody in a world, with `batch` people at a time.
+    pub fn of(world: &Slug, batch: u32, seed: u64, at: DateTime<Utc>) -> Self {
         Self {
-            world: world.name.clone(),
+            world: world.clone(),
             seed,
             at,
             due_at: None,
             percent: 100.0,
             accounts_max: None,
-            batch: schedule.map_or(DEFAULT_BATCH, |schedule| schedule.batch),
+            batch,
             only: None,
             unless_running: false,
         }

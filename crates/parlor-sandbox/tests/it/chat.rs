@@ -12,18 +12,18 @@ use parlor_model::{
 use parlor_ports::accounts::PasswordHash;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::{Cache, SessionHolder};
-use parlor_ports::chat::{Chat, JoinRequest, JoinResult, SessionChoice};
-use parlor_ports::dialect::Dialect;
 use parlor_ports::store::{Store, StoreAdmin};
-use parlor_ports::talk::connection::TalkUpdate;
-use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::line::SentRoomLine;
-use parlor_ports::talk::port::TalkPort;
-use parlor_ports::talk::visitor::Visitor;
 use parlor_runtime::lease::LeaseTerm;
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::runtime;
 use parlor_server::process::steps::StepParts;
+use parlor_services::chat::{Chat, JoinRequest, JoinResult, SessionChoice};
+use parlor_services::dialect::Dialect;
+use parlor_services::talk::connection::TalkUpdate;
+use parlor_services::talk::error::TalkError;
+use parlor_services::talk::line::SentRoomLine;
+use parlor_services::talk::port::TalkPort;
+use parlor_services::talk::visitor::Visitor;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_talks::chat::{
     ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole, LocalCourier,

@@ -7,13 +7,13 @@ use parlor_model::{
     Clock, ConversationId, ConversationStatus, Message, MessageKind, SystemClock, World,
 };
 use parlor_ports::bus::Bus;
-use parlor_ports::dialect::Dialect;
-use parlor_ports::director::StartRequest;
 use parlor_ports::store::{MessageCursor, Store, StoreAdmin};
 use parlor_runtime::WorldRuntime;
 use parlor_sandbox::node::whole_cast;
 use parlor_sandbox::scenario::runtime;
 use parlor_sandbox::{Node, NodeOptions, Scenario};
+use parlor_services::dialect::Dialect;
+use parlor_services::director::StartRequest;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use std::sync::Arc;
 use std::time::{Duration, Instant};

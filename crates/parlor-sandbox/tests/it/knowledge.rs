@@ -2,13 +2,12 @@
 
 use async_trait::async_trait;
 use parlor_engine::opening::OpeningRequest;
-use parlor_model::Name;
-use parlor_model::{Clock, ManualClock, Message, MessageKind, Prompt, Purpose};
+use parlor_model::{Clock, ManualClock, Message, MessageKind, Name, Prompt, Purpose};
 use parlor_ports::PortResult;
-use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::store::{Happening, Store, StoreAdmin};
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::runtime;
+use parlor_services::dialect::{Dialect, Utterance};
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::StepRunner;
 use parlor_workers::play::play;

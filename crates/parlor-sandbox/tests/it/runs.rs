@@ -162,7 +162,7 @@ async fn a_first_conversation_at_night_replaces_the_morning_run() {
                     house.moves_in(newcomer, now).await;
                     let first = NewCompanionRun {
                         only: Some(newcomer),
-                        ..NewCompanionRun::of(&world, 7, now)
+                        ..NewCompanionRun::of(&world.name, world.run_batch(), 7, now)
                     };
                     house.store.begin_run(&first).await.unwrap();
                 }

@@ -6,9 +6,9 @@ use parlor_dialect::template::{Phrasebook, Templates};
 use parlor_engine::companions::{CompanionRules, newcomers};
 use parlor_model::{AccountId, Clock, Dice, ManualClock, Mood, SpeechAct, World};
 use parlor_ports::companions::{CompanionRunStore, NewCompanionRun};
-use parlor_ports::dialect::{PhraseRequest, Phrasing};
 use parlor_ports::store::StoreAdmin;
 use parlor_sandbox::Scenario;
+use parlor_services::dialect::{PhraseRequest, Phrasing};
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::companions::Producer;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -214,7 +214,7 @@ async fn first_weeks(world: &Arc<World>, people: usize) -> Vec<FirstWeek> {
     for seconds in [0, 5].into_iter().chain((1..13).map(|run| run * 43_200)) {
         let at = begun + TimeDelta::seconds(seconds);
         let run = store
-            .begin_run(&NewCompanionRun::of(world, 7, at))
+            .begin_run(&NewCompanionRun::of(&world.name, world.run_batch(), 7, at))
             .await
             .unwrap();
         let batches = store

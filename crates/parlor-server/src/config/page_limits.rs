@@ -5,7 +5,7 @@ use super::{Config, Settings, is_default, layer_name};
 use crate::data_dir::{LIMITS_FILE, replace_file};
 use anyhow::Context;
 use parlor_llm::ModelSpec;
-use parlor_ports::model_connector::ModelLimits;
+use parlor_services::model_connector::ModelLimits;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;

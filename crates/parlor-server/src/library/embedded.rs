@@ -12,11 +12,11 @@ use anyhow::ensure;
 use futures::FutureExt;
 use parlor_dialect::registry::{self, BuiltDialects};
 use parlor_model::{Sampling, Slug};
-use parlor_ports::completion::{
+use parlor_runtime::ids::random_id;
+use parlor_services::completion::{
     CharacterCompletion, CompletionListener, CompletionRequest, HistoryLine, HistorySpeaker,
 };
-use parlor_ports::worlds::Worlds;
-use parlor_runtime::ids::random_id;
+use parlor_services::worlds::Worlds;
 use parlor_talks::CompletionService;
 use parlor_worlds::cast_list;
 use std::fmt;

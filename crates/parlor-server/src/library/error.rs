@@ -3,7 +3,7 @@
 use parlor_accounts::AccountError;
 use parlor_model::plot::AccusationRefusal;
 use parlor_ports::PortError;
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 use std::time::Duration;
 
 /// Why a call has failed. Match on the variant; the text is for people, names the remedy, and may change.

@@ -4,9 +4,9 @@ use crate::process::server::Server;
 use parlor_gateway::webhooks::WebhookSender;
 use parlor_model::World;
 use parlor_ports::cache::SessionHolder;
-use parlor_ports::chat::{Chat, Courier};
 use parlor_runtime::ids::random_id;
 use parlor_runtime::lease::LeaseTerm;
+use parlor_services::chat::{Chat, Courier};
 use parlor_talks::Talks;
 use parlor_talks::chat::{
     AwaitedTurns, ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole,

@@ -7,9 +7,8 @@ use crate::config::Config;
 use crate::config::connected_model::ConnectedModel;
 use crate::config::keys::ANY_MODEL;
 use crate::process::model_slot::{ConfiguredModels, ModelSlot};
-use crate::process::models;
 use crate::process::registry::WorldRegistry;
-use crate::process::{own_life, runtime, strangers};
+use crate::process::{models, own_life, runtime, strangers};
 use async_trait::async_trait;
 use futures::future::join_all;
 use parlor_dialect::registry;
@@ -21,11 +20,11 @@ use parlor_llm::{
 };
 use parlor_macros::outlined;
 use parlor_model::{Clock, World};
-use parlor_ports::model_connector::{
+use parlor_ports::usage::DailyLimits;
+use parlor_services::model_connector::{
     ConnectError, ConnectObstacle, DefaultModel, LocalProvider, MeaningRecall, ModelConnector,
     ModelLimits, ModelStatus, ModelTrial, OwnLife, ProviderAccess, TypicalAnswer,
 };
-use parlor_ports::usage::DailyLimits;
 use parlor_workers::StepRunner;
 use std::sync::Arc;
 use std::time::{Duration, Instant};

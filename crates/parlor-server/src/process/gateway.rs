@@ -6,11 +6,12 @@ use crate::process::editor::LiveEditor;
 use crate::process::opening::WorldOpener;
 use crate::process::sampler::TemplateSampler;
 use crate::process::server::Server;
-use parlor_gateway::ServerAddress;
-use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
-use parlor_ports::bundled_worlds::BundledWorlds;
-use parlor_ports::world_editor::WorldEditor;
+use parlor_gateway::{
+    Gateway, GatewayOptions, RequestLimits, Router, ServerAddress, characters_router, serve,
+};
 use parlor_runtime::ids::random_id;
+use parlor_services::bundled_worlds::BundledWorlds;
+use parlor_services::world_editor::WorldEditor;
 use parlor_talks::chat::ChatParts;
 use parlor_talks::talk::quota::request_quota;
 use parlor_talks::{CompletionService, Talks};

@@ -4,7 +4,7 @@
 use parlor_model::World;
 use parlor_ports::bus::Bus;
 use parlor_ports::store::{OutboxStore, Store};
-use parlor_ports::worlds::Worlds;
+use parlor_services::worlds::Worlds;
 use parlor_telemetry::metric;
 use std::sync::Arc;
 use std::time::Duration;

@@ -6,7 +6,7 @@ use crate::process::own_life_switches::OwnLifeSwitches;
 use parking_lot::RwLock;
 use parlor_llm::{Models, ProviderKeys, UsageMeter};
 use parlor_model::{Clock, Slug};
-use parlor_ports::model_connector::OwnLifeMode;
+use parlor_services::model_connector::OwnLifeMode;
 use std::sync::Arc;
 
 /// Models, and the settings and keys that they were made from.

@@ -8,7 +8,9 @@ use crate::process::wiring::ServerParts;
 use async_trait::async_trait;
 use parlor_macros::outlined;
 use parlor_model::{Slug, World};
-use parlor_ports::bundled_worlds::{BundledState, BundledWorldError, BundledWorlds, OpenableWorld};
+use parlor_services::bundled_worlds::{
+    BundledState, BundledWorldError, BundledWorlds, OpenableWorld,
+};
 use parlor_worlds::own::{self, OwnWorlds};
 use parlor_worlds::{WorldLocation, watched};
 use std::sync::Arc;

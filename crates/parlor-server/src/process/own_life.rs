@@ -8,8 +8,9 @@ use parlor_engine::Engine;
 use parlor_model::World;
 use parlor_model::text::grouped;
 use parlor_model::world::{TriggerStart, WhenWatched};
-use parlor_ports::model_connector::{OwnLife, OwnLifeMode};
 use parlor_ports::usage::DailyLimits;
+use parlor_services::daily_limits::{limits_of, own_life_limits_of};
+use parlor_services::model_connector::{OwnLife, OwnLifeMode};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -62,8 +63,8 @@ pub(super) fn of(
 /// The most that a world's own life can spend, by the world's limits and the server's.
 fn daily_limits(world: &World, slot: &ModelSlot) -> DailyLimits {
     let of_server = slot.current().config.settings.daily_limits();
-    let shared = DailyLimits::of(world).within(of_server).for_own_life();
-    shared.within(DailyLimits::of_own_life(world))
+    let shared = limits_of(world).within(of_server).for_own_life();
+    shared.within(own_life_limits_of(world))
 }
 
 /// Describes the model calls that a world makes by itself; `None` if it can't make any.

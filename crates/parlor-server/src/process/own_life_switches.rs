@@ -6,7 +6,7 @@ use anyhow::Context;
 use parking_lot::RwLock;
 use parlor_model::Slug;
 use parlor_model::world::WhenWatched;
-use parlor_ports::model_connector::OwnLifeMode;
+use parlor_services::model_connector::OwnLifeMode;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;

@@ -1,14 +1,13 @@
 //! A running server process. The modules beside this one add the methods that start its roles.
 
-use crate::process::gauges;
 use crate::process::lifecycle::Lifecycle;
-use crate::process::models;
 use crate::process::presence::{self, RoleScope};
 use crate::process::wiring::ServerParts;
+use crate::process::{gauges, models};
 use parlor_model::World;
-use parlor_ports::model_connector::ConnectObstacle;
 use parlor_ports::presence::RoleReport;
 use parlor_runtime::ids::random_id;
+use parlor_services::model_connector::ConnectObstacle;
 use parlor_workers::indexer;
 use parlor_workers::retention::RetentionRole;
 use parlor_workers::store_watch::StoreWatch;

@@ -3,9 +3,9 @@
 use chrono::DateTime;
 use parlor_model::{Clock, ManualClock};
 use parlor_ports::bus::Bus;
-use parlor_ports::director::Director;
 use parlor_ports::store::{Store, StoreAdmin};
 use parlor_runtime::WorldRuntime;
+use parlor_services::director::Director;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector};
 use std::sync::Arc;

@@ -2,7 +2,7 @@
 
 use parking_lot::Mutex;
 use parlor_model::ConversationId;
-use parlor_ports::talk::turn::TurnNews;
+use parlor_services::talk::turn::TurnNews;
 use std::collections::HashMap;
 use tokio::sync::mpsc;
 

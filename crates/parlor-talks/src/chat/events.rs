@@ -3,16 +3,15 @@
 
 use super::parts::ChatParts;
 use chrono::{DateTime, Utc};
-use parlor_model::LineMarks;
 use parlor_model::session::character_id;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
     AnswerState, AnswerTask, Character, ConversationId, Effects, Envelope, EventBody, EventId,
-    LineEdit, MessageId, OutboxRow, SessionEvent, SessionLine, World,
+    LineEdit, LineMarks, MessageId, OutboxRow, SessionEvent, SessionLine, World,
 };
 use parlor_ports::PortResult;
-use parlor_ports::chat::{SessionNotice, SessionPush};
 use parlor_ports::session_edits::LineReplacement;
+use parlor_services::chat::{SessionNotice, SessionPush};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -4,7 +4,7 @@ use super::awaited_turns::AwaitedTurns;
 use super::source::ChatHub;
 use crate::talk::parts::TalkParts;
 use parlor_ports::cache::{Cache, SessionHolder};
-use parlor_ports::chat::Courier;
+use parlor_services::chat::Courier;
 use parlor_workers::relay::RelayHandle;
 use parlor_workers::step::StepRunner;
 use std::sync::Arc;

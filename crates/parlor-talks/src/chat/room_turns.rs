@@ -10,8 +10,8 @@ use super::parts::ChatParts;
 use parlor_model::room::{Room, RoomTurn};
 use parlor_model::{AnswerTask, Character, ConversationId, EventId, World};
 use parlor_ports::PortResult;
-use parlor_ports::chat::SessionPush;
-use parlor_ports::talk::turn::{TurnEnd, TurnNews};
+use parlor_services::chat::SessionPush;
+use parlor_services::talk::turn::{TurnEnd, TurnNews};
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 

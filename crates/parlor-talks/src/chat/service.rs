@@ -23,14 +23,14 @@ use parlor_model::{
     SpeakerRole, World,
 };
 use parlor_ports::PortResult;
-use parlor_ports::chat::{
-    Chat, JoinRequest, JoinResult, SessionChoice, SessionNotice, SessionPush,
-};
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::TalkStore;
-use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::visitor::Visitor;
 use parlor_runtime::lease::{HeldLease, LeaseRenewal};
+use parlor_services::chat::{
+    Chat, JoinRequest, JoinResult, SessionChoice, SessionNotice, SessionPush,
+};
+use parlor_services::talk::error::TalkError;
+use parlor_services::talk::visitor::Visitor;
 use parlor_workers::step::root_span::RootSpan;
 use std::collections::HashSet;
 use std::sync::Arc;

@@ -9,9 +9,9 @@ use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, PERSON_SEAT, Room, RoomL
 use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::cache::SessionHolder;
-use parlor_ports::chat::{Courier, JoinRequest, JoinResult, SessionNotice, SessionPush};
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::talk::connection::{
+use parlor_services::chat::{Courier, JoinRequest, JoinResult, SessionNotice, SessionPush};
+use parlor_services::talk::connection::{
     AnswerPiece, MissedLines, TalkConnection, TalkSlot, TalkUpdate,
 };
 use std::sync::Arc;

@@ -6,8 +6,8 @@ use parlor_model::card::lore::tokens;
 use parlor_model::client::ReplyForm;
 use parlor_model::nameless::said_to;
 use parlor_model::{Prompt, Purpose, TokenCount};
-use parlor_ports::completion::{AnswerEnding, CharacterAnswer, CompletionError};
-use parlor_ports::dialect::Utterance;
+use parlor_services::completion::{AnswerEnding, CharacterAnswer, CompletionError};
+use parlor_services::dialect::Utterance;
 use tokio::sync::mpsc;
 
 pub(super) async fn answer(

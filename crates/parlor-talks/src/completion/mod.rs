@@ -15,11 +15,11 @@ use parlor_model::likeness::{NamesInTalk, look_alike};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::PERSON_SEAT;
 use parlor_model::{Character, ConversationId, Crisis, Dice, Name, Prompt, Purpose, Slug};
-use parlor_ports::completion::{
+use parlor_services::completion::{
     CharacterAnswer, CharacterCompletion, CompletionError, CompletionListener, CompletionRequest,
     HistoryLine, HistorySpeaker,
 };
-use parlor_ports::dialect::PersonaOverflow;
+use parlor_services::dialect::PersonaOverflow;
 use std::collections::HashMap;
 use std::sync::Arc;
 use tokio::sync::Semaphore;

@@ -5,7 +5,7 @@ use parlor_engine::rooms::{FirstLine, RoomRules};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 
 impl RoomService {
     /// Gives the character the turn, which this process takes; it is on disk when this returns. Returns false if the

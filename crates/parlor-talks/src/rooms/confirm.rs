@@ -6,8 +6,8 @@ use super::local::{LocalRoom, LockedRoom};
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{Room, SeatNumber};
-use parlor_ports::talk::connection::TalkSlot;
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::connection::TalkSlot;
+use parlor_services::talk::error::TalkError;
 use std::sync::Arc;
 
 impl RoomHost {

@@ -13,8 +13,8 @@ use parlor_model::{ConversationId, Name, Session};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::PIECE_LINES;
 use parlor_ports::session_edits::SessionState;
-use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::talk::error::TalkError;
+use parlor_services::talk::visitor::Visitor;
 use std::sync::Arc;
 
 impl RoomHost {

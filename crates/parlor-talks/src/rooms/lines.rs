@@ -12,9 +12,9 @@ use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
-use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::talk::command::{TalkCommand, TalkOutcome};
+use parlor_services::talk::error::TalkError;
+use parlor_services::talk::visitor::Visitor;
 use std::sync::Arc;
 use uuid::Uuid;
 

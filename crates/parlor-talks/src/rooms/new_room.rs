@@ -9,9 +9,9 @@ use parlor_model::room::{
 use parlor_model::session::title_of;
 use parlor_model::transcript::TranscriptSpeaker;
 use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole};
-use parlor_ports::rooms::{JoinedTalk, NewRoom};
-use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::rooms::{JoinedTalk, NewRoom};
+use parlor_services::talk::error::TalkError;
+use parlor_services::talk::visitor::Visitor;
 
 impl RoomHost {
     /// Checks that this person may have the room, and seats everybody. Returns the room, which is not stored yet, and

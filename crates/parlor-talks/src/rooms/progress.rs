@@ -5,8 +5,8 @@ use parking_lot::Mutex;
 use parlor_engine::rooms::{Interruption, Meanwhile, RoomRules};
 use parlor_model::ChatTask;
 use parlor_model::room::{Privacy, RoomTurn};
-use parlor_ports::talk::connection::{AnswerPiece, TalkUpdate};
-use parlor_ports::talk::turn::TurnNews;
+use parlor_services::talk::connection::{AnswerPiece, TalkUpdate};
+use parlor_services::talk::turn::TurnNews;
 use std::sync::Arc;
 use tokio::sync::Notify;
 

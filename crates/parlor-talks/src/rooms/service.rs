@@ -14,10 +14,12 @@ use parlor_model::room::{MemberStanding, Room, RoomCharacter, RoomMember, SeatNu
 use parlor_model::transcript::TranscriptSpeaker;
 use parlor_model::{ConversationId, Name, SessionLine};
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
-use parlor_ports::rooms::{LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomCommand};
-use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot};
-use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::rooms::{
+    LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomCommand,
+};
+use parlor_services::talk::connection::{MissedLines, TalkConnection, TalkSlot};
+use parlor_services::talk::error::TalkError;
+use parlor_services::talk::visitor::Visitor;
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
 use uuid::Uuid;

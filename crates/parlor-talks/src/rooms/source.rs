@@ -4,7 +4,7 @@ use crate::talk::hub::{SLOW_AFTER, TalkHub, TalkListeners};
 use chrono::{DateTime, Utc};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurnKind, SeatNumber};
-use parlor_ports::talk::connection::TalkUpdate;
+use parlor_services::talk::connection::TalkUpdate;
 use std::sync::Arc;
 use std::time::Instant;
 use uuid::Uuid;

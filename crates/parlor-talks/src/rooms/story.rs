@@ -6,7 +6,7 @@ use super::local::{LocalRoom, LockedRoom};
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
 use parlor_model::past_talks::{FoundLine, Past, RecallScope};
 use parlor_model::room::{PERSON_SEAT, Room};
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 
 struct FormerChat<'a>(&'a Room);
 

@@ -6,7 +6,7 @@ use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ConversationId, LineCare, LineEdit, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 use uuid::Uuid;
 
 impl RoomHost {

@@ -7,7 +7,7 @@ use parlor_model::plot::{AccusationRefusal, CastCircle, PlotMark};
 use parlor_model::room::{MemberStanding, RoomLine};
 use parlor_model::{Character, MessageId, World};
 use parlor_ports::playthroughs::WorldPlayer;
-use parlor_ports::talk::error::TalkResult;
+use parlor_services::talk::error::TalkResult;
 
 /// An accusation as a player words it.
 #[derive(Debug, Clone, Copy)]

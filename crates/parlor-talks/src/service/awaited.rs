@@ -6,7 +6,7 @@ use parlor_model::{AnswerState, ConversationId, MessageId, SessionLine, SpeakerR
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::TalkRecords;
-use parlor_ports::talk::connection::{TalkSlot, TalkUpdate};
+use parlor_services::talk::connection::{TalkSlot, TalkUpdate};
 use std::time::Duration;
 
 /// How many of a chat's lines are read on each side of the line: earlier ones, whose answers may still arrive after

@@ -7,9 +7,9 @@ use parlor_model::room::{Room, TalkSetup};
 use parlor_model::talk_options::TalkChoices;
 use parlor_model::{Character, ConversationId, Session, World};
 use parlor_ports::PortError;
-use parlor_ports::chat::{JoinRequest, SessionChoice};
-use parlor_ports::talk::error::TalkResult;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::chat::{JoinRequest, SessionChoice};
+use parlor_services::talk::error::TalkResult;
+use parlor_services::talk::visitor::Visitor;
 use std::sync::Arc;
 
 /// A character whom a person may chat with.

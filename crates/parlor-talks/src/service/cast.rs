@@ -3,8 +3,8 @@
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::world::Access;
 use parlor_model::{Character, Slug, World};
-use parlor_ports::talk::visitor::Visitor;
-use parlor_ports::worlds::Worlds;
+use parlor_services::talk::visitor::Visitor;
+use parlor_services::worlds::Worlds;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -8,12 +8,12 @@ use parlor_model::talk_options::is_unprintable;
 use parlor_model::{AccountId, ConversationId, MessageId};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
-use parlor_ports::rooms::RoomCommand;
 use parlor_ports::stories::StoryPoint;
-use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
-use parlor_ports::talk::error::{TalkError, TalkResult};
-use parlor_ports::talk::prompt_view::{PromptRequest, PromptView};
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::rooms::RoomCommand;
+use parlor_services::talk::command::{TalkCommand, TalkOutcome};
+use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::prompt_view::{PromptRequest, PromptView};
+use parlor_services::talk::visitor::Visitor;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -6,9 +6,9 @@ use parlor_model::room::RoomLine;
 use parlor_model::text::printable;
 use parlor_model::{FactId, LineEdit, MessageId, World};
 use parlor_ports::facts::{FACTS_FRESH_FOR, FactPosting};
-use parlor_ports::talk::command::TalkCommand;
-use parlor_ports::talk::error::{TalkError, TalkResult};
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::talk::command::TalkCommand;
+use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::visitor::Visitor;
 
 impl Talks {
     /// Checks the text of a fact, and returns it as it is stored.

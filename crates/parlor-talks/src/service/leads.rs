@@ -8,7 +8,7 @@ use parlor_model::plot::{FactBook, Playthrough};
 use parlor_model::room::{MemberStanding, RoomLine, SeatNumber};
 use parlor_model::{Character, ConversationId, MessageId, Slug, World};
 use parlor_ports::playthroughs::WorldPlayer;
-use parlor_ports::talk::error::TalkResult;
+use parlor_services::talk::error::TalkResult;
 use uuid::Uuid;
 
 /// How many of a player's latest chats, and of their latest rooms, are searched for a talk with a suspect.

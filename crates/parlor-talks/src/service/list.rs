@@ -8,8 +8,8 @@ use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::rooms::ROOMS_LISTED_MAX;
 use parlor_ports::sessions::SessionFilter;
+use parlor_services::rooms::ROOMS_LISTED_MAX;
 use std::cmp::Reverse;
 use uuid::Uuid;
 

@@ -5,9 +5,9 @@ use crate::service::planner::RoomPlanner;
 use crate::{TalkForm, TalkRef, Talks};
 use parlor_model::room::{Room, RoomCharacter};
 use parlor_model::{ConversationId, Name, Slug};
-use parlor_ports::rooms::RoomCommand;
-use parlor_ports::talk::error::TalkResult;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::rooms::RoomCommand;
+use parlor_services::talk::error::TalkResult;
+use parlor_services::talk::visitor::Visitor;
 use std::sync::Arc;
 use uuid::Uuid;
 

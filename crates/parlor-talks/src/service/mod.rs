@@ -47,13 +47,13 @@ use crate::rooms::RoomService;
 use crate::talk::parts::TalkParts;
 use parlor_model::id::Ids;
 use parlor_model::{AccountId, World};
-use parlor_ports::chat::Chat;
 use parlor_ports::store::TalkStore;
-use parlor_ports::talk::error::{TalkError, TalkResult};
-use parlor_ports::talk::port::TalkPort;
-use parlor_ports::talk::visitor::Visitor;
-use parlor_ports::worlds::Worlds;
 use parlor_runtime::ids::random_id;
+use parlor_services::chat::Chat;
+use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::port::TalkPort;
+use parlor_services::talk::visitor::Visitor;
+use parlor_services::worlds::Worlds;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -5,12 +5,11 @@ use parlor_model::Session;
 use parlor_model::earlier_personas::EarlierPersonas;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::persona::Persona;
-use parlor_model::room::TalkSetup;
-use parlor_model::room::{PERSON_SEAT, Room, TalkChange};
+use parlor_model::room::{PERSON_SEAT, Room, TalkChange, TalkSetup};
 use parlor_model::talk_options::PersonaChoice;
 use parlor_ports::sessions::SessionFilter;
-use parlor_ports::talk::error::{TalkError, TalkResult};
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::visitor::Visitor;
 use uuid::Uuid;
 
 /// How many of a person's chats are read at a time.

@@ -10,9 +10,9 @@ use parlor_model::{
     AccountId, Character, Companion, Conversation, Message, MessageKind, MoveState, Name, Place,
     World,
 };
-use parlor_ports::rooms::{JoinedTalk, NewRoom};
 use parlor_ports::store::MessageCursor;
-use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_services::rooms::{JoinedTalk, NewRoom};
+use parlor_services::talk::error::{TalkError, TalkResult};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use uuid::Uuid;

@@ -11,7 +11,7 @@ use parlor_ports::playthroughs::{
     ListedSave, LoadedSave, NewSave, PlaythroughRefusal, SAVE_DATA_BYTES_MAX, SAVE_NAME_CHARS_MAX,
     SaveChoice, WorldPlayer,
 };
-use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::error::{TalkError, TalkResult};
 
 /// A fact that a game gives to a player. It needs an id, a text, or both.
 #[derive(Debug, Clone, Copy)]

@@ -3,18 +3,17 @@
 use crate::service::awaited::{AskedLine, AwaitedAnswer};
 use crate::{CastView, TalkForm, TalkRef, Talks};
 use chrono::{DateTime, Utc};
-use parlor_model::Session;
 use parlor_model::plot::CastCircle;
 use parlor_model::room::{NamedRoomLine, Room, RoomLine};
-use parlor_model::{MessageId, SessionLine};
+use parlor_model::{MessageId, Session, SessionLine};
 use parlor_ports::PortError;
-use parlor_ports::rooms::RoomCommand;
-use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
-use parlor_ports::talk::connection::TalkSlot;
-use parlor_ports::talk::error::{TalkError, TalkResult};
-use parlor_ports::talk::line::SentRoomLine;
-use parlor_ports::talk::port::TalkPort;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::rooms::RoomCommand;
+use parlor_services::talk::command::{TalkCommand, TalkOutcome};
+use parlor_services::talk::connection::TalkSlot;
+use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::line::SentRoomLine;
+use parlor_services::talk::port::TalkPort;
+use parlor_services::talk::visitor::Visitor;
 use std::sync::Arc;
 
 /// What a subscriber asks for.

@@ -8,7 +8,7 @@ use parlor_model::withheld::WithheldReason;
 use parlor_model::{Character, ConversationId, MessageId, Name, Session, World};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::error::{TalkError, TalkResult};
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -8,8 +8,8 @@ use parlor_model::{
     Character, ConversationId, Dice, MessageKind, Prompt, PromptLine, Purpose, Slug, World,
 };
 use parlor_ports::playthroughs::WorldPlayer;
-use parlor_ports::talk::error::TalkResult;
 use parlor_runtime::WorldRuntime;
+use parlor_services::talk::error::TalkResult;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -11,11 +11,11 @@ use parlor_model::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker, session_lines};
 use parlor_model::{ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortError;
-use parlor_ports::chat::ImportCost;
 use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::rooms::NewRoom;
-use parlor_ports::talk::error::{TalkError, TalkResult};
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::chat::ImportCost;
+use parlor_services::rooms::NewRoom;
+use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::visitor::Visitor;
 
 /// What an imported file has become.
 pub enum ImportedTalk {

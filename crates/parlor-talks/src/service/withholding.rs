@@ -7,7 +7,7 @@ use parlor_model::past_talks::{TakenBack, TakenBackLine};
 use parlor_model::persona::Persona;
 use parlor_model::room::Room;
 use parlor_ports::memories::Acquaintance;
-use parlor_ports::talk::error::TalkResult;
+use parlor_services::talk::error::TalkResult;
 use std::collections::{HashMap, HashSet};
 use uuid::Uuid;
 

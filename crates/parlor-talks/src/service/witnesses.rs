@@ -4,7 +4,7 @@ use crate::{CastView, Talks};
 use parlor_model::plot::{CastCircle, CircleMember, CircleNames};
 use parlor_model::world::file::CHARACTERS_MAX;
 use parlor_model::{MoveState, World};
-use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::error::{TalkError, TalkResult};
 use std::sync::Arc;
 
 const WITNESS_NAMES_MAX: usize = 1_000;

@@ -3,7 +3,7 @@
 use crate::talk::parts::TalkParts;
 use parlor_model::{AccountId, ConversationId, MessageId, Slug};
 use parlor_ports::guests::GuestSpending;
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 use uuid::Uuid;
 
 /// Checks that a guest may talk in a world, and counts it against their allowance. A guest who has since signed up

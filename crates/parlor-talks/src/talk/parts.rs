@@ -4,8 +4,8 @@ use crate::talk::care_reader::CareReader;
 use parlor_memory::MemoryParts;
 use parlor_model::{Clock, Slug};
 use parlor_ports::store::TalkStore;
-use parlor_ports::worlds::Worlds;
 use parlor_runtime::{ProcessRuntime, WorldRuntime};
+use parlor_services::worlds::Worlds;
 use std::sync::Arc;
 
 /// What is needed to accept and answer a line. A process has one of these.

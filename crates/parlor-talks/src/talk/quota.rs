@@ -4,8 +4,8 @@
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_ports::cache::Cache;
-use parlor_ports::quota::RequestQuota;
-use parlor_ports::talk::error::TalkError;
+use parlor_services::quota::RequestQuota;
+use parlor_services::talk::error::TalkError;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};

@@ -3,7 +3,7 @@
 use parlor_engine::rooms::RoomRules;
 use parlor_model::card::with_names;
 use parlor_model::room::{Room, SeatNumber};
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 
 /// The doors bound the size of a line as it is typed. This bounds what names add to it.
 const ADDED_BYTES_MAX: usize = 4_096;

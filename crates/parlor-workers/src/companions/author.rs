@@ -9,8 +9,8 @@ use parlor_model::Character;
 use parlor_ports::companions::{
     BatchResult, BulkConversation, ConversationParticipant, GenerationRun,
 };
-use parlor_ports::decision::{DecisionError, DecisionModel, DecisionRequest};
 use parlor_runtime::lease::LeaseTerm;
+use parlor_services::decision::{DecisionError, DecisionModel, DecisionRequest};
 use serde_json::{Value, json};
 use std::fmt::Write;
 use std::sync::Arc;

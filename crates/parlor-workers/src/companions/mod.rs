@@ -24,10 +24,10 @@ use parlor_ports::companions::{
     BatchResult, BulkConversation, ClaimedBatch, CompanionChange, ConversationDetails,
     ConversationParticipant, GenerationRun, HouseholdResult, NewRunaway, Notice, RunTotals,
 };
-use parlor_ports::decision::DecisionModel;
-use parlor_ports::dialect::Phrasing;
 use parlor_ports::store::CompanionWorkStore;
 use parlor_runtime::lease::LeaseTerm;
+use parlor_services::decision::DecisionModel;
+use parlor_services::dialect::Phrasing;
 use std::collections::{BTreeMap, HashSet};
 use std::num::NonZeroU32;
 use std::sync::Arc;

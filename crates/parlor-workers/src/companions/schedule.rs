@@ -110,7 +110,12 @@ impl ScheduleRole {
             due_at: Some(due_at),
             percent: self.producer.generator().rules().group.percent,
             batch: schedule.batch,
-            ..NewCompanionRun::of(self.producer.world(), self.seed, due_at)
+            ..NewCompanionRun::of(
+                &self.producer.world().name,
+                self.producer.world().run_batch(),
+                self.seed,
+                due_at,
+            )
         };
         let latest = self.store.runs(self.world(), 1).await?.pop();
         let run = self.store.begin_run(&run).await?;

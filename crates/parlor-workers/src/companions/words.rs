@@ -4,7 +4,7 @@ use parlor_engine::companions::{Generator, PlannedConversation};
 use parlor_engine::sentiment;
 use parlor_model::{Dice, Household, Slug, SpeechAct, World};
 use parlor_ports::companions::BulkLine;
-use parlor_ports::dialect::{PhraseRequest, Phrasing};
+use parlor_services::dialect::{PhraseRequest, Phrasing};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 

@@ -68,7 +68,7 @@ pub struct RecordedLine {
     /// before it could record the digest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub prompt: Option<String>,
-    /// The intended sentiment, if the dialect gave one ([`parlor_ports::dialect::Utterance::sentiment`]).
+    /// The intended sentiment, if the dialect gave one ([`parlor_services::dialect::Utterance::sentiment`]).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub meant: Option<f64>,
     pub message: Message,

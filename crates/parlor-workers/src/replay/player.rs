@@ -8,15 +8,15 @@ use crate::play::{DueQueue, PlayError, go_on, show_changes};
 use crate::step::{StepResult, StepRunner};
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_model::LineMarks;
 use parlor_model::{
-    Conversation, ConversationId, ManualClock, Message, MessageId, MessageKind, OutboxRow, Prompt,
+    Conversation, ConversationId, LineMarks, ManualClock, Message, MessageId, MessageKind,
+    OutboxRow, Prompt,
 };
-use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::Dialects;
+use parlor_services::dialect::{Dialect, Utterance};
 use serde_json::{Value, json};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;

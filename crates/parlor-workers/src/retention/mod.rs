@@ -17,7 +17,7 @@ use parlor_model::{Clock, World};
 use parlor_ports::PortResult;
 use parlor_ports::archive::HistoryChange;
 use parlor_ports::store::ExpiryStore;
-use parlor_ports::worlds::Worlds;
+use parlor_services::worlds::Worlds;
 use std::sync::Arc;
 use std::time::Duration;
 use sweep::RetentionSweep;

@@ -3,12 +3,11 @@
 use futures::future::try_join_all;
 use parking_lot::Mutex;
 use parlor_engine::{Plan, PlannedLine, WordSource};
-use parlor_model::LineMarks;
-use parlor_model::{Dice, EventId};
-use parlor_ports::dialect::Utterance;
+use parlor_model::{Dice, EventId, LineMarks};
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::{Dialects, RunningWorld};
+use parlor_services::dialect::Utterance;
 use std::time::{Duration, Instant};
 
 /// The spans of a step's lines are numbered from here, after those of its other parts.

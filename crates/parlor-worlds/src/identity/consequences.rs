@@ -14,9 +14,9 @@ use parlor_ports::PortResult;
 use parlor_ports::archive::{HistoryFilter, HistoryKind};
 use parlor_ports::expiry::ExpiryCounts;
 use parlor_ports::store::WorldFileStore;
-use parlor_ports::world_editor::{ConsequenceChoice, EditConsequence};
 use parlor_ports::world_records::{OutlinedFact, WorldOutline};
 use parlor_runtime::ids::random_id;
+use parlor_services::world_editor::{ConsequenceChoice, EditConsequence};
 use std::collections::HashMap;
 
 /// Counting who knows a fact reads all saves of its world, so it is done for no more facts than this.

@@ -98,7 +98,7 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
         percent: args.percent,
         accounts_max: args.users,
         only: only.owner,
-        ..NewCompanionRun::of(&world, seed, clock.now())
+        ..NewCompanionRun::of(&world.name, world.run_batch(), seed, clock.now())
     };
 
     let begun = Instant::now();

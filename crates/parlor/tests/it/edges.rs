@@ -19,32 +19,32 @@ const ALLOWED: &[(&str, &str)] = &[
     ("store-memory", "ports"),
     ("store-sqlite", "ports store-sql store-memory"),
     ("store-postgres", "ports store-sql"),
-    ("dialect", "ports telemetry import llm"),
-    ("drafting", "engine ports dialect llm check"),
+    ("dialect", "ports telemetry import llm services"),
+    ("drafting", "engine dialect llm check services"),
     ("experiments", "engine import check"),
     ("testkit", "ports import check"),
-    ("workers", "engine ports telemetry runtime macros"),
+    ("workers", "engine ports telemetry runtime macros services"),
     (
         "talks",
-        "engine ports telemetry runtime memory workers macros",
+        "engine ports telemetry runtime memory workers macros services",
     ),
     (
         "gateway",
-        "engine ports telemetry import talks runtime macros accounts",
+        "engine ports telemetry import talks runtime macros accounts services",
     ),
-    ("llm", "ports telemetry"),
+    ("llm", "ports telemetry services"),
     ("fake-provider", "llm"),
-    ("runtime", "engine ports telemetry"),
-    ("memory", "engine ports telemetry runtime"),
+    ("runtime", "engine ports telemetry services"),
+    ("memory", "engine ports telemetry runtime services"),
     ("check", ""),
     (
         "worlds",
-        "engine ports check dialect import runtime console",
+        "engine ports check dialect import runtime console services",
     ),
     ("console", "ports"),
     (
         "server",
-        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check worlds macros accounts",
+        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check worlds macros accounts services",
     ),
     ("top", "console server"),
     (
@@ -56,6 +56,7 @@ const ALLOWED: &[(&str, &str)] = &[
         "console server engine dialect experiments import llm runtime check worlds",
     ),
     ("accounts", "ports"),
+    ("services", "ports"),
 ];
 
 /// What the tests of any crate may use.

@@ -9,7 +9,7 @@ use parlor_llm::Provider;
 use parlor_model::Prompt;
 use parlor_model::client::{ClientParts, OfferedTool, ToolCall};
 use parlor_model::prompt::PromptPlot;
-use parlor_ports::dialect::Dialect;
+use parlor_services::dialect::Dialect;
 use serde_json::json;
 use std::sync::Arc;
 use tokio::sync::mpsc;

@@ -15,8 +15,8 @@ use parlor_llm::{ClientOptions, Clients, Models, Provider};
 use parlor_model::{
     ChatPrompt, Dice, Prompt, Purpose, Quote, Sampling, SystemClock, TokenCount, World,
 };
-use parlor_ports::decision::DecisionRequest;
-use parlor_ports::dialect::SummarySubject;
+use parlor_services::decision::DecisionRequest;
+use parlor_services::dialect::SummarySubject;
 use serde_json::{Value, json};
 use std::sync::Arc;
 use std::time::Duration;

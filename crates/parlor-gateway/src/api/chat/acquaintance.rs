@@ -10,7 +10,7 @@ use parlor_model::session::character_id;
 use parlor_model::{Slug, World};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::retention::UsedThing;
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 use uuid::Uuid;
 
 /// Finds a character that the person may meet, by id or slug.

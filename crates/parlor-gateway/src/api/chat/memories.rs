@@ -19,7 +19,7 @@ use parlor_model::session::character_id;
 use parlor_model::world::PeopleMemory;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::notebook::NotebookQuery;
-use parlor_ports::worlds::Worlds;
+use parlor_services::worlds::Worlds;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 

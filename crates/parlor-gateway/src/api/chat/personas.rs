@@ -15,7 +15,7 @@ use axum::response::Response;
 use parlor_macros::operation;
 use parlor_model::card::{Media, Picture};
 use parlor_model::persona::Persona;
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 use parlor_talks::PersonaWords;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;

@@ -84,7 +84,7 @@ impl CompanionWorld {
     fn new_run(&self, app: &AppState, at: DateTime<Utc>) -> NewCompanionRun {
         let random_seed = (app.ids)().as_u64_pair().0;
         let seed = self.definition.seed.unwrap_or(random_seed);
-        NewCompanionRun::of(&self.definition, seed, at)
+        NewCompanionRun::of(&self.definition.name, self.definition.run_batch(), seed, at)
     }
 }
 

@@ -16,7 +16,7 @@ use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
 use parlor_model::feed::By;
-use parlor_ports::bots::{BotReply, BotRequest};
+use parlor_services::bots::{BotReply, BotRequest};
 use serde::Deserialize;
 use uuid::Uuid;
 

@@ -9,7 +9,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
-use parlor_ports::model_connector::{ConnectError, ConnectObstacle, ProviderAccess};
+use parlor_services::model_connector::{ConnectError, ConnectObstacle, ProviderAccess};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -10,7 +10,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
-use parlor_ports::model_connector::ModelLimits;
+use parlor_services::model_connector::ModelLimits;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

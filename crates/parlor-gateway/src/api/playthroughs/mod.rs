@@ -15,7 +15,7 @@ use parlor_macros::operation;
 use parlor_model::World;
 use parlor_ports::playthroughs::{NewSave, WorldPlayer};
 use parlor_ports::retention::UsedThing;
-use parlor_ports::rooms::ROOMS_LISTED_MAX;
+use parlor_services::rooms::ROOMS_LISTED_MAX;
 use std::sync::Arc;
 
 /// The person as a player of a world.

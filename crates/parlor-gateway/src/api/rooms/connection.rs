@@ -18,7 +18,7 @@ use axum::http::{HeaderMap, Method};
 use axum::response::Response;
 use axum::routing::get;
 use parlor_model::ConversationId;
-use parlor_ports::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_talks::{TalkForm, TalkRef};
 use serde::Deserialize;
 

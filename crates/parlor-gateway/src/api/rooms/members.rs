@@ -12,8 +12,8 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_macros::operation;
 use parlor_model::ConversationId;
-use parlor_ports::rooms::RoomCommand;
-use parlor_ports::talk::error::TalkError;
+use parlor_services::rooms::RoomCommand;
+use parlor_services::talk::error::TalkError;
 use serde::{Deserialize, Serialize};
 
 /// An invitation to a room.

@@ -21,7 +21,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_macros::operation;
 use parlor_model::ConversationId;
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 use parlor_talks::RoomCast;
 
 /// Make a room, or join in

@@ -9,8 +9,8 @@ use axum::extract::{FromRef, FromRequestParts, MatchedPath};
 use axum::http::request::Parts;
 use parlor_accounts::Auth;
 use parlor_model::MessageId;
-use parlor_ports::talk::error::TalkResult;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::talk::error::TalkResult;
+use parlor_services::talk::visitor::Visitor;
 use parlor_talks::{TalkForm, TalkRef, Talks};
 use tokio_util::sync::CancellationToken;
 

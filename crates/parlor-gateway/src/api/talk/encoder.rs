@@ -9,7 +9,7 @@ use axum::extract::ws::Utf8Bytes;
 use parlor_model::room::{NamedRoomLine, Room, RoomLine, SeatNumber};
 use parlor_model::shown_help::ShownHelp;
 use parlor_model::{ConversationId, CrisisHelp};
-use parlor_ports::talk::connection::TalkUpdate;
+use parlor_services::talk::connection::TalkUpdate;
 use parlor_talks::SeatRequest;
 use std::sync::Arc;
 

@@ -26,8 +26,8 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
 use parlor_model::room::NamedRoomLine;
 use parlor_model::{LineEdit, MessageId};
-use parlor_ports::rooms::LastLine;
-use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use parlor_services::rooms::LastLine;
+use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_talks::{LinePage, SeatRequest, StoredTalk, TalkForm, TalkRef};
 use uuid::Uuid;
 

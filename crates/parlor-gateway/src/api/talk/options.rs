@@ -9,7 +9,7 @@ use parlor_model::room::{Room, TalkChange, TalkOptions};
 use parlor_model::talk_options::{ReplyLength, TalkChoices};
 use parlor_model::text::without_invisible;
 use parlor_model::{Session, World};
-use parlor_ports::talk::error::TalkResult;
+use parlor_services::talk::error::TalkResult;
 use parlor_talks::Talks;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;

@@ -10,7 +10,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
-use parlor_ports::talk::prompt_view::{PromptView, ViewedPart};
+use parlor_services::talk::prompt_view::{PromptView, ViewedPart};
 use serde::{Deserialize, Serialize};
 
 /// The prompt behind an answer. It is built anew, because prompts are not stored.

@@ -5,7 +5,7 @@ use crate::described::{IntoParams, ToSchema};
 use crate::problem::Problem;
 use crate::ws::client_frame::checked;
 use parlor_model::LineEdit;
-use parlor_ports::rooms::LastLine;
+use parlor_services::rooms::LastLine;
 use parlor_talks::LinePage;
 use serde::Deserialize;
 use serde_json::Value;

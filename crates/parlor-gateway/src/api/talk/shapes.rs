@@ -9,7 +9,7 @@ use parlor_model::room::{Room, RoomMember};
 use parlor_model::session::character_id;
 use parlor_model::text::without_invisible;
 use parlor_model::{Character, ConversationStatus, Session, SpeakerRole, World};
-use parlor_ports::worlds::Worlds;
+use parlor_services::worlds::Worlds;
 use serde::Serialize;
 use std::sync::Arc;
 use uuid::Uuid;

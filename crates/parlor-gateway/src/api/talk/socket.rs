@@ -7,10 +7,10 @@ use axum::extract::ws::Utf8Bytes;
 use parlor_accounts::SignInWatch;
 use parlor_model::room::NamedRoomLine;
 use parlor_ports::retention::UsedThing;
-use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
-use parlor_ports::talk::connection::TalkUpdate;
-use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::line::SentRoomLine;
+use parlor_services::talk::command::{TalkCommand, TalkOutcome};
+use parlor_services::talk::connection::TalkUpdate;
+use parlor_services::talk::error::TalkError;
+use parlor_services::talk::line::SentRoomLine;
 use parlor_talks::{SeatRequest, SubscriptionEvent, TalkSeat};
 
 pub(crate) struct TalkSocket {

@@ -9,7 +9,7 @@ use axum::response::{IntoResponse, Response};
 use futures::{StreamExt, stream};
 use parlor_model::room::NamedRoomLine;
 use parlor_model::{MessageId, SpeakerRole};
-use parlor_ports::talk::connection::TalkUpdate;
+use parlor_services::talk::connection::TalkUpdate;
 use parlor_talks::AwaitedAnswer;
 use std::convert::Infallible;
 use std::time::{Duration, Instant};

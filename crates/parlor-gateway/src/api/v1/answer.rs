@@ -18,7 +18,7 @@ use axum::response::{IntoResponse, Response};
 use futures::{FutureExt, StreamExt};
 use parlor_model::client::ClientParts;
 use parlor_model::{AccountId, World};
-use parlor_ports::completion::{
+use parlor_services::completion::{
     CharacterAnswer, CharacterCompletion, CompletionListener, CompletionRequest,
 };
 use parlor_telemetry::count_crisis_help;

@@ -4,15 +4,14 @@ use std::sync::OnceLock;
 
 use super::access::Caller;
 use super::answer::answer;
-use super::body_of;
 use super::format::{AnswerFormat, AnswerHeader, FinalAnswer};
 use super::request::TalkRequest;
-use super::{OpenAiState, call_id, error};
+use super::{OpenAiState, body_of, call_id, error};
 use crate::problem::Problem;
 use axum::extract::{Request, State};
 use axum::response::Response;
 use bytes::Bytes;
-use parlor_ports::completion::AnswerEnding;
+use parlor_services::completion::AnswerEnding;
 use serde_json::{Value, json};
 
 /// Identifies this program to clients.

@@ -6,8 +6,8 @@ use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use parlor_model::AnswerState;
 use parlor_model::client::ReplyForm;
 use parlor_ports::PortError;
-use parlor_ports::completion::CompletionError;
 use parlor_ports::error::ModelObjection;
+use parlor_services::completion::CompletionError;
 
 const SHOULD_RETRY: HeaderName = HeaderName::from_static("x-should-retry");
 

@@ -3,7 +3,7 @@
 use crate::problem::Problem;
 use bytes::Bytes;
 use parlor_model::TokenCount;
-use parlor_ports::completion::{AnswerEnding, CharacterAnswer};
+use parlor_services::completion::{AnswerEnding, CharacterAnswer};
 use serde_json::{Value, json};
 use uuid::Uuid;
 

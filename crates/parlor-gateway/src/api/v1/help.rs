@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use parlor_model::client::{InterludeContent, ReplyForm};
 use parlor_model::shown_help::ShownHelp;
 use parlor_model::{Crisis, CrisisHelp, Dice, World};
-use parlor_ports::completion::{CharacterAnswer, CompletionError, HistorySpeaker};
+use parlor_services::completion::{CharacterAnswer, CompletionError, HistorySpeaker};
 use uuid::Uuid;
 
 /// The separator between the character's words and the paragraph.

@@ -7,9 +7,8 @@ use super::messages::{SentMessage, SentTalk};
 use super::names::name;
 use crate::extract::{describe_mismatch, parse_json};
 use crate::problem::Problem;
-use parlor_model::ReasoningEffort;
-use parlor_model::Sampling;
 use parlor_model::client::ReplyForm;
+use parlor_model::{ReasoningEffort, Sampling};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -233,7 +232,7 @@ mod tests {
     use super::*;
     use crate::api::v1::messages::MESSAGES_MAX;
     use parlor_model::client::{Interlude, InterludeContent, ToolUse};
-    use parlor_ports::completion::{HistoryLine, HistorySpeaker};
+    use parlor_services::completion::{HistoryLine, HistorySpeaker};
     use serde_json::json;
 
     fn chat(body: &str) -> TalkRequest {

@@ -9,7 +9,7 @@ use crate::problem::Problem;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use futures::{FutureExt, Stream, stream};
-use parlor_ports::completion::CharacterAnswer;
+use parlor_services::completion::CharacterAnswer;
 use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::panic::AssertUnwindSafe;

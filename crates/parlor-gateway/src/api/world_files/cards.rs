@@ -15,7 +15,7 @@ use axum::extract::{Request, State};
 use axum::http::StatusCode;
 use parlor_import::card::{CardFile, read_card};
 use parlor_macros::operation;
-use parlor_ports::world_editor::WorldAttachment;
+use parlor_services::world_editor::WorldAttachment;
 use serde::Deserialize;
 
 #[derive(Debug, Deserialize, IntoParams)]

@@ -6,8 +6,8 @@ use crate::problem::{Problem, excerpt};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use chrono::{DateTime, Utc};
-use parlor_ports::completion::{HistoryLine, HistorySpeaker};
-use parlor_ports::world_editor::{
+use parlor_services::completion::{HistoryLine, HistorySpeaker};
+use parlor_services::world_editor::{
     AttachedFile, CheckedDraft, EditConsequence, EditableWorld, FormChange, IfNameTaken, NewWorld,
     SavedWorld, TrialLine, WorldFinding, WorldStarter,
 };

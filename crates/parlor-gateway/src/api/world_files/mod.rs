@@ -26,7 +26,7 @@ use json::{
 use parlor_macros::operation;
 use parlor_model::Slug;
 use parlor_model::text::shorten;
-use parlor_ports::world_editor::{
+use parlor_services::world_editor::{
     DraftTrial, EditorError, NewWorld, PACKED_WORLD_BYTES_MAX, WORLD_TEXT_BYTES_MAX,
     WORLD_UPLOAD_BYTES_MAX, WorldAttachment, WorldEditor, WorldUpload,
 };

@@ -5,8 +5,8 @@ use super::{Seat, TalkHouse};
 use crate::chat::ann;
 use parlor_model::{LineEdit, Slug};
 use parlor_ports::memories::Acquaintance;
-use parlor_ports::talk::command::TalkCommand;
-use parlor_ports::talk::connection::TalkUpdate;
+use parlor_services::talk::command::TalkCommand;
+use parlor_services::talk::connection::TalkUpdate;
 use std::sync::atomic::Ordering;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

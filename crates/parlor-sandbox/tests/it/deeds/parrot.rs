@@ -3,9 +3,10 @@
 use async_trait::async_trait;
 use parlor_model::client::ToolCall;
 use parlor_model::{AnswerState, Character, LineKey, Prompt, PromptLine};
-use parlor_ports::dialect::SummarySubject;
-use parlor_ports::dialect::{ChatModel, Dialect, Embedder, MemoryRoom, PersonaOverflow, Utterance};
 use parlor_ports::{PortError, PortResult};
+use parlor_services::dialect::{
+    ChatModel, Dialect, Embedder, MemoryRoom, PersonaOverflow, SummarySubject, Utterance,
+};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};

@@ -3,9 +3,9 @@
 use super::TalkHouse;
 use super::parrot::markers;
 use parlor_model::LineEdit;
-use parlor_ports::talk::command::TalkCommand;
-use parlor_ports::talk::connection::TalkUpdate;
 use parlor_runtime::ProcessRuntime;
+use parlor_services::talk::command::TalkCommand;
+use parlor_services::talk::connection::TalkUpdate;
 use parlor_talks::Talks;
 use parlor_talks::talk::parts::TalkParts;
 use std::sync::Arc;

@@ -3,8 +3,8 @@
 use super::parrot::{AnswerStage, markers};
 use super::{Seat, TalkHouse, dice};
 use parlor_model::{LineEdit, SpeakerRole};
-use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
-use parlor_ports::talk::connection::TalkUpdate;
+use parlor_services::talk::command::{TalkCommand, TalkOutcome};
+use parlor_services::talk::connection::TalkUpdate;
 
 const DEEDS: [&str; 5] = ["go on", "stop", "edit", "delete", "regenerate"];
 

@@ -8,12 +8,12 @@ use parlor_model::room::{RoomLine, TalkChange};
 use parlor_model::talk_options::ReplyLength;
 use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId};
 use parlor_ports::retention::UsedThing;
-use parlor_ports::rooms::{LastLine, RoomCommand};
-use parlor_ports::talk::command::TalkCommand;
-use parlor_ports::talk::connection::TalkUpdate;
-use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::line::SentRoomLine;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::rooms::{LastLine, RoomCommand};
+use parlor_services::talk::command::TalkCommand;
+use parlor_services::talk::connection::TalkUpdate;
+use parlor_services::talk::error::TalkError;
+use parlor_services::talk::line::SentRoomLine;
+use parlor_services::talk::visitor::Visitor;
 use parlor_talks::{
     AwaitedAnswer, CastView, LinePage, SeatRequest, StoredTalk, SubscriptionEvent, TalkForm,
     TalkSubscription, Talks,

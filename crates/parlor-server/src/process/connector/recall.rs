@@ -5,8 +5,8 @@ use crate::process::models;
 use parlor_llm::{ModelSpec, NamedModel};
 use parlor_model::ConversationId;
 use parlor_ports::PortResult;
-use parlor_ports::model_connector::{ConnectError, EmbeddingModel, MeaningRecall};
 use parlor_ports::past_lines::TalkTablesKind;
+use parlor_services::model_connector::{ConnectError, EmbeddingModel, MeaningRecall};
 use uuid::Uuid;
 
 /// A world with this many chats or rooms counts as having talks, even if they are all empty.

@@ -5,7 +5,7 @@ use super::edited_file::check_size;
 use super::unusable;
 use parlor_model::Slug;
 use parlor_model::text::byte_size;
-use parlor_ports::world_editor::{EditorResult, PACKED_WORLD_BYTES_MAX};
+use parlor_services::world_editor::{EditorResult, PACKED_WORLD_BYTES_MAX};
 use parlor_worlds::bundle::WorldBundle;
 use parlor_worlds::confinement::Confinement;
 use parlor_worlds::located;

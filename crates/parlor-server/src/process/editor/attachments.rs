@@ -5,7 +5,7 @@ use parlor_import::card::{read_uploaded_card, read_uploaded_lorebook};
 use parlor_model::Slug;
 use parlor_model::world::Face;
 use parlor_os::private;
-use parlor_ports::world_editor::{
+use parlor_services::world_editor::{
     AttachedFile, EditorError, EditorResult, WORLD_UPLOAD_BYTES_MAX, WorldAttachment,
 };
 use parlor_worlds::bundle::is_plain;

@@ -9,8 +9,10 @@ use parlor_model::card::Card;
 use parlor_model::file_problem::{FileProblem, FileProblems};
 use parlor_model::name::SLUG_BYTES_MAX;
 use parlor_model::{Slug, World};
-use parlor_ports::bundled_worlds::BundledWorlds;
-use parlor_ports::world_editor::{EditorError, EditorResult, NewWorld, SavedWorld, WorldStarter};
+use parlor_services::bundled_worlds::BundledWorlds;
+use parlor_services::world_editor::{
+    EditorError, EditorResult, NewWorld, SavedWorld, WorldStarter,
+};
 use parlor_worlds::bundle::WorldBundle;
 use parlor_worlds::identity::{self, pins};
 use parlor_worlds::starters::{self, StartedWorld};

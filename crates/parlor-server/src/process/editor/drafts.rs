@@ -6,7 +6,7 @@ use super::{EditorState, blocking};
 use crate::process::{admission, models};
 use parlor_model::file_problem::FileProblem;
 use parlor_model::{NameAndSlug, World};
-use parlor_ports::world_editor::{CheckedDraft, EditorError, EditorResult, FormChange};
+use parlor_services::world_editor::{CheckedDraft, EditorError, EditorResult, FormChange};
 use parlor_worlds::confinement::Confinement;
 use parlor_worlds::located::{self, PointedProblem};
 use parlor_worlds::review::PlotReview;

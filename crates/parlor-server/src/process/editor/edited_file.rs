@@ -3,7 +3,9 @@
 use crate::process::registry::RunningFile;
 use parlor_model::Slug;
 use parlor_os::private;
-use parlor_ports::world_editor::{EarlierVersion, EditorError, EditorResult, WORLD_TEXT_BYTES_MAX};
+use parlor_services::world_editor::{
+    EarlierVersion, EditorError, EditorResult, WORLD_TEXT_BYTES_MAX,
+};
 use parlor_worlds::{directory_of, footprint};
 use sha2::{Digest, Sha256};
 use std::fs;

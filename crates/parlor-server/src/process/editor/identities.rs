@@ -3,10 +3,10 @@
 use super::edited_file::EditedFile;
 use super::{EditorState, blocking, store_failed};
 use parlor_model::{Slug, World};
-use parlor_ports::world_editor::{
+use parlor_ports::world_records::WorldOutline;
+use parlor_services::world_editor::{
     CheckedDraft, EditConsequence, EditorError, EditorResult, FormChange,
 };
-use parlor_ports::world_records::WorldOutline;
 use parlor_worlds::identity::{self, ComparedVersions, ComparisonScope, WorldIdentities, pins};
 use parlor_worlds::text_changes;
 use serde_json::Value;

@@ -20,8 +20,8 @@ use parlor_macros::outlined;
 use parlor_model::spelling::shorten;
 use parlor_model::{Slug, World};
 use parlor_ports::PortError;
-use parlor_ports::bundled_worlds::BundledWorlds;
-use parlor_ports::world_editor::{
+use parlor_services::bundled_worlds::BundledWorlds;
+use parlor_services::world_editor::{
     AttachedFile, CheckedDraft, DraftTrial, EditableWorld, EditorError, EditorResult, FormChange,
     NewWorld, PackedWorld, SavedWorld, TrialLine, WorldAttachment, WorldDrafter, WorldEditor,
     WorldUpload,

@@ -11,8 +11,8 @@ use parlor_check::with_slashes;
 use parlor_model::world::Face;
 use parlor_model::{Slug, World};
 use parlor_os::private;
-use parlor_ports::bundled_worlds::BundledWorlds;
-use parlor_ports::world_editor::{
+use parlor_services::bundled_worlds::BundledWorlds;
+use parlor_services::world_editor::{
     EditConsequence, EditorError, EditorResult, FormChange, SavedWorld,
 };
 use parlor_worlds::bundle::WorldBundle;

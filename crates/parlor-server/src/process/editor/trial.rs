@@ -9,12 +9,12 @@ use crate::process::workers::named_characters;
 use parlor_engine::opening::OpeningRequest;
 use parlor_llm::Models;
 use parlor_model::{Character, ManualClock, Sampling, World};
-use parlor_ports::completion::{
+use parlor_ports::store::{Change, Happening};
+use parlor_runtime::ids::{random_id, random_seed};
+use parlor_services::completion::{
     CharacterCompletion, CompletionListener, CompletionRequest, HistoryLine,
 };
-use parlor_ports::store::{Change, Happening};
-use parlor_ports::world_editor::{DraftTrial, EditorError, EditorResult, TrialLine};
-use parlor_runtime::ids::{random_id, random_seed};
+use parlor_services::world_editor::{DraftTrial, EditorError, EditorResult, TrialLine};
 use parlor_store_sqlite::SqliteOptions;
 use parlor_talks::CompletionService;
 use parlor_talks::talk::parts::TalkParts;

@@ -7,7 +7,7 @@ use super::replacing::WorldReplacement;
 use super::{EditorState, blocking, store_failed, unusable};
 use anyhow::Context;
 use parlor_model::{Slug, encoding};
-use parlor_ports::world_editor::{
+use parlor_services::world_editor::{
     EditorError, EditorResult, IfNameTaken, SavedWorld, TakenWorldName, WorldUpload,
 };
 use parlor_worlds::bundle::WorldBundle;

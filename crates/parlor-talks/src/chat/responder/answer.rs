@@ -10,17 +10,17 @@ use crate::talk::answer::Answerer;
 use crate::talk::history::HistoryReader;
 use parlor_engine::rooms::{Interruption, REPEATS_MAX, repeats_a_version};
 use parlor_memory::turn::needs_memories;
-use parlor_model::LineMarks;
 use parlor_model::care::CareVerdict;
 use parlor_model::room::RoomLine;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
-    AnswerState, AnswerTask, Envelope, EventBody, EventId, OutboxRow, SessionEvent, Slug, World,
+    AnswerState, AnswerTask, Envelope, EventBody, EventId, LineMarks, OutboxRow, SessionEvent,
+    Slug, World,
 };
 use parlor_ports::PortError;
 use parlor_ports::bus::{Delivery, Verdict};
-use parlor_ports::completion::CompletionError;
-use parlor_ports::dialect::Utterance;
+use parlor_services::completion::CompletionError;
+use parlor_services::dialect::Utterance;
 use parlor_workers::step::spans::StepSpans;
 use parlor_workers::step::speak::SPEECHLESS;
 use parlor_workers::step::{PreparedStep, unknown_character};

@@ -6,7 +6,7 @@ use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parking_lot::Mutex;
 use parlor_model::room::{Room, RoomTurn};
 use parlor_model::{AnswerState, AnswerTask, SessionEvent};
-use parlor_ports::talk::turn::{TurnEnd, TurnNews};
+use parlor_services::talk::turn::{TurnEnd, TurnNews};
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
 

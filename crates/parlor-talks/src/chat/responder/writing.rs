@@ -8,9 +8,9 @@ use parking_lot::Mutex;
 use parlor_engine::rooms::{Interruption, Meanwhile};
 use parlor_model::{AnswerState, SessionEvent, SpeakerRole};
 use parlor_ports::cache::SessionHolder;
-use parlor_ports::chat::{SessionNotice, SessionPush};
-use parlor_ports::completion::CompletionError;
-use parlor_ports::dialect::Utterance;
+use parlor_services::chat::{SessionNotice, SessionPush};
+use parlor_services::completion::CompletionError;
+use parlor_services::dialect::Utterance;
 use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 

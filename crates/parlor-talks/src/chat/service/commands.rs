@@ -13,9 +13,9 @@ use parlor_model::{
 };
 use parlor_ports::PortResult;
 use parlor_ports::session_edits::SessionBranch;
-use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
-use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::talk::command::{TalkCommand, TalkOutcome};
+use parlor_services::talk::error::TalkError;
+use parlor_services::talk::visitor::Visitor;
 use uuid::Uuid;
 
 impl ChatService {

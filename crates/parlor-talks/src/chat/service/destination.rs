@@ -12,8 +12,8 @@ use parlor_model::room::{PERSON_SEAT, RoomLine};
 use parlor_model::{EventId, Session, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::sessions::{AppendResult, NewLine};
-use parlor_ports::talk::error::{TalkError, TalkResult};
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::visitor::Visitor;
 use parlor_workers::step::root_span::RootSpan;
 use std::time::Duration;
 

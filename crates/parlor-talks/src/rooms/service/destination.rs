@@ -12,9 +12,9 @@ use parlor_model::World;
 use parlor_model::plot::LinePlot;
 use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, SeatNumber};
 use parlor_ports::PortResult;
-use parlor_ports::talk::connection::TalkSlot;
-use parlor_ports::talk::error::{TalkError, TalkResult};
-use parlor_ports::talk::line::SentRoomLine;
+use parlor_services::talk::connection::TalkSlot;
+use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::line::SentRoomLine;
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -9,12 +9,12 @@ use parlor_macros::outlined;
 use parlor_model::ConversationId;
 use parlor_model::plot::CastCircle;
 use parlor_model::room::{NamedRoomLine, RoomLine};
-use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
-use parlor_ports::talk::connection::TalkSlot;
-use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::line::SentRoomLine;
-use parlor_ports::talk::port::TalkPort;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::talk::command::{TalkCommand, TalkOutcome};
+use parlor_services::talk::connection::TalkSlot;
+use parlor_services::talk::error::TalkError;
+use parlor_services::talk::line::SentRoomLine;
+use parlor_services::talk::port::TalkPort;
+use parlor_services::talk::visitor::Visitor;
 use uuid::Uuid;
 
 #[async_trait]

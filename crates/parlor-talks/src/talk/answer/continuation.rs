@@ -2,7 +2,7 @@
 
 use parlor_model::Prompt;
 use parlor_ports::PortResult;
-use parlor_ports::dialect::{Dialect, Utterance};
+use parlor_services::dialect::{Dialect, Utterance};
 use uuid::Uuid;
 
 /// How often a script is asked again before it is assumed to have nothing else to say.

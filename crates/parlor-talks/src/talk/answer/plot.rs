@@ -14,8 +14,8 @@ use parlor_model::{
     AccountId, Character, FactId, MessageKind, Prompt, PromptLine, Purpose, SpeakerRole, World,
 };
 use parlor_ports::PortResult;
-use parlor_ports::dialect::{ChatModel, MeaningQuestion, Utterance};
 use parlor_runtime::WorldRuntime;
+use parlor_services::dialect::{ChatModel, MeaningQuestion, Utterance};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, timeout_at};

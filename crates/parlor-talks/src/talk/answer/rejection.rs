@@ -6,7 +6,7 @@
 use super::line_marker::{FoundMark, LineMarker};
 use parlor_model::room::RoomLine;
 use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, Prompt, SpeakerRole};
-use parlor_ports::dialect::ChatModel;
+use parlor_services::dialect::ChatModel;
 use std::time::Duration;
 use tokio::time::timeout;
 

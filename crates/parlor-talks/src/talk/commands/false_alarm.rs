@@ -3,8 +3,8 @@
 use super::{CHANGE_TRIES_MAX, CommandRun, NEAR_LINES, Outcome, TalkTables, busy};
 use parlor_model::room::RoomLine;
 use parlor_model::{CrisisHelp, LineEdit, MessageId, SpeakerRole};
-use parlor_ports::talk::command::TalkOutcome;
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::command::TalkOutcome;
+use parlor_services::talk::error::TalkError;
 use uuid::Uuid;
 
 impl<Tables: TalkTables> CommandRun<'_, Tables> {

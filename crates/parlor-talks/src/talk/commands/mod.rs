@@ -20,9 +20,9 @@ use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, LineEdit, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::PortError;
 use parlor_ports::guests::GuestSpending;
-use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
-use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::talk::command::{TalkCommand, TalkOutcome};
+use parlor_services::talk::error::TalkError;
+use parlor_services::talk::visitor::Visitor;
 use rules::Deed;
 use uuid::Uuid;
 

@@ -2,7 +2,7 @@
 
 use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{MessageId, SpeakerRole};
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 use uuid::Uuid;
 
 /// A line of at least this many bytes can't be continued.

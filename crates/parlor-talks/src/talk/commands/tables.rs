@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId};
 use parlor_ports::PortResult;
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 
 /// A further line that a person asks for.
 pub(crate) struct FurtherLine<'a> {

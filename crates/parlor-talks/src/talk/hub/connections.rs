@@ -1,7 +1,7 @@
 //! The count of a process's connections to talks.
 
 use parking_lot::Mutex;
-use parlor_ports::talk::error::TalkError;
+use parlor_services::talk::error::TalkError;
 use std::collections::HashMap;
 use std::sync::Arc;
 use uuid::Uuid;

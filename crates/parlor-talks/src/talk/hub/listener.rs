@@ -3,7 +3,7 @@
 use super::connections::ConnectionPermit;
 use super::wait::AnswerWait;
 use parlor_model::room::{NamedRoomLine, SeatNumber};
-use parlor_ports::talk::connection::TalkUpdate;
+use parlor_services::talk::connection::TalkUpdate;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 

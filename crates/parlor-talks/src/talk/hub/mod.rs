@@ -18,7 +18,7 @@ pub(crate) use wait::SLOW_AFTER;
 
 use parking_lot::Mutex;
 use parlor_model::ConversationId;
-use parlor_ports::talk::connection::{TalkSlot, TalkUpdate};
+use parlor_services::talk::connection::{TalkSlot, TalkUpdate};
 use std::collections::HashMap;
 
 /// Most missed lines sent on reconnecting; earlier ones are available in the list of lines.

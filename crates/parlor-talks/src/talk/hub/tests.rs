@@ -5,14 +5,13 @@ use super::*;
 use crate::chat::source::{EARLY_MAX, FoundChat};
 use crate::chat::{ChatHub, ChatOptions};
 use chrono::DateTime;
-use parlor_model::room::TalkSetup;
-use parlor_model::room::{NamedRoomLine, Room, RoomLine, SeatNumber, TalkOptions};
+use parlor_model::room::{NamedRoomLine, Room, RoomLine, SeatNumber, TalkOptions, TalkSetup};
 use parlor_model::{
     AnswerState, ConversationStatus, LineChanges, MessageId, Session, SessionLine, Slug,
     SpeakerRole,
 };
-use parlor_ports::chat::{JoinRequest, SessionChoice, SessionNotice, SessionPush};
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::chat::{JoinRequest, SessionChoice, SessionNotice, SessionPush};
+use parlor_services::talk::visitor::Visitor;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::mpsc::Receiver;

@@ -1,7 +1,7 @@
 //! Decides when a person who is waiting for an answer is told that it is slow.
 
 use parlor_model::{AnswerState, SpeakerRole};
-use parlor_ports::talk::connection::TalkUpdate;
+use parlor_services::talk::connection::TalkUpdate;
 use std::time::{Duration, Instant};
 
 /// An answer counts as slow after this long without any progress.

@@ -13,12 +13,12 @@ use parlor_memory::turn::{TalkHistory, TurnContext, character_at, chat_for_promp
 use parlor_model::prompt::PromptPartKind;
 use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::{Character, ChatTask, LineCare, SpeakerRole};
-use parlor_ports::talk::error::TalkError;
-use parlor_ports::talk::prompt_view::{
+use parlor_runtime::WorldRuntime;
+use parlor_services::talk::error::TalkError;
+use parlor_services::talk::prompt_view::{
     PromptRequest, PromptView, PromptViewSize, ViewedPart, ViewedSummary,
 };
-use parlor_ports::talk::visitor::Visitor;
-use parlor_runtime::WorldRuntime;
+use parlor_services::talk::visitor::Visitor;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -3,10 +3,10 @@
 use super::BotService;
 use bytes::Bytes;
 use parlor_model::{Slug, World};
-use parlor_ports::bots::{BotApi, BotError, BotReply};
 use parlor_ports::bus::{Delivery, ForeignMessage, SubscribeOptions, Verdict};
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::retry;
+use parlor_services::bots::{BotApi, BotError, BotReply};
 use serde_json::json;
 use std::sync::Arc;
 use std::time::Duration;

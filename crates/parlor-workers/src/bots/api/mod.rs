@@ -16,15 +16,15 @@ use parlor_model::{
     Character, Conversation, ConversationId, Dice, Envelope, MessageId, Name, Origin, Slug, World,
 };
 use parlor_ports::PortError;
-use parlor_ports::bots::{
-    BotApi, BotError, BotRegistration, BotReply, BotRequest, KeyHolder, LISTED_MAX, ListedBot,
-    ListedInbox,
-};
 use parlor_ports::bus::Bus;
-use parlor_ports::director::{Director, DirectorError, StartRequest};
 use parlor_ports::directory::{BotRecord, NewBot};
 use parlor_ports::feeds::PostFilter;
 use parlor_runtime::lease::LeaseTerm;
+use parlor_services::bots::{
+    BotApi, BotError, BotRegistration, BotReply, BotRequest, KeyHolder, LISTED_MAX, ListedBot,
+    ListedInbox,
+};
+use parlor_services::director::{Director, DirectorError, StartRequest};
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
 use uuid::Uuid;

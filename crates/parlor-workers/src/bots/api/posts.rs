@@ -3,8 +3,8 @@
 use super::{BotService, character_of, check_length, slug};
 use crate::bots::feeds::FeedService;
 use parlor_model::{Character, Slug};
-use parlor_ports::bots::{BotError, BotReply, LISTED_MAX, ListedTrend};
 use parlor_ports::page::Cursor;
+use parlor_services::bots::{BotError, BotReply, LISTED_MAX, ListedTrend};
 use uuid::Uuid;
 
 /// The default number of trending words to list.

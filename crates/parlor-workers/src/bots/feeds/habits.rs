@@ -7,7 +7,7 @@ use parlor_engine::settings::feed::{By, Reaction, of_reading};
 use parlor_model::dice::Roll;
 use parlor_model::feed::Post;
 use parlor_model::{Character, Dice, MessageId, Slug};
-use parlor_ports::bots::BotError;
+use parlor_services::bots::BotError;
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;

@@ -8,8 +8,8 @@ use crate::references::numbered_slug;
 use parlor_model::{Character, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::WorldFileStore;
-use parlor_ports::world_editor::{ConsequenceChoice, EditConsequence};
 use parlor_ports::world_records::{CharacterStakes, OutlinedCharacter};
+use parlor_services::world_editor::{ConsequenceChoice, EditConsequence};
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// A character of the new version.

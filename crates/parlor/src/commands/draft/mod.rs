@@ -12,9 +12,9 @@ use files::{DraftFiles, DraftHold};
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_drafting::{DraftBrief, DraftedWorld};
-use parlor_ports::world_drafter::DraftWish;
 use parlor_runtime::ids::random_seed;
 use parlor_server::config::Config;
+use parlor_services::world_drafter::DraftWish;
 use running::RunFlags;
 
 #[derive(Debug, Args)]

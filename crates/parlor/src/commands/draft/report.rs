@@ -6,7 +6,7 @@ use parlor_console::output::say;
 use parlor_console::render::plural;
 use parlor_drafting::{DraftPart, DraftedWorld};
 use parlor_model::text::grouped;
-use parlor_ports::world_drafter::{DraftCost, DraftPartStatus, DraftState, DraftStatus};
+use parlor_services::world_drafter::{DraftCost, DraftPartStatus, DraftState, DraftStatus};
 use std::io::{Write, stderr};
 
 /// What is about to be drafted, and what that is expected to cost.

@@ -11,7 +11,7 @@ use base64::Engine as _;
 use parlor_model::World;
 use parlor_model::card::{BASE64, Card, CardError, Picture, Visibility};
 use parlor_model::world::Style;
-use parlor_ports::dialect::PersonaOverflow;
+use parlor_services::dialect::PersonaOverflow;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::sync::Arc;

@@ -10,7 +10,7 @@ use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::Response;
 use parlor_macros::operation;
-use parlor_ports::rooms::ROOMS_LISTED_MAX;
+use parlor_services::rooms::ROOMS_LISTED_MAX;
 
 /// Picture of a character
 #[operation(get, path = "/api/characters/id/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),

@@ -25,8 +25,8 @@ use parlor_model::likeness::look_alike;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::transcript::{ChatTranscript, TranscriptLine};
 use parlor_model::{ConversationId, Slug};
-use parlor_ports::chat::ImportCost;
-use parlor_ports::talk::visitor::Visitor;
+use parlor_services::chat::ImportCost;
+use parlor_services::talk::visitor::Visitor;
 use parlor_talks::{ChatPartner, ImportSummaries, ImportedTalk, Talks};
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,8 @@
 //! What the summaries of an imported chat will take, as JSON.
 
 use crate::described::ToSchema;
-use parlor_ports::chat::ImportCost;
-use parlor_ports::dialect::SummaryCost;
+use parlor_services::chat::ImportCost;
+use parlor_services::dialect::SummaryCost;
 use serde::Serialize;
 
 /// An estimate of the model calls that summarize an imported chat. They are made a few at a time, as the person goes on

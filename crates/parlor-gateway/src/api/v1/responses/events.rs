@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use axum::http::StatusCode;
 use bytes::Bytes;
 use parlor_model::Sampling;
-use parlor_ports::completion::AnswerEnding;
+use parlor_services::completion::AnswerEnding;
 use serde_json::{Map, Value, json};
 
 /// The request fields that a response echoes.

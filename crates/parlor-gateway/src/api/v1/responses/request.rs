@@ -208,7 +208,7 @@ fn message(item: Value, param: &str) -> Result<SentMessage, Problem> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use parlor_ports::completion::{HistoryLine, HistorySpeaker};
+    use parlor_services::completion::{HistoryLine, HistorySpeaker};
 
     fn talk(body: &Value) -> TalkRequest {
         read(body.to_string().as_bytes()).unwrap().0

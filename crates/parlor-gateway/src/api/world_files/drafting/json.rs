@@ -6,7 +6,9 @@ use crate::problem::Problem;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use parlor_model::encoding;
-use parlor_ports::world_drafter::{DraftCost, DraftPartStatus, DraftState, DraftStatus, DraftWish};
+use parlor_services::world_drafter::{
+    DraftCost, DraftPartStatus, DraftState, DraftStatus, DraftWish,
+};
 use serde::{Deserialize, Serialize};
 
 /// What to draft.

@@ -14,7 +14,7 @@ use axum::extract::{Request, State};
 use axum::http::StatusCode;
 use json::{Drafting, DraftingRequest, DraftingRunRequest};
 use parlor_macros::operation;
-use parlor_ports::world_editor::WorldDrafter;
+use parlor_services::world_editor::WorldDrafter;
 
 /// The largest body. The limit of a story is lower, and has a better message.
 const BODY_BYTES_MAX: usize = 2 << 20;

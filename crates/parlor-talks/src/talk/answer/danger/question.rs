@@ -6,8 +6,8 @@ use parlor_model::card::MacroValues;
 use parlor_model::crisis::CrisisLanguage;
 use parlor_model::text::shorten;
 use parlor_model::{Crisis, MessageKind, Prompt, PromptLine, Purpose, World};
-use parlor_ports::dialect::MeaningQuestion;
 use parlor_runtime::WorldRuntime;
+use parlor_services::dialect::MeaningQuestion;
 use std::sync::Arc;
 
 /// How many earlier lines the model is shown.

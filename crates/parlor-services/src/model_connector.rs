@@ -1,8 +1,8 @@
 //! The language model of a running server: which one speaks, and connecting another without a restart.
 
-use crate::usage::DailyLimits;
 use async_trait::async_trait;
 use parlor_model::{Slug, World};
+use parlor_ports::usage::DailyLimits;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,8 +1,6 @@
 //! How a person joins a chat and receives its updates, whoever caused them and in whichever process.
 
-use crate::cache::SessionHolder;
 use crate::dialect::SummaryCost;
-use crate::error::PortResult;
 use crate::talk::connection::TalkConnection;
 use crate::talk::error::TalkError;
 use crate::talk::port::TalkPort;
@@ -11,6 +9,8 @@ use crate::talk::visitor::Visitor;
 use async_trait::async_trait;
 use parlor_model::room::TalkSetup;
 use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, Slug};
+use parlor_ports::cache::SessionHolder;
+use parlor_ports::error::PortResult;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use uuid::Uuid;

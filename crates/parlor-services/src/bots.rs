@@ -4,12 +4,12 @@
 //! program registers a bot and gets a key, with which it speaks for the bot. Lines said to the bot arrive in its
 //! inbox. The API accepts only text from the program: the store determines who speaks, to whom and in which order.
 
-use crate::error::PortError;
-use crate::page::Page;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::Slug;
 use parlor_model::feed::{By, Post, PostKind};
+use parlor_ports::error::PortError;
+use parlor_ports::page::Page;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 

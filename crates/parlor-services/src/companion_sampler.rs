@@ -1,9 +1,9 @@
 //! Sample conversations, for visitors who have no companions yet.
 
-use super::BulkConversation;
 use chrono::{DateTime, Utc};
 use parlor_model::World;
 use parlor_model::world::Topic;
+use parlor_ports::companions::BulkConversation;
 use std::sync::Arc;
 
 pub trait CompanionSampler: Send + Sync {

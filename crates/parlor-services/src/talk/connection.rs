@@ -1,8 +1,8 @@
 //! A connection to a talk, and the updates that it receives.
 
-use crate::room_store::RoomLineFilter;
 use parlor_model::room::{NamedRoomLine, Room, SeatNumber};
 use parlor_model::{AnswerState, ConversationId, MessageId, Name};
+use parlor_ports::room_store::RoomLineFilter;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use uuid::Uuid;

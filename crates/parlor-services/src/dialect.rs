@@ -1,6 +1,5 @@
 //! The dialect port, which turns a prompt into words. It is the only slow and unreliable part of a step.
 
-use crate::error::PortResult;
 use async_trait::async_trait;
 pub use parlor_model::Utterance;
 use parlor_model::past_talks::Embedding;
@@ -8,6 +7,7 @@ use parlor_model::prompt::PromptOutline;
 use parlor_model::{
     Character, LineKey, Mood, Name, Prompt, PromptLine, Roll, SpeechAct, TokenCount,
 };
+use parlor_ports::error::PortResult;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use uuid::Uuid;

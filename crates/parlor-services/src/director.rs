@@ -1,11 +1,11 @@
 //! What people may ask of a world: the commands behind the HTTP API. Roles implement it, the
 //! gateway calls it.
 
-use crate::error::PortError;
 use async_trait::async_trait;
 use parlor_model::quarrel::Quarrel;
 use parlor_model::world::Pace;
 use parlor_model::{Conversation, ConversationId, Move, RunId, Slug};
+use parlor_ports::error::PortError;
 use uuid::Uuid;
 
 /// A request to start a conversation. Omitted values are drawn by the world's dice.

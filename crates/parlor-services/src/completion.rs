@@ -2,10 +2,10 @@
 //! conversation: the caller supplies the history.
 
 use crate::dialect::PersonaOverflow;
-use crate::error::PortError;
 use async_trait::async_trait;
 use parlor_model::client::{ClientParts, ToolCall};
 use parlor_model::{Character, Sampling, Slug, TokenCount};
+use parlor_ports::error::PortError;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use uuid::Uuid;
