@@ -1,6 +1,6 @@
 //! Bounds on requests and connections.
 
-use parlor_ports::catalogue::{CatalogueQuota, DEFAULT_ACCOUNT_QUOTA};
+use parlor_characters::{CatalogueQuota, DEFAULT_ACCOUNT_QUOTA};
 use parlor_ports::person_usage::PersonLimits;
 use std::time::Duration;
 

@@ -8,7 +8,6 @@
 
 pub mod archives;
 pub mod card;
-pub mod catalogue;
 pub mod chat;
 mod chat_marks;
 pub mod graphml_writer;

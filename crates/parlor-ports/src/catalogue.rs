@@ -10,54 +10,12 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::card::{Card, Visibility, limits};
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
+use std::sync::Arc;
 use uuid::Uuid;
 
 /// Maximum number of characters in a world's catalogue.
 pub const CATALOGUE_MAX: u64 = 10_000;
-/// The limits of a world's catalogue. Every process that acts in the world holds the cards' text.
-const WORLD_MAX: CatalogueSize = CatalogueSize {
-    characters: CATALOGUE_MAX,
-    card_bytes: 1 << 30,
-    picture_bytes: 64 << 30,
-};
-/// The default limits for one account, since anybody can create an account.
-pub const DEFAULT_ACCOUNT_QUOTA: CatalogueSize = CatalogueSize {
-    characters: 100,
-    card_bytes: 4 << 20,
-    picture_bytes: 128 << 20,
-};
-/// Unless they are set, the cards and pictures of all accounts together may take this many times the quota of one, or of the
-/// default.
-const QUOTAS_PER_WORLD: u64 = 32;
-
-/// What the accounts that have a quota may store in a world's catalogue.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct CatalogueQuota {
-    pub each_account: CatalogueSize,
-    pub all_accounts: CatalogueSize,
-}
-
-impl CatalogueQuota {
-    /// This quota for each account, with the default for all of them together.
-    pub fn of(each_account: CatalogueSize) -> Self {
-        let together = |of: fn(CatalogueSize) -> u64| {
-            of(each_account).max(of(DEFAULT_ACCOUNT_QUOTA)) * QUOTAS_PER_WORLD
-        };
-        Self {
-            each_account,
-            all_accounts: CatalogueSize {
-                characters: CATALOGUE_MAX,
-                card_bytes: together(|size| size.card_bytes),
-                picture_bytes: together(|size| size.picture_bytes),
-            },
-        }
-    }
-}
-
-/// The most that a card can grow when its visibility changes.
-const HIDING_BYTES: u64 = 2;
 
 /// A character as the catalogue keeps it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -77,38 +35,6 @@ pub struct CatalogueEntry {
     pub card: String,
     /// The picture's file.
     pub picture: Option<Vec<u8>>,
-}
-
-impl CatalogueEntry {
-    /// Builds the entry for a card in a world's catalogue.
-    ///
-    /// # Errors
-    /// Why the card can't be stored, as a sentence that says how to fix it.
-    pub fn new(world: &World, slug: Slug, address: Slug, card: &Card) -> Result<Self, String> {
-        let json = card.to_v3_json();
-        // An older card grows when it is upgraded to version 3.
-        if json.len() > limits::JSON_BYTES_MAX {
-            let mib = limits::JSON_BYTES_MAX >> 20;
-            return Err(format!("its JSON has more than {mib} MiB: shorten it"));
-        }
-
-        let own = card.own();
-        Ok(Self {
-            world: world.name.clone(),
-            slug,
-            address,
-            name: card.name(),
-            owner: own.owner,
-            is_apart: is_apart(world, own.owner, own.visibility),
-            card: json,
-            picture: card.picture().map(|picture| picture.bytes().to_vec()),
-        })
-    }
-}
-
-/// See [`CatalogueEntry::is_apart`].
-pub fn is_apart(world: &World, owner: Option<Uuid>, visibility: Visibility) -> bool {
-    world.has_chat() && owner.is_some() && visibility != Visibility::Public
 }
 
 /// What is known of a character without reading its card.
@@ -186,17 +112,6 @@ pub enum ReplacePolicy {
     Version(u64),
 }
 
-/// Who is asking to store a character.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Requester {
-    /// Its owner, who has this quota. Only the cards that were last stored in this way count against it.
-    Owner(CatalogueQuota),
-    /// Its owner, who also operates the server and has no quota.
-    OperatingOwner,
-    /// An operator, who is limited only by the world's quota, not the owner's.
-    Operator,
-}
-
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PutResult {
     Added,
@@ -224,7 +139,7 @@ pub trait Catalogue: Send + Sync {
         &self,
         entry: &CatalogueEntry,
         over: ReplacePolicy,
-        requester: Requester,
+        quota: Arc<dyn QuotaRule>,
         now: DateTime<Utc>,
     ) -> PortResult<PutResult>;
 
@@ -325,7 +240,7 @@ impl PutContext {
         self,
         entry: &CatalogueEntry,
         over: ReplacePolicy,
-        requester: Requester,
+        quota: &dyn QuotaRule,
     ) -> PutResult {
         let before = self.before.as_ref();
         let lower = |name: &str| name.to_lowercase();
@@ -355,95 +270,35 @@ impl PutContext {
             return PutResult::SlugTaken;
         }
 
-        let mut old_size = before.map(|before| before.amount).unwrap_or_default();
-        // An existing character can be hidden even at the quota: "unlisted" is longer than "public".
-        old_size.card_bytes += HIDING_BYTES;
-        let new_size = CatalogueSize {
-            characters: 1,
-            card_bytes: entry.card.len() as u64,
-            picture_bytes: entry.picture.as_ref().map_or(0, Vec::len) as u64,
+        let growth = CatalogueGrowth {
+            old_size: before.map(|before| before.amount).unwrap_or_default(),
+            new_size: CatalogueSize {
+                characters: 1,
+                card_bytes: entry.card.len() as u64,
+                picture_bytes: entry.picture.as_ref().map_or(0, Vec::len) as u64,
+            },
         };
-        let growth = CatalogueGrowth { old_size, new_size };
-
-        let full = match requester {
-            Requester::Owner(quota) => self.refusal_for_owner(quota, growth),
-            Requester::OperatingOwner | Requester::Operator => {
-                WORLD_MAX.limit_exceeded("a world's catalogue", self.others, growth)
-            }
-        };
-        match (full, before) {
+        match (quota.refusal(&self, growth), before) {
             (Some(why), _) => PutResult::Full(why),
             (None, Some(_)) => PutResult::Replaced,
             (None, None) => PutResult::Added,
         }
     }
-
-    /// Says why a person with a quota has no room, if they haven't. Their own quota comes first, since they can act on that.
-    fn refusal_for_owner(&self, quota: CatalogueQuota, growth: CatalogueGrowth) -> Option<String> {
-        if let Some(why) = (quota.each_account).limit_exceeded("an account", self.theirs, growth) {
-            return Some(format!(
-                "{why}, or ask whoever runs the server for more room (the settings characters_per_person, \
-                 card_mib_per_person and picture_mib_per_person under [limits])"
-            ));
-        }
-
-        let is_over =
-            |limit: CatalogueSize, others| limit.limit_exceeded("", others, growth).is_some();
-        let for_cards = CatalogueSize {
-            picture_bytes: u64::MAX,
-            ..quota.all_accounts
-        };
-        let remedy = if is_over(WORLD_MAX, self.others) {
-            "to remove some characters from this world"
-        } else if is_over(for_cards, self.counted) {
-            "for more room for cards (the setting card_mib_for_everybody under [limits])"
-        } else if is_over(quota.all_accounts, self.counted) {
-            "for more room for pictures (the setting picture_mib_for_everybody under [limits])"
-        } else {
-            return None;
-        };
-        Some(format!("{SERVER_IS_FULL}: ask whoever runs it {remedy}"))
-    }
 }
-
-/// How a refusal begins if only the operator can make room.
-pub const SERVER_IS_FULL: &str = "the server is full";
 
 /// The size of a character before and after it is stored.
-#[derive(Clone, Copy)]
-struct CatalogueGrowth {
-    old_size: CatalogueSize,
-    new_size: CatalogueSize,
+#[derive(Debug, Clone, Copy)]
+pub struct CatalogueGrowth {
+    pub old_size: CatalogueSize,
+    pub new_size: CatalogueSize,
 }
 
-impl CatalogueSize {
-    /// If a character's growth would exceed these limits alongside `others`, says why.
-    fn limit_exceeded(self, whose: &str, others: Self, growth: CatalogueGrowth) -> Option<String> {
-        let CatalogueGrowth { old_size, new_size } = growth;
-        let is_over = |of: fn(Self) -> u64| {
-            of(new_size) > of(old_size) && of(others) + of(new_size) > of(self)
-        };
-        let most = if is_over(|amount| amount.characters) {
-            format!("{} characters: delete one", self.characters)
-        } else if is_over(|amount| amount.card_bytes) {
-            format!(
-                "{} MiB of cards, {}: shorten or delete a card",
-                self.card_bytes >> 20,
-                shortage(others.card_bytes + new_size.card_bytes - self.card_bytes)
-            )
-        } else if is_over(|amount| amount.picture_bytes) {
-            format!(
-                "{} MiB of pictures, {}: remove a picture or use a smaller one",
-                self.picture_bytes >> 20,
-                shortage(others.picture_bytes + new_size.picture_bytes - self.picture_bytes)
-            )
-        } else {
-            return None;
-        };
-        Some(format!("{whose} has room for {most}"))
-    }
-}
+/// Decides whether there is room for a character. A store asks within its transaction, so that concurrent requests can't
+/// exceed a quota together.
+pub trait QuotaRule: Send + Sync {
+    /// True if the character won't count against its owner's quota.
+    fn is_exempt(&self) -> bool;
 
-fn shortage(bytes: u64) -> String {
-    format!("and this needs {} KiB more", bytes.div_ceil(1 << 10))
+    /// Says why there is no room, if there is none.
+    fn refusal(&self, catalogue: &PutContext, growth: CatalogueGrowth) -> Option<String>;
 }

@@ -3,14 +3,14 @@
 use super::bundle::{BundledCharacter, WorldBundle, is_plain};
 use super::{WorldLocation, load_with_files_at};
 use anyhow::{Context, bail};
-use parlor_import::card::from_json;
-use parlor_import::catalogue::{
+use parlor_characters::Requester;
+use parlor_characters::importer::{
     CardImportError, CardImporter, ImportOptions, ImportedCharacter, SlugChoice, tell_apart,
 };
+use parlor_import::card::from_json;
 use parlor_model::card::{Card, Picture};
 use parlor_model::{Character, Clock, Slug, SystemClock, World};
-use parlor_ports::catalogue::Catalogue;
-use parlor_ports::catalogue::{CatalogueListing, Requester};
+use parlor_ports::catalogue::{Catalogue, CatalogueListing};
 use parlor_runtime::ids::random_id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -12,14 +12,15 @@ use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
+use parlor_characters::Requester;
+use parlor_characters::importer::{CardImportError, CardImporter, ImportOptions, SlugChoice};
 use parlor_import::card::read_uploaded_card;
-use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
 use parlor_macros::operation;
 use parlor_model::card::Card;
 use parlor_model::session::character_id;
 use parlor_model::world::Objection;
 use parlor_model::{Origin, Slug, World};
-use parlor_ports::catalogue::{CatalogueListing, Requester};
+use parlor_ports::catalogue::CatalogueListing;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 

@@ -4,8 +4,9 @@
 use super::Settings;
 use anyhow::{Context, bail};
 use parlor_accounts::{Issuer, IssuerOptions};
+use parlor_characters::CatalogueQuota;
 use parlor_llm::SpendingRules;
-use parlor_ports::catalogue::{CatalogueQuota, CatalogueSize};
+use parlor_ports::catalogue::CatalogueSize;
 use parlor_ports::person_usage::PersonLimits;
 use parlor_ports::usage::DailyLimits;
 use schemars::JsonSchema;

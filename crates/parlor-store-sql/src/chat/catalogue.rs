@@ -12,7 +12,7 @@ use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::catalogue::{
     Catalogue, CatalogueEntry, CatalogueListing, CatalogueSize, EARLIER_CARDS_MAX, EarlierCard,
-    KeptCard, OwnedCharacter, PutContext, PutResult, ReplacePolicy, Requester, SlugHolder,
+    KeptCard, OwnedCharacter, PutContext, PutResult, QuotaRule, ReplacePolicy, SlugHolder,
 };
 use std::sync::Arc;
 use uuid::Uuid;
@@ -108,7 +108,7 @@ impl Catalogue for dyn Database {
         &self,
         entry: &CatalogueEntry,
         over: ReplacePolicy,
-        requester: Requester,
+        quota: Arc<dyn QuotaRule>,
         now: DateTime<Utc>,
     ) -> PortResult<PutResult> {
         let entry = Arc::new(entry.clone());
@@ -122,10 +122,10 @@ impl Catalogue for dyn Database {
             let version = tx.one_row(query!(NEXT_VERSION, entry.world)).await?;
             let result = put_context(&tx, &entry)
                 .await?
-                .decide(&entry, over, requester);
+                .decide(&entry, over, &*quota);
             match result {
                 PutResult::Added | PutResult::Replaced => {
-                    put(&tx, &entry, requester, version, now).await
+                    put(&tx, &entry, quota.is_exempt(), version, now).await
                 }
                 _ => tx.roll_back_to_savepoint().await,
             }
@@ -254,7 +254,7 @@ async fn put_context(tx: &SqlTransaction, entry: &CatalogueEntry) -> SqlResult<P
 async fn put(
     tx: &SqlTransaction,
     entry: &CatalogueEntry,
-    requester: Requester,
+    is_exempt: bool,
     version: u64,
     now: DateTime<Utc>,
 ) {
@@ -278,7 +278,7 @@ async fn put(
         entry.owner,
         entry.address,
         entry.is_apart,
-        !matches!(requester, Requester::Owner(_))
+        is_exempt
     );
     tx.run(put).await;
     tx.run(query!(REMOVE_PICTURE, world, slug)).await;

@@ -3,10 +3,10 @@
 use super::accounts::made;
 use super::fixture::slug;
 use chrono::{DateTime, TimeDelta, Utc};
+use parlor_characters::{CatalogueQuota, DEFAULT_ACCOUNT_QUOTA, Requester};
 use parlor_model::{AccountId, Slug};
 use parlor_ports::catalogue::{
-    CatalogueEntry, CatalogueQuota, CatalogueSize, DEFAULT_ACCOUNT_QUOTA, EarlierCard, KeptCard,
-    OwnedCharacter, PutResult, ReplacePolicy, Requester,
+    CatalogueEntry, CatalogueSize, EarlierCard, KeptCard, OwnedCharacter, PutResult, ReplacePolicy,
 };
 use parlor_ports::store::Store;
 use std::sync::Arc;
@@ -46,7 +46,7 @@ fn own(owner: Uuid, name: &str) -> CatalogueEntry {
 async fn put(store: &Arc<dyn Store>, entry: &CatalogueEntry, minute: i64) -> PutResult {
     let over = ReplacePolicy::Nobody;
     let operator = Requester::Operator;
-    let done = store.put_character(entry, over, operator, at(minute));
+    let done = store.put_character(entry, over, Arc::new(operator), at(minute));
     done.await.expect("a character can be kept")
 }
 
@@ -60,7 +60,7 @@ async fn put_over(
     let done = store.put_character(
         entry,
         over,
-        Requester::Owner(CatalogueQuota::of(QUOTA)),
+        Arc::new(Requester::Owner(CatalogueQuota::of(QUOTA))),
         at(minute),
     );
     done.await.expect("a character can be kept")
@@ -378,7 +378,7 @@ pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
     let exempt = store.put_character(
         &more,
         ReplacePolicy::Nobody,
-        Requester::OperatingOwner,
+        Arc::new(Requester::OperatingOwner),
         at(3),
     );
     assert_eq!(exempt.await, Ok(PutResult::Added));

@@ -2,14 +2,15 @@
 
 use super::accounts::made;
 use chrono::{DateTime, Utc};
-use parlor_check::load;
-use parlor_import::catalogue::{
+use parlor_characters::importer::{
     CardImportError, CardImporter, ImportOptions, ImportedCharacter, SlugChoice,
 };
+use parlor_characters::{Requester, entry_of};
+use parlor_check::load;
 use parlor_model::card::{Card, Visibility};
 use parlor_model::world::vocabulary::Vocabulary;
 use parlor_model::{Slug, World};
-use parlor_ports::catalogue::{CatalogueEntry, PutResult, ReplacePolicy, Requester};
+use parlor_ports::catalogue::{PutResult, ReplacePolicy};
 use parlor_ports::store::Store;
 use serde_json::{Value, json};
 use std::collections::HashSet;
@@ -75,9 +76,14 @@ async fn slugs(store: &Arc<dyn Store>) -> Vec<String> {
 /// A card replaces a character only on request. A character keeps its slug, even when replaced.
 pub async fn a_card_replaces_nobody_unasked(store: Arc<dyn Store>) {
     // A slug of the old kind, which dropped accented letters.
-    let zo = CatalogueEntry::new(&tea(), slug("zo"), slug("zo"), &card("Zoé"));
+    let zo = entry_of(&tea(), slug("zo"), slug("zo"), &card("Zoé"));
     let zo = zo.expect("it is small");
-    let put = store.put_character(&zo, ReplacePolicy::Nobody, Requester::Operator, NOW);
+    let put = store.put_character(
+        &zo,
+        ReplacePolicy::Nobody,
+        Arc::new(Requester::Operator),
+        NOW,
+    );
     assert_eq!(put.await, Ok(PutResult::Added));
     let own = || SlugChoice::FromName;
     let zoe = import(&store, "Zoë", own(), false).await;

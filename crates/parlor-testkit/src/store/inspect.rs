@@ -1,8 +1,9 @@
 //! Rules of inspection: a message with its timings, and overall counts.
 
 use super::fixture::{apply, at, comment, conversation, line, open, say, say_last, slug, talk};
+use parlor_characters::Requester;
 use parlor_model::{Conversation, ConversationKind, LatencyBreakdown, MessageId};
-use parlor_ports::catalogue::{CatalogueEntry, PutResult, ReplacePolicy, Requester};
+use parlor_ports::catalogue::{CatalogueEntry, PutResult, ReplacePolicy};
 use parlor_ports::inspect::{AnswerTiming, StoreCounts};
 use parlor_ports::store::Store;
 use std::sync::Arc;
@@ -119,7 +120,12 @@ pub async fn worlds_are_listed(store: Arc<dyn Store>) {
         card: "{}".to_owned(),
         picture: None,
     };
-    let put = store.put_character(&marla, ReplacePolicy::Nobody, Requester::Operator, at(1));
+    let put = store.put_character(
+        &marla,
+        ReplacePolicy::Nobody,
+        Arc::new(Requester::Operator),
+        at(1),
+    );
     assert_eq!(put.await, Ok(PutResult::Added));
     let worlds = ["coast", "elsewhere", "friends"].map(slug);
     assert_eq!(store.worlds().await, Ok(worlds.to_vec()));

@@ -2,12 +2,13 @@
 
 use super::fixture::{at, commit, log, row, slug};
 use futures::future::join_all;
+use parlor_characters::Requester;
 use parlor_model::travel::PlaceRecord;
 use parlor_model::{
     ConversationId, Effects, Envelope, EventId, Guard, Incident, Move, MoveState, MovedBy,
     NameAndSlug, NewMove, NewTravelRun, OutboxRow, RunId, Slug, Traveller,
 };
-use parlor_ports::catalogue::{CatalogueEntry, PutResult, ReplacePolicy, Requester};
+use parlor_ports::catalogue::{CatalogueEntry, PutResult, ReplacePolicy};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{CommitOutcome, Happening, Store};
 use parlor_ports::travel::{PlaceRequest, RunFilter};
@@ -238,7 +239,12 @@ pub async fn who_leaves_the_catalogue_leaves_no_journey(store: Arc<dyn Store>) {
         card: "{}".to_owned(),
         picture: None,
     };
-    let put = store.put_character(&entry, ReplacePolicy::Nobody, Requester::Operator, at(1));
+    let put = store.put_character(
+        &entry,
+        ReplacePolicy::Nobody,
+        Arc::new(Requester::Operator),
+        at(1),
+    );
     assert_eq!(put.await, Ok(PutResult::Added));
     assert_eq!(journey(&store, "harry").await.len(), 1);
     let removed = store.remove_character(&world, &harry, None).await;

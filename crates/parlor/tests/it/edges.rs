@@ -12,7 +12,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ("engine", ""),
     ("ports", "macros"),
     ("telemetry", "ports"),
-    ("import", "ports"),
+    ("import", ""),
     ("bus", "ports macros"),
     ("cache", "ports"),
     ("store-sql", "ports"),
@@ -22,7 +22,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ("dialect", "ports telemetry import llm services"),
     ("drafting", "engine dialect llm check services"),
     ("experiments", "engine import check"),
-    ("testkit", "ports import check"),
+    ("testkit", "ports check characters"),
     ("workers", "engine ports telemetry runtime macros services"),
     (
         "talks",
@@ -30,7 +30,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ),
     (
         "gateway",
-        "engine ports telemetry import talks runtime macros accounts services",
+        "engine ports telemetry import talks runtime macros accounts services characters",
     ),
     ("llm", "ports telemetry services"),
     ("fake-provider", "llm"),
@@ -39,12 +39,12 @@ const ALLOWED: &[(&str, &str)] = &[
     ("check", ""),
     (
         "worlds",
-        "engine ports check dialect import runtime console services",
+        "engine ports check dialect import runtime console services characters",
     ),
     ("console", "ports"),
     (
         "server",
-        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check worlds macros accounts services",
+        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check worlds macros accounts services characters",
     ),
     ("top", "console server"),
     (
@@ -57,6 +57,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ),
     ("accounts", "ports"),
     ("services", "ports"),
+    ("characters", "ports"),
 ];
 
 /// What the tests of any crate may use.

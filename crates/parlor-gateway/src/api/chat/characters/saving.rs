@@ -10,11 +10,12 @@ use crate::state::AppState;
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use parlor_accounts::invalid_token;
-use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
+use parlor_characters::importer::{CardImportError, CardImporter, ImportOptions, SlugChoice};
+use parlor_characters::{Requester, entry_of};
 use parlor_model::card::{Card, Visibility};
 use parlor_model::likeness::NameLook;
 use parlor_model::{Character, Slug, World};
-use parlor_ports::catalogue::{CatalogueEntry, EarlierCard, PutResult, ReplacePolicy, Requester};
+use parlor_ports::catalogue::{CatalogueEntry, EarlierCard, PutResult, ReplacePolicy};
 use std::sync::Arc;
 
 /// Maximum attempts at an edit that keeps losing to concurrent edits.
@@ -159,12 +160,11 @@ impl CardAuthor {
         };
         let entry = CatalogueEntry {
             picture,
-            ..CatalogueEntry::new(world, who.clone(), address, &card)
-                .map_err(|why| too_large(&why))?
+            ..entry_of(world, who.clone(), address, &card).map_err(|why| too_large(&why))?
         };
         let over = ReplacePolicy::Version(kept.version);
         match store
-            .put_character(&entry, over, self.requester, self.app.clock.now())
+            .put_character(&entry, over, Arc::new(self.requester), self.app.clock.now())
             .await?
         {
             PutResult::Added | PutResult::Replaced => Ok(Some(changed)),
@@ -227,7 +227,7 @@ fn taken() -> Problem {
 }
 
 fn full(why: &str) -> Problem {
-    if why.starts_with(parlor_ports::catalogue::SERVER_IS_FULL) && crate::access_log::may_log() {
+    if why.starts_with(parlor_characters::SERVER_IS_FULL) && crate::access_log::may_log() {
         tracing::warn!(
             told = why,
             "a person's character was refused for lack of room"

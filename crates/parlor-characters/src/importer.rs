@@ -1,14 +1,16 @@
 //! Imports cards into a catalogue: chooses the slug, the name, and which character to replace.
 
+use crate::Requester;
+use crate::entry::{entry_of, is_apart};
 use chrono::{DateTime, Utc};
 use parlor_model::card::Card;
 use parlor_model::world::{NAMESAKES_MAX, Objection, TakenNames, numbered_name};
 use parlor_model::{Character, Origin, Slug, World};
 use parlor_ports::PortError;
 use parlor_ports::catalogue::{
-    CATALOGUE_MAX, Catalogue, CatalogueEntry, CatalogueListing, KeptCard, PutResult, ReplacePolicy,
-    Requester, is_apart,
+    CATALOGUE_MAX, Catalogue, CatalogueListing, KeptCard, PutResult, ReplacePolicy,
 };
+use std::sync::Arc;
 use uuid::Uuid;
 
 /// Maximum number of attempts when somebody else changes the catalogue concurrently.
@@ -194,12 +196,12 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         let card = &card.called(&character.name);
         let slug = character.slug.clone();
         let address = character.address().clone();
-        let entry = CatalogueEntry::new(self.world, slug, address, card);
+        let entry = entry_of(self.world, slug, address, card);
         let entry = entry.map_err(CardImportError::TooLarge)?;
 
         let put = self
             .catalogue
-            .put_character(&entry, policy, options.requester, now);
+            .put_character(&entry, policy, Arc::new(options.requester), now);
         let replaced = match put.await? {
             PutResult::Added => false,
             PutResult::Replaced => true,
