@@ -6,6 +6,7 @@ use crate::operator::Ops;
 use crate::proxy::HttpProxy;
 use crate::ws::proxy::WebSocketProxy;
 use parlor_accounts::Issuer;
+use parlor_characters::Characters;
 use parlor_model::Clock;
 use parlor_model::id::Ids;
 use parlor_ports::bus::Bus;
@@ -113,6 +114,18 @@ pub struct GatewayOptions {
 }
 
 impl GatewayOptions {
+    /// The service for characters on these ports.
+    pub fn characters(&self) -> Characters {
+        Characters {
+            store: self.store.clone(),
+            worlds: self.worlds.clone(),
+            director: self.director.clone(),
+            completion: self.completion.clone(),
+            clock: self.clock.clone(),
+            ids: self.ids.clone(),
+        }
+    }
+
     /// The service for talks on these ports.
     pub fn talks(&self) -> Talks {
         Talks::new(

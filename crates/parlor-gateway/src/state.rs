@@ -12,6 +12,7 @@ use axum::extract::{FromRef, FromRequestParts};
 use axum::http::request::Parts;
 use parking_lot::Mutex;
 use parlor_accounts::Auth;
+use parlor_characters::Characters;
 use parlor_engine::companions::CompanionRules;
 use parlor_model::{AccountId, Conversation, ConversationId, ConversationKind, Slug, World};
 use parlor_ports::presence::{ROLES_MAX, RoleReport, RoleStatus};
@@ -34,6 +35,7 @@ pub(crate) struct AppState {
     pub(crate) live: Arc<LiveView>,
     pub(crate) auth: Auth,
     pub(crate) talks: Talks,
+    pub(crate) characters: Characters,
     inboxes: Arc<Mutex<InboxCache>>,
     pub(crate) stats: Arc<StatsCache>,
 }
@@ -88,6 +90,7 @@ impl AppState {
         Self {
             auth,
             talks: options.talks(),
+            characters: options.characters(),
             live: Arc::new(LiveView::new(&options)),
             options: Arc::new(options),
             inboxes: Arc::default(),

@@ -12,8 +12,7 @@ use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use parlor_characters::Requester;
-use parlor_characters::importer::{CardImportError, CardImporter, ImportOptions, SlugChoice};
+use parlor_characters::importer::{CardImportError, SlugChoice};
 use parlor_import::card::read_uploaded_card;
 use parlor_macros::operation;
 use parlor_model::card::Card;
@@ -90,18 +89,11 @@ pub(crate) async fn import(
 
     let slug = query.slug.map(Slug::new).transpose();
     let slug = slug.map_err(|error| Problem::malformed("invalid_query", error.to_string()))?;
-    let options = ImportOptions {
-        slug: slug.map_or(SlugChoice::FromName, SlugChoice::Given),
-        replace: query.replace == Some(true),
-        requester: Requester::Operator,
-        id: (app.ids)(),
-    };
-
-    let now = app.clock.now();
-    let mut importer = CardImporter::new(&*app.store, &world);
-    let imported = importer.import(&card, &options, now).await;
-    let imported = imported.map_err(refused)?;
-    app.director.look_for_newcomers(&world.name).await;
+    let slug = slug.map_or(SlugChoice::FromName, SlugChoice::Given);
+    let imported = app
+        .characters
+        .import(&world, &card, slug, query.replace == Some(true));
+    let imported = imported.await.map_err(refused)?;
 
     let status = if imported.replaced {
         StatusCode::OK
@@ -190,8 +182,7 @@ pub(crate) async fn remove(
     };
 
     viewer.may_remove(&world, &kept)?;
-    let removed = app.store.remove_character(&world.name, &kept.slug, None);
-    if !removed.await? {
+    if !app.characters.remove(&world, &kept.slug, None).await? {
         return Err(unknown_character(&world, &slug));
     }
 
@@ -201,7 +192,6 @@ pub(crate) async fn remove(
             "an administrator deleted a character that somebody made");
     }
 
-    app.director.look_for_newcomers(&world.name).await;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -9,44 +9,18 @@ use crate::state::AppState;
 use axum::extract::State;
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
-use parlor_import::pictures::{self, SMALL_PICTURE_BYTES_MAX};
+use parlor_characters::PictureFile;
 use parlor_macros::operation;
-use parlor_model::cached::{Cached, CachedMap};
-use parlor_model::card::Media;
 use parlor_model::session::character_id;
-use parlor_model::{Character, Origin, World};
-use ring::digest::{SHA256, digest};
-use std::sync::{Arc, LazyLock};
-use tokio::sync::Semaphore;
+use parlor_model::{Character, World};
 
 /// The content security policy for pictures: they can only be displayed.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
 
-/// Thumbnails by the digest of their picture, with `None` for one that can't be decoded.
-static THUMBNAILS: LazyLock<CachedMap<Vec<u8>, Option<Vec<u8>>>> =
-    LazyLock::new(CachedMap::default);
-/// A process decodes one picture at a time, because a small file can take much memory.
-static DECODING: Semaphore = Semaphore::const_new(1);
-/// Limits how many whole pictures wait in memory for their thumbnails.
-static WAITING: Semaphore = Semaphore::const_new(2);
-
-pub(crate) struct PictureFile {
-    media_type: &'static str,
-    bytes: Vec<u8>,
-}
-
-impl PictureFile {
-    /// Stored pictures were validated, but bytes that aren't a picture are still never served as one.
-    fn of(bytes: Vec<u8>) -> Option<Self> {
-        let media_type = Media::of(&bytes)?.as_str();
-        Some(Self { media_type, bytes })
-    }
-
-    /// Responds with 304 if the caller already has it.
-    pub(crate) fn respond(self, headers: &HeaderMap) -> Response {
-        let policy = [(header::CONTENT_SECURITY_POLICY, POLICY)];
-        (policy, etag::answer(headers, self.media_type, self.bytes)).into_response()
-    }
+/// Responds with 304 if the caller already has the picture.
+pub(crate) fn respond_with(file: PictureFile, headers: &HeaderMap) -> Response {
+    let policy = [(header::CONTENT_SECURITY_POLICY, POLICY)];
+    (policy, etag::answer(headers, file.media_type, file.bytes)).into_response()
 }
 
 /// Picture of a character
@@ -70,9 +44,8 @@ pub(crate) async fn picture(
 ) -> Result<Response, Problem> {
     let world = app.world(&world)?;
     let character = pictured(&viewer, &world, &slug)?;
-    Ok(picture_file(&app, &world, character)
-        .await?
-        .respond(&headers))
+    let file = app.characters.picture(&world, character).await?;
+    Ok(respond_with(file, &headers))
 }
 
 /// Thumbnail of a character
@@ -98,9 +71,8 @@ pub(crate) async fn thumbnail(
 ) -> Result<Response, Problem> {
     let world = app.world(&world)?;
     let character = pictured(&viewer, &world, &slug)?;
-    Ok(thumbnail_file(&app, &world, character)
-        .await?
-        .respond(&headers))
+    let file = app.characters.thumbnail(&world, character).await?;
+    Ok(respond_with(file, &headers))
 }
 
 /// The URL of a character's thumbnail. It changes with the card, because pages keep faces by their URLs.
@@ -124,110 +96,4 @@ fn pictured<'a>(viewer: &Viewer, world: &'a World, slug: &str) -> Result<&'a Cha
     character
         .map(AsRef::as_ref)
         .ok_or_else(|| unknown_character(world, slug))
-}
-
-pub(crate) async fn picture_file(
-    app: &AppState,
-    world: &World,
-    character: &Character,
-) -> Result<PictureFile, Problem> {
-    if let Some(face) = world.visiting.faces.get(&character.slug) {
-        return Ok(PictureFile {
-            media_type: face.media_type,
-            bytes: face.bytes.clone(),
-        });
-    }
-
-    let bytes = match &character.card {
-        _ if character.origin == Origin::Catalogue => {
-            app.store.kept_picture(&world.name, &character.slug).await?
-        }
-        Some(card) => card.picture().map(|picture| picture.bytes().to_vec()),
-        None => None,
-    };
-    bytes.and_then(PictureFile::of).ok_or_else(|| {
-        let detail = format!("there is no picture of '{}'", character.address());
-        Problem::not_found("no_picture", detail)
-    })
-}
-
-/// Makes a thumbnail when it is first asked for. Those of the catalogue are then kept in the store.
-pub(crate) async fn thumbnail_file(
-    app: &AppState,
-    world: &World,
-    character: &Character,
-) -> Result<PictureFile, Problem> {
-    let face = world.visiting.faces.get(&character.slug);
-    if face.is_some_and(|face| !needs_thumbnail(&face.bytes)) {
-        return picture_file(app, world, character).await;
-    }
-    let is_stored = character.origin == Origin::Catalogue && face.is_none();
-    if is_stored
-        && let Some(kept) = app
-            .store
-            .kept_thumbnail(&world.name, &character.slug)
-            .await?
-            .and_then(PictureFile::of)
-    {
-        return Ok(kept);
-    }
-
-    let _waiting = WAITING.acquire().await;
-    let whole = picture_file(app, world, character).await?;
-    let Some(small) = cached_thumbnail(&whole.bytes)
-        .await
-        .and_then(PictureFile::of)
-    else {
-        return Ok(whole);
-    };
-
-    if is_stored
-        && let Err(error) = app
-            .store
-            .keep_thumbnail(
-                &world.name,
-                &character.slug,
-                character.card_version,
-                small.bytes.clone(),
-            )
-            .await
-    {
-        tracing::debug!(%error, "a thumbnail was not stored, and will be made again");
-    }
-    Ok(small)
-}
-
-/// Drawings and small files are sent as they are.
-fn needs_thumbnail(file: &[u8]) -> bool {
-    file.len() > SMALL_PICTURE_BYTES_MAX && Media::of(file).is_some()
-}
-
-async fn cached_thumbnail(file: &[u8]) -> Option<Vec<u8>> {
-    if !needs_thumbnail(file) {
-        return None;
-    }
-    let place = THUMBNAILS.place(digest(&SHA256, file).as_ref().to_vec());
-    if let Some(known) = place.get() {
-        return Option::clone(&known);
-    }
-
-    let made = convert(file.to_vec(), pictures::thumbnail).await;
-    place.set(&Arc::new(made.clone()), made.as_ref().map_or(0, Vec::len));
-    made
-}
-
-/// Runs one of the conversions in [`pictures`] when it is its turn.
-pub(crate) async fn convert(
-    file: Vec<u8>,
-    conversion: fn(&[u8]) -> Option<Vec<u8>>,
-) -> Option<Vec<u8>> {
-    let turn = DECODING.acquire().await;
-    let work = tokio::task::spawn_blocking(move || {
-        let _turn = turn;
-        // The cache gives way to the pixels.
-        let room = Cached::default();
-        room.get_or(|| ((), pictures::decoding_bytes(&file)));
-        conversion(&file)
-    });
-    work.await.ok()?
 }

@@ -57,7 +57,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ),
     ("accounts", "ports"),
     ("services", "ports"),
-    ("characters", "ports"),
+    ("characters", "ports import services"),
 ];
 
 /// What the tests of any crate may use.

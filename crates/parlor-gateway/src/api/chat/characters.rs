@@ -1,10 +1,11 @@
 //! Characters that people chat with: public ones, and their own.
 
+mod author;
 pub(crate) mod cards;
 mod draft;
 pub(crate) mod editing;
 pub(crate) mod pictures;
-mod saving;
+mod problems;
 pub(crate) mod search;
 pub(crate) mod text;
 pub(crate) mod versions;
@@ -322,17 +323,6 @@ fn unknown(id: &str) -> Problem {
     Problem::not_found("unknown_character", detail)
 }
 
-/// The chat world with this name, or the first chat world if no name is given.
-fn world_of(app: &AppState, name: Option<&str>) -> Result<Arc<World>, Problem> {
-    let worlds = app.worlds.all();
-    let mut open = worlds.iter().filter(|world| world.has_chat());
-    let found = open.find(|world| name.is_none_or(|name| world.name.as_str() == name));
-    let detail = "there is no such world to make characters in: the operator can open one on the page, \
-                  or start the server with 'parlor up companions'";
-    let unknown = || Problem::not_found("unknown_world", detail);
-    found.cloned().ok_or_else(unknown)
-}
-
 /// Finds a character to change, and checks that the caller owns it.
 fn owned(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
     let (world, character) = visible(person, app, id)?;
@@ -341,13 +331,4 @@ fn owned(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Pr
     }
     let detail = "only the person who made a character may change it";
     Err(Problem::forbidden("not_yours", detail))
-}
-
-/// Refreshes the casts, dropping characters that are no longer in the store.
-pub(crate) async fn refresh_casts(app: &AppState) {
-    for world in app.worlds.all().iter() {
-        if world.has_chat() {
-            app.director.look_for_newcomers(&world.name).await;
-        }
-    }
 }

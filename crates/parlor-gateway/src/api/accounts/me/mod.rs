@@ -4,7 +4,6 @@ mod export;
 pub(crate) mod sign_ins;
 
 use crate::api::accounts::json::Account;
-use crate::api::chat::characters;
 use crate::auth::Person;
 use crate::described::ToSchema;
 use crate::extract::JsonBody;
@@ -106,6 +105,6 @@ pub(crate) async fn delete(
         .delete_person(person.account.0)
         .map_err(Problem::from);
     app.auth.delete_account(&person, deletion).await?;
-    characters::refresh_casts(&app).await;
+    app.characters.refresh_casts().await;
     Ok(StatusCode::NO_CONTENT)
 }

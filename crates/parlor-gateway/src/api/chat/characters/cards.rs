@@ -1,11 +1,9 @@
 //! The cards of people's own characters: reading a file into a draft or a new character, and downloading one.
 
-use super::draft::{overflow_of, stored};
-use super::saving::CardAuthor;
+use super::author::CardAuthor;
 use super::text::{CardTextShape, LoreEntryShape};
-use super::{GalleryCharacter, owned, refresh_casts, unknown, world_of};
+use super::{GalleryCharacter, owned};
 use crate::api::catalogue::parse_card;
-use crate::api::pictures::convert;
 use crate::auth::Person;
 use crate::bodies::BodyLimit;
 use crate::described::{IntoParams, ToSchema};
@@ -19,15 +17,12 @@ use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use parlor_import::card::{self, CardFile};
-use parlor_import::pictures::as_png;
+use parlor_characters::{CardExport, card_warnings};
+use parlor_import::card;
 use parlor_macros::operation;
-use parlor_model::card::{Card, CardError, Media, Members, Picture, Visibility, plain_picture};
-use parlor_model::world::Llm;
-use parlor_model::{Character, Slug, World};
+use parlor_model::World;
+use parlor_model::card::{Card, CardError, Members};
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
-use uuid::Uuid;
 
 /// An archive may be larger than other cards, because most of it is not unpacked.
 const UPLOAD_LIMIT: BodyLimit = BodyLimit {
@@ -78,26 +73,15 @@ pub(crate) async fn read_card(
     request: Request,
 ) -> Result<Response, Problem> {
     person.require_account()?;
-    let world = world_of(&app, None)?;
-    let context_tokens = world.llm.context_tokens_max.unwrap_or(Llm::TALK_TOKENS);
+    let world = app.characters.world_for_people(None)?;
 
     let (turn, bytes) = receive_upload(request, &person, UPLOAD_LIMIT).await?;
     let card = parse_card(&turn, bytes).await?;
-    let contents = turn
-        .parse(move || contents_of(card, context_tokens))
-        .await?;
+    let contents = turn.parse(move || contents_of(&world, card)).await?;
     turn.respond(contents).await
 }
 
-fn warnings_of(card: &Card, context_tokens: u32) -> Vec<String> {
-    let mut warnings = card.left_out(context_tokens);
-    if card.own().dialect.is_some() {
-        warnings.push("its dialect is left out: only the operator chooses one".to_owned());
-    }
-    warnings
-}
-
-fn contents_of(card: Card, context_tokens: u32) -> CardContents {
+fn contents_of(world: &World, card: Card) -> CardContents {
     CardContents {
         name: card.name(),
         system_prompt: card.fields().description.clone(),
@@ -106,7 +90,7 @@ fn contents_of(card: Card, context_tokens: u32) -> CardContents {
         text: card.text().into(),
         picture: card.picture().map(|it| STANDARD.encode(it.bytes())),
         taken: parts_of(&card),
-        warnings: warnings_of(&card, context_tokens),
+        warnings: card_warnings(world, &card),
         whole_card: card.into_v3_without_picture(),
     }
 }
@@ -173,72 +157,13 @@ pub(crate) async fn add_card(author: CardAuthor, request: Request) -> Result<Res
     let (turn, bytes) = receive_upload(request, person, UPLOAD_LIMIT).await?;
     let card = parse_card(&turn, bytes).await?;
 
-    // The cast is read only now, so that it has the cards of this person's earlier uploads.
-    refresh_casts(app).await;
-    let world = world_of(app, None)?;
-    let mut warnings = warnings_of(
-        &card,
-        world.llm.context_tokens_max.unwrap_or(Llm::TALK_TOKENS),
-    );
-    let owner = person.account.0;
-    let card = turn.parse(move || private_copy(card, owner)).await??;
-    if let Some(overflow) = overflow_of(app, &world, &card).await {
-        warnings.push(format!(
-"the card has about {} tokens, and the connected model has room for {}, so it reads only a part",
-overflow.tokens, overflow.tokens_max));
-    }
-
-    let twin = find_twin(app, &world, &card).await?;
-    let character = match twin {
-        Some(twin) => GalleryCharacter::seen_by(app, Some(person), &world, twin).await?,
-        None => author.add(&world, &card).await?,
-    };
+    let added = app.characters.add_card(author.owner, None, card).await?;
     turn.respond(AddedCard {
-        character,
-        is_new: twin.is_none(),
-        warnings,
+        character: author.show(&added.saved).await?,
+        is_new: added.is_new,
+        warnings: added.warnings,
     })
     .await
-}
-
-/// The card as it is stored for its new owner, with a picture that was in its text beside it.
-fn private_copy(card: Card, owner: Uuid) -> Result<Arc<Card>, Problem> {
-    let picture = card.picture().cloned();
-    let members = card
-        .owned_by(owner, Visibility::Private)
-        .into_v3_without_picture();
-    let card = Card::from_members(members)
-        .map_err(|error| Problem::malformed("invalid_card", error.to_string()))?;
-    Ok(Arc::new(card.with_picture(picture)))
-}
-
-/// The character of the same owner that has the same content and picture.
-async fn find_twin<'a>(
-    app: &AppState,
-    world: &'a World,
-    card: &Card,
-) -> Result<Option<&'a Character>, Problem> {
-    let owner = card.own().owner;
-    let name = card.name();
-    for other in &world.cast {
-        if other.name == name
-            && other.owner == owner
-            && let Some(kept) = app.store.kept_card(&world.name, &other.slug).await?
-            && stored(&kept.card)?.has_content_of(card)
-        {
-            let picture = app.store.kept_picture(&world.name, &other.slug).await?;
-            let uploaded = card.picture().map(|picture| picture.bytes());
-            // A card that was downloaded as a PNG comes back with its picture converted.
-            if picture.as_deref() == uploaded
-                || png_of(picture)
-                    .await
-                    .is_ok_and(|png| Some(png.bytes()) == uploaded)
-            {
-                return Ok(Some(other));
-            }
-        }
-    }
-    Ok(None)
 }
 
 /// What a lorebook's file holds.
@@ -298,15 +223,8 @@ pub(crate) async fn card_text(
     Path(id): Path<String>,
 ) -> Result<Json<CardTextShape>, Problem> {
     let (world, character) = owned(&person, &app, &id)?;
-    let (card, _) = stored_card(&app, &world, &character.slug).await?;
+    let card = app.characters.card(&world, &character.slug).await?;
     Ok(Json(card.text().into()))
-}
-
-/// A character's card and address. They are read from the store, because the cast may be a moment behind it.
-async fn stored_card(app: &AppState, world: &World, slug: &Slug) -> Result<(Card, Slug), Problem> {
-    let kept = app.store.kept_card(&world.name, slug).await?;
-    let kept = kept.ok_or_else(|| unknown(slug.as_str()))?;
-    Ok((stored(&kept.card)?, kept.address))
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -343,43 +261,21 @@ pub(crate) async fn download_card(
     LenientQuery(query): LenientQuery<DownloadQuery>,
 ) -> Result<Response, Problem> {
     let (world, character) = owned(&person, &app, &id)?;
-    let (card, address) = stored_card(&app, &world, &character.slug).await?;
-    let picture = app.store.kept_picture(&world.name, &character.slug).await?;
-    let picture = match query.format {
-        None => picture.and_then(|bytes| Picture::stored(&bytes).ok()),
-        Some(DownloadFormat::Png) => Some(png_of(picture).await?),
-        Some(_) => None,
+    let format = match query.format {
+        None => CardExport::ByPicture,
+        Some(DownloadFormat::Png) => CardExport::Png,
+        Some(DownloadFormat::Json) => CardExport::Json,
+        Some(DownloadFormat::Lorebook) => CardExport::Lorebook,
     };
+    let (address, file) = app
+        .characters
+        .export(&world, &character.slug, format)
+        .await?;
 
-    let file = if query.format == Some(DownloadFormat::Lorebook) {
-        let book = card
-            .lorebook()
-            .ok_or_else(|| Problem::not_found("no_lorebook", "this character has no lorebook"))?;
-        CardFile {
-            ending: "lorebook.json",
-            bytes: book.to_json().into_bytes(),
-        }
-    } else {
-        CardFile::of(&card.for_everybody().with_picture(picture.map(Arc::new)))
-            .map_err(|_| Problem::internal())?
-    };
     let name = format!("attachment; filename=\"{address}.{}\"", file.ending);
     let headers = [
         (header::CONTENT_TYPE, "application/octet-stream"),
         (header::CONTENT_DISPOSITION, name.as_str()),
     ];
     Ok((headers, file.bytes).into_response())
-}
-
-/// The picture as a PNG, or a plain one if there is none.
-async fn png_of(picture: Option<Vec<u8>>) -> Result<Picture, Problem> {
-    let png = match picture {
-        None => Some(plain_picture()),
-        Some(file) if Media::of(&file) == Some(Media::Png) => Some(file),
-        Some(file) => convert(file, as_png).await,
-    };
-    png.and_then(|file| Picture::stored(&file).ok()).ok_or_else(|| {
-let detail = "the picture is damaged or too large for a PNG: download the card as JSON, or choose another picture";
-Problem::refused("invalid_picture", detail)
-})
 }

@@ -1,8 +1,8 @@
 //! The routes that make, change and delete a person's own characters.
 
-use super::draft::{CharacterDraft, PictureChange, check_fit, nameless};
-use super::saving::CardAuthor;
-use super::{GalleryCharacter, owned, world_of};
+use super::author::CardAuthor;
+use super::draft::CharacterDraft;
+use super::{FoundCharacter, GalleryCharacter, owned};
 use crate::auth::Person;
 use crate::extract::Path;
 use crate::problem::Problem;
@@ -12,10 +12,8 @@ use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
+use parlor_characters::{CharacterEdit, PictureChange};
 use parlor_macros::operation;
-use parlor_model::card::Visibility;
-use serde_json::json;
-use std::sync::Arc;
 
 /// Maximum size of a picture uploaded for one's own character, in bytes.
 const PICTURE_BYTES_MAX: usize = 4 << 20;
@@ -38,21 +36,13 @@ pub(crate) async fn create_character(
     let CardAuthor { person, app, .. } = &author;
     person.require_account()?;
     let (_turn, mut draft) = CharacterDraft::receive(request, person).await?;
-    if !draft.is_complete() {
-        return Err(nameless());
-    }
 
-    let world = world_of(app, draft.world.as_deref())?;
-    let own = json!({ "likes": [], "owner": person.account.0, "visibility": Visibility::Private });
-    let data = json!({ "first_mes": "", "extensions": { "parlor": own } });
-    let card = json!({ "spec": "chara_card_v3", "spec_version": "3.0", "data": data });
-    let mut card = draft.applied_to(&card.to_string())?;
-    if let PictureChange::Replace(picture) = draft.take_picture()? {
-        card = Arc::new(Arc::unwrap_or_clone(card).with_picture(Some(Arc::new(picture))));
-    }
-    check_fit(app, &world, &card, None).await?;
-
-    let shape = author.add(&world, &card).await?;
+    let world = draft.world.take();
+    let saved = app
+        .characters
+        .create(author.owner, world.as_deref(), draft.into_edit()?)
+        .await?;
+    let shape = author.show(&saved).await?;
     Ok((StatusCode::CREATED, Json(shape)).into_response())
 }
 
@@ -72,18 +62,23 @@ pub(crate) async fn change_character(
     Path(id): Path<String>,
     request: Request,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    let (_turn, mut draft) = CharacterDraft::receive(request, &author.person).await?;
-    let picture = draft.take_picture()?;
+    let (_turn, draft) = CharacterDraft::receive(request, &author.person).await?;
+    let edit = draft.into_edit()?;
+    let found = owned(&author.person, &author.app, &id)?;
+    change(&author, found, edit).await
+}
 
-    let (world, character) = owned(&author.person, &author.app, &id)?;
-    // The card may spell the same name differently, and that is not a change.
-    draft
-        .name
-        .take_if(|name| name.trim() == character.name && draft.restore.is_none());
-    author
-        .change((world, character), &draft, &picture)
-        .await
-        .map(Json)
+async fn change(
+    author: &CardAuthor,
+    (world, character): FoundCharacter,
+    edit: CharacterEdit,
+) -> Result<Json<GalleryCharacter>, Problem> {
+    let saved = author
+        .app
+        .characters
+        .change(author.owner, world, &character, edit)
+        .await?;
+    author.show(&saved).await.map(Json)
 }
 
 /// Give a character of yours a picture
@@ -109,9 +104,11 @@ pub(crate) async fn change_picture(
     let found = owned(&author.person, &author.app, &id)?;
     let (_turn, bytes) =
         receive_upload(request, &author.person, picture_limit(PICTURE_BYTES_MAX)).await?;
-    let picture = PictureChange::to(&bytes)?;
-    let unchanged = CharacterDraft::default();
-    author.change(found, &unchanged, &picture).await.map(Json)
+    let edit = CharacterEdit {
+        picture: PictureChange::to(&bytes)?,
+        ..CharacterEdit::default()
+    };
+    change(&author, found, edit).await
 }
 
 /// Delete a character of yours
@@ -130,11 +127,8 @@ pub(crate) async fn delete_character(
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
     let (world, character) = owned(&person, &app, &id)?;
-    let world = &world.name;
-    let slug = &character.slug;
-    let store = &app.store;
-    let owner = Some(person.account.0);
-    store.remove_character(world, slug, owner).await?;
-    app.director.look_for_newcomers(world).await;
+    app.characters
+        .remove(&world, &character.slug, Some(person.account.0))
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }

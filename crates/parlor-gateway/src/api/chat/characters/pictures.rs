@@ -1,7 +1,7 @@
 //! The picture and the thumbnail of a character who is named by id.
 
 use super::{FoundCharacter, visible_to_anybody};
-use crate::api::pictures::{picture_file, thumbnail_file};
+use crate::api::pictures::respond_with;
 use crate::auth::Person;
 use crate::extract::Path;
 use crate::problem::Problem;
@@ -28,9 +28,8 @@ pub(crate) async fn gallery_picture(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let (world, character) = visible_to_anybody(&person, &app, &id)?;
-    Ok(picture_file(&app, &world, &character)
-        .await?
-        .respond(&headers))
+    let file = app.characters.picture(&world, &character).await?;
+    Ok(respond_with(file, &headers))
 }
 
 /// Thumbnail of a character
@@ -54,9 +53,8 @@ pub(crate) async fn gallery_thumbnail(
         (Err(refusal), Ok(person)) => met_at_table(&app, person, &id).await?.ok_or(refusal)?,
         (found, _) => found?,
     };
-    Ok(thumbnail_file(&app, &world, &character)
-        .await?
-        .respond(&headers))
+    let file = app.characters.thumbnail(&world, &character).await?;
+    Ok(respond_with(file, &headers))
 }
 
 /// A private character whose owner has seated them at a table with this person, who may therefore see their face.

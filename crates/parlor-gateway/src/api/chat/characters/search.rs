@@ -1,6 +1,6 @@
 //! Searches the characters that people chat with, and lists them briefly.
 
-use super::{position_of, refresh_casts};
+use super::position_of;
 use crate::access::Viewer;
 use crate::api::limit;
 use crate::api::pictures::thumbnail_url;
@@ -123,7 +123,7 @@ pub(crate) async fn search_characters(
     }
 
     // Another process may have just saved one of them.
-    refresh_casts(&app).await;
+    app.characters.refresh_casts().await;
     let worlds = app.worlds.all();
     let search = tokio::task::spawn_blocking(move || query.run(&person.into(), &worlds));
     search.await.map_err(|_| Problem::internal())?.map(Json)

@@ -1,8 +1,7 @@
 //! Reads the present or an earlier version of a person's own character, for an editor.
 
-use super::draft::stored;
+use super::owned;
 use super::text::CardTextShape;
-use super::{owned, unknown};
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::{Path, Query};
@@ -13,8 +12,6 @@ use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_macros::operation;
 use parlor_model::card::Visibility;
-use parlor_model::{Slug, World};
-use parlor_ports::catalogue::{EARLIER_CARDS_MAX, EarlierCard};
 use serde::{Deserialize, Serialize};
 
 /// All that an editor shows of a character, from one version.
@@ -68,46 +65,24 @@ pub(crate) async fn editable_character(
     Query(query): Query<VersionQuery>,
 ) -> Result<Json<EditableCharacter>, Problem> {
     let (world, character) = owned(&person, &app, &id)?;
-    let who = &character.slug;
-    let kept = app
-        .store
-        .kept_card(&world.name, who)
-        .await?
-        .ok_or_else(|| unknown(&id))?;
-    let earlier = app.store.earlier_card_versions(&world.name, who).await?;
+    let versions = app
+        .characters
+        .versions(&world, &character.slug, query.earlier)
+        .await?;
 
-    let mut json = kept.card;
-    let mut has_other_picture = false;
-    if let Some(version) = query.earlier {
-        let wanted = earlier_card(&app, &world, who, version).await?;
-        has_other_picture = wanted.picture != app.store.kept_picture(&world.name, who).await?;
-        json = wanted.card;
-    }
-
-    let card = stored(&json)?;
+    let card = versions.card;
     let own = card.own();
     Ok(Json(EditableCharacter {
-        version: kept.version,
+        version: versions.present,
         name: card.name(),
         likes: own.likes,
         visibility: own.visibility,
         text: card.text().into(),
-        has_other_picture,
-        earlier: earlier
+        has_other_picture: versions.has_other_picture,
+        earlier: versions
+            .earlier
             .into_iter()
             .map(|(version, saved_at)| EarlierCardVersion { version, saved_at })
             .collect(),
     }))
-}
-
-pub(super) async fn earlier_card(
-    app: &AppState,
-    world: &World,
-    who: &Slug,
-    version: u64,
-) -> Result<EarlierCard, Problem> {
-    app.store.earlier_card(&world.name, who, version).await?.ok_or_else(|| {
-let detail = format!("the character has no such earlier version: only the latest {EARLIER_CARDS_MAX} are kept");
-Problem::not_found("unknown_version", detail)
-})
 }

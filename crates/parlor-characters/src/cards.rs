@@ -1,0 +1,144 @@
+//! Brings a card's file in as somebody's own character, and writes one back out.
+
+use crate::edit::stored;
+use crate::pictures::png_of;
+use crate::{CardOwner, CharacterError, Characters, SavedCharacter};
+use parlor_import::card::CardFile;
+use parlor_model::card::{Card, Picture, Visibility};
+use parlor_model::world::Llm;
+use parlor_model::{Character, Slug, World};
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// The result of adding a card to one's own characters.
+#[derive(Debug)]
+pub struct AddedCharacter {
+    pub saved: SavedCharacter,
+    /// False if its owner already had exactly this card.
+    pub is_new: bool,
+    /// Which parts of the card are not used, and why.
+    pub warnings: Vec<String>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CardExport {
+    /// A PNG if the picture is one, a CHARX if there is another picture, and otherwise JSON.
+    ByPicture,
+    Png,
+    Json,
+    /// Only the lorebook.
+    Lorebook,
+}
+
+/// Says which parts of a card are not used if a person adds it in this world.
+pub fn card_warnings(world: &World, card: &Card) -> Vec<String> {
+    let mut warnings = card.left_out(world.llm.context_tokens_max.unwrap_or(Llm::TALK_TOKENS));
+    if card.own().dialect.is_some() {
+        warnings.push("its dialect is left out: only the operator chooses one".to_owned());
+    }
+    warnings
+}
+
+impl Characters {
+    /// Makes a card a private character, in the world with this name or the first one for people. Nothing is added if its
+    /// owner has one with the same texts and picture, so an import can be repeated.
+    pub async fn add_card(
+        &self,
+        owner: CardOwner,
+        world: Option<&str>,
+        card: Card,
+    ) -> Result<AddedCharacter, CharacterError> {
+        // The cast must have the cards of this person's earlier uploads.
+        self.refresh_casts().await;
+        let world = self.world_for_people(world)?;
+
+        let mut warnings = card_warnings(&world, &card);
+        let copying = tokio::task::spawn_blocking(move || private_copy(card, owner.account));
+        let card = copying.await.map_err(|_| CharacterError::Damaged)??;
+        if let Some(overflow) = self.overflow_of(&world, &card).await {
+            warnings.push(format!(
+                "the card has about {} tokens, and the connected model has room for {}, so it reads only a part",
+                overflow.tokens, overflow.tokens_max
+            ));
+        }
+
+        let twin = self.find_twin(&world, &card).await?;
+        let is_new = twin.is_none();
+        let saved = match twin {
+            Some(character) => SavedCharacter { world, character },
+            None => self.add(owner, world, &card).await?,
+        };
+        Ok(AddedCharacter {
+            saved,
+            is_new,
+            warnings,
+        })
+    }
+
+    /// The character of the same owner that has the same content and picture.
+    async fn find_twin(
+        &self,
+        world: &World,
+        card: &Card,
+    ) -> Result<Option<Arc<Character>>, CharacterError> {
+        let owner = card.own().owner;
+        let name = card.name();
+        for other in &world.cast {
+            if other.name == name
+                && other.owner == owner
+                && let Some(kept) = self.store.kept_card(&world.name, &other.slug).await?
+                && stored(&kept.card)?.has_content_of(card)
+            {
+                let picture = self.store.kept_picture(&world.name, &other.slug).await?;
+                let uploaded = card.picture().map(|picture| picture.bytes());
+                // A card that was downloaded as a PNG comes back with its picture converted.
+                if picture.as_deref() == uploaded
+                    || png_of(picture)
+                        .await
+                        .is_ok_and(|png| Some(png.bytes()) == uploaded)
+                {
+                    return Ok(Some(other.clone()));
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// A character's address, and its card as a file that names no owner.
+    pub async fn export(
+        &self,
+        world: &World,
+        who: &Slug,
+        format: CardExport,
+    ) -> Result<(Slug, CardFile), CharacterError> {
+        let kept = self.kept_card(world, who).await?;
+        let card = stored(&kept.card)?;
+        if format == CardExport::Lorebook {
+            let book = card.lorebook().ok_or(CharacterError::NoLorebook)?;
+            let file = CardFile {
+                ending: "lorebook.json",
+                bytes: book.to_json().into_bytes(),
+            };
+            return Ok((kept.address, file));
+        }
+
+        let picture = self.store.kept_picture(&world.name, who).await?;
+        let picture = match format {
+            CardExport::ByPicture => picture.and_then(|bytes| Picture::stored(&bytes).ok()),
+            CardExport::Png => Some(png_of(picture).await?),
+            CardExport::Json | CardExport::Lorebook => None,
+        };
+        let file = CardFile::of(&card.for_everybody().with_picture(picture.map(Arc::new)));
+        Ok((kept.address, file.map_err(|_| CharacterError::Damaged)?))
+    }
+}
+
+/// The card as it is stored for its new owner, with a picture that was in its text beside it.
+fn private_copy(card: Card, owner: Uuid) -> Result<Arc<Card>, CharacterError> {
+    let picture = card.picture().cloned();
+    let members = card
+        .owned_by(owner, Visibility::Private)
+        .into_v3_without_picture();
+    let card = Card::from_members(members).map_err(CharacterError::InvalidCard)?;
+    Ok(Arc::new(card.with_picture(picture)))
+}

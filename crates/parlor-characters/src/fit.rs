@@ -1,0 +1,43 @@
+//! Whether a card leaves room for a talk in the context of a world's model.
+
+use crate::{CharacterError, Characters};
+use parlor_model::World;
+use parlor_model::card::Card;
+use parlor_services::dialect::PersonaOverflow;
+use std::sync::Arc;
+
+impl Characters {
+    /// Says by how much a card is too long, if it is.
+    pub(crate) async fn overflow_of(
+        &self,
+        world: &World,
+        card: &Arc<Card>,
+    ) -> Option<PersonaOverflow> {
+        let character = Arc::new(world.newcomer(card.slug(), card.slug(), card));
+        self.completion
+            .persona_overflow(&world.name, character)
+            .await
+    }
+
+    /// Refuses a card that is too long, unless it is no longer than the one that it replaces.
+    pub(crate) async fn check_fit(
+        &self,
+        world: &World,
+        card: &Arc<Card>,
+        replaced: Option<&Arc<Card>>,
+    ) -> Result<(), CharacterError> {
+        let Some(PersonaOverflow { tokens, tokens_max }) = self.overflow_of(world, card).await
+        else {
+            return Ok(());
+        };
+        if let Some(replaced) = replaced
+            && self
+                .overflow_of(world, replaced)
+                .await
+                .is_some_and(|before| before.tokens >= tokens)
+        {
+            return Ok(());
+        }
+        Err(CharacterError::ExceedsContext { tokens, tokens_max })
+    }
+}

@@ -1,0 +1,229 @@
+//! Adds, changes and removes characters.
+
+use crate::edit::{nameless, stored};
+use crate::entry::entry_of;
+use crate::importer::{
+    CardImportError, CardImporter, ImportOptions, ImportedCharacter, SlugChoice,
+};
+use crate::publishing::check_likeness;
+use crate::{CharacterEdit, CharacterError, Characters, PictureChange, Requester};
+use parlor_model::card::{Card, Visibility};
+use parlor_model::{Character, Slug, World};
+use parlor_ports::PortResult;
+use parlor_ports::catalogue::{CatalogueEntry, EarlierCard, PutResult, ReplacePolicy};
+use serde_json::json;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// Maximum attempts at an edit that keeps losing to concurrent edits.
+const CHANGE_TRIES_MAX: usize = 10;
+
+/// A person who stores a character of their own.
+#[derive(Debug, Clone, Copy)]
+pub struct CardOwner {
+    pub account: Uuid,
+    /// Says which quota they have.
+    pub requester: Requester,
+}
+
+/// A character as it is in the cast, where its name may have a number.
+#[derive(Debug, Clone)]
+pub struct SavedCharacter {
+    pub world: Arc<World>,
+    pub character: Arc<Character>,
+}
+
+impl Characters {
+    /// Makes a new character in the world with this name, or in the first one for people. It is private unless the edit
+    /// says otherwise.
+    pub async fn create(
+        &self,
+        owner: CardOwner,
+        world: Option<&str>,
+        edit: CharacterEdit,
+    ) -> Result<SavedCharacter, CharacterError> {
+        edit.check()?;
+        if !edit.is_complete() {
+            return Err(nameless());
+        }
+        let world = self.world_for_people(world)?;
+
+        let own = json!({ "likes": [], "owner": owner.account, "visibility": Visibility::Private });
+        let data = json!({ "first_mes": "", "extensions": { "parlor": own } });
+        let blank = json!({ "spec": "chara_card_v3", "spec_version": "3.0", "data": data });
+        let mut card = edit.applied_to(&blank.to_string())?;
+        if let PictureChange::Replace(picture) = edit.picture {
+            card = Arc::new(Arc::unwrap_or_clone(card).with_picture(Some(Arc::new(picture))));
+        }
+
+        self.check_fit(&world, &card, None).await?;
+        self.add(owner, world, &card).await
+    }
+
+    pub(crate) async fn add(
+        &self,
+        owner: CardOwner,
+        world: Arc<World>,
+        card: &Arc<Card>,
+    ) -> Result<SavedCharacter, CharacterError> {
+        check_likeness(&world, card, None)?;
+
+        let options = ImportOptions {
+            slug: SlugChoice::FromName,
+            replace: false,
+            requester: owner.requester,
+            id: (self.ids)(),
+        };
+        let made = CardImporter::new(&*self.store, &world)
+            .import(card, &options, self.clock.now())
+            .await?;
+        tracing::info!(world.name = %world.name, "somebody made a character");
+
+        let character = world.newcomer(made.slug, made.address, card);
+        Ok(self.join_cast(world, character).await)
+    }
+
+    /// Imports an operator's card into any world. It replaces a character only if `replace` is set.
+    pub async fn import(
+        &self,
+        world: &World,
+        card: &Card,
+        slug: SlugChoice,
+        replace: bool,
+    ) -> Result<ImportedCharacter, CardImportError> {
+        let options = ImportOptions {
+            slug,
+            replace,
+            requester: Requester::Operator,
+            id: (self.ids)(),
+        };
+        let mut importer = CardImporter::new(&*self.store, world);
+        let imported = importer.import(card, &options, self.clock.now()).await?;
+        self.director.look_for_newcomers(&world.name).await;
+        Ok(imported)
+    }
+
+    /// Applies an edit. Everything else keeps its value from the store, because another server may have just changed it.
+    pub async fn change(
+        &self,
+        owner: CardOwner,
+        world: Arc<World>,
+        character: &Character,
+        mut edit: CharacterEdit,
+    ) -> Result<SavedCharacter, CharacterError> {
+        edit.check()?;
+        // The card may spell the same name differently, and that is not a change.
+        edit.name
+            .take_if(|name| name.trim() == character.name && edit.restore.is_none());
+
+        for _ in 0..CHANGE_TRIES_MAX {
+            if let Some(changed) = self
+                .try_change(owner, &world, &character.slug, &edit)
+                .await?
+            {
+                return Ok(self.join_cast(world, changed).await);
+            }
+        }
+        let why = "other requests keep changing the character: try again in a moment";
+        Err(CharacterError::Busy(why.to_owned()))
+    }
+
+    /// Returns `None` if the character has changed in the meantime.
+    async fn try_change(
+        &self,
+        owner: CardOwner,
+        world: &World,
+        who: &Slug,
+        edit: &CharacterEdit,
+    ) -> Result<Option<Character>, CharacterError> {
+        let kept = self.kept_card(world, who).await?;
+        let before = stored(&kept.card)?;
+        if before.own().owner != Some(owner.account) {
+            return Err(CharacterError::UnknownCharacter(who.clone()));
+        }
+        if edit.version.is_some_and(|version| version != kept.version) {
+            return Err(CharacterError::ChangedMeanwhile);
+        }
+
+        let base = match edit.restore {
+            Some(version) => {
+                // It gets the present visibility, so that bringing a version back never publishes a character.
+                let earlier = self.earlier_card(world, who, version).await?;
+                let card = stored(&earlier.card)?.owned_by(owner.account, before.own().visibility);
+                EarlierCard {
+                    card: card.to_v3_json(),
+                    ..earlier
+                }
+            }
+            None => EarlierCard {
+                card: kept.card,
+                picture: self.store.kept_picture(&world.name, who).await?,
+            },
+        };
+        let card = edit.applied_to(&base.card)?;
+        let picture = match &edit.picture {
+            PictureChange::Keep => base.picture,
+            PictureChange::Remove => None,
+            PictureChange::Replace(picture) => Some(picture.bytes().to_vec()),
+        };
+        self.check_fit(world, &card, Some(&Arc::new(stored(&base.card)?)))
+            .await?;
+
+        let address = self
+            .address_after(world, (who, kept.address), &before, &card)
+            .await?;
+        let changed = Character {
+            picture: picture.is_some(),
+            // Its new version is at least this.
+            card_version: kept.version + 1,
+            ..world.newcomer(who.clone(), address.clone(), &card)
+        };
+        let entry = CatalogueEntry {
+            picture,
+            ..entry_of(world, who.clone(), address, &card).map_err(CharacterError::TooLarge)?
+        };
+
+        let over = ReplacePolicy::Version(kept.version);
+        let put =
+            self.store
+                .put_character(&entry, over, Arc::new(owner.requester), self.clock.now());
+        match put.await? {
+            PutResult::Added | PutResult::Replaced => Ok(Some(changed)),
+            PutResult::NameTaken(_) | PutResult::NotTheirs => Err(CharacterError::NameTaken),
+            PutResult::Full(why) => Err(CharacterError::Full(why)),
+            PutResult::NoAccount | PutResult::SlugTaken => Ok(None),
+        }
+    }
+
+    /// Lets a stored character join the cast. If the cast is behind the store, it is returned as it was stored.
+    async fn join_cast(&self, world: Arc<World>, stored: Character) -> SavedCharacter {
+        self.director.look_for_newcomers(&world.name).await;
+
+        let world = self.worlds.get(&world.name).unwrap_or(world);
+        let joined = world
+            .character(&stored.slug)
+            .filter(|joined| joined.card_version >= stored.card_version);
+        let character = joined.cloned().unwrap_or_else(|| Arc::new(stored));
+        if character.picture {
+            // The next list needs it. If this fails, that list's request makes it.
+            self.thumbnail(&world, &character).await.ok();
+        }
+        SavedCharacter { world, character }
+    }
+
+    /// Removes a character from the catalogue and the cast; if `owner` is given, only a character of theirs. Returns false
+    /// if there was none.
+    pub async fn remove(
+        &self,
+        world: &World,
+        slug: &Slug,
+        owner: Option<Uuid>,
+    ) -> PortResult<bool> {
+        let is_removed = self
+            .store
+            .remove_character(&world.name, slug, owner)
+            .await?;
+        self.director.look_for_newcomers(&world.name).await;
+        Ok(is_removed)
+    }
+}
