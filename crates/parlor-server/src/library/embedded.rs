@@ -94,8 +94,11 @@ impl ParlorBuilder {
         let roles = server
             .prepare_all_roles(address, None, Starts::None)
             .await?;
+        let (talks, characters) = server.start_all_roles(listener, &roles, None).await?;
         let library = Arc::new(LibraryParts {
-            talks: server.start_all_roles(listener, &roles, None).await?,
+            talks,
+            characters,
+            quota: config.settings.catalogue_quota(),
             auth: server.auth()?,
             clock: server.parts.clock.clone(),
             text_bytes_max: config.settings.limits.message_bytes,

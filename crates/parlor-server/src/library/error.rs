@@ -1,6 +1,7 @@
 //! The library's errors.
 
 use parlor_accounts::AccountError;
+use parlor_characters::CharacterError;
 use parlor_model::plot::AccusationRefusal;
 use parlor_ports::PortError;
 use parlor_services::talk::error::TalkError;
@@ -31,7 +32,7 @@ pub enum ParlorError {
     /// An argument is wrong, or the call makes no sense for this talk or line.
     #[error("{0}")]
     Invalid(String),
-    /// A limit on seats, rooms, subscriptions or facts has been reached.
+    /// A limit on seats, rooms, subscriptions, facts or characters has been reached.
     #[error("{0}")]
     LimitReached(String),
     /// The person has said more than the setting `limits.lines_per_minute` allows.
@@ -63,6 +64,21 @@ impl ParlorError {
                 Self::Unavailable(error.to_string())
             }
             _ => Self::Invalid(error.to_string()),
+        }
+    }
+
+    pub(super) fn of_character(error: CharacterError) -> Self {
+        let text = error.to_string();
+        match error {
+            CharacterError::UnknownWorld => Self::UnknownWorld(
+                "people can't make characters there: name a running world that has chats, such as 'companions'".to_owned(),
+            ),
+            CharacterError::Full(_) => Self::LimitReached(text),
+            CharacterError::NoAccount => Self::NotAllowed(text),
+            CharacterError::Busy(_) => Self::Unavailable(text),
+            CharacterError::Damaged => Self::Failed(text),
+            CharacterError::Port(error) => Self::of(error),
+            _ => Self::Invalid(text),
         }
     }
 

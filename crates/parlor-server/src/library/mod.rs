@@ -14,4 +14,4 @@ pub use error::ParlorError;
 pub use events::{TalkEvent, TalkEvents};
 pub use lines::{CharacterAction, ParlorLine};
 pub use own_dialect::{DialectFact, DialectRequest};
-pub use people::{NewTalk, ParlorPerson, ParlorTalks, TalkHandle};
+pub use people::{MysteryVerdict, NewTalk, OwnCharacter, ParlorPerson, ParlorTalks, TalkHandle};

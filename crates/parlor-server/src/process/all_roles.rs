@@ -1,12 +1,12 @@
 //! A process that has all roles: `parlor up`, or Parlor inside another program.
 
-use crate::process::faults;
-use crate::process::leftovers;
 use crate::process::opening::WorldOpener;
 use crate::process::role_keeper::RoleKeeper;
 use crate::process::server::Server;
 use crate::process::workers::Starts;
 use crate::process::world_roles::WorldRole;
+use crate::process::{faults, leftovers};
+use parlor_characters::Characters;
 use parlor_talks::Talks;
 use parlor_talks::chat::ChatParts;
 use std::net::SocketAddr;
@@ -62,14 +62,14 @@ impl Server {
         listener: TcpListener,
         roles: &AllRoles,
         opener: Option<WorldOpener>,
-    ) -> anyhow::Result<Talks> {
+    ) -> anyhow::Result<(Talks, Characters)> {
         if let Some(opener) = &opener {
             leftovers::remove_all(&opener.own_worlds(), &self.parts).await;
         }
 
-        let talks = self.start_whole_gateway(listener, roles.chat.clone(), opener)?;
+        let services = self.start_whole_gateway(listener, roles.chat.clone(), opener)?;
         roles.keeper.start().await?;
-        Ok(talks)
+        Ok(services)
     }
 }
 

@@ -6,6 +6,7 @@ use crate::process::editor::LiveEditor;
 use crate::process::opening::WorldOpener;
 use crate::process::sampler::TemplateSampler;
 use crate::process::server::Server;
+use parlor_characters::Characters;
 use parlor_gateway::{
     Gateway, GatewayOptions, RequestLimits, Router, ServerAddress, characters_router, serve,
 };
@@ -40,7 +41,7 @@ impl Server {
         listener: TcpListener,
         chat: ChatParts,
         opener: Option<WorldOpener>,
-    ) -> anyhow::Result<Talks> {
+    ) -> anyhow::Result<(Talks, Characters)> {
         let options = GatewayOptions {
             chat_endpoint: true,
             bundled_worlds: opener
@@ -57,7 +58,7 @@ impl Server {
         listener: TcpListener,
         mut options: GatewayOptions,
         chat: ChatParts,
-    ) -> Talks {
+    ) -> (Talks, Characters) {
         // The chat service is needed even if there is a `chat-ws`: people delete their chats here, and the processes
         // that hold them are notified.
         options.chat = Some(self.start_chat(chat.clone()));
@@ -67,7 +68,7 @@ impl Server {
         }
 
         options.address.listening_on = listener.local_addr().ok();
-        let talks = options.talks();
+        let services = (options.talks(), options.characters());
         let gateway = Gateway::new(options);
         let router = gateway.router();
         let worlds = self.parts.worlds();
@@ -80,7 +81,7 @@ impl Server {
             }
         }
         self.serve("gateway", listener, router);
-        talks
+        services
     }
 
     /// Starts the HTTP side of the characters that people talk with.

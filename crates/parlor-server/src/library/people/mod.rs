@@ -1,11 +1,16 @@
 //! The way into talks: people, their chats and rooms, and facts.
 
+mod cards;
+mod mystery;
 mod talk;
 
+pub use cards::OwnCharacter;
+pub use mystery::MysteryVerdict;
 pub use talk::TalkHandle;
 
 use super::ParlorError;
 use parlor_accounts::Auth;
+use parlor_characters::{CatalogueQuota, Characters};
 use parlor_model::account::{NAME_RULE, is_person_name};
 use parlor_model::plot::{FactPoster, PostedFact};
 use parlor_model::room::TalkChange;
@@ -26,6 +31,8 @@ use uuid::Uuid;
 /// What the library's handles need of a running server.
 pub(super) struct LibraryParts {
     pub(super) talks: Talks,
+    pub(super) characters: Characters,
+    pub(super) quota: CatalogueQuota,
     pub(super) auth: Auth,
     pub(super) clock: Arc<dyn Clock>,
     pub(super) text_bytes_max: usize,

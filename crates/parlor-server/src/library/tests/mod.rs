@@ -1,3 +1,5 @@
+mod cards_and_cases;
+
 use super::*;
 use futures::{StreamExt, TryStreamExt};
 use std::sync::Arc;

@@ -1,0 +1,61 @@
+//! The end of a person's case in a mystery.
+
+use super::ParlorPerson;
+use crate::library::ParlorError;
+use parlor_model::plot::AccusationRefusal;
+use parlor_ports::playthroughs::WorldPlayer;
+use parlor_talks::{CastView, PlayerAccusation};
+
+/// How a case has ended.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct MysteryVerdict {
+    /// True if the person has accused the culprit, and all their evidence holds.
+    pub is_solved: bool,
+    /// The name of who did it.
+    pub culprit: String,
+    /// What really happened.
+    pub truth: String,
+}
+
+impl ParlorPerson {
+    /// Accuses a suspect, who is named by slug or name. That closes the person's case, right or wrong, and a second
+    /// accusation returns the first verdict. `evidence` has the id of a fact that they were
+    /// [told](crate::ParlorLine::told) for each question that the mystery asks.
+    pub async fn accuse(
+        &self,
+        world: &str,
+        suspect: &str,
+        evidence: &[&str],
+    ) -> Result<MysteryVerdict, ParlorError> {
+        let (parts, visitor) = self.visitor().await?;
+        let world = parts.talks.world(world).map_err(ParlorError::of)?;
+        let mystery = world.plot.mystery.as_ref();
+        let mystery = mystery.ok_or_else(|| ParlorError::of(AccusationRefusal::NoMystery))?;
+
+        let player = WorldPlayer {
+            owner: visitor.account,
+            world: world.name.clone(),
+        };
+        let evidence: Vec<_> = evidence.iter().map(|id| (*id).to_owned()).collect();
+        let accusation = PlayerAccusation {
+            character: suspect,
+            evidence: &evidence,
+            at: parts.clock.now(),
+        };
+        let accusing = parts
+            .talks
+            .accuse(&world, &player, CastView::of(&visitor), accusation);
+        accusing.await.map_err(ParlorError::of)?;
+
+        let (case, _) = parts.talks.case(&player).await.map_err(ParlorError::of)?;
+        let culprit = world.character(&mystery.culprit);
+        Ok(MysteryVerdict {
+            is_solved: case.is_solved(mystery),
+            culprit: culprit
+                .map_or(mystery.culprit.as_str(), |one| &one.name)
+                .to_owned(),
+            truth: mystery.truth.clone(),
+        })
+    }
+}
