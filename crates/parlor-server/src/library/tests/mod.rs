@@ -1,4 +1,5 @@
 mod cards_and_cases;
+mod options;
 
 use super::*;
 use futures::{StreamExt, TryStreamExt};
@@ -333,4 +334,6 @@ async fn library_errors_are_typed() {
 fn a_request_can_be_built_for_a_test() {
     let request = DialectRequest::new("Ross").with_line("Ann", "Hello.");
     assert_eq!(request.with_line("Ross", "Hi.").heard(), Some("Hello."));
+    let fact = DialectFact::new("It rains.");
+    assert_eq!((&*fact.text, fact.is_secret), ("It rains.", false));
 }
