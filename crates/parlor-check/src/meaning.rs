@@ -8,13 +8,14 @@ use chrono::NaiveDate;
 use parlor_model::injected_fault::{FaultTable, InjectedFault};
 use parlor_model::json_schema::escape;
 use parlor_model::name::Slug;
+use parlor_model::pace::{InvalidPace, Pace};
 use parlor_model::retention::{InvalidRetention, Retention};
 use parlor_model::spelling::{shorten, suggest};
+use parlor_model::topic::Topic;
 use parlor_model::world::file::{ScheduleTable, WorldFile};
 use parlor_model::world::schedule::ScheduleError;
 use parlor_model::world::{
-    Access, CastIndex, DialectSpec, InvalidPace, Pace, Schedule, Topic, TriggerStart, Visiting,
-    World, WorldEdition,
+    Access, CastIndex, DialectSpec, Schedule, TriggerStart, Visiting, World, WorldEdition,
 };
 use serde_json::Value;
 use std::collections::BTreeMap;

@@ -7,13 +7,12 @@ mod mystery;
 use super::cast::CheckedCast;
 use super::context::CheckContext;
 use parlor_model::past_talks::TermRun;
+use parlor_model::plot::{CastCircle, CircleMember};
 use parlor_model::spelling::{shorten, suggest};
 use parlor_model::story_date::StoryDate;
 use parlor_model::world::file::WorldFile;
 use parlor_model::world::plot::tables::PersonConditionTable;
-use parlor_model::world::plot::{
-    CastCircle, CircleMember, CircleNames, FactBook, PersonCondition, WorldPlot, id_of_fact,
-};
+use parlor_model::world::plot::{CircleNames, FactBook, PersonCondition, WorldPlot, id_of_fact};
 use parlor_model::{CrisisHelp, FactId, Place};
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
@@ -46,7 +45,7 @@ pub(super) fn check(
         in_cast: cast
             .characters
             .iter()
-            .flat_map(CircleMember::all_of)
+            .flat_map(|character| character.memberships())
             .collect(),
         named_facts: numbered
             .filter_map(|(index, fact)| Some((fact.id.as_deref()?, index)))

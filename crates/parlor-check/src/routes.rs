@@ -4,9 +4,10 @@ use super::cast::CheckedCast;
 use super::context::CheckContext;
 use parlor_model::name::Slug;
 use parlor_model::spelling::shorten;
+use parlor_model::topology::ExchangeKind;
 use parlor_model::world::file::RoutingTable;
 use parlor_model::world::route::PLACEHOLDERS;
-use parlor_model::world::{ExchangeKind, InboxKind, Place, Routing, Template};
+use parlor_model::world::{InboxKind, Place, Routing, Template};
 use std::collections::HashMap;
 
 /// The maximum length of a queue's name or a key, in bytes (AMQP 0-9-1, short string).

@@ -3,8 +3,9 @@
 
 use super::reach::MemoryReach;
 use foldhash::{HashMap, HashSet};
+use parlor_model::memory_source::MemorySource;
 use parlor_model::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
-use parlor_model::prompt::{MemorySource, PromptMemories, RecalledLine};
+use parlor_model::prompt::{PromptMemories, RecalledLine};
 use parlor_model::{ConversationId, MessageId, Name};
 use parlor_services::dialect::MemoryRoom;
 use std::cell::RefCell;

@@ -2,8 +2,8 @@
 
 use super::choice::LATEST_LINES;
 use super::reach::MemoryReach;
+use parlor_model::memory_source::MemorySource;
 use parlor_model::past_talks::{FoundLine, Past, RecallCue};
-use parlor_model::prompt::MemorySource;
 use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
 use std::collections::HashSet;
 use uuid::Uuid;

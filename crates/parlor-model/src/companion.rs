@@ -326,6 +326,9 @@ impl Household {
     }
 }
 
+/// The default number of conversations started, or people written for, in one batch.
+pub const DEFAULT_BATCH: u32 = 100;
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -5,7 +5,7 @@ use crate::memories::Acquaintance;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::prompt::MemorySource;
+use parlor_model::memory_source::MemorySource;
 use parlor_model::room::RoomLine;
 use parlor_model::{ConversationId, LineKey, MessageId, Slug};
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! What a step asks the store for, and what it gets.
 
-use parlor_model::world::Pace;
+use parlor_model::pace::Pace;
 use parlor_model::{Conversation, ConversationId, Message, MessageId, Name};
 use std::sync::Arc;
 

@@ -1,6 +1,7 @@
 //! This process's copy of the facts that programs have posted, and its way to those of single playthroughs.
 
-use parlor_model::plot::{FactBook, Playthrough};
+use parlor_model::plot::Playthrough;
+use parlor_model::world::plot::FactBook;
 use parlor_model::{Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::facts::{FACTS_FRESH_FOR, FactChange};

@@ -4,7 +4,7 @@
 use anyhow::{Context, bail, ensure};
 use async_trait::async_trait;
 use parlor_engine::settings::pool::Pool;
-use parlor_model::world::Topic;
+use parlor_model::topic::Topic;
 use parlor_services::decision::DecisionRequest;
 use parlor_workers::companions::{CurrentAuthors, TopicSource};
 use parlor_worlds::bundled;

@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, Utc};
 use parlor_model::World;
-use parlor_model::world::Topic;
+use parlor_model::topic::Topic;
 use parlor_ports::companions::BulkConversation;
 use std::sync::Arc;
 

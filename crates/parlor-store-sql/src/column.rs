@@ -8,7 +8,7 @@ use parlor_model::check_in::CheckIn;
 use parlor_model::plot::{Playthrough, PostedFact};
 use parlor_model::retention::RetentionState;
 use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
-use parlor_model::world::Topic;
+use parlor_model::topic::Topic;
 use parlor_model::{
     AccountId, Activity, ConversationId, ConversationKind, ConversationStatus, Difficulty,
     LatencyBreakdown, LineChanges, LineKey, MessageId, MessageKind, Mood, Move, MoveState, MovedBy,

@@ -9,11 +9,10 @@ use bytes::Bytes;
 use chrono::DateTime;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use parlor_model::LineMarks;
+use parlor_model::topology::{Binding, ExchangeKind, Topology};
 use parlor_model::trace::SpanContext;
-use parlor_model::world::{Binding, ExchangeKind, Topology};
 use parlor_model::{
-    ConversationId, Envelope, EventBody, EventId, MessageId, Opening, SessionEvent, Slug,
+    ConversationId, Envelope, EventBody, EventId, LineMarks, MessageId, Opening, SessionEvent, Slug,
 };
 use parlor_ports::bus::{
     Bus, Delivery, ForeignMessage, InboxStatus, OutgoingEnvelope, Ownership, SubscribeOptions,

@@ -10,8 +10,9 @@ use parlor_engine::opening::OpeningRequest;
 use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, Departure};
 use parlor_macros::outlined;
+use parlor_model::pace::Pace;
 use parlor_model::quarrel::Quarrel;
-use parlor_model::world::{Pace, Place};
+use parlor_model::world::Place;
 use parlor_model::{
     Character, Conversation, ConversationId, Effects, EventId, Guard, Move, MoveState, MovedBy,
     Name, NewMove, NewTravelRun, RunId, Slug, World,

@@ -4,7 +4,7 @@ use super::located::{document_of, matching};
 use super::switches;
 use super::text_changes::{self, keys_of};
 use parlor_model::name::SLUG_BYTES_MAX;
-use parlor_model::plot::id_of_fact;
+use parlor_model::world::plot::id_of_fact;
 use parlor_model::{FactId, Origin, Slug, World};
 use parlor_runtime::ids::random_id;
 use parlor_services::world_editor::FormChange;

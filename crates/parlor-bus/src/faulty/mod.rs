@@ -8,7 +8,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use parlor_model::Slug;
 use parlor_model::injected_fault::FaultKind;
-use parlor_model::world::Topology;
+use parlor_model::topology::Topology;
 use parlor_ports::bus::{
     Bus, BusCapabilities, DeadLetter, InboxStatus, OutgoingEnvelope, Ownership, SubscribeOptions,
     Subscription,

@@ -7,7 +7,7 @@ use lapin::types::{AMQPValue, FieldTable};
 use lapin::uri::AMQPUri;
 use lapin::{BasicProperties, Connection, ConnectionProperties};
 use parlor_bus::AmqpBus;
-use parlor_model::world::{Binding, ExchangeKind, Topology};
+use parlor_model::topology::{Binding, ExchangeKind, Topology};
 use parlor_model::{ConversationId, Envelope, EventBody, EventId, Opening, Slug, SystemClock};
 use parlor_ports::bus::{Bus, Delivery, OutgoingEnvelope, SubscribeOptions, Subscription, Verdict};
 use parlor_testkit::bus::{BusUnderTest, Raw};

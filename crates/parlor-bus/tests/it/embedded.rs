@@ -2,7 +2,7 @@ use crate::fresh_world;
 use crate::outbox::MemoryOutbox;
 use chrono::DateTime;
 use parlor_bus::EmbeddedBus;
-use parlor_model::world::{Binding, ExchangeKind, Topology};
+use parlor_model::topology::{Binding, ExchangeKind, Topology};
 use parlor_model::{
     Clock, ConversationId, Envelope, EventBody, EventId, Opening, Slug, SystemClock,
 };

@@ -1,7 +1,7 @@
 use crate::fresh_world;
 use chrono::DateTime;
 use parlor_bus::KafkaBus;
-use parlor_model::world::{Binding, ExchangeKind, Topology};
+use parlor_model::topology::{Binding, ExchangeKind, Topology};
 use parlor_model::{ConversationId, Envelope, EventBody, EventId, Opening, Slug, SystemClock};
 use parlor_ports::bus::{Bus, OutgoingEnvelope, SubscribeOptions, Subscription, Verdict};
 use parlor_testkit::bus::{BusUnderTest, Raw};

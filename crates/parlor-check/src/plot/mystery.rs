@@ -2,8 +2,9 @@
 
 use super::PlotCheck;
 use parlor_model::Character;
+use parlor_model::plot::CircleMember;
 use parlor_model::world::plot::tables::MysteryTable;
-use parlor_model::world::plot::{CircleMember, EvidenceQuestion, Mystery};
+use parlor_model::world::plot::{EvidenceQuestion, Mystery};
 
 impl PlotCheck<'_> {
     pub(super) fn mystery(&self, table: &MysteryTable, cast: &[Character]) -> Option<Mystery> {
@@ -30,7 +31,7 @@ impl PlotCheck<'_> {
         let not_suspects = self.circle(Some(&table.not_suspects), at);
         if cast
             .iter()
-            .any(|one| one.slug == culprit && not_suspects.includes(one))
+            .any(|one| one.slug == culprit && one.is_in(&not_suspects))
         {
             self.context.report_with_help(
                 at,

@@ -1,8 +1,9 @@
 //! Good files and what they give.
 
 use crate::vocabulary::{SMALL, read};
+use parlor_model::topology::ExchangeKind;
 use parlor_model::world::{
-    Access, DialectKind, ExchangeKind, InboxKind, Llm, Objection, OnFailure, TriggerStart,
+    Access, DialectKind, InboxKind, Llm, Objection, OnFailure, TriggerStart,
 };
 use parlor_model::{Character, Slug};
 

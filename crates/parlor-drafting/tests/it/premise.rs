@@ -39,7 +39,7 @@ async fn each_suspect_knows_their_own_motive_and_has_a_reply_to_it() {
             .all()
             .find(|fact| fact.replies.contains_key(&one.slug))
             .unwrap();
-        assert!(motive.accuses.includes(one) && one.persona.contains(&motive.text));
+        assert!(one.is_in(&motive.accuses) && one.persona.contains(&motive.text));
     }
 }
 

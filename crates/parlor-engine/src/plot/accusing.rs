@@ -1,7 +1,7 @@
 //! When an accusation counts, and when it solves the case. A player's game and the proof of a mystery both ask here.
 
 use super::PlayerCase;
-use parlor_model::plot::{AccusationRefusal, Mystery};
+use parlor_model::world::plot::{AccusationRefusal, Mystery};
 use parlor_model::{Character, FactId, World};
 
 impl PlayerCase {

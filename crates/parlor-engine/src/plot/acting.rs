@@ -3,7 +3,7 @@
 use super::FactMind;
 use super::request::{is_mentioned, is_requested};
 use parlor_model::past_talks::TermRun;
-use parlor_model::plot::{ActionRule, WorldAction};
+use parlor_model::world::plot::{ActionRule, WorldAction};
 use std::cmp::Reverse;
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ pub(super) fn open_actions(
 ) -> Vec<Arc<WorldAction>> {
     let is_open = |action: &&Arc<WorldAction>| {
         mind.me.owner.is_none()
-            && action.by.includes(mind.me)
+            && mind.me.is_in(&action.by)
             && allowed.is_none_or(|names| names.contains(&action.name))
             && mind
                 .listeners

@@ -10,8 +10,9 @@
 
 use super::PlayerCase;
 use parlor_model::past_talks::RecallCue;
-use parlor_model::plot::{Fact, FactBook, FactSecrecy, PersonCondition, Playthrough};
+use parlor_model::plot::Playthrough;
 use parlor_model::prompt::{PromptFact, PromptFactKind, PromptPlot};
+use parlor_model::world::plot::{Fact, FactBook, FactSecrecy, PersonCondition};
 use parlor_model::{Character, FactId, Prompt, World};
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -125,7 +126,7 @@ impl<'a> FactMind<'a> {
     fn is_on(self, fact: &Fact) -> bool {
         match self.listeners {
             [] => !fact.starts_off,
-            _ => self.all(|one| one.playthrough.is_on(fact)),
+            _ => self.all(|one| fact.is_on_in(&one.playthrough)),
         }
     }
 

@@ -3,9 +3,10 @@
 
 use super::mind::{KnownFact, PlotListener};
 use parlor_model::past_talks::TermSet;
-use parlor_model::plot::{Fact, LinePlot, PlotMark, TakenAction, Telling};
+use parlor_model::plot::{LinePlot, PlotMark, TakenAction, Telling};
 use parlor_model::prompt::PromptFactKind;
 use parlor_model::room::{Privacy, SeatNumber};
+use parlor_model::world::plot::Fact;
 use parlor_model::{
     ActionId, Character, ConversationId, Dice, FactId, MessageId, Utterance, World,
 };

@@ -7,10 +7,11 @@ use super::mystery::{Interview, SuspectAnswer};
 use super::outcome::PlotOutlook;
 use parlor_model::client::ToolCall;
 use parlor_model::past_talks::RecallCue;
-use parlor_model::plot::{CastCircle, Fact, ReactionKind};
+use parlor_model::plot::CastCircle;
 use parlor_model::prompt::{PromptFactKind, PromptPlot};
 use parlor_model::room::RoomLine;
 use parlor_model::text::shorten;
+use parlor_model::world::plot::{Fact, ReactionKind};
 use parlor_model::{FactId, Prompt};
 use std::sync::Arc;
 

@@ -12,7 +12,7 @@ impl RoomRules {
             let is_witness = member.is_person()
                 || self
                     .character(room, member)
-                    .is_some_and(|me| witnesses.includes(me));
+                    .is_some_and(|me| me.is_in(witnesses));
             member.standing == MemberStanding::Seated && is_witness
         };
         let line = RoomLine {

@@ -9,7 +9,7 @@
 
 use super::MechanicSettings;
 use chrono::{DateTime, Utc};
-use parlor_model::world::Topic;
+use parlor_model::topic::Topic;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

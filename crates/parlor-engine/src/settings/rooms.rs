@@ -5,7 +5,7 @@
 use super::MechanicSettings;
 use crate::EngineError;
 use parlor_model::World;
-use parlor_model::world::Pace;
+use parlor_model::pace::Pace;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;

@@ -7,9 +7,10 @@ use parlor_engine::plot::{
     TellingScene,
 };
 use parlor_model::file_problem::FileProblems;
-use parlor_model::plot::{CaseLine, FactBook, ReactionKind};
+use parlor_model::plot::CaseLine;
 use parlor_model::prompt::PromptPlot;
 use parlor_model::room::RoomLine;
+use parlor_model::world::plot::{FactBook, ReactionKind};
 use parlor_model::world::vocabulary::Vocabulary;
 use parlor_model::{
     ConversationId, Dice, LineChanges, MessageId, MessageKind, Prompt, PromptLine, Purpose,

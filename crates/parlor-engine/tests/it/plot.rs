@@ -6,9 +6,10 @@ use parlor_engine::plot::{
     FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene,
 };
 use parlor_model::file_problem::FileProblems;
-use parlor_model::plot::{CaseLine, CastCircle, Fact, FactBook};
+use parlor_model::plot::{CaseLine, CastCircle};
 use parlor_model::prompt::PromptPlot;
 use parlor_model::room::RoomLine;
+use parlor_model::world::plot::{Fact, FactBook};
 use parlor_model::world::vocabulary::Vocabulary;
 use parlor_model::{
     ConversationId, Dice, FactId, LineChanges, MessageId, MessageKind, Prompt, PromptLine, Purpose,

@@ -4,9 +4,9 @@
 use chrono::{DateTime, Utc};
 use parlor_engine::opening::OpeningRequest;
 use parlor_engine::{Decision, Engine, Scene, WordSource};
+use parlor_model::topology::ExchangeKind;
 use parlor_model::world::{
-    Access, DialectKind, DialectSpec, ExchangeKind, InboxKind, Llm, Memory, Routing, Template,
-    Trigger, World,
+    Access, DialectKind, DialectSpec, InboxKind, Llm, Memory, Routing, Template, Trigger, World,
 };
 use parlor_model::{
     Character, Conversation, ConversationId, ConversationStatus, Effects, Envelope, EventBody,

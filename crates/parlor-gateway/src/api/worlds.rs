@@ -16,7 +16,7 @@ use futures::FutureExt;
 use futures::future::ready;
 use parlor_macros::operation;
 use parlor_model as model;
-use parlor_model::world::Pace;
+use parlor_model::pace::Pace;
 use parlor_ports::presence::RoleReport;
 use serde::Deserialize;
 use std::sync::Arc;

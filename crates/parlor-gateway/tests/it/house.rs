@@ -17,9 +17,9 @@ use parlor_gateway::{
     AuthMode, AuthService, Gateway, GatewayOptions, Ops, RequestLimits, Upstreams,
 };
 use parlor_model::id::Ids;
-use parlor_model::world::{
-    Access, ExchangeKind, InboxKind, Llm, Memory, Pace, Routing, Template, Topology, Trigger,
-};
+use parlor_model::pace::Pace;
+use parlor_model::topology::{ExchangeKind, Topology};
+use parlor_model::world::{Access, InboxKind, Llm, Memory, Routing, Template, Trigger};
 use parlor_model::{
     Character, Conversation, ConversationId, ConversationKind, ConversationStatus, EventId,
     Incident, ManualClock, Message, MessageId, MessageKind, Move, MoveState, MovedBy, NameAndSlug,

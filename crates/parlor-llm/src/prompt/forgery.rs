@@ -2,7 +2,7 @@
 
 use crate::clean::begins_with_figure;
 use parlor_model::likeness::{self, COLONS, NameLook, tells_apart};
-use parlor_model::prompt::MemorySource;
+use parlor_model::memory_source::MemorySource;
 use parlor_model::{Name, Prompt, Purpose};
 use std::collections::BTreeSet;
 use std::sync::{LazyLock, OnceLock};

@@ -3,20 +3,12 @@
 
 use super::HearingMark;
 use crate::line_key::LineKey;
+use crate::memory_source::MemorySource;
 use crate::name::Name;
 use crate::room::Privacy;
 use chrono::{DateTime, NaiveDate, Utc};
 use chrono_tz::Tz;
 use std::collections::{BTreeSet, HashMap};
-
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum MemorySource {
-    /// The speaker of the prompt said it.
-    Own,
-    Heard(Name),
-    /// The person addressed wrote it into the notebook.
-    Notebook,
-}
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RecalledLine {

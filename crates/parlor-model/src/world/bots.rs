@@ -1,10 +1,11 @@
 //! Bots: members of a cast that come and go by themselves.
 
 use super::file::DEFAULT_DIALECT;
-use super::{Binding, Character, InboxKind, Origin, Topology, World};
+use super::{Character, InboxKind, Origin, World};
 use crate::conversation::Conversation;
 use crate::dice::Dice;
 use crate::name::{Name, Slug};
+use crate::topology::{Binding, Topology};
 use std::sync::Arc;
 use uuid::Uuid;
 

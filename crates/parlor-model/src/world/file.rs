@@ -10,13 +10,13 @@
 )]
 
 use super::answers::AnswersTable;
-use super::{
-    Access, DialectKind, ExchangeKind, InboxKind, Llm, Topic, TriggerStart, WhenWatched, WorldStage,
-};
+use super::{Access, DialectKind, InboxKind, Llm, TriggerStart, WhenWatched, WorldStage};
 use crate::card::Style;
 use crate::name::NAME_CHARS_MAX;
+use crate::plot::FACTS_MAX;
 use crate::sampling::Sampling;
-use crate::world::plot::FACTS_MAX;
+use crate::topic::Topic;
+use crate::topology::ExchangeKind;
 use crate::world::plot::tables::{FactTable, MysteryTable, WorldActionTable};
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -446,7 +446,7 @@ impl Default for ScheduleTable {
         Self {
             cron: Vec::new(),
             zone: "UTC".to_owned(),
-            batch: super::DEFAULT_BATCH,
+            batch: crate::companion::DEFAULT_BATCH,
         }
     }
 }

@@ -21,15 +21,14 @@ mod visiting;
 pub mod vocabulary;
 
 pub use crate::card::Style;
-pub use crate::pace::{InvalidPace, Pace};
 pub use description::DescribedTo;
 pub use file::{Memory, PeopleMemory, Trigger};
 pub use greeting::GreetingMoment;
 pub use index::CastIndex;
 pub use llm::{Llm, ModelTask, ModelUser, OnFailure};
 pub use place::Place;
-pub use route::{Binding, ExchangeKind, InboxKind, Routing, Template, TemplateError, Topology};
-pub use schedule::{DEFAULT_BATCH, Schedule};
+pub use route::{InboxKind, Routing, Template, TemplateError};
+pub use schedule::Schedule;
 pub use taken_names::{NAMESAKES_MAX, Objection, TakenNames, numbered_name};
 pub use visiting::{Face, Visiting, WhenWatched, WorldStage};
 
@@ -37,9 +36,12 @@ use crate::card::{Card, Visibility};
 use crate::crisis::{CrisisHelp, Pain};
 use crate::injected_fault::InjectedFault;
 use crate::name::{Name, Slug};
+use crate::pace::Pace;
 use crate::retention::Retention;
 use crate::room::RoomLine;
 use crate::sampling::Sampling;
+use crate::topic::Topic;
+use crate::topology::{Binding, Topology};
 use crate::world::plot::WorldPlot;
 use chrono::{DateTime, Utc};
 use schemars::JsonSchema;
@@ -315,30 +317,6 @@ pub enum DialectKind {
     Replay,
     /// A language model.
     Llm,
-}
-
-/// Something to talk about.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case", deny_unknown_fields)]
-pub struct Topic {
-    /// The topic itself.
-    pub text: String,
-    /// What sort of topic it is.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "String")]
-    pub category: Option<String>,
-    /// How most people feel about it, from -1 to 1.
-    #[serde(default)]
-    #[schemars(range(min = -1.0, max = 1.0))]
-    pub sentiment: f64,
-    /// The only season in which it comes up.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "String")]
-    pub season: Option<String>,
-    /// The last day on which it comes up (`2026-12-31`).
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "String")]
-    pub until: Option<String>,
 }
 
 impl World {

@@ -1,13 +1,11 @@
 //! The times at which a world starts by itself.
 
 use super::World;
+use crate::companion::DEFAULT_BATCH;
 use chrono::{DateTime, TimeDelta, Utc};
 use chrono_tz::Tz;
 use croner::Cron;
 use croner::parser::{CronParser, Seconds, Year};
-
-/// The default number of conversations started, or people written for, in one batch.
-pub const DEFAULT_BATCH: u32 = 100;
 
 /// Number of fields in a cron expression.
 const FIELDS: usize = 5;

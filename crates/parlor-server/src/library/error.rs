@@ -2,7 +2,7 @@
 
 use parlor_accounts::AccountError;
 use parlor_characters::CharacterError;
-use parlor_model::plot::AccusationRefusal;
+use parlor_model::world::plot::AccusationRefusal;
 use parlor_ports::PortError;
 use parlor_services::talk::error::TalkError;
 use std::time::Duration;

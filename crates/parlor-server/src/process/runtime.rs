@@ -5,7 +5,7 @@ use anyhow::Context;
 use parlor_dialect::registry;
 use parlor_engine::Engine;
 use parlor_llm::Models;
-use parlor_model::world::Pace;
+use parlor_model::pace::Pace;
 use parlor_model::{Slug, World};
 use parlor_runtime::WorldRuntime;
 use parlor_runtime::ids::random_seed;

@@ -3,7 +3,7 @@
 use super::admission;
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
-use parlor_model::world::Topic;
+use parlor_model::topic::Topic;
 use parlor_model::{Slug, World};
 use parlor_ports::companions::BulkConversation;
 use parlor_services::companion_sampler::CompanionSampler;

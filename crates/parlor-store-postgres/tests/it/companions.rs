@@ -2,10 +2,9 @@
 
 use crate::place::Place;
 use chrono::{DateTime, Utc};
-use parlor_model::world::Topic;
+use parlor_model::topic::Topic;
 use parlor_model::{AccountId, Mood, Slug};
-use parlor_ports::companions::TopicStore;
-use parlor_ports::companions::{CompanionRunStore, NewCompanion};
+use parlor_ports::companions::{CompanionRunStore, NewCompanion, TopicStore};
 use parlor_ports::store::StoreAdmin;
 use sqlx::{AssertSqlSafe, PgConnection};
 use uuid::Uuid;

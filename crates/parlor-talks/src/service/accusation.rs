@@ -3,8 +3,9 @@
 use crate::{CastView, StoredTalk, Talks};
 use chrono::{DateTime, Utc};
 use parlor_engine::plot::PlayerCase;
-use parlor_model::plot::{AccusationRefusal, CastCircle, PlotMark};
+use parlor_model::plot::{CastCircle, PlotMark};
 use parlor_model::room::{MemberStanding, RoomLine};
+use parlor_model::world::plot::AccusationRefusal;
 use parlor_model::{Character, MessageId, World};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_services::talk::error::TalkResult;

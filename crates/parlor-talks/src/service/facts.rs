@@ -56,7 +56,7 @@ impl Talks {
         let seated = talk.room.seated();
         let mut characters =
             seated.filter_map(|member| world.character(&member.character.as_ref()?.slug));
-        if characters.any(|me| witnesses.includes(me)) {
+        if characters.any(|me| me.is_in(witnesses)) {
             return Ok(());
         }
         let why = "none of 'known_by' is in this talk: leave it out for all who are";

@@ -4,8 +4,9 @@ use crate::{StoredTalk, TalkTopics, Talks};
 use parlor_engine::mood::TREATED_LINES_MAX;
 use parlor_engine::plot::{FactMind, LineAccusation, OpenTopics, PlayerCase, PlotListener};
 use parlor_engine::treatment::Treatment;
-use parlor_model::plot::{FactBook, Playthrough};
+use parlor_model::plot::Playthrough;
 use parlor_model::room::{MemberStanding, RoomLine, SeatNumber};
+use parlor_model::world::plot::FactBook;
 use parlor_model::{Character, ConversationId, MessageId, Slug, World};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_services::talk::error::TalkResult;
@@ -48,7 +49,11 @@ impl Talks {
             case: case.clone(),
             trust: None,
             playthrough: playthrough.clone().into(),
-            facts: playthrough.book(&world.crisis_phrases, &[&world.plot.facts]),
+            facts: FactBook::of_playthrough(
+                &playthrough,
+                &world.crisis_phrases,
+                &[&world.plot.facts],
+            ),
         }];
         let mut topics = Vec::new();
         for me in world.public_cast() {

@@ -1,8 +1,9 @@
 //! Resolves the names of a fact's witnesses.
 
 use crate::{CastView, Talks};
-use parlor_model::plot::{CastCircle, CircleMember, CircleNames};
+use parlor_model::plot::{CastCircle, CircleMember};
 use parlor_model::world::file::CHARACTERS_MAX;
+use parlor_model::world::plot::CircleNames;
 use parlor_model::{MoveState, World};
 use parlor_services::talk::error::{TalkError, TalkResult};
 use std::sync::Arc;

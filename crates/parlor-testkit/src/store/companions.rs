@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, Utc};
 use parlor_model::account::{Account, AccountRole};
-use parlor_model::world::Topic;
+use parlor_model::topic::Topic;
 use parlor_model::{
     AccountId, Activity, ConversationId, Difficulty, Household, Mood, PastConversation, Slug, Tie,
 };

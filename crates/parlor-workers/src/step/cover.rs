@@ -2,7 +2,7 @@
 //! have to stop at those characters (docs/decisions/the-step.md).
 
 use super::StepRunner;
-use parlor_model::world::Pace;
+use parlor_model::pace::Pace;
 use parlor_model::{Character, Slug};
 use parlor_ports::presence::{RoleReport, RoleStatus};
 use parlor_ports::store::SceneRecord;

@@ -8,7 +8,7 @@ use super::{
 };
 use parlor_engine::quarrels::SceneQuarrels;
 use parlor_engine::{Decision, Scene};
-use parlor_model::world::Pace;
+use parlor_model::pace::Pace;
 use parlor_model::{Character, Envelope, World};
 use parlor_ports::store::SceneRecord;
 use std::ops::ControlFlow::{self, Break, Continue};

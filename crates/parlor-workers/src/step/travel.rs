@@ -11,8 +11,9 @@ use super::{
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, ArrivalOutcome, Departure, Stop, TravelChoice, TravelQuestion};
+use parlor_model::pace::Pace;
 use parlor_model::travel::PlaceRecord;
-use parlor_model::world::{Pace, Place};
+use parlor_model::world::Place;
 use parlor_model::{Dice, Effects, Envelope, EventId, Incident, Move, MovedBy, World};
 use parlor_ports::PortResult;
 use parlor_ports::store::CommitOutcome;

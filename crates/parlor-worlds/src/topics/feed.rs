@@ -3,7 +3,7 @@
 use anyhow::{Context, ensure};
 use parlor_import::markup::{attribute, unescaped, without_tags};
 use parlor_model::encoding;
-use parlor_model::world::Topic;
+use parlor_model::topic::Topic;
 use quick_xml::NsReader;
 use quick_xml::events::{BytesStart, Event};
 use quick_xml::name::ResolveResult;

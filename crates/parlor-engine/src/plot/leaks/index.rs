@@ -5,9 +5,8 @@
 
 use crate::plot::names::TITLES;
 use parlor_model::World;
-use parlor_model::plot::Fact;
-use parlor_model::words::ends_sentence;
-use parlor_model::words::{self, is_filler};
+use parlor_model::words::{self, ends_sentence, is_filler};
+use parlor_model::world::plot::Fact;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// A part of a secret gives something away only if it has this many words.

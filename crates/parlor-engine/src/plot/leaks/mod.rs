@@ -4,9 +4,10 @@ mod index;
 
 use self::index::TextOwner::{Anybody, Named, Nobody};
 use self::index::{SecretIndex, TextOwner};
-use parlor_model::plot::{CastCircle, Fact};
+use parlor_model::plot::CastCircle;
 use parlor_model::world::GreetingMoment;
 use parlor_model::world::answers::AnswersTable;
+use parlor_model::world::plot::Fact;
 use parlor_model::{Character, FactId, World};
 use serde_json::Value;
 use uuid::Uuid;

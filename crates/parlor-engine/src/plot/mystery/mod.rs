@@ -20,8 +20,8 @@ use super::mind::{FactMind, KnownFact};
 use super::names::SuspectNames;
 use crate::treatment::Treatment;
 use parlor_model::Character;
-use parlor_model::plot::{Fact, Quotations, ReactionKind};
 use parlor_model::prompt::PromptFactKind;
+use parlor_model::world::plot::{Fact, Quotations, ReactionKind};
 use std::sync::Arc;
 
 /// A line refers to a note if it has this many of the note's words, not counting names.

@@ -3,8 +3,8 @@
 use super::SuspectReaction;
 use crate::plot::FactMind;
 use parlor_model::Prompt;
-use parlor_model::plot::ReactionKind;
 use parlor_model::prompt::PromptReaction;
+use parlor_model::world::plot::ReactionKind;
 
 impl SuspectReaction<'_> {
     /// Returns the reaction for the prompt, and what a script says. The words are `None` if the script is to take them

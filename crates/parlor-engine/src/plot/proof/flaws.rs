@@ -2,7 +2,7 @@
 
 use super::sleuth::Sleuth;
 use crate::settings::rooms::has_talks;
-use parlor_model::plot::{Fact, FactBook, FactSecrecy, Mystery};
+use parlor_model::world::plot::{Fact, FactBook, FactSecrecy, Mystery};
 use parlor_model::{Character, FactId, World};
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -247,7 +247,7 @@ fn prerequisites(book: &FactBook, fact: &Fact) -> HashSet<FactId> {
 pub(super) fn of_verdict(sleuth: &Sleuth<'_>, culprit: &Character) -> Vec<CaseFlaw> {
     let world = sleuth.world;
     let facts = world.plot.facts.all().enumerate();
-    let alibis = facts.filter(|(_, fact)| fact.covers.is_none() && fact.clears.includes(culprit));
+    let alibis = facts.filter(|(_, fact)| fact.covers.is_none() && culprit.is_in(&fact.clears));
     let mut flaws: Vec<_> = alibis
         .map(|(index, fact)| {
             let message = format!("{} is true, and clears the culprit", fact.label());
@@ -259,14 +259,14 @@ pub(super) fn of_verdict(sleuth: &Sleuth<'_>, culprit: &Character) -> Vec<CaseFl
     let others = world
         .public_cast()
         .filter(|one| one.slug != culprit.slug && world.plot.is_suspect(one));
-    let left = others.filter(|one| !sleuth.truths().any(|fact| fact.clears.includes(one)));
+    let left = others.filter(|one| !sleuth.truths().any(|fact| one.is_in(&fact.clears)));
     flaws.extend(left.map(|suspect| still_suspected(world, suspect)));
     flaws
 }
 
 fn still_suspected(world: &World, suspect: &Character) -> CaseFlaw {
     let clearing = world.plot.facts.all();
-    let clearing = clearing.filter(|fact| fact.clears.includes(suspect));
+    let clearing = clearing.filter(|fact| suspect.is_in(&fact.clears));
     let (lies, unheard): (Vec<_>, Vec<_>) = clearing.partition(|fact| fact.covers.is_some());
 
     let add = format!(

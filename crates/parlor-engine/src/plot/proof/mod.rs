@@ -72,7 +72,7 @@ impl CaseProof {
 
         proof.flaws.extend(flaws::of_verdict(&sleuth, culprit));
         if proof.flaws.is_empty() {
-            if !sleuth.truths().any(|fact| fact.accuses.includes(culprit)) {
+            if !sleuth.truths().any(|fact| culprit.is_in(&fact.accuses)) {
                 let note = "no fact accuses the culprit, so players can find them only by ruling out the others";
                 proof.notes.push(note.to_owned());
             }

@@ -1,7 +1,8 @@
 //! Finds the solution of a mystery that takes the fewest moves.
 
 use super::sleuth::{Sleuth, SleuthMove, SolutionStep};
-use parlor_model::plot::{CastCircle, Fact, Mystery};
+use parlor_model::plot::CastCircle;
+use parlor_model::world::plot::{Fact, Mystery};
 use parlor_model::{Character, FactId, World};
 use std::sync::Arc;
 
@@ -121,7 +122,7 @@ fn bearing_of(fact: &Fact, world: &World) -> String {
     }
 
     let names = |verb: &str, circle: &CastCircle| {
-        let members = world.public_cast().filter(|one| circle.includes(one));
+        let members = world.public_cast().filter(|one| one.is_in(circle));
         let names: Vec<_> = members.map(|one| one.name.as_str()).collect();
         (!names.is_empty()).then(|| format!(" ({verb} {})", names.join(", ")))
     };
@@ -144,12 +145,12 @@ fn goals(thorough: &Sleuth<'_>, culprit: &Character) -> Vec<Vec<FactId>> {
     let innocents =
         innocents.filter(|one| one.slug != culprit.slug && thorough.world.plot.is_suspect(one));
     let mut goals: Vec<_> = innocents
-        .map(|one| truths_that(&|fact| fact.clears.includes(one)))
+        .map(|one| truths_that(&|fact| one.is_in(&fact.clears)))
         .collect();
-    goals.push(truths_that(&|fact| fact.accuses.includes(culprit)));
+    goals.push(truths_that(&|fact| culprit.is_in(&fact.accuses)));
 
     let alibis = thorough.world.plot.facts.all();
-    let alibis = alibis.filter(|fact| fact.clears.includes(culprit));
+    let alibis = alibis.filter(|fact| culprit.is_in(&fact.clears));
     goals.extend(alibis.map(|lie| Vec::from_iter(lie.covers)));
 
     let evidence = thorough

@@ -4,7 +4,7 @@ use crate::mood::{TREATED_LINES_MAX, bond_treated};
 use crate::plot::mystery::COMPLIMENTS;
 use crate::plot::{FactMind, OpenTopics, PlotListener, PlotTurn};
 use crate::treatment::Treatment;
-use parlor_model::plot::{Fact, FactBook, Mystery};
+use parlor_model::world::plot::{Fact, FactBook, Mystery};
 use parlor_model::{Character, Dice, FactId, Prompt, Purpose, Slug, World};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;

@@ -13,7 +13,7 @@ use axum::http::StatusCode;
 use chrono::{DateTime, Utc};
 use parlor_macros::operation;
 use parlor_model::LineKey;
-use parlor_model::prompt::MemorySource;
+use parlor_model::memory_source::MemorySource;
 use parlor_model::recallable::is_recallable;
 use parlor_model::session::character_id;
 use parlor_model::world::PeopleMemory;

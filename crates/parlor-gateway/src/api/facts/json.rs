@@ -145,7 +145,7 @@ impl PlayerFactList {
                 .collect(),
             off: in_file
                 .all()
-                .filter(|fact| !playthrough.is_on(fact))
+                .filter(|fact| !fact.is_on_in(&playthrough))
                 .map(|fact| fact.public_id())
                 .collect(),
             standings: playthrough

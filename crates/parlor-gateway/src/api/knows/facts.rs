@@ -3,8 +3,9 @@
 
 use chrono::DateTime;
 use parlor_engine::knowledge::{TalkKind, WitnessedLine};
-use parlor_model::plot::{CircleMember, Fact, LinePlot};
+use parlor_model::plot::{CircleMember, LinePlot};
 use parlor_model::room::NARRATOR;
+use parlor_model::world::plot::Fact;
 use parlor_model::{ConversationId, FactId, MessageId, Name, Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
@@ -56,7 +57,7 @@ impl<'a> TracedFacts<'a> {
             .filter(|event| {
                 !event.known_by.0.is_empty() && event.text.as_deref().is_some_and(&has_words)
             })
-            .filter_map(|event| event.as_fact(None));
+            .filter_map(|event| Fact::of_playthrough(event, None));
 
         // In a mystery, even a fact that is not secret is a clue, so it is hidden too.
         let is_mystery = world.is_some_and(|world| world.plot.mystery.is_some());

@@ -11,7 +11,7 @@ use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_macros::operation;
 use parlor_model::injected_fault::{FaultKind, FaultTable};
-use parlor_model::world::Pace;
+use parlor_model::pace::Pace;
 use parlor_ports::faults::{FaultPeriod, FaultSwitches};
 use serde::{Deserialize, Serialize};
 

@@ -10,9 +10,10 @@ use super::{ChatLayout, marks};
 use crate::prompt::{SUMMARY_TOKENS_MAX, SUMMARY_TOKENS_USUAL, TURN_TOKENS, data};
 use crate::tokens::{estimate, head};
 use parlor_model::LineKey;
+use parlor_model::memory_source::MemorySource;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::past_talks::asks_something;
-use parlor_model::prompt::{MemorySource, PromptPartKind, RecalledLine};
+use parlor_model::prompt::{PromptPartKind, RecalledLine};
 use parlor_services::dialect::MemoryRoom;
 use std::collections::{BTreeMap, HashSet};
 

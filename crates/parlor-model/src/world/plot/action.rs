@@ -1,9 +1,10 @@
 //! Actions: what a character can do besides speaking. Parlor only reports them, and another program
 //! carries them out.
 
-use super::{CastCircle, PersonCondition};
+use super::PersonCondition;
 use crate::json_schema::{Validator, ViolationDetail};
 use crate::past_talks::TermRun;
+use crate::plot::CastCircle;
 use serde_json::Value;
 
 /// The maximum size of one action's arguments, as JSON.

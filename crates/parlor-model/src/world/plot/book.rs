@@ -1,7 +1,8 @@
 //! Indexes facts by their id, their witnesses and their words.
 
-use super::{CircleMember, Fact};
+use super::Fact;
 use crate::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
+use crate::plot::{CircleMember, Playthrough};
 use crate::room::RoomLine;
 use crate::{Character, ConversationId, CrisisHelp, FactId, MessageId};
 use foldhash::HashMap;
@@ -18,6 +19,21 @@ pub struct FactBook {
 }
 
 impl FactBook {
+    /// The facts that are new in this playthrough, or that differ from those in the world's `books`.
+    pub fn of_playthrough(
+        playthrough: &Playthrough,
+        phrases: &CrisisHelp,
+        books: &[&Self],
+    ) -> Self {
+        let facts = playthrough.facts.iter().filter_map(|own| {
+            let in_world = books.iter().find_map(|book| book.get(own.id));
+            Fact::of_playthrough(own, in_world.map(Arc::as_ref)).map(Arc::new)
+        });
+        let mut book = Self::default();
+        book.extend(phrases, facts);
+        book
+    }
+
     pub fn is_empty(&self) -> bool {
         self.by_id.is_empty()
     }
@@ -81,7 +97,9 @@ impl FactBook {
 
     /// The facts of which the character is a first witness, oldest first.
     pub fn witnessed_by(&self, me: &Character) -> Vec<&Arc<Fact>> {
-        let lists = CircleMember::all_of(me).filter_map(|member| self.by_witness.get(&member));
+        let lists = me
+            .memberships()
+            .filter_map(|member| self.by_witness.get(&member));
         let mut positions: Vec<_> = lists.flatten().copied().collect();
         positions.sort();
         positions.dedup();

@@ -1,45 +1,28 @@
-//! Subsets of a cast, which name characters individually, by their home or by their group.
+//! Finds the characters in a circle, and the members that a world's file means by their names.
 
+use crate::plot::{CastCircle, CircleMember};
 use crate::spelling::{shorten, suggest};
-use crate::{Character, Place, Slug};
-use serde::{Deserialize, Serialize};
+use crate::{Character, Place};
 use std::collections::BTreeMap;
 
-#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum CircleMember {
-    Everybody,
-    Character(Slug),
-    /// The characters whose home is this place.
-    Place(Slug),
-    Group(String),
-}
-
-impl CircleMember {
-    /// All members that include this character.
-    pub fn all_of(me: &Character) -> impl Iterator<Item = Self> {
-        [Self::Character(me.slug.clone()), Self::Everybody]
-            .into_iter()
-            .chain(me.place.clone().map(Self::Place))
-            .chain(me.groups.iter().cloned().map(Self::Group))
-    }
-}
-
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(transparent)]
-pub struct CastCircle(pub Vec<CircleMember>);
-
-impl CastCircle {
-    pub fn everybody() -> Self {
-        Self(vec![CircleMember::Everybody])
+impl Character {
+    /// The members of circles that stand for this character.
+    pub fn memberships(&self) -> impl Iterator<Item = CircleMember> {
+        [
+            CircleMember::Character(self.slug.clone()),
+            CircleMember::Everybody,
+        ]
+        .into_iter()
+        .chain(self.place.clone().map(CircleMember::Place))
+        .chain(self.groups.iter().cloned().map(CircleMember::Group))
     }
 
-    pub fn includes(&self, me: &Character) -> bool {
-        self.0.iter().any(|member| match member {
+    pub fn is_in(&self, circle: &CastCircle) -> bool {
+        circle.0.iter().any(|member| match member {
             CircleMember::Everybody => true,
-            CircleMember::Character(slug) => *slug == me.slug,
-            CircleMember::Place(place) => me.place.as_ref() == Some(place),
-            CircleMember::Group(group) => me.groups.contains(group),
+            CircleMember::Character(slug) => *slug == self.slug,
+            CircleMember::Place(place) => self.place.as_ref() == Some(place),
+            CircleMember::Group(group) => self.groups.contains(group),
         })
     }
 }

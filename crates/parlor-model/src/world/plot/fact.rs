@@ -1,17 +1,12 @@
 //! Facts about a world, and who knew them first.
 
-use super::CastCircle;
 use crate::past_talks::{TermRun, TermSet};
+use crate::plot::{CastCircle, Playthrough, PlaythroughFact, PostedFact};
 use crate::spelling::shorten;
 use crate::{Character, CrisisHelp, FactId, Slug};
 use chrono::{DateTime, Utc};
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
-
-pub const FACT_CHARS_MAX: usize = 1_000;
-/// The maximum number of facts in a world file. The same number may be posted in addition.
-pub const FACTS_MAX: usize = 20_000;
 
 #[derive(Debug, Clone)]
 pub struct Fact {
@@ -108,6 +103,31 @@ impl Fact {
         self.language.get_or_init(detect).as_deref()
     }
 
+    /// Returns `None` if it has no text of its own. A fact that the world has too keeps its rules and its witnesses.
+    pub fn of_playthrough(own: &PlaythroughFact, in_world: Option<&Self>) -> Option<Self> {
+        let text = own.text.clone()?;
+        if let Some(fact) = in_world {
+            return Some(Self {
+                terms: TermSet::of_subjects(&text),
+                text,
+                ..fact.clone()
+            });
+        }
+
+        let mut fact = Self::new(own.id, text, own.known_by.clone());
+        fact.at = Some(own.at);
+        if own.secret {
+            fact.secrecy = FactSecrecy::Kept;
+        }
+        Some(fact)
+    }
+
+    /// False while the fact is switched off for this player.
+    pub fn is_on_in(&self, playthrough: &Playthrough) -> bool {
+        let switched = playthrough.switched.get(&self.id);
+        switched.copied().unwrap_or(!self.starts_off)
+    }
+
     pub fn is_secret(&self) -> bool {
         self.secrecy != FactSecrecy::None
     }
@@ -115,7 +135,7 @@ impl Fact {
     /// True if the character is a first witness. A character that a person created never witnesses
     /// a secret, because that person writes its instructions.
     pub fn is_witnessed_by(&self, me: &Character) -> bool {
-        self.known_by.includes(me) && (me.owner.is_none() || !self.is_secret())
+        me.is_in(&self.known_by) && (me.owner.is_none() || !self.is_secret())
     }
 
     /// True for a secret, and for a lie that covers one.
@@ -161,31 +181,6 @@ impl Fact {
             FactSecrecy::None | FactSecrecy::Kept => &[],
         }
     }
-}
-
-/// A fact that a program has posted, as it is stored.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PostedFact {
-    pub id: FactId,
-    pub text: String,
-    pub known_by: CastCircle,
-    pub secret: bool,
-    pub at: DateTime<Utc>,
-    #[serde(default)]
-    pub poster: FactPoster,
-}
-
-/// Who has posted a fact. It can be withdrawn only by a caller of the same rank or a higher one.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum FactPoster {
-    /// Anybody who may enter the world.
-    Visitor,
-    /// An operator who has not signed in as an administrator. A fact that was stored without its poster counts as theirs.
-    #[default]
-    Operator,
-    /// A backend's key, an administrator, or a program that embeds Parlor.
-    Game,
 }
 
 impl From<PostedFact> for Fact {

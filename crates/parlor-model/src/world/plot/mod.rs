@@ -9,7 +9,6 @@ mod action;
 mod book;
 mod circle;
 mod fact;
-mod playthrough;
 mod question;
 mod reaction;
 pub mod tables;
@@ -17,23 +16,15 @@ pub mod tables;
 pub use self::accusation::AccusationRefusal;
 pub use self::action::{ActionRule, WorldAction};
 pub use self::book::FactBook;
-pub use self::circle::{CastCircle, CircleMember, CircleNames};
-pub use self::fact::{
-    FACT_CHARS_MAX, FACTS_MAX, Fact, FactPoster, FactQuestion, FactSecrecy, PersonCondition,
-    PostedFact,
-};
-pub use self::playthrough::{
-    AbandonedSpan, FixedTrust, PLAYTHROUGH_FACTS_MAX, Playthrough, PlaythroughChange,
-    PlaythroughFact, PlaythroughFull,
-};
+pub use self::circle::CircleNames;
+pub use self::fact::{Fact, FactQuestion, FactSecrecy, PersonCondition};
 pub use self::question::derived_question;
 pub use self::reaction::ReactionKind;
 pub use crate::quotations::Quotations;
-pub use crate::session::line_plot::{LinePlot, PlotMark, TakenAction, Telling};
 
-use crate::room::{RoomLine, SeatNumber};
+use crate::plot::{CastCircle, LinePlot};
 use crate::story_date::StoryDate;
-use crate::{Character, ConversationId, FactId, Slug};
+use crate::{Character, FactId, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -64,7 +55,7 @@ impl WorldPlot {
     pub fn is_suspect(&self, character: &Character) -> bool {
         self.mystery
             .as_ref()
-            .is_some_and(|mystery| !mystery.not_suspects.includes(character))
+            .is_some_and(|mystery| !character.is_in(&mystery.not_suspects))
     }
 
     /// True for a mystery whose owner doesn't want to see the solution.
@@ -139,13 +130,4 @@ impl EvidenceQuestion {
     pub fn is_answered_by(&self, note: FactId) -> bool {
         self.notes.contains(&note)
     }
-}
-
-/// A line that tells a fact or makes an accusation, in a talk in which the player has or had
-/// `seat`.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct CaseLine {
-    pub talk: ConversationId,
-    pub seat: SeatNumber,
-    pub line: RoomLine,
 }

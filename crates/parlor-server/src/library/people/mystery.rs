@@ -2,7 +2,7 @@
 
 use super::ParlorPerson;
 use crate::library::ParlorError;
-use parlor_model::plot::AccusationRefusal;
+use parlor_model::world::plot::AccusationRefusal;
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_talks::{CastView, PlayerAccusation};
 

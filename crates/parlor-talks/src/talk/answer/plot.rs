@@ -6,10 +6,11 @@ use parlor_engine::plot::{
 };
 use parlor_memory::Forgetting;
 use parlor_memory::turn::{TalkHistory, TurnContext};
-use parlor_model::plot::{CaseLine, FactBook, LinePlot};
+use parlor_model::plot::{CaseLine, LinePlot};
 use parlor_model::prompt::PromptNarration;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::world::PeopleMemory;
+use parlor_model::world::plot::FactBook;
 use parlor_model::{
     AccountId, Character, FactId, MessageKind, Prompt, PromptLine, Purpose, SpeakerRole, World,
 };
@@ -306,7 +307,11 @@ impl Answerer {
         Ok(PlotListener {
             case: PlayerCase::in_playthrough(lines, &playthrough),
             trust: None,
-            facts: playthrough.book(&world.crisis_phrases, &[&world.plot.facts, posted]),
+            facts: FactBook::of_playthrough(
+                &playthrough,
+                &world.crisis_phrases,
+                &[&world.plot.facts, posted],
+            ),
             playthrough,
         })
     }

@@ -4,7 +4,7 @@ use crate::api::topics::CharacterTopics;
 use crate::described::{IntoParams, ToSchema};
 use chrono::{DateTime, Utc};
 use parlor_engine::plot::{FactHearing, PlayerCase};
-use parlor_model::plot::{Fact, Mystery};
+use parlor_model::world::plot::{Fact, Mystery};
 use parlor_model::{FactId, Slug, World};
 use parlor_talks::CaseLeads;
 use serde::{Deserialize, Serialize};

@@ -10,7 +10,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
-use parlor_model::plot::Fact;
+use parlor_model::world::plot::Fact;
 use parlor_model::{ConversationId, World};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_talks::PlayerAccusation;
@@ -96,7 +96,7 @@ async fn case_response(
         };
         let own = playthrough
             .fact(*id)
-            .and_then(|own| own.as_fact(in_world.as_ref()));
+            .and_then(|own| Fact::of_playthrough(own, in_world.as_ref()));
         facts.extend(own.or(in_world).map(|fact| (*id, fact)));
     }
     Ok(Json(CaseShape::of(world, &facts, &case, leads)))

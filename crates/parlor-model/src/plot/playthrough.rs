@@ -1,14 +1,12 @@
 //! What a game has added to one player's playthrough of a world. The rest of a playthrough is the player's talks there,
 //! and what characters remember of them.
 
-use super::{CastCircle, Fact, FactBook, FactSecrecy, PostedFact};
-use crate::past_talks::TermSet;
+use crate::plot::{CastCircle, PostedFact};
 use crate::story_date::DateChange;
-use crate::{CrisisHelp, FactId, Slug};
+use crate::{FactId, Slug};
 use chrono::{DateTime, TimeDelta, Utc};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 /// The maximum number of events and given facts in one playthrough.
 pub const PLAYTHROUGH_FACTS_MAX: usize = 1_000;
@@ -105,14 +103,6 @@ impl Playthrough {
         self.facts.iter().find(|fact| fact.id == id)
     }
 
-    /// False if no character knows this fact in this playthrough.
-    pub fn is_on(&self, fact: &Fact) -> bool {
-        self.switched
-            .get(&fact.id)
-            .copied()
-            .unwrap_or(!fact.starts_off)
-    }
-
     /// The trust that the game has set for a character. It replaces the bond from the talk.
     pub fn standing(&self, character: &Slug) -> Option<f64> {
         self.standings.get(character).map(|trust| trust.value())
@@ -180,17 +170,6 @@ impl Playthrough {
         let mut spans = self.abandoned.iter();
         spans.any(|span| span.after < at && at <= span.through)
     }
-
-    /// The facts that are new in this playthrough, or that differ from those in the world's `books`.
-    pub fn book(&self, phrases: &CrisisHelp, books: &[&FactBook]) -> FactBook {
-        let facts = self.facts.iter().filter_map(|own| {
-            let in_world = books.iter().find_map(|book| book.get(own.id));
-            own.as_fact(in_world.map(Arc::as_ref)).map(Arc::new)
-        });
-        let mut book = FactBook::default();
-        book.extend(phrases, facts);
-        book
-    }
 }
 
 impl From<PostedFact> for PlaythroughFact {
@@ -204,27 +183,6 @@ impl From<PostedFact> for PlaythroughFact {
             at: posted.at,
             given_at: None,
         }
-    }
-}
-
-impl PlaythroughFact {
-    /// Returns `None` if it has no text of its own. A fact that the world has too keeps its rules and its witnesses.
-    pub fn as_fact(&self, in_world: Option<&Fact>) -> Option<Fact> {
-        let text = self.text.clone()?;
-        if let Some(fact) = in_world {
-            return Some(Fact {
-                terms: TermSet::of_subjects(&text),
-                text,
-                ..fact.clone()
-            });
-        }
-
-        let mut fact = Fact::new(self.id, text, self.known_by.clone());
-        fact.at = Some(self.at);
-        if self.secret {
-            fact.secrecy = FactSecrecy::Kept;
-        }
-        Some(fact)
     }
 }
 
