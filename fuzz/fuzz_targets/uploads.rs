@@ -7,8 +7,8 @@ use parlor_model::card::limits::LORE_ENTRIES_MAX;
 use parlor_model::json_extent::JsonExtent;
 use parlor_ports::playthroughs::SaveContent;
 use parlor_services::world_drafter::DraftWish;
-use parlor_worlds::bundle::WorldBundle;
-use parlor_worlds::{footprint, load_from};
+use parlor_world_files::bundle::WorldBundle;
+use parlor_world_files::{footprint, load_from};
 use serde_json::Value;
 use uuid::Uuid;
 

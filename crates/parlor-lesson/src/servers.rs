@@ -153,7 +153,7 @@ fn worlds_in(folder: &Path) -> Vec<Arc<World>> {
         .filter_map(|file| file.path().into_os_string().into_string().ok())
         .filter(|path| path.ends_with(".toml"));
     files
-        .filter_map(|name| parlor_worlds::load(&name).ok())
+        .filter_map(|name| parlor_world_files::load(&name).ok())
         .collect()
 }
 

@@ -8,7 +8,7 @@ use parlor_drafting::{DraftFiller, DraftPart, DraftedWorld};
 use parlor_llm::Models;
 use parlor_llm::call::Patience;
 use parlor_model::{Slug, World};
-use parlor_worlds::{load_from, read_text, starters, vocabulary};
+use parlor_world_files::{load_from, read_text, starters, vocabulary};
 use std::path::PathBuf;
 use std::sync::Arc;
 

@@ -96,8 +96,10 @@ pub fn world(
     // The file is read only once, and copying a large one would be noticeably slow.
     let bytes = Cell::new(Some(bytes));
     let read = |_: &str| bytes.take().ok_or_else(|| "it is read already".to_owned());
-    parlor_check::load(&source, file, &parlor_worlds::vocabulary(), &read).map_err(|problems| {
-        let messages: Vec<_> = problems.0.into_iter().map(|one| one.message).collect();
-        anyhow::anyhow!("{file}: {}", messages.join("; "))
-    })
+    parlor_check::load(&source, file, &parlor_world_files::vocabulary(), &read).map_err(
+        |problems| {
+            let messages: Vec<_> = problems.0.into_iter().map(|one| one.message).collect();
+            anyhow::anyhow!("{file}: {}", messages.join("; "))
+        },
+    )
 }

@@ -8,7 +8,7 @@ use parlor_experiments::inputs::network::EdgeList;
 use parlor_llm::ModelSpec;
 use parlor_model::file_problem::{FileProblem, FileProblems};
 use parlor_server::trial_world::openings;
-use parlor_worlds::{read_inside, read_text};
+use parlor_world_files::{read_inside, read_text};
 use std::cell::RefCell;
 use std::collections::{BTreeSet, HashMap};
 use std::path::Path;

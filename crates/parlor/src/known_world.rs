@@ -29,7 +29,7 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     name: &str,
 ) -> anyhow::Result<KnownWorld> {
     // The title of a bundled world counts only if no world has that name.
-    let loaded = match parlor_worlds::load(name) {
+    let loaded = match parlor_world_files::load(name) {
         Ok(world) if world.name.as_str() == name || Path::new(name).is_file() => {
             return Ok(of_file(world));
         }
@@ -46,7 +46,7 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     }
 
     if let Ok(slug) = &slug {
-        if let Ok(world) = parlor_worlds::load(&format!("{slug}.toml"))
+        if let Ok(world) = parlor_world_files::load(&format!("{slug}.toml"))
             && world.name == *slug
         {
             return Ok(of_file(world));
@@ -61,7 +61,7 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     if loaded.is_ok() || Path::new(name).is_file() {
         return loaded.map(of_file);
     }
-    let bundled = parlor_worlds::bundled_names().into_iter();
+    let bundled = parlor_world_files::bundled_names().into_iter();
     let names: BTreeSet<_> = known.iter().map(Slug::as_str).chain(bundled).collect();
     let word = slug.as_ref().map_or(name, Slug::as_str);
     let help = suggest(word, "there are", names.iter().copied()).unwrap_or_default();

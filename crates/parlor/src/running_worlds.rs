@@ -62,9 +62,9 @@ impl RunningWorlds {
         for (name, file) in files {
             // A file may have the name of a bundled world, so a reported file never falls back to that world.
             let world = match file {
-                Some(file) => parlor_worlds::load(&file),
-                None => parlor_worlds::load_bundled(name.as_str())
-                    .or_else(|_| parlor_worlds::load(&format!("{name}.toml"))),
+                Some(file) => parlor_world_files::load(&file),
+                None => parlor_world_files::load_bundled(name.as_str())
+                    .or_else(|_| parlor_world_files::load(&format!("{name}.toml"))),
             };
             match world {
                 Ok(world) if world.name == name => found.loaded.push(world),

@@ -47,7 +47,7 @@ scenes = [
 "#;
 
 fn load(text: &str) -> anyhow::Result<Arc<World>> {
-    Ok(parlor_worlds::load_from("village.toml", text, &BTreeMap::new())?.0)
+    Ok(parlor_world_files::load_from("village.toml", text, &BTreeMap::new())?.0)
 }
 
 /// A world with a store, which outlasts the runners that work on it.

@@ -15,7 +15,7 @@ pub use reading::BackupLayout;
 
 use crate::data_dir::{MODEL_FILE, PAGE_SETTINGS_FILES};
 use chrono::{DateTime, Utc};
-use parlor_worlds::own::{EARLIER_WORLDS_DIR, OWN_WORLDS_DIR};
+use parlor_world_files::own::{EARLIER_WORLDS_DIR, OWN_WORLDS_DIR};
 use std::collections::BTreeMap;
 
 /// Stands between the store and the zip, so that a backup whose end is missing isn't taken for one without files.

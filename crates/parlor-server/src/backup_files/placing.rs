@@ -9,7 +9,7 @@ use parlor_model::Slug;
 use parlor_os::files::rename;
 use parlor_os::private;
 use parlor_ports::world_records::WorldOutline;
-use parlor_worlds::whereabouts::{self, RESTORED_WORLDS_DIR};
+use parlor_world_files::whereabouts::{self, RESTORED_WORLDS_DIR};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};

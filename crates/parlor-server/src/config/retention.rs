@@ -7,7 +7,7 @@ use parlor_model::retention::Retention;
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
 use parlor_workers::retention::RetentionPolicy;
-use parlor_worlds::bundled::BUNDLED;
+use parlor_world_files::bundled::BUNDLED;
 
 impl Config {
     /// The retention that a process with these settings asks for.

@@ -18,7 +18,7 @@ use parlor_services::completion::{
 };
 use parlor_services::worlds::Worlds;
 use parlor_talks::CompletionService;
-use parlor_worlds::cast_list;
+use parlor_world_files::cast_list;
 use std::fmt;
 use std::net::SocketAddr;
 use std::path::PathBuf;

@@ -265,7 +265,7 @@ mod tests {
         let store = SqliteStore::open(SqliteOptions::memory(), clock).await;
         let store = store.unwrap();
         store.migrate().await.unwrap();
-        let world = parlor_worlds::load("chatter").unwrap();
+        let world = parlor_world_files::load("chatter").unwrap();
         let lease = |now| Lease {
             host: Uuid::from_u128(1),
             now,

@@ -2,9 +2,9 @@
 
 use crate::process::wiring::ServerParts;
 use parlor_model::world::Face;
-use parlor_worlds::confinement::attachments_dir;
-use parlor_worlds::directory_of;
-use parlor_worlds::own::OwnWorlds;
+use parlor_world_files::confinement::attachments_dir;
+use parlor_world_files::directory_of;
+use parlor_world_files::own::OwnWorlds;
 use std::fs;
 use std::path::{Path, PathBuf};
 

@@ -8,7 +8,7 @@ use parlor_ports::store::Store;
 use parlor_runtime::ProcessRuntime;
 use parlor_talks::Talks;
 use parlor_talks::talk::parts::TalkParts;
-use parlor_worlds::own::OwnWorlds;
+use parlor_world_files::own::OwnWorlds;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -54,6 +54,6 @@ pub async fn for_deleting(
 fn world_without_server(settings: &Settings, name: &Slug) -> Option<Arc<World>> {
     OwnWorlds::in_data_dir(&settings.data_dir)
         .load(name)
-        .or_else(|_| parlor_worlds::load_bundled(name.as_str()))
+        .or_else(|_| parlor_world_files::load_bundled(name.as_str()))
         .ok()
 }

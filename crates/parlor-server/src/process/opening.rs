@@ -11,8 +11,8 @@ use parlor_model::{Slug, World};
 use parlor_services::bundled_worlds::{
     BundledState, BundledWorldError, BundledWorlds, OpenableWorld,
 };
-use parlor_worlds::own::{self, OwnWorlds};
-use parlor_worlds::{WorldLocation, watched};
+use parlor_world_files::own::{self, OwnWorlds};
+use parlor_world_files::{WorldLocation, watched};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use tokio::sync::{Mutex, OnceCell};
@@ -73,8 +73,8 @@ impl WorldOpener {
 impl BundledWorlds for WorldOpener {
     async fn list(&self) -> Vec<OpenableWorld> {
         let read = async || {
-            let names = parlor_worlds::bundled_names().into_iter();
-            let all = move || names.flat_map(parlor_worlds::load_bundled).collect();
+            let names = parlor_world_files::bundled_names().into_iter();
+            let all = move || names.flat_map(parlor_world_files::load_bundled).collect();
             spawn_blocking(all).await.unwrap_or_default()
         };
         let bundled = self.0.bundled.get_or_init(read).await;
@@ -170,7 +170,7 @@ impl OpenerState {
         // A later release may bring a world with the name of one that was made here, which then keeps it.
         let location = if self.own.has(&slug) {
             WorldLocation::File(self.own.file_of(&slug))
-        } else if parlor_worlds::bundled_names().contains(&name) {
+        } else if parlor_world_files::bundled_names().contains(&name) {
             WorldLocation::Bundled(name.to_owned())
         } else {
             return Err(BundledWorldError::Unknown);

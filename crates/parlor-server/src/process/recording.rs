@@ -7,7 +7,7 @@ use parlor_model::encoding::{Utf8Reader, has_bom};
 use parlor_runtime::WorldRuntime;
 use parlor_workers::replay::file::{ANGER_IS_AIMED, MODELS_HAVE_A_LIMIT, VERSION};
 use parlor_workers::replay::{PromptNotes, Recorder, Recording, RecordingHeader};
-use parlor_worlds::WithFiles;
+use parlor_world_files::WithFiles;
 use serde_json::{Value, json};
 use std::fs::File;
 use std::io::{BufRead, BufReader};
@@ -100,7 +100,7 @@ pub fn world(header: &RecordingHeader) -> anyhow::Result<Arc<World>> {
         Ok((name.clone(), bytes))
     });
     let files = files.collect::<anyhow::Result<_>>()?;
-    let (world, _) = parlor_worlds::load_from(&header.file, &header.source, &files)?;
+    let (world, _) = parlor_world_files::load_from(&header.file, &header.source, &files)?;
     if world.name.as_str() != header.world {
         bail!(
             "the recording says it is of '{}', but the world in it is '{}'",

@@ -30,7 +30,7 @@ use parlor_workers::first_lines::FirstLines;
 use parlor_workers::replay::Recorder;
 use parlor_workers::retention::RetentionPolicy;
 use parlor_workers::{Relay, RelayHandle, StepRunner};
-use parlor_worlds::watched;
+use parlor_world_files::watched;
 use prometheus_client::registry::Registry;
 use std::fs::File;
 use std::net::{IpAddr, SocketAddr};
@@ -332,7 +332,7 @@ async fn begin_recording(
     }
 
     let runtime = registry.runtime_of(world)?;
-    let files = parlor_worlds::load_with_files(name)?;
+    let files = parlor_world_files::load_with_files(name)?;
     let header = recording::header(
         "up",
         &files,

@@ -21,7 +21,7 @@ use parlor_server::backup_files;
 use parlor_server::config::{Config, Settings, redact};
 use parlor_server::process::{resolve, wiring};
 use parlor_store_sqlite::{Location, SqliteOptions};
-use parlor_worlds::whereabouts::{self, MissingWorld};
+use parlor_world_files::whereabouts::{self, MissingWorld};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs::{self, File};
@@ -106,7 +106,10 @@ async fn from_sqlite(options: SqliteOptions, part: &Path) -> anyhow::Result<()> 
 pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Result<ExitStatus> {
     let file = args.file.as_deref();
     let replace = args.replace;
-    let named = args.worlds.iter().map(|name| parlor_worlds::load(name));
+    let named = args
+        .worlds
+        .iter()
+        .map(|name| parlor_world_files::load(name));
     let mut worlds = named.collect::<anyhow::Result<Vec<_>>>()?;
     if let Some(file) = file.filter(|file| !file.is_file()) {
         bail!("there is no file '{}'", file.display());
@@ -151,8 +154,8 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     if args.worlds.is_empty() {
         for name in store.worlds().await? {
             let loaded = match whereabouts::file_of(data_dir, &name, outlines.get(&name)) {
-                Some(file) => parlor_worlds::load(&file.to_string_lossy()),
-                None => parlor_worlds::load_bundled(name.as_str()),
+                Some(file) => parlor_world_files::load(&file.to_string_lossy()),
+                None => parlor_world_files::load_bundled(name.as_str()),
             };
             worlds.extend(loaded.ok());
         }

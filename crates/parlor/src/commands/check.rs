@@ -10,7 +10,7 @@ use parlor_dialect::registry;
 use parlor_model::World;
 use parlor_server::flags::SettingsArgs;
 use parlor_server::process::models;
-use parlor_worlds::review::PlotReview;
+use parlor_world_files::review::PlotReview;
 
 /// Checks each file and reports all its problems. Settings that are merely unwise only cause a warning.
 pub(crate) async fn run(
@@ -28,7 +28,7 @@ pub(crate) async fn run(
         let problems = if parlor_studies::is_experiment(name) {
             parlor_studies::problems(name)?
         } else {
-            match parlor_worlds::reviewed(name)? {
+            match parlor_world_files::reviewed(name)? {
                 Ok((world, mut review)) => {
                     let hides_solution = world.plot.hides_solution() && !solution;
                     if hides_solution {

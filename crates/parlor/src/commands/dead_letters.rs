@@ -19,7 +19,7 @@ pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<E
         DeadLetters::List { which, .. } => &which.world,
         DeadLetters::Replay(selection) | DeadLetters::Drop(selection) => &selection.which.world,
     };
-    let named = name.as_deref().map(parlor_worlds::load).transpose()?;
+    let named = name.as_deref().map(parlor_world_files::load).transpose()?;
 
     let access = match which {
         DeadLetters::List { .. } => StoreAccess::Read,
@@ -84,7 +84,7 @@ fn exit_status(world: &World, done: u64, ids: &[String]) -> ExitStatus {
 async fn running_world(store: &dyn Store) -> anyhow::Result<Arc<World>> {
     let running = RunningWorlds::find(Some(store), None, SystemClock.now()).await;
     if running.is_empty() {
-        return parlor_worlds::load(DEFAULT_WORLD);
+        return parlor_world_files::load(DEFAULT_WORLD);
     }
 
     let is_only_world = running.loaded.len() + running.unreadable.len() == 1;

@@ -106,7 +106,7 @@ pub(crate) async fn run(
     args: &DoctorArgs,
     url: &str,
 ) -> anyhow::Result<ExitStatus> {
-    let named = parlor_worlds::load_all(&args.worlds)?;
+    let named = parlor_world_files::load_all(&args.worlds)?;
     let mut findings = cache(config).await;
     findings.extend(disk::finding(&config.settings));
     findings.extend(disk::integrity(&config.settings));
@@ -239,7 +239,7 @@ async fn worlds_to_examine(
 
 fn or_default(worlds: Vec<Arc<World>>) -> anyhow::Result<Vec<Arc<World>>> {
     if worlds.is_empty() {
-        return Ok(vec![parlor_worlds::load(DEFAULT_WORLD)?]);
+        return Ok(vec![parlor_world_files::load(DEFAULT_WORLD)?]);
     }
     Ok(worlds)
 }

@@ -59,7 +59,7 @@ pub(crate) struct ForecastArgs {
 
 /// Runs the simulation and prints its report.
 pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<ExitStatus> {
-    let world = parlor_worlds::load(&args.world)?;
+    let world = parlor_world_files::load(&args.world)?;
     let producer = Arc::new(parlor_server::process::schedule::producer(&world)?);
     let seed = config.settings.seed.unwrap_or(SEED_DEFAULT);
 
@@ -174,7 +174,7 @@ fn schedule_of(world: &World) -> anyhow::Result<Schedule> {
 /// The source of new topics, unless it is a language model or a URL: a year would query it 52 times.
 fn local_source(world: &World, rules: &CompanionRules) -> Option<Arc<dyn TopicSource>> {
     let is_local =
-        |source: &&String| !source.contains("://") && *source != parlor_worlds::topics::MODEL;
+        |source: &&String| !source.contains("://") && *source != parlor_world_files::topics::MODEL;
     rules.pool.source.as_ref().filter(is_local)?;
     topics::source(&rules.pool, &world.about, Arc::new(BTreeMap::new))
 }

@@ -76,7 +76,7 @@ fn percent(text: &str) -> Result<f64, String> {
 
 /// Begins or resumes a run, and works on it until it is done.
 pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<ExitStatus> {
-    let world = parlor_worlds::load(&args.world)?;
+    let world = parlor_world_files::load(&args.world)?;
     let scripted = producer(&world)?;
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let store = open_store(config).await?;

@@ -24,7 +24,7 @@ pub(crate) struct MigrateArgs {
 /// Applies pending migrations and declares the inboxes of `worlds`. With `check` it only reports what is pending;
 /// with `take_over` the inboxes may have belonged to another store. Safe to run twice, even concurrently.
 pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<ExitStatus> {
-    let worlds = parlor_worlds::load_all(&args.worlds)?;
+    let worlds = parlor_world_files::load_all(&args.worlds)?;
     let worlds = config.settings.bus_prefix.on(worlds);
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let wait = config.settings.wait.duration();

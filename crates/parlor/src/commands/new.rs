@@ -7,8 +7,8 @@ use parlor_console::ExitStatus;
 use parlor_console::output::{create, say};
 use parlor_model::Slug;
 use parlor_model::card::limits;
-use parlor_worlds::WorldLocation;
-use parlor_worlds::starters::{self, StartedWorld};
+use parlor_world_files::WorldLocation;
+use parlor_world_files::starters::{self, StartedWorld};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
@@ -44,8 +44,11 @@ pub(crate) fn run(args: &NewArgs) -> anyhow::Result<ExitStatus> {
 
     let (path, for_chat) = match started_with_files(args, &slug, &title)? {
         Some(StartedWorld { bundle, notes }) => {
-            let (world, _) =
-                parlor_worlds::load_from(&format!("{slug}.toml"), &bundle.text, &bundle.files)?;
+            let (world, _) = parlor_world_files::load_from(
+                &format!("{slug}.toml"),
+                &bundle.text,
+                &bundle.files,
+            )?;
             let path = unpack::write(Path::new(""), &world, &bundle, args.force)?;
             for note in notes {
                 eprintln!("note: {note}");
@@ -89,7 +92,7 @@ fn started_with_files(
     let read = |path: &PathBuf| {
         Ok((
             path.display().to_string(),
-            parlor_worlds::read_at_most(path, limits::FILE_BYTES_MAX as u64)?,
+            parlor_world_files::read_at_most(path, limits::FILE_BYTES_MAX as u64)?,
         ))
     };
     let cards = args.cards.iter().map(read).collect::<anyhow::Result<_>>()?;

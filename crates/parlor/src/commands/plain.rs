@@ -7,7 +7,7 @@ use std::io::Write;
 
 pub(crate) fn schema(what: SchemaKind) -> anyhow::Result<ExitStatus> {
     let schema = match what {
-        SchemaKind::World => parlor_check::schema(&parlor_worlds::vocabulary()),
+        SchemaKind::World => parlor_check::schema(&parlor_world_files::vocabulary()),
         SchemaKind::Experiment => parlor_experiments::schema(),
     };
     say(&serde_json::to_string_pretty(&schema)?)?;
@@ -16,7 +16,7 @@ pub(crate) fn schema(what: SchemaKind) -> anyhow::Result<ExitStatus> {
 
 /// Prints the OpenAPI document of a gateway that shows these worlds.
 pub(crate) fn openapi(names: &[String]) -> anyhow::Result<ExitStatus> {
-    let document = parlor_gateway::document(&parlor_worlds::load_all(names)?);
+    let document = parlor_gateway::document(&parlor_world_files::load_all(names)?);
     say(&serde_json::to_string_pretty(&document)?)?;
     Ok(ExitStatus::Success)
 }

@@ -34,7 +34,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         return time_lapse::run(config, &args, hours).await;
     }
 
-    let files = parlor_worlds::load_with_files(&args.world)?;
+    let files = parlor_world_files::load_with_files(&args.world)?;
     let seed = wiring::seed_of(&config.settings, &files.world);
     let pace = wiring::pace_of(&config.settings, &files.world);
     let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
@@ -172,7 +172,7 @@ pub(super) fn show(what: &Happening, format: TranscriptFormat) -> anyhow::Result
 fn character(world: &World, name: Option<&str>) -> anyhow::Result<Option<Arc<Character>>> {
     let Some(name) = name else { return Ok(None) };
     let found = world.find(name).with_context(|| {
-        let cast = parlor_worlds::cast_list(world);
+        let cast = parlor_world_files::cast_list(world);
         let world = &world.name;
         format!("there is no character '{name}' in '{world}'; its cast: {cast}")
     })?;

@@ -62,14 +62,14 @@ pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<Exi
 
 fn world_of(conversation: &Conversation, file: Option<&str>) -> anyhow::Result<Arc<World>> {
     let name = conversation.world.as_str();
-    parlor_worlds::load(file.unwrap_or(name)).with_context(|| {
+    parlor_world_files::load(file.unwrap_or(name)).with_context(|| {
         format!("the conversation belongs to the world '{name}': name its file with --world FILE")
     })
 }
 
 fn in_cast(world: &World, name: &str) -> anyhow::Result<Arc<Character>> {
     world.find(name).cloned().with_context(|| {
-        let cast = parlor_worlds::cast_list(world);
+        let cast = parlor_world_files::cast_list(world);
         format!("there is no character '{name}'; the cast: {cast}")
     })
 }

@@ -21,7 +21,7 @@ pub(crate) fn resolve(args: &mut RunArgs) -> anyhow::Result<RoleName> {
         return Ok(role);
     }
 
-    let worlds = parlor_worlds::load_all(&args.worlds)?;
+    let worlds = parlor_world_files::load_all(&args.worlds)?;
     let any = |has: &dyn Fn(&World) -> bool| worlds.iter().any(|world| has(world));
     if let Some(role) = role {
         // In worlds without chat the role `characters` has nothing to serve, so the word means the
@@ -127,7 +127,7 @@ mod tests {
             let folder = file.parent().unwrap().file_name().unwrap_or_default();
             let folder = folder
                 .to_str()
-                .filter(|name| parlor_worlds::load(name).is_ok());
+                .filter(|name| parlor_world_files::load(name).is_ok());
             let usual = format!("--world={}", folder.unwrap_or("friends"));
             for (name, mut words) in services(&text) {
                 let own = words.iter().position(|word| word.starts_with("--world="));

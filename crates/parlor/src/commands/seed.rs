@@ -36,7 +36,7 @@ pub(crate) struct SeedArgs {
 }
 
 pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitStatus> {
-    let world = parlor_worlds::load(&args.world)?;
+    let world = parlor_world_files::load(&args.world)?;
     // A world whose companions could never talk is refused before anything is written.
     let producer = parlor_server::process::schedule::producer(&world)?;
     let rules = producer.generator().rules();

@@ -47,7 +47,7 @@ pub(crate) fn run(
     args: &ServiceArgs,
 ) -> anyhow::Result<ExitStatus> {
     parlor_os::UnixFeature::Service.require()?;
-    parlor_worlds::load_all(&args.worlds)?;
+    parlor_world_files::load_all(&args.worlds)?;
     let start = start_of(config, flags, args)?;
 
     let (text, next) = match args.manager {

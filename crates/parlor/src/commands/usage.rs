@@ -155,8 +155,8 @@ fn cost(known: f64, has_unpriced: bool) -> String {
 
 /// The bundled worlds, with their limits.
 fn bundled() -> Vec<WorldLimits> {
-    let worlds = parlor_worlds::bundled_names().into_iter();
-    let worlds = worlds.filter_map(|name| parlor_worlds::load(name).ok());
+    let worlds = parlor_world_files::bundled_names().into_iter();
+    let worlds = worlds.filter_map(|name| parlor_world_files::load(name).ok());
     let limits = worlds.map(|world| WorldLimits::of(world.name.clone(), Some(&world)));
     limits.collect()
 }

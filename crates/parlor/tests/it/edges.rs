@@ -38,22 +38,22 @@ const ALLOWED: &[(&str, &str)] = &[
     ("memory", "engine ports telemetry runtime services"),
     ("check", ""),
     (
-        "worlds",
+        "world-files",
         "engine ports check dialect import runtime console services characters",
     ),
     ("console", "ports"),
     (
         "server",
-        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check worlds macros accounts services characters",
+        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check world-files macros accounts services characters",
     ),
     ("top", "console server"),
     (
         "lesson",
-        "console server ports store-postgres gateway runtime worlds",
+        "console server ports store-postgres gateway runtime world-files",
     ),
     (
         "studies",
-        "console server engine dialect experiments import llm runtime check worlds",
+        "console server engine dialect experiments import llm runtime check world-files",
     ),
     ("accounts", "ports"),
     ("services", "ports"),

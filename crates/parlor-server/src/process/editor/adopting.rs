@@ -6,10 +6,10 @@ use super::unusable;
 use parlor_model::Slug;
 use parlor_model::text::byte_size;
 use parlor_services::world_editor::{EditorResult, PACKED_WORLD_BYTES_MAX};
-use parlor_worlds::bundle::WorldBundle;
-use parlor_worlds::confinement::Confinement;
-use parlor_worlds::located;
-use parlor_worlds::starters::{self, StartedWorld};
+use parlor_world_files::bundle::WorldBundle;
+use parlor_world_files::confinement::Confinement;
+use parlor_world_files::located;
+use parlor_world_files::starters::{self, StartedWorld};
 
 /// Fits an upload for a directory of its own. It comes from elsewhere, so it is checked for what it names.
 pub(super) fn adopted(bundle: WorldBundle, name: &Slug) -> EditorResult<StartedWorld> {

@@ -8,10 +8,10 @@ use parlor_os::private;
 use parlor_services::world_editor::{
     AttachedFile, EditorError, EditorResult, WORLD_UPLOAD_BYTES_MAX, WorldAttachment,
 };
-use parlor_worlds::bundle::is_plain;
-use parlor_worlds::confinement::attachments_dir;
-use parlor_worlds::starters::attachment_path;
-use parlor_worlds::{directory_of, located};
+use parlor_world_files::bundle::is_plain;
+use parlor_world_files::confinement::attachments_dir;
+use parlor_world_files::starters::attachment_path;
+use parlor_world_files::{directory_of, located};
 use std::path::Path;
 use std::{fs, io};
 

@@ -13,10 +13,10 @@ use parlor_services::bundled_worlds::BundledWorlds;
 use parlor_services::world_editor::{
     EditorError, EditorResult, NewWorld, SavedWorld, WorldStarter,
 };
-use parlor_worlds::bundle::WorldBundle;
-use parlor_worlds::identity::{self, pins};
-use parlor_worlds::starters::{self, StartedWorld};
-use parlor_worlds::{footprint, located, packing, text_changes};
+use parlor_world_files::bundle::WorldBundle;
+use parlor_world_files::identity::{self, pins};
+use parlor_world_files::starters::{self, StartedWorld};
+use parlor_world_files::{footprint, located, packing, text_changes};
 use std::sync::Arc;
 use tokio::runtime::Handle;
 
@@ -179,7 +179,7 @@ impl EditorState {
         let stakes = store.world_stakes().await.map_err(store_failed)?;
         for name in names {
             let is_taken = self.own.is_taken(&name)
-                || parlor_worlds::bundled_names().contains(&name.as_str())
+                || parlor_world_files::bundled_names().contains(&name.as_str())
                 || self.parts.registry.worlds().get(&name).is_some()
                 || stakes.contains_key(&name);
             if !is_taken
@@ -259,8 +259,8 @@ pub(super) type CheckedBundle = (Arc<World>, Vec<(Slug, Card)>);
 pub(super) fn check_whole(name: &Slug, bundle: &WorldBundle) -> EditorResult<CheckedBundle> {
     check_size(&bundle.text)?;
     let file = format!("{name}.toml");
-    let (world, named) =
-        parlor_worlds::load_from(&file, &bundle.text, &bundle.files).map_err(|error| {
+    let (world, named) = parlor_world_files::load_from(&file, &bundle.text, &bundle.files)
+        .map_err(|error| {
             error
                 .downcast::<FileProblems>()
                 .map_or_else(unusable, |problems| invalid(&bundle.text, problems.0))

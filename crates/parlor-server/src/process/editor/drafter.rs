@@ -13,7 +13,7 @@ use parlor_model::spelling::shorten;
 use parlor_runtime::ids::random_seed;
 use parlor_services::world_drafter::{DraftStatus, DraftWish};
 use parlor_services::world_editor::{EditorError, EditorResult, WorldDrafter};
-use parlor_worlds::starters::StartedWorld;
+use parlor_world_files::starters::StartedWorld;
 use std::collections::HashMap;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;

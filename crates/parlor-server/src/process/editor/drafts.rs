@@ -7,10 +7,10 @@ use crate::process::{admission, models};
 use parlor_model::file_problem::FileProblem;
 use parlor_model::{NameAndSlug, World};
 use parlor_services::world_editor::{CheckedDraft, EditorError, EditorResult, FormChange};
-use parlor_worlds::confinement::Confinement;
-use parlor_worlds::located::{self, PointedProblem};
-use parlor_worlds::review::PlotReview;
-use parlor_worlds::{directory_of, references, text_changes};
+use parlor_world_files::confinement::Confinement;
+use parlor_world_files::located::{self, PointedProblem};
+use parlor_world_files::review::PlotReview;
+use parlor_world_files::{directory_of, references, text_changes};
 use serde_json::Value;
 use std::sync::Arc;
 
@@ -172,7 +172,7 @@ pub(super) fn read_confined_card(file: &EditedFile, path: &str) -> EditorResult<
             "the card is not one of this world's files: choose it again".to_owned(),
         ));
     }
-    parlor_worlds::read_inside(&directory_of(&file.path), &parlor_check::with_slashes(path))
+    parlor_world_files::read_inside(&directory_of(&file.path), &parlor_check::with_slashes(path))
         .map_err(|why| EditorError::Unusable(format!("the card can't be read: {why}")))
 }
 

@@ -6,7 +6,7 @@ use parlor_os::private;
 use parlor_services::world_editor::{
     EarlierVersion, EditorError, EditorResult, WORLD_TEXT_BYTES_MAX,
 };
-use parlor_worlds::{directory_of, footprint};
+use parlor_world_files::{directory_of, footprint};
 use sha2::{Digest, Sha256};
 use std::fs;
 use std::io::{self, Write};
@@ -63,9 +63,9 @@ impl EditedFile {
         data_dir: &Path,
     ) -> Self {
         let history = if is_own {
-            directory_of(&path).join(parlor_worlds::own::OWN_HISTORY_DIR)
+            directory_of(&path).join(parlor_world_files::own::OWN_HISTORY_DIR)
         } else {
-            parlor_worlds::own::history_of_started(data_dir, &name, &path)
+            parlor_world_files::own::history_of_started(data_dir, &name, &path)
         };
         Self {
             name,
@@ -82,7 +82,7 @@ impl EditedFile {
     }
 
     fn raw_text(&self) -> EditorResult<String> {
-        let text = parlor_worlds::read_text(&self.path)
+        let text = parlor_world_files::read_text(&self.path)
             .map_err(|error| EditorError::Refused(format!("{error:#}")))?;
         check_size(&text)?;
         Ok(text)

@@ -7,8 +7,10 @@ use parlor_ports::world_records::WorldOutline;
 use parlor_services::world_editor::{
     CheckedDraft, EditConsequence, EditorError, EditorResult, FormChange,
 };
-use parlor_worlds::identity::{self, ComparedVersions, ComparisonScope, WorldIdentities, pins};
-use parlor_worlds::text_changes;
+use parlor_world_files::identity::{
+    self, ComparedVersions, ComparisonScope, WorldIdentities, pins,
+};
+use parlor_world_files::text_changes;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -26,9 +26,9 @@ use parlor_services::world_editor::{
     NewWorld, PackedWorld, SavedWorld, TrialLine, WorldAttachment, WorldDrafter, WorldEditor,
     WorldUpload,
 };
-use parlor_worlds::bundle::WorldBundle;
-use parlor_worlds::own::OwnWorlds;
-use parlor_worlds::{WorldLocation, located, packing};
+use parlor_world_files::bundle::WorldBundle;
+use parlor_world_files::own::OwnWorlds;
+use parlor_world_files::{WorldLocation, located, packing};
 use serde_json::Value;
 use std::io::Cursor;
 use std::sync::Arc;
@@ -76,7 +76,7 @@ impl WorldEditor for LiveEditor {
     }
 
     fn schema(&self) -> Value {
-        parlor_check::schema(&parlor_worlds::vocabulary())
+        parlor_check::schema(&parlor_world_files::vocabulary())
     }
 
     async fn list(&self) -> Vec<EditableWorld> {
@@ -187,7 +187,7 @@ impl EditorState {
     async fn locate(&self, name: &str) -> EditorResult<WorldLocation> {
         match self.find(name).await {
             Ok(file) => Ok(WorldLocation::File(file.path.clone())),
-            Err(_) if parlor_worlds::bundled_names().contains(&name) => {
+            Err(_) if parlor_world_files::bundled_names().contains(&name) => {
                 Ok(WorldLocation::Bundled(name.to_owned()))
             }
             Err(error) => Err(error),
@@ -207,7 +207,7 @@ impl EditorState {
     /// The file of a world that the server was started with, or that was made on the page.
     async fn find(&self, name: &str) -> EditorResult<Arc<EditedFile>> {
         let unknown = || {
-            EditorError::Unknown(if parlor_worlds::bundled_names().contains(&name) {
+            EditorError::Unknown(if parlor_world_files::bundled_names().contains(&name) {
                 format!("'{name}' comes with Parlor and has no file to edit: make a copy of it")
             } else {
                 format!("this server has no file of a world '{}'", shorten(name))

@@ -15,11 +15,11 @@ use parlor_services::bundled_worlds::BundledWorlds;
 use parlor_services::world_editor::{
     EditConsequence, EditorError, EditorResult, FormChange, SavedWorld,
 };
-use parlor_worlds::bundle::WorldBundle;
-use parlor_worlds::confinement::attachments_dir;
-use parlor_worlds::identity::pins;
-use parlor_worlds::starters::StartedWorld;
-use parlor_worlds::{directory_of, located};
+use parlor_world_files::bundle::WorldBundle;
+use parlor_world_files::confinement::attachments_dir;
+use parlor_world_files::identity::pins;
+use parlor_world_files::starters::StartedWorld;
+use parlor_world_files::{directory_of, located};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -10,9 +10,9 @@ use parlor_model::{Slug, encoding};
 use parlor_services::world_editor::{
     EditorError, EditorResult, IfNameTaken, SavedWorld, TakenWorldName, WorldUpload,
 };
-use parlor_worlds::bundle::WorldBundle;
-use parlor_worlds::identity::WorldPast;
-use parlor_worlds::located;
+use parlor_world_files::bundle::WorldBundle;
+use parlor_world_files::identity::WorldPast;
+use parlor_world_files::located;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -43,7 +43,7 @@ impl EditorState {
                 .next()
                 .expect("every name has some"),
         };
-        let is_bundled = parlor_worlds::bundled_names().contains(&wanted.as_str());
+        let is_bundled = parlor_world_files::bundled_names().contains(&wanted.as_str());
         let is_present = self.find(wanted.as_str()).await.is_ok();
         let is_free = self.first_free(vec![wanted.clone()]).await?.is_some();
         if is_bundled && !is_present && if_taken == Some(IfNameTaken::Replace) {

@@ -5,7 +5,7 @@ use crate::process::{admission, runtime, strangers};
 use anyhow::anyhow;
 use parlor_model::{Origin, Slug, World};
 use parlor_ports::PortError;
-use parlor_worlds::watched::{self, FileStamps, WorldReading};
+use parlor_world_files::watched::{self, FileStamps, WorldReading};
 use std::time::Duration;
 use tokio::task::spawn_blocking;
 

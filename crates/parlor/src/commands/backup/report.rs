@@ -7,7 +7,7 @@ use parlor_ports::world_records::WorldOutline;
 use parlor_server::backup_files::PackedFiles;
 use parlor_server::config::Settings;
 use parlor_server::process::opened_file;
-use parlor_worlds::whereabouts::{self, MissingWorld};
+use parlor_world_files::whereabouts::{self, MissingWorld};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

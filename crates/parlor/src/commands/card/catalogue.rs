@@ -32,7 +32,7 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
         bail!("--as names one character: give one file");
     }
 
-    let world = parlor_worlds::load(&args.world)?;
+    let world = parlor_world_files::load(&args.world)?;
     let books = args.lorebooks.iter();
     let books = books.map(|path| read_with(path, read_lorebook));
     let books: Vec<Lorebook> = books.collect::<anyhow::Result<_>>()?;

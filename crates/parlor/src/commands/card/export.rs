@@ -33,13 +33,13 @@ async fn find(config: &Config, who: &str, world: &str) -> anyhow::Result<Arc<Car
     if path.extension().is_some() && path.is_file() {
         return read_with(path, parlor_import::card::read_card).map(Arc::new);
     }
-    let world = parlor_worlds::load(world)?;
+    let world = parlor_world_files::load(world)?;
     if let Some(character) = world.find(who) {
         return Ok(Card::of(character));
     }
     from_catalogue(config, who, &world).await?.with_context(|| {
         let name = &world.name;
-        let cast = parlor_worlds::cast_list(&world);
+        let cast = parlor_world_files::cast_list(&world);
         format!("there is no '{who}' in the world '{name}'; its cast: {cast}")
     })
 }

@@ -15,7 +15,7 @@ use parlor_console::ExitStatus;
 use parlor_model::Slug;
 use parlor_model::card::{Card, CardError};
 use parlor_server::config::Config;
-use parlor_worlds::read_at_most;
+use parlor_world_files::read_at_most;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]

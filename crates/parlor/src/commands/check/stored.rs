@@ -10,7 +10,7 @@ use parlor_server::config::Config;
 use parlor_server::flags::SettingsArgs;
 use parlor_server::process::resolve;
 use parlor_store_sqlite::Location;
-use parlor_worlds::identity::{
+use parlor_world_files::identity::{
     self, ComparedVersions, ComparisonScope, WorldIdentities, WorldPast,
 };
 use std::path::Path;
@@ -72,7 +72,7 @@ pub(super) async fn compare(
     let stored = store.world_outline(&world.name).await?;
     let mut refusal = identity::mistaken_identity(store, world, stored.as_ref()).await?;
     if let (None, Some(stored)) = (&refusal, &stored) {
-        let text = parlor_worlds::read_text(Path::new(file)).unwrap_or_default();
+        let text = parlor_world_files::read_text(Path::new(file)).unwrap_or_default();
         refusal = identity::revealed_secret(store, world, &text, stored).await?;
     }
     if let Some(why) = refusal {

@@ -18,7 +18,7 @@ const WINDOW: usize = 5;
 
 /// Prints sample lines of the dialect.
 pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatus> {
-    let bytes = parlor_worlds::read_bytes(&args.file)?;
+    let bytes = parlor_world_files::read_bytes(&args.file)?;
     let kind = match args.kind {
         Some(kind) => kind,
         None => kind_of(&bytes).with_context(|| args.file.display().to_string())?,

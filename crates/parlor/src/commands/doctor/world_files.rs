@@ -6,7 +6,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::World;
 use parlor_ports::store::Store;
 use parlor_ports::world_records::WorldStakes;
-use parlor_worlds::whereabouts::MissingWorld;
+use parlor_world_files::whereabouts::MissingWorld;
 use std::path::Path;
 use std::sync::Arc;
 

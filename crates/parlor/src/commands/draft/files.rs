@@ -63,7 +63,7 @@ impl DraftFiles {
         let text = self
             .world
             .exists()
-            .then(|| parlor_worlds::read_text(&self.world))
+            .then(|| parlor_world_files::read_text(&self.world))
             .transpose()?;
         Ok(text.filter(|text| !draft.has_produced(text)))
     }

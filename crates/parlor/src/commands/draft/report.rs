@@ -74,7 +74,7 @@ pub(super) fn written(status: &DraftStatus, files: &DraftFiles) -> anyhow::Resul
         "wrote {file}: {}",
         printable_note(status.title.as_deref().unwrap_or_default())
     ))?;
-    if let Some(proved) = parlor_worlds::reviewed(&file)?
+    if let Some(proved) = parlor_world_files::reviewed(&file)?
         .ok()
         .and_then(|(_, review)| review.proved)
     {

@@ -32,7 +32,7 @@ pub(super) async fn run(
     args: &PlayArgs,
     hours: f64,
 ) -> anyhow::Result<ExitStatus> {
-    let world = parlor_worlds::load_with_files(&args.world)?.world;
+    let world = parlor_world_files::load_with_files(&args.world)?.world;
     check_supported(&world, args)?;
     let seed = wiring::seed_of(&config.settings, &world);
     let pace = wiring::pace_of(&config.settings, &world);

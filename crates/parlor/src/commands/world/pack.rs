@@ -6,8 +6,8 @@ use anyhow::Context;
 use parlor_console::ExitStatus;
 use parlor_console::output::{create, say, unwritable};
 use parlor_server::config::Config;
-use parlor_worlds::WorldLocation;
-use parlor_worlds::packing::{PackedCharacters, add_catalogue, bundle_of};
+use parlor_world_files::WorldLocation;
+use parlor_world_files::packing::{PackedCharacters, add_catalogue, bundle_of};
 use std::io::BufWriter;
 use std::path::PathBuf;
 

@@ -9,8 +9,8 @@ use parlor_console::ExitStatus;
 use parlor_console::output::{as_argument, create, say, unwritable};
 use parlor_model::World;
 use parlor_server::config::Config;
-use parlor_worlds::bundle::{BUNDLE_BYTES_MAX, WorldBundle};
-use parlor_worlds::packing::{self, UnpackedCharacter};
+use parlor_world_files::bundle::{BUNDLE_BYTES_MAX, WorldBundle};
+use parlor_world_files::packing::{self, UnpackedCharacter};
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -18,12 +18,12 @@ use std::path::{Path, PathBuf};
 /// Unpacks the world. Nothing is written until all of it has been validated.
 pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Result<ExitStatus> {
     let shown = args.file.display();
-    let bytes = parlor_worlds::read_at_most(&args.file, BUNDLE_BYTES_MAX)?;
+    let bytes = parlor_world_files::read_at_most(&args.file, BUNDLE_BYTES_MAX)?;
     let context = || format!("'{shown}' can't be imported");
     let bundle = WorldBundle::read(&bytes).with_context(context)?;
     drop(bytes);
 
-    let (world, named) = parlor_worlds::load_from("world.toml", &bundle.text, &bundle.files)?;
+    let (world, named) = parlor_world_files::load_from("world.toml", &bundle.text, &bundle.files)?;
     packing::check_all_named(&bundle, &named).with_context(context)?;
     let cards = packing::cards_of(&bundle).with_context(context)?;
 
