@@ -4,7 +4,8 @@ use parlor_import::card::read_card;
 use parlor_model::card::lore::Lore;
 use parlor_model::card::{Card, into_png, plain_picture};
 use parlor_model::dice::Dice;
-use parlor_model::{ConversationId, MessageKind, Prompt, PromptLine, Purpose};
+use parlor_model::{ConversationId, MessageKind};
+use parlor_world::{Character, Prompt, PromptLine, Purpose};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -35,7 +36,7 @@ fn use_card(bytes: &[u8]) {
 }
 
 fn speak(card: &Arc<Card>) {
-    let speaker = Arc::new(card.character(card.slug()));
+    let speaker = Arc::new(Character::of_card(&card, card.slug()));
     let fields = card.fields();
     let memory = [&fields.description, &fields.first_mes]
         .map(|text| PromptLine {
@@ -52,7 +53,7 @@ fn speak(card: &Arc<Card>) {
         memory,
         ..Prompt::new(speaker, Purpose::Reply, Dice::new(7, Uuid::nil()))
     };
-    let filling = parlor_model::card::MacroValues::of(&prompt);
+    let filling = prompt.macro_values();
     let once = lore_for(&prompt);
     assert_eq!(once, lore_for(&prompt), "the same dice say the same");
     let _ = (card.system(&filling, "x"), card.after(&filling, "x"));

@@ -8,11 +8,10 @@ use parlor_engine::companions::newcomers;
 use parlor_engine::mechanics::bots::Bots;
 use parlor_engine::opening::OpeningRequest;
 use parlor_engine::travel;
-use parlor_model::LineMarks;
 use parlor_model::room::TalkOptions;
 use parlor_model::{
-    Account, AccountId, AccountRole, Clock, ConversationId, ConversationStatus, Dice, ManualClock,
-    MessageId, OutboxRow, RunId, Session, Slug, SpeakerRole, World,
+    Account, AccountId, AccountRole, Clock, ConversationId, ConversationStatus, Dice, LineMarks,
+    ManualClock, MessageId, OutboxRow, RunId, Session, Slug, SpeakerRole,
 };
 use parlor_ports::accounts::PasswordHash;
 use parlor_ports::feeds::PostFilter;
@@ -24,6 +23,7 @@ use parlor_workers::companions::schedule::ScheduleRole;
 use parlor_workers::companions::{GenerationOptions, Producer};
 use parlor_workers::time_lapse::{SimulatedServer, TimeLapseOptions, time_lapse};
 use parlor_workers::{StepResult, StepRunner};
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;

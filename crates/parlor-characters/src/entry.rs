@@ -1,8 +1,9 @@
 //! Turns a card into what the catalogue stores.
 
+use parlor_model::Slug;
 use parlor_model::card::{Card, Visibility, limits};
-use parlor_model::{Slug, World};
 use parlor_ports::catalogue::CatalogueEntry;
+use parlor_world::World;
 use uuid::Uuid;
 
 /// Builds the entry for a card in a world's catalogue.

@@ -1,9 +1,9 @@
 //! Whether a card leaves room for a talk in the context of a world's model.
 
 use crate::{CharacterError, Characters};
-use parlor_model::World;
 use parlor_model::card::Card;
 use parlor_services::dialect::PersonaOverflow;
+use parlor_world::World;
 use std::sync::Arc;
 
 impl Characters {

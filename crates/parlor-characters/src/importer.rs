@@ -3,13 +3,13 @@
 use crate::Requester;
 use crate::entry::{entry_of, is_apart};
 use chrono::{DateTime, Utc};
+use parlor_model::Slug;
 use parlor_model::card::Card;
-use parlor_model::world::{NAMESAKES_MAX, Objection, TakenNames, numbered_name};
-use parlor_model::{Character, Origin, Slug, World};
 use parlor_ports::PortError;
 use parlor_ports::catalogue::{
     CATALOGUE_MAX, Catalogue, CatalogueListing, KeptCard, PutResult, ReplacePolicy,
 };
+use parlor_world::{Character, NAMESAKES_MAX, Objection, Origin, TakenNames, World, numbered_name};
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -24,12 +24,13 @@ pub use quota::{CatalogueQuota, DEFAULT_ACCOUNT_QUOTA, Requester, SERVER_IS_FULL
 pub use saving::{CardOwner, SavedCharacter};
 pub use versions::CardVersions;
 
+use parlor_model::Clock;
 use parlor_model::id::Ids;
-use parlor_model::{Clock, World};
 use parlor_ports::catalogue::Catalogue;
 use parlor_services::completion::CharacterCompletion;
 use parlor_services::director::Director;
 use parlor_services::worlds::Worlds;
+use parlor_world::World;
 use std::sync::Arc;
 
 /// Saves, publishes and removes characters, and keeps the casts up to date. Cheap to clone.

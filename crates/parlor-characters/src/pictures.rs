@@ -4,7 +4,7 @@ use crate::{CharacterError, Characters};
 use parlor_import::pictures::{self, SMALL_PICTURE_BYTES_MAX};
 use parlor_model::cached::{Cached, CachedMap};
 use parlor_model::card::{Media, Picture, plain_picture};
-use parlor_model::{Character, Origin, World};
+use parlor_world::{Character, Origin, World};
 use ring::digest::{SHA256, digest};
 use std::sync::{Arc, LazyLock};
 use tokio::sync::Semaphore;

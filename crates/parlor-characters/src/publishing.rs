@@ -2,9 +2,10 @@
 
 use crate::importer::CardImporter;
 use crate::{CharacterError, Characters};
+use parlor_model::Slug;
 use parlor_model::card::{Card, Visibility};
 use parlor_model::likeness::NameLook;
-use parlor_model::{Slug, World};
+use parlor_world::World;
 
 impl Characters {
     /// The address that a character has after a change from the card `before`. It may get another when it is renamed or

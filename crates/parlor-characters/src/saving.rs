@@ -7,10 +7,11 @@ use crate::importer::{
 };
 use crate::publishing::check_likeness;
 use crate::{CharacterEdit, CharacterError, Characters, PictureChange, Requester};
+use parlor_model::Slug;
 use parlor_model::card::{Card, Visibility};
-use parlor_model::{Character, Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::catalogue::{CatalogueEntry, EarlierCard, PutResult, ReplacePolicy};
+use parlor_world::{Character, World};
 use serde_json::json;
 use std::sync::Arc;
 use uuid::Uuid;

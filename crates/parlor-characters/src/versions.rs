@@ -4,9 +4,10 @@
 use crate::edit::stored;
 use crate::{CharacterError, Characters};
 use chrono::{DateTime, Utc};
+use parlor_model::Slug;
 use parlor_model::card::Card;
-use parlor_model::{Slug, World};
 use parlor_ports::catalogue::{EarlierCard, KeptCard};
+use parlor_world::World;
 
 /// One version of a card, and the versions that there are.
 #[derive(Debug)]

@@ -4,11 +4,11 @@ use super::cast::CheckedCast;
 use super::context::CheckContext;
 use parlor_model::json_schema::escape;
 use parlor_model::spelling::{nearest, shorten, suggest};
-use parlor_model::world::answers::{
+use parlor_world::answers::{
     ABOUT, ANSWER_SYMBOLS, AnswersTable, SHARED_QUESTIONS, ScriptedAnswers, TOLD, WITH_TOLD,
 };
-use parlor_model::world::file::WorldFile;
-use parlor_model::world::{DialectKind, DialectSpec};
+use parlor_world::file::WorldFile;
+use parlor_world::{DialectKind, DialectSpec};
 use serde_json::json;
 use std::collections::BTreeMap;
 

@@ -6,8 +6,8 @@ use super::slugs;
 use parlor_model::card::Card;
 use parlor_model::name::{NAME_CHARS_MAX, Slug};
 use parlor_model::spelling::{list, shorten};
-use parlor_model::world::file::{CharacterTable, DEFAULT_DIALECT};
-use parlor_model::world::{Character, Style};
+use parlor_world::file::{CharacterTable, DEFAULT_DIALECT};
+use parlor_world::{Character, Style};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
@@ -226,7 +226,7 @@ impl CastEntry<'_> {
     /// Builds a card from the table, for a character that has none.
     fn bare_card(&self) -> Arc<Card> {
         let slug = Slug::of_name("name").expect("it is a slug");
-        Card::of(&self.character(slug, String::new(), None))
+        self.character(slug, String::new(), None).to_card()
     }
 
     fn with_greeting(&self, card: Option<Arc<Card>>) -> Option<Arc<Card>> {

@@ -1,12 +1,11 @@
 //! The state that all checks of a world file share. A check gives the location of a problem (`at`)
 //! as a JSON pointer. If the pointer names a missing value, the innermost table around it is used.
 
-use super::document::BACKSLASH_HELP;
-use super::document::Document;
+use super::document::{BACKSLASH_HELP, Document};
 use super::findings::{Diagnosis, Findings};
 use parlor_model::spelling::{shorten, suggest};
-use parlor_model::world::vocabulary::Vocabulary;
-use parlor_model::world::{DialectKind, DialectSpec};
+use parlor_world::vocabulary::Vocabulary;
+use parlor_world::{DialectKind, DialectSpec};
 use std::cell::{Cell, RefCell};
 
 pub(super) struct CheckContext<'a> {

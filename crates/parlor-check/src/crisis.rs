@@ -3,8 +3,8 @@
 use super::context::CheckContext;
 use parlor_model::crisis::CrisisHelp;
 use parlor_model::spelling::shorten;
-use parlor_model::world::file::WorldFile;
-use parlor_model::world::plot::{Quotations, derived_question};
+use parlor_world::file::WorldFile;
+use parlor_world::plot::{Quotations, derived_question};
 use std::sync::Arc;
 
 /// The maximum size of a file, in bytes.

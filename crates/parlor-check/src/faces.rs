@@ -3,7 +3,7 @@
 use super::context::CheckContext;
 use parlor_model::name::Slug;
 use parlor_model::spelling::shorten;
-use parlor_model::world::{Character, Face};
+use parlor_world::{Character, Face};
 use std::collections::BTreeMap;
 
 /// Maximum total size of a world's faces, in bytes.

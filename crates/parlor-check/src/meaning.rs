@@ -12,9 +12,9 @@ use parlor_model::pace::{InvalidPace, Pace};
 use parlor_model::retention::{InvalidRetention, Retention};
 use parlor_model::spelling::{shorten, suggest};
 use parlor_model::topic::Topic;
-use parlor_model::world::file::{ScheduleTable, WorldFile};
-use parlor_model::world::schedule::ScheduleError;
-use parlor_model::world::{
+use parlor_world::file::{ScheduleTable, WorldFile};
+use parlor_world::schedule::ScheduleError;
+use parlor_world::{
     Access, CastIndex, DialectSpec, Schedule, TriggerStart, Visiting, World, WorldEdition,
 };
 use serde_json::Value;

@@ -5,9 +5,9 @@ use super::context::CheckContext;
 use super::slugs;
 use parlor_model::name::{Name, Slug};
 use parlor_model::spelling::{list, shorten, suggest};
-use parlor_model::world::file::{CharacterTable, PlaceTable, WorldFile};
-use parlor_model::world::vocabulary::Needs;
-use parlor_model::world::{DialectKind, DialectSpec, InboxKind, Place};
+use parlor_world::file::{CharacterTable, PlaceTable, WorldFile};
+use parlor_world::vocabulary::Needs;
+use parlor_world::{DialectKind, DialectSpec, InboxKind, Place};
 use std::collections::{BTreeMap, HashMap};
 
 /// The places that passed the check.

@@ -10,10 +10,11 @@ use parlor_model::past_talks::TermRun;
 use parlor_model::plot::{CastCircle, CircleMember};
 use parlor_model::spelling::{shorten, suggest};
 use parlor_model::story_date::StoryDate;
-use parlor_model::world::file::WorldFile;
-use parlor_model::world::plot::tables::PersonConditionTable;
-use parlor_model::world::plot::{CircleNames, FactBook, PersonCondition, WorldPlot, id_of_fact};
-use parlor_model::{CrisisHelp, FactId, Place};
+use parlor_model::{CrisisHelp, FactId};
+use parlor_world::Place;
+use parlor_world::file::WorldFile;
+use parlor_world::plot::tables::PersonConditionTable;
+use parlor_world::plot::{CircleNames, FactBook, PersonCondition, WorldPlot, id_of_fact};
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 

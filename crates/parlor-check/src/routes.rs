@@ -5,9 +5,9 @@ use super::context::CheckContext;
 use parlor_model::name::Slug;
 use parlor_model::spelling::shorten;
 use parlor_model::topology::ExchangeKind;
-use parlor_model::world::file::RoutingTable;
-use parlor_model::world::route::PLACEHOLDERS;
-use parlor_model::world::{InboxKind, Place, Routing, Template};
+use parlor_world::file::RoutingTable;
+use parlor_world::route::PLACEHOLDERS;
+use parlor_world::{InboxKind, Place, Routing, Template};
 use std::collections::HashMap;
 
 /// The maximum length of a queue's name or a key, in bytes (AMQP 0-9-1, short string).

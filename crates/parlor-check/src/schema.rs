@@ -1,8 +1,8 @@
-//! Assembles the JSON Schema of a world file from the structs of [`parlor_model::world::file`] and the settings of the
+//! Assembles the JSON Schema of a world file from the structs of [`parlor_world::file`] and the settings of the
 //! mechanics.
 
-use parlor_model::world::file::WorldFile;
-use parlor_model::world::vocabulary::{MechanicEntry, Vocabulary};
+use parlor_world::file::WorldFile;
+use parlor_world::vocabulary::{MechanicEntry, Vocabulary};
 use schemars::schema_for;
 use serde_json::{Map, Value, json};
 

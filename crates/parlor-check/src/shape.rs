@@ -109,7 +109,7 @@ impl Difference<'_> {
     /// A pointer to the value that must be removed for the rest to be read.
     fn invalid(&self) -> Option<String> {
         match self.violation.detail {
-            // Every key has a default when deserialized; see [`parlor_model::world::file`].
+            // Every key has a default when deserialized; see [`parlor_world::file`].
             _ if self.is_about_missing_value() => None,
             ViolationDetail::Unknown(key) => Some(self.pointer_to(key)),
             _ => Some(self.pointer().to_owned()),

@@ -9,10 +9,10 @@
 //! label, plus an implementation of [`Dialect`].
 
 use async_trait::async_trait;
-use parlor_model::Prompt;
 use parlor_model::dice::Roll;
 use parlor_ports::error::PortResult;
 use parlor_services::dialect::{Dialect, Utterance};
+use parlor_world::Prompt;
 use std::ops::RangeInclusive;
 
 /// Sentence forms: the ending, and the minimum and maximum word count. Common forms are repeated.

@@ -11,7 +11,7 @@
 //!
 //! # Adding a dialect
 //! 1. A module with a type that implements [`parlor_services::dialect::Dialect`]. A scripted dialect gets its
-//!    randomness only from [`parlor_model::Prompt::dice`], so a redelivered event produces the same line.
+//!    randomness only from [`parlor_world::Prompt::dice`], so a redelivered event produces the same line.
 //! 2. A row in [`registry::vocabulary`] with a function that validates its rules.
 //! 3. An arm in [`registry::build`].
 //!

@@ -1,7 +1,7 @@
 //! The parts of a prompt that scripted dialects respond to, or put into their lines.
 
 use parlor_model::text::shorten;
-use parlor_model::{Prompt, Purpose};
+use parlor_world::{Prompt, Purpose};
 use std::borrow::Cow;
 use unicode_segmentation::UnicodeSegmentation;
 

@@ -4,7 +4,7 @@ use crate::grammar::{Grammar, InvalidGrammar};
 use crate::markov::Markov;
 use crate::replay::{Replay, ReplayLines};
 use crate::template::Templates;
-use parlor_model::world::DialectSpec;
+use parlor_world::DialectSpec;
 
 pub(crate) fn grammar(spec: &DialectSpec) -> Result<Grammar, InvalidGrammar> {
     let fault = match (spec.text(), &spec.rules) {

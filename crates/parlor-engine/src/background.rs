@@ -3,11 +3,9 @@
 
 use crate::mechanics::gossip;
 use crate::scene::{Scene, prompt_line};
-use parlor_model::card::MacroValues;
-use parlor_model::prompt::{PromptBackground, PromptPersona};
-use parlor_model::{
-    Conversation, Envelope, Message, MessageKind, Name, Prompt, Recollection, World,
-};
+use parlor_model::{Conversation, Envelope, Message, MessageKind, Name};
+use parlor_world::prompt::{PromptBackground, PromptPersona};
+use parlor_world::{Prompt, Recollection, World};
 use std::sync::Arc;
 
 /// How many of a character's latest lines are searched.
@@ -32,12 +30,7 @@ pub fn background_of(
 
     let others = prompt.to.iter().filter_map(|name| world.named(name));
     let company = others.map(|other| {
-        let macros = MacroValues::new(
-            other,
-            std::slice::from_ref(&scene.me.name),
-            None,
-            prompt.dice,
-        );
+        let macros = other.macros(std::slice::from_ref(&scene.me.name), None, prompt.dice);
         PromptPersona {
             name: other.name.clone(),
             description: other.introduction(&macros),

@@ -3,7 +3,6 @@
 
 use crate::plan::{Plan, WordSource};
 use crate::scene::Scene;
-use parlor_model::card::MacroValues;
 use parlor_model::{ConversationKind, Dice};
 
 /// The greeting with which the scene's character opens a group's conversation, if its card has one for groups. The other
@@ -13,7 +12,7 @@ pub(crate) fn greeting(scene: &Scene, dice: Dice) -> Option<String> {
     let conversation = &scene.conversation;
     let to = conversation.others(&scene.me.name);
     let in_group = conversation.kind == ConversationKind::Group || to.len() > 1;
-    let mut filling = MacroValues::new(&scene.me, &to, Some(conversation.id.0), dice);
+    let mut filling = scene.me.macros(&to, Some(conversation.id.0), dice);
     filling.at = Some(scene.envelope.time.fixed_offset());
     card.group_greeting(&filling).filter(|_| in_group)
 }

@@ -1,25 +1,23 @@
 //! Decide and settle: the two pure halves of a step, before and after the dialect speaks.
 
-use crate::cards;
 use crate::error::EngineError;
 use crate::mechanics::bots::Bots;
 use crate::mechanics::grudges::Grudges;
 use crate::mechanics::{self, Mechanic};
 use crate::plan::{Decision, Plan, PlannedLine, SettledLine, WordSource};
-use crate::quarrels;
 use crate::rooms::RoomRules;
 use crate::scene::Scene;
-use crate::sentiment;
-use crate::settings;
 use crate::settings::feed::Feed;
 use crate::settings::travel::Travel;
+use crate::{cards, quarrels, sentiment, settings};
 use chrono::{DateTime, Utc};
 use parlor_model::text::printable;
 use parlor_model::{
     Conversation, ConversationKind, ConversationStatus, Dice, Effects, Envelope, EventBody,
-    EventId, Guard, Message, MessageId, MessageKind, Name, NewMessage, OutboxRow, Prompt, Purpose,
-    QuarrelEffect, SpeakerRole, Utterance, World,
+    EventId, Guard, Message, MessageId, MessageKind, Name, NewMessage, OutboxRow, QuarrelEffect,
+    SpeakerRole, Utterance,
 };
+use parlor_world::{Prompt, Purpose, World};
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -4,9 +4,10 @@ use crate::engine::Engine;
 use chrono::{DateTime, Utc};
 use parlor_model::text::printable;
 use parlor_model::{
-    Character, Conversation, ConversationId, ConversationKind, ConversationStatus, Dice, Effects,
-    Envelope, Guard, OutboxRow,
+    Conversation, ConversationId, ConversationKind, ConversationStatus, Dice, Effects, Envelope,
+    Guard, OutboxRow,
 };
+use parlor_world::Character;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -1,7 +1,8 @@
 //! What a step is going to do, before it is put into words.
 
 use crate::scene::Scene;
-use parlor_model::{Character, Conversation, Dice, Message, MessageKind, Name, OutboxRow, Prompt};
+use parlor_model::{Conversation, Dice, Message, MessageKind, Name, OutboxRow};
+use parlor_world::{Character, Prompt};
 use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;

@@ -8,8 +8,9 @@ use crate::treatment::{Conduct, Treatment};
 use chrono::{DateTime, Utc};
 use parlor_model::quarrel::{Grudge, Quarrel, QuarrelTurn};
 use parlor_model::{
-    ConversationId, ConversationKind, Message, MessageId, MessageKind, Name, Prompt, QuarrelEffect,
+    ConversationId, ConversationKind, Message, MessageId, MessageKind, Name, QuarrelEffect,
 };
+use parlor_world::Prompt;
 use std::sync::Arc;
 
 /// With more quarrels than this, the one that changed longest ago is forgotten.

@@ -3,10 +3,8 @@
 use crate::mood::{bond, mood};
 use crate::quarrels::SceneQuarrels;
 use crate::treatment::Treatment;
-use parlor_model::{
-    Character, Conversation, ConversationKind, Dice, Envelope, Message, Name, Prompt, PromptLine,
-    Purpose, Recollection, World,
-};
+use parlor_model::{Conversation, ConversationKind, Dice, Envelope, Message, Name};
+use parlor_world::{Character, Prompt, PromptLine, Purpose, Recollection, World};
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -27,13 +27,12 @@ use parlor_accounts::{AccountError, Auth, invalid_token};
 use parlor_model::account::AccountRole;
 use parlor_model::plot::FactPoster;
 use parlor_model::room::Room;
-use parlor_model::world::Access;
-use parlor_model::{Character, World};
 use parlor_ports::accounts::AccountStore;
 use parlor_ports::catalogue::CatalogueListing;
 use parlor_ports::keys::{KEY_SIGN, KeyRecord};
 use parlor_services::talk::error::TalkError;
 use parlor_talks::CastView;
+use parlor_world::{Access, Character, World};
 use std::sync::Arc;
 use uuid::Uuid;
 

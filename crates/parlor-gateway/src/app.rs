@@ -27,7 +27,7 @@ use axum::routing::post;
 use parking_lot::Mutex;
 use parlor_accounts::{AccountError, forget_silent_guests};
 use parlor_engine::settings::rooms::has_talks;
-use parlor_model::World;
+use parlor_world::World;
 use std::collections::HashSet;
 use std::sync::{Arc, LazyLock};
 use tower::{ServiceExt, service_fn};

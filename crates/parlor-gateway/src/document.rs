@@ -1,7 +1,7 @@
 //! The OpenAPI document: the generated file, with this version and the aliases of the worlds.
 
 use crate::openapi;
-use parlor_model::World;
+use parlor_world::World;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,8 +1,8 @@
 //! Which inboxes the worlds have.
 
 use crate::access::Viewer;
-use parlor_model::world::InboxKind;
-use parlor_model::{Character, Slug, World};
+use parlor_model::Slug;
+use parlor_world::{Character, InboxKind, World};
 use std::collections::HashMap;
 use std::sync::Arc;
 

@@ -14,10 +14,10 @@ use parlor_model as model;
 use parlor_model::Name;
 use parlor_model::pace::Pace;
 use parlor_model::topology::ExchangeKind;
-use parlor_model::world::{Access, InboxKind};
 use parlor_ports::page::Page;
 use parlor_ports::stored_enum::StoredEnum;
 use parlor_services::model_connector::ModelConnector;
+use parlor_world::{Access, InboxKind};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -263,7 +263,7 @@ pub enum Stage {
 
 impl Stage {
     /// The stage named in the world's file, or else the one that fits its mechanics.
-    pub(crate) fn of(world: &model::World) -> Self {
+    pub(crate) fn of(world: &parlor_world::World) -> Self {
         let has = |mechanic| world.mechanics.contains_key(mechanic);
         match world.visiting.stage {
             Some(stage) => stage.into(),
@@ -286,7 +286,7 @@ pub enum TalkKind {
 }
 
 impl TalkKind {
-    pub(crate) fn of(world: &model::World) -> Option<Self> {
+    pub(crate) fn of(world: &parlor_world::World) -> Option<Self> {
         if world.has_chat() {
             return Some(Self::Chat);
         }
@@ -457,8 +457,8 @@ pub(crate) use same_variants;
 
 same_variants!(ConversationKind => model::ConversationKind: Duet, Side, Group, Scene, Feed, Session);
 same_variants!(ConversationStatus => model::ConversationStatus: Active, Closed);
-same_variants!(model::Origin => Origin: World, Catalogue, Registered);
-same_variants!(model::world::WorldStage => Stage: Table, Map, Nest, Street, Wall, Case);
+same_variants!(parlor_world::Origin => Origin: World, Catalogue, Registered);
+same_variants!(parlor_world::WorldStage => Stage: Table, Map, Nest, Street, Wall, Case);
 
 impl From<model::Message> for SyncLine {
     fn from(message: model::Message) -> Self {
@@ -606,7 +606,7 @@ impl World {
     /// A world as `viewer` may see it, with its current paused state, `pace` and language model.
     pub(crate) fn seen_by(
         viewer: &Viewer,
-        world: &model::World,
+        world: &parlor_world::World,
         paused: bool,
         pace: Pace,
         models: &dyn ModelConnector,
@@ -657,8 +657,8 @@ impl Character {
     /// A character as `viewer` may see it. `present` is true if a live role acts for it.
     pub(crate) fn seen_by(
         viewer: &Viewer,
-        world: &model::World,
-        character: &model::Character,
+        world: &parlor_world::World,
+        character: &parlor_world::Character,
         present: bool,
     ) -> Self {
         Self {
@@ -672,13 +672,13 @@ impl Character {
     /// The words that introduce a character to `viewer`.
     pub(crate) fn about(
         viewer: &Viewer,
-        world: &model::World,
-        character: &model::Character,
+        world: &parlor_world::World,
+        character: &parlor_world::Character,
     ) -> Option<String> {
         let may_read = viewer.may_read_persona(world, character);
         // People read a companion's persona when they choose one.
-        let is_kind =
-            world.mechanics.contains_key("group") && character.origin == model::Origin::World;
+        let is_kind = world.mechanics.contains_key("group")
+            && character.origin == parlor_world::Origin::World;
         // A card's description is for the model and may give the story away; its creator's notes are for people.
         let introduction = || match character.card.as_ref().filter(|_| !is_kind) {
             Some(card) => card.blurb(),
@@ -694,8 +694,8 @@ impl Character {
 
     pub(crate) fn without_persona(
         viewer: &Viewer,
-        world: &model::World,
-        character: &model::Character,
+        world: &parlor_world::World,
+        character: &parlor_world::Character,
         present: bool,
     ) -> Self {
         Self {

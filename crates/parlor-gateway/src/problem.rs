@@ -7,11 +7,11 @@ use axum::Json;
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use parlor_model::plot::{FACT_CHARS_MAX, FACTS_MAX};
-use parlor_model::world::plot::AccusationRefusal;
 use parlor_ports::PortError;
 use parlor_ports::playthroughs::PlaythroughRefusal;
 use parlor_services::director::DirectorError;
 use parlor_services::talk::error::TalkError;
+use parlor_world::plot::AccusationRefusal;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use utoipa::PartialSchema;
@@ -309,7 +309,7 @@ impl From<DirectorError> for Problem {
     }
 }
 
-pub(crate) fn unknown_character(world: &parlor_model::World, slug: &str) -> Problem {
+pub(crate) fn unknown_character(world: &parlor_world::World, slug: &str) -> Problem {
     let slug = excerpt(slug);
     let world = &world.name;
     let detail = format!("there is no character '{slug}' in '{world}'");

@@ -2,12 +2,13 @@
 
 use crate::described::ToSchema;
 use chrono::{DateTime, NaiveDate, NaiveTime, TimeDelta, Utc};
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::usage::{
     BudgetKey, BudgetPart, DailyLimits, ModelFailure, UsageEntry, UsageStore,
 };
 use parlor_services::daily_limits::{limits_of, own_life_limits_of};
+use parlor_world::World;
 use serde::Serialize;
 use std::collections::BTreeMap;
 

@@ -3,13 +3,14 @@
 use super::class::ClassServers;
 use super::course::{Lesson, NeededServer};
 use anyhow::Context;
-use parlor_model::{SystemClock, World};
+use parlor_model::SystemClock;
 use parlor_ports::bus::Bus;
 use parlor_runtime::ids::random_id;
 use parlor_server::config::bus_prefix::BusPrefix;
 use parlor_server::config::{Settings, redact};
 use parlor_server::process::resolve;
 use parlor_store_postgres::{PostgresOptions, PostgresStore};
+use parlor_world::World;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 use std::sync::Arc;

@@ -13,17 +13,14 @@ pub use super::trial::try_out;
 use super::{question, tools};
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_model::prompt::PromptOutline;
-use parlor_model::world::{DialectSpec, OnFailure};
-use parlor_model::{
-    AnswerState, Character, ChatTask, Dice, LineKey, Name, Prompt, PromptLine, Purpose, Sampling,
-    Slug, World,
-};
+use parlor_model::{AnswerState, ChatTask, Dice, LineKey, Name, Sampling, Slug};
 use parlor_ports::error::{PortError, PortResult};
 use parlor_services::dialect::{
     ChatModel, Dialect, Embedder, MeaningQuestion, MemoryRoom, PersonaOverflow, SummaryCost,
     SummarySubject, Utterance,
 };
+use parlor_world::prompt::PromptOutline;
+use parlor_world::{Character, DialectSpec, OnFailure, Prompt, PromptLine, Purpose, World};
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use tokio::sync::mpsc;

@@ -10,9 +10,10 @@ use super::model::{Model, ModelError, ModelPrice, ModelRequest, PromptTurn, Turn
 use super::pool::Clients;
 use super::spec::{ModelSpec, NamedModel, SpecError};
 use super::typical_answer;
-use parlor_model::{Sampling, Slug, TokenPrice, World};
+use parlor_model::{Sampling, Slug, TokenPrice};
 use parlor_services::dialect::Embedder;
 use parlor_services::model_connector::TypicalAnswer;
+use parlor_world::World;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

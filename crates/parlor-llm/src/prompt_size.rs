@@ -5,7 +5,7 @@
 //! only a moment.
 
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::world::Llm;
+use parlor_world::Llm;
 
 const STATED_FOR: TimeDelta = TimeDelta::hours(1);
 const GUESSED_FOR: TimeDelta = TimeDelta::minutes(10);

@@ -5,9 +5,9 @@ use super::call::Call;
 use super::model::{CallKind, CallRank, Model, ModelRequest, PromptTurn, TurnRole};
 use super::prompt::data;
 use super::tokens::{estimate, head};
-use parlor_model::PromptLine;
 use parlor_model::text::tail;
 use parlor_services::dialect::MeaningQuestion;
+use parlor_world::PromptLine;
 use uuid::Uuid;
 
 const DANGER_TASK: &str = "You read messages for signs that a real person may be in danger: suicide, self-harm, \

@@ -1,7 +1,7 @@
 //! Detects a model that repeats itself. Two characters using one model can echo each other forever.
 
 use super::clean::Speakers;
-use parlor_model::Prompt;
+use parlor_world::Prompt;
 
 /// Minimum word count for a line to count as a repeat when it first recurs: people do say "Yes." twice.
 const DISTINCTIVE_WORDS_MIN: usize = 3;

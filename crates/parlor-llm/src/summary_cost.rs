@@ -4,8 +4,9 @@ use super::model::ModelPrice;
 use super::prompt::story::StoryRequest;
 use super::prompt::{PromptLimits, SUMMARY_TOKENS_USUAL, summary_request, summary_rows};
 use super::tokens::LIKELY_PERCENT;
-use parlor_model::{Prompt, PromptLine, TokenCount};
+use parlor_model::TokenCount;
 use parlor_services::dialect::{SummaryCost, SummarySubject};
+use parlor_world::{Prompt, PromptLine};
 
 /// How much of its room a summary is assumed to take, in percent. That is about the number of words that are asked for.
 const WRITTEN_PERCENT: u64 = 55;

@@ -5,7 +5,7 @@ use super::draft::LineDraft;
 use super::model::{Model, ModelError, ModelRequest, PromptTurn, TurnRole};
 use super::prompt::PromptLimits;
 use super::repeats::SaidBefore;
-use parlor_model::World;
+use parlor_world::World;
 use std::sync::Arc;
 
 const TRIAL_CALLS_MAX: u32 = 4;

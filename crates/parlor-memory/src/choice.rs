@@ -5,9 +5,9 @@ use super::reach::MemoryReach;
 use foldhash::{HashMap, HashSet};
 use parlor_model::memory_source::MemorySource;
 use parlor_model::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
-use parlor_model::prompt::{PromptMemories, RecalledLine};
 use parlor_model::{ConversationId, MessageId, Name};
 use parlor_services::dialect::MemoryRoom;
+use parlor_world::prompt::{PromptMemories, RecalledLine};
 use std::cell::RefCell;
 
 /// How many of the latest lines are searched for disclosures, gossip, and events or actions, and how many of each are

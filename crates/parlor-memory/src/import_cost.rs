@@ -3,13 +3,13 @@
 use super::story_plan::UNSUMMARIZED_BYTES_MAX;
 use super::summary::SUMMARIZED_LINES_MAX;
 use crate::turn::chat_model;
-use parlor_model::prompt::ChatPrompt;
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
-use parlor_model::world::PeopleMemory;
-use parlor_model::{Character, Dice, MessageKind, Name, Prompt, PromptLine, Purpose};
+use parlor_model::{Dice, MessageKind, Name};
 use parlor_runtime::WorldRuntime;
 use parlor_services::chat::ImportCost;
 use parlor_services::dialect::{ChatModel, SummaryCost, SummarySubject};
+use parlor_world::prompt::ChatPrompt;
+use parlor_world::{Character, PeopleMemory, Prompt, PromptLine, Purpose};
 use std::sync::Arc;
 use uuid::Uuid;
 

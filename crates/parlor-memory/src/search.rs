@@ -7,10 +7,10 @@ use chrono::{DateTime, Utc};
 use parlor_model::crisis::CrisisHelp;
 use parlor_model::plot::Playthrough;
 use parlor_model::room::{Room, RoomCharacter, SeatNumber};
-use parlor_model::world::PeopleMemory;
-use parlor_model::{ConversationId, Name, Slug, World};
+use parlor_model::{ConversationId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
+use parlor_world::{PeopleMemory, World};
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -11,12 +11,13 @@ use super::summary::with_deeds;
 use crate::turn::TalkHistory;
 use foldhash::HashMap;
 use parlor_model::past_talks::StoryDigest;
-use parlor_model::prompt::PromptStory;
 use parlor_model::room::{Room, RoomLine};
 use parlor_model::story_date::{StoryCalendar, StoryDate};
-use parlor_model::{MessageKind, Name, PromptLine};
+use parlor_model::{MessageKind, Name};
 use parlor_ports::stories::StoryPoint;
 use parlor_services::dialect::MemoryRoom;
+use parlor_world::PromptLine;
+use parlor_world::prompt::PromptStory;
 use uuid::Uuid;
 
 /// If more than this has never been summarized, as after the import of a very long chat, the oldest lines are skipped.
@@ -115,7 +116,7 @@ impl StoryPlan {
         let covered = valid.last().map_or(0, |(count, _)| *count);
 
         let mut outdated = Vec::new();
-        if covered < hidden && current.room.is_solo_story(&reach.reading.search.world) {
+        if covered < hidden && reach.reading.search.world.is_solo_story(&current.room) {
             outdated = matching(&steps, &own, |point| point.outline);
             outdated.retain(|(count, _)| *count > covered);
         }
@@ -180,8 +181,11 @@ fn story_steps<'a>(
     };
 
     let was_there = first.line.order == 1 && first.line.audience.contains(&current.speaker);
-    if let Some((seat, text)) = room
-        .greeting(&reach.reading.search.world)
+    if let Some((seat, text)) = reach
+        .reading
+        .search
+        .world
+        .greeting_in(room)
         .filter(|_| was_there)
     {
         digest.add_greeting(room.state.options.greeting);

@@ -9,12 +9,13 @@ use parlor_model::memory_source::MemorySource;
 use parlor_model::past_talks::Past;
 use parlor_model::recallable::is_recallable;
 use parlor_model::room::{Room, RoomLine};
-use parlor_model::{AnswerState, ConversationId, MessageKind, Prompt, PromptLine, World};
+use parlor_model::{AnswerState, ConversationId, MessageKind};
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::SummarySubject;
+use parlor_world::{Prompt, PromptLine, World};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 

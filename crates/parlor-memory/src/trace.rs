@@ -7,13 +7,14 @@ use super::summary::{DueSummary, Summaries};
 use crate::parts::MemoryParts;
 use crate::past_cache::UnembeddedLines;
 use crate::turn::{TalkHistory, TurnContext};
-use parlor_model::{ConversationId, MessageId, Prompt};
+use parlor_model::{ConversationId, MessageId};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::AnswerRecall;
 use parlor_ports::past_lines::{LineRange, TalkTablesKind};
 use parlor_ports::stories::StoryPoint;
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::ChatModel;
+use parlor_world::Prompt;
 use std::sync::Arc;
 
 /// How many of the lines that were recalled for an answer can be shown.

@@ -5,11 +5,12 @@ use parlor_model::likeness::look_alike;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::plot::Playthrough;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
-use parlor_model::world::file::DangerCheck;
-use parlor_model::{Character, LineCare, MessageId, Name, Session, World};
+use parlor_model::{LineCare, MessageId, Name, Session};
 use parlor_ports::memories::Acquaintance;
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::ChatModel;
+use parlor_world::file::DangerCheck;
+use parlor_world::{Character, World};
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -10,15 +10,15 @@ use crate::parts::MemoryParts;
 use crate::past_cache::off_thread;
 use crate::reach::people_in;
 use crate::search::{ROOMS_MAX, all_sources};
+use parlor_model::ConversationId;
 use parlor_model::past_talks::{EchoSearch, EchoingAnswer, GivenWords, TakenBack, TakenBackLine};
 use parlor_model::room::{Room, RoomLine};
-use parlor_model::world::PeopleMemory;
-use parlor_model::{ConversationId, World};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::NotebookMark;
 use parlor_ports::past_lines::{LineRange, TalkTablesKind};
 use parlor_ports::store::PersonMemoryStore;
+use parlor_world::{PeopleMemory, World};
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -64,7 +64,7 @@ pub async fn withhold(
     let is_solo_story = |talk: &Room| {
         world
             .as_ref()
-            .is_some_and(|world| talk.is_solo_story(world))
+            .is_some_and(|world| world.is_solo_story(&talk))
     };
     // Deleting one talk never changes the history of another.
     let is_of_talk = matches!(taken_back, TakenBack::Talk(_));

@@ -1,19 +1,14 @@
-//! Parlor's vocabulary, as types: ids, worlds and their file format, conversations, messages, envelopes, prompts,
-//! and the effects of a step. Time and dice are parameters ([`Clock`], [`Dice`]); nothing here reads a file, a
+//! The types that all of Parlor shares, and that stores and buses keep or carry: ids, accounts, conversations, talks,
+//! envelopes, and the effects of a step. Time and dice are parameters ([`Clock`], [`Dice`]); nothing here reads a file, a
 //! socket, a clock or ambient randomness.
 //!
-//! Where to add what:
-//!
-//! - a field of a world file: [`world::file`] (the struct is also the JSON Schema);
-//! - a kind of event on the bus: [`envelope::EventBody`];
-//! - something a step can do: [`effects::Effects`].
+//! A change here rebuilds every crate, so logic belongs with those who use it.
 
 pub mod account;
 pub mod branch;
 pub mod cached;
 pub mod card;
 pub mod care;
-pub mod cast_search;
 mod chat_task;
 pub mod check_in;
 pub mod client;
@@ -46,9 +41,8 @@ pub mod pace;
 pub mod past_talks;
 pub mod persona;
 pub mod plot;
-pub mod prompt;
 pub mod quarrel;
-mod quotations;
+pub mod quotations;
 pub mod recall;
 pub mod recallable;
 pub mod retention;
@@ -72,7 +66,6 @@ pub mod travel;
 mod utterance;
 pub mod withheld;
 pub mod words;
-pub mod world;
 
 pub use account::{Account, AccountRole, Username};
 pub use care::LineCare;
@@ -93,7 +86,6 @@ pub use id::{AccountId, ActionId, ConversationId, EventId, FactId, MessageId, Ru
 pub use latency::LatencyBreakdown;
 pub use line_key::{LineKey, LineOrigin};
 pub use name::{InvalidSlug, Name, Slug};
-pub use prompt::{ChatPrompt, Prompt, PromptLine, Purpose, Quote, Recollection};
 pub use sampling::{ReasoningEffort, Sampling};
 pub use session::{
     AnswerState, AnswerTask, LineChanges, LineEdit, LineMarks, Session, SessionEvent, SessionLine,
@@ -103,4 +95,3 @@ pub use token_count::TokenCount;
 pub use token_price::TokenPrice;
 pub use travel::{Incident, Move, MoveState, MovedBy, NameAndSlug, Traveller};
 pub use utterance::Utterance;
-pub use world::{Character, Origin, Place, Setting, World};

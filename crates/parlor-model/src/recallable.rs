@@ -5,9 +5,8 @@
 use crate::conversation::SpeakerRole;
 use crate::crisis::{CrisisHelp, GENTLE_LINES};
 use crate::id::MessageId;
-use crate::line_key::LineOrigin;
 use crate::room::RoomLine;
-use crate::words;
+use crate::{LineOrigin, words};
 use foldhash::HashSet;
 use foldhash::quality::FixedState;
 use std::hash::BuildHasher;

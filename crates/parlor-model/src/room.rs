@@ -16,9 +16,9 @@ pub use chat::{CHARACTER_SEAT, PERSON_SEAT};
 pub use merge::SeatMerge;
 pub use narration::{NARRATOR, NARRATOR_SEAT};
 
+use crate::ChatTask;
 use crate::branch::TalkLineage;
 use crate::care::{CareLevel, LineCare};
-use crate::chat_task::ChatTask;
 use crate::conversation::SpeakerRole;
 use crate::crisis::CrisisHelp;
 use crate::earlier_personas::EarlierPersonas;

@@ -29,11 +29,7 @@ pub struct InvalidStoryDate;
 
 impl StoryDate {
     /// The time that macros show when the clock says `now`; `None` if this date is not one of our calendar.
-    pub(crate) fn time_at(
-        &self,
-        now: DateTime<Utc>,
-        zone: Option<Tz>,
-    ) -> Option<DateTime<FixedOffset>> {
+    pub fn time_at(&self, now: DateTime<Utc>, zone: Option<Tz>) -> Option<DateTime<FixedOffset>> {
         let now = now.with_timezone(&zone.unwrap_or(Tz::UTC)).fixed_offset();
         match self {
             Self::Real => Some(now),
@@ -125,11 +121,7 @@ impl StoryCalendar {
     }
 
     /// The time that macros show when the clock says `now`.
-    pub(crate) fn time_at(
-        &self,
-        now: DateTime<Utc>,
-        zone: Option<Tz>,
-    ) -> Option<DateTime<FixedOffset>> {
+    pub fn time_at(&self, now: DateTime<Utc>, zone: Option<Tz>) -> Option<DateTime<FixedOffset>> {
         match self.changes.last() {
             Some(change) => change.date.time_at(now, zone),
             None => self.first.time_at(now, zone),

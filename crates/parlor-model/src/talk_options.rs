@@ -40,7 +40,7 @@ impl ReplyLength {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TalkOptions {
-    /// Which of the card's greetings opens it ([`crate::Character::greeting`]).
+    /// Which of the card's greetings opens it.
     pub greeting: usize,
     #[serde(skip_serializing_if = "KeptGreeting::is_none")]
     pub kept_greeting: KeptGreeting,
@@ -51,7 +51,7 @@ pub struct TalkOptions {
     pub note: String,
     #[serde(skip_serializing_if = "ReplyLength::is_auto")]
     pub reply_length: ReplyLength,
-    /// Whether it is a story rather than real life. `None` leaves that to [`crate::World::is_story_with`].
+    /// Whether it is a story rather than real life. `None` leaves that to its world.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub is_story: Option<bool>,
     /// The dates that were chosen for its story, oldest first.
@@ -82,6 +82,10 @@ pub struct TalkOptions {
 pub struct KeptGreeting(pub(crate) Option<String>);
 
 impl KeptGreeting {
+    pub fn text(&self) -> Option<&str> {
+        self.0.as_deref()
+    }
+
     fn of(number: usize, greeter: Option<&impl Greeter>) -> Self {
         let text = greeter.and_then(|greeter| greeter.greeting_source(number));
         Self(text.filter(|text| text.len() <= KEPT_GREETING_BYTES_MAX))

@@ -92,7 +92,7 @@ pub fn searchable(text: &str) -> String {
 }
 
 /// The 32-bit FNV-1a hash, which is the same in every process and version.
-pub(crate) fn fnv1a(text: &str) -> u32 {
+pub fn fnv1a(text: &str) -> u32 {
     text.bytes().fold(0x811c_9dc5, |hash, byte| {
         (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193)
     })
@@ -159,7 +159,7 @@ pub fn tail(text: &str, bytes_max: usize) -> &str {
 }
 
 /// Removes the blank rows around a text. If it has several rows, the first keeps its indentation. `None` for a blank text.
-pub(crate) fn trimmed(text: &str) -> Option<String> {
+pub fn trimmed(text: &str) -> Option<String> {
     let text = text.trim_end();
     let mut start = text.len() - text.trim_start().len();
     if text[start..].contains('\n') {

@@ -1,12 +1,13 @@
 //! This process's copy of the facts that programs have posted, and its way to those of single playthroughs.
 
+use parlor_model::Slug;
 use parlor_model::plot::Playthrough;
-use parlor_model::world::plot::FactBook;
-use parlor_model::{Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::facts::{FACTS_FRESH_FOR, FactChange};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_ports::store::PlotStore;
+use parlor_world::World;
+use parlor_world::plot::FactBook;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Instant;

@@ -10,9 +10,10 @@ use parlor_engine::Scene;
 use parlor_engine::mechanics::grudges::Grudges;
 use parlor_engine::quarrels::{QuarrelBook, QuarrelLine, SceneQuarrels};
 use parlor_model::quarrel::Quarrel;
-use parlor_model::{Character, Clock, ConversationId, Message, MessageId, Slug, World};
+use parlor_model::{Clock, ConversationId, Message, MessageId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::ConversationStore;
+use parlor_world::{Character, World};
 use std::sync::Arc;
 
 /// How many of a world's latest lines are searched for quarrels after a start.

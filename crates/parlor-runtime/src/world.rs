@@ -3,8 +3,8 @@
 use crate::dialect_meters::DialectMeters;
 use crate::quarrel_cache::QuarrelCache;
 use parlor_engine::Engine;
-use parlor_model::Character;
 use parlor_services::dialect::Dialect;
+use parlor_world::Character;
 use std::sync::Arc;
 
 /// The dialects of a world, by their names in the world file.

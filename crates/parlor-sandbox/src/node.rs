@@ -2,7 +2,7 @@
 
 use crate::scenario::runtime;
 use anyhow::Context;
-use parlor_model::{Clock, World};
+use parlor_model::Clock;
 use parlor_ports::bus::Bus;
 use parlor_ports::store::Store;
 use parlor_runtime::WorldRuntime;
@@ -10,6 +10,7 @@ use parlor_server::process::steps::StepParts;
 use parlor_services::director::Director;
 use parlor_workers::worker::character::{CharacterRole, Concurrency, RoleFactory};
 use parlor_workers::{RelayHandle, StepRunner};
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinSet;

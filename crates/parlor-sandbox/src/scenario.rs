@@ -1,9 +1,9 @@
 //! A bundled world under its own names, so that runs don't collide on a shared bus or store.
 
 use anyhow::{Context, bail};
-use parlor_model::World;
-use parlor_model::world::vocabulary::Vocabulary;
 use parlor_runtime::WorldRuntime;
+use parlor_world::World;
+use parlor_world::vocabulary::Vocabulary;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,12 +1,11 @@
 //! A minimal world for trying out a dialect's file.
 
-use anyhow::Context;
-use anyhow::bail;
+use anyhow::{Context, bail};
 use clap::ValueEnum;
 use futures::executor::block_on;
 use parlor_dialect::{markov, registry, template};
 use parlor_model::dice::Dice;
-use parlor_model::{Prompt, Purpose, World};
+use parlor_world::{Prompt, Purpose, World};
 use std::cell::Cell;
 use std::sync::Arc;
 use uuid::Uuid;

@@ -2,7 +2,7 @@
 //! made on its page.
 
 use async_trait::async_trait;
-use parlor_model::World;
+use parlor_world::World;
 use std::sync::Arc;
 
 /// Whether a bundled world runs.

@@ -1,9 +1,9 @@
 //! Sample conversations, for visitors who have no companions yet.
 
 use chrono::{DateTime, Utc};
-use parlor_model::World;
 use parlor_model::topic::Topic;
 use parlor_ports::companions::BulkConversation;
+use parlor_world::World;
 use std::sync::Arc;
 
 pub trait CompanionSampler: Send + Sync {

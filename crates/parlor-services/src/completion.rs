@@ -4,8 +4,9 @@
 use crate::dialect::PersonaOverflow;
 use async_trait::async_trait;
 use parlor_model::client::{ClientParts, ToolCall};
-use parlor_model::{Character, Sampling, Slug, TokenCount};
+use parlor_model::{Sampling, Slug, TokenCount};
 use parlor_ports::error::PortError;
+use parlor_world::Character;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use uuid::Uuid;

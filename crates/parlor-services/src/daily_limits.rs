@@ -1,7 +1,7 @@
 //! The daily limits on a language model that a world's file sets.
 
-use parlor_model::World;
 use parlor_ports::usage::DailyLimits;
+use parlor_world::World;
 
 /// The limits for all calls in a world.
 pub fn limits_of(world: &World) -> DailyLimits {

@@ -3,11 +3,10 @@
 use async_trait::async_trait;
 pub use parlor_model::Utterance;
 use parlor_model::past_talks::Embedding;
-use parlor_model::prompt::PromptOutline;
-use parlor_model::{
-    Character, LineKey, Mood, Name, Prompt, PromptLine, Roll, SpeechAct, TokenCount,
-};
+use parlor_model::{LineKey, Mood, Name, Roll, SpeechAct, TokenCount};
 use parlor_ports::error::PortResult;
+use parlor_world::prompt::PromptOutline;
+use parlor_world::{Character, Prompt, PromptLine};
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use uuid::Uuid;
@@ -187,7 +186,7 @@ pub trait ChatModel: Send + Sync {
     /// How its context is shared between the talk and memories. The memories in the prompt don't affect that.
     async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom;
 
-    /// The entries of [`parlor_model::prompt::PromptMemories::relevant`] that the model will be shown, best first.
+    /// The entries of [`parlor_world::prompt::PromptMemories::relevant`] that the model will be shown, best first.
     async fn relevant_in_sight(&self, prompt: &Prompt) -> Vec<LineKey>;
 
     /// The parts of the request that this prompt becomes; `None` if the model can't tell.

@@ -1,8 +1,9 @@
 //! The language model of a running server: which one speaks, and connecting another without a restart.
 
 use async_trait::async_trait;
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
 use parlor_ports::usage::DailyLimits;
+use parlor_world::World;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -2,7 +2,8 @@
 //! worlds can be opened and closed.
 
 use crate::watchers::Watchers;
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
+use parlor_world::World;
 use std::sync::Arc;
 use tokio::sync::watch;
 

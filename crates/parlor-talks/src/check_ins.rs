@@ -11,7 +11,7 @@ use parlor_engine::rooms::RoomRules;
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::check_in::LATE_MAX;
 use parlor_model::room::{CHARACTER_SEAT, PERSON_SEAT, Room, RoomLine, SeatNumber};
-use parlor_model::{AccountId, ConversationStatus, MessageId, Session, World};
+use parlor_model::{AccountId, ConversationStatus, MessageId, Session};
 use parlor_ports::PortResult;
 use parlor_ports::check_ins::KeptCheckIn;
 use parlor_ports::memories::Acquaintance;
@@ -19,6 +19,7 @@ use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::sessions::SessionFilter;
 use parlor_ports::store::TalkStore;
 use parlor_services::rooms::ROOMS_LISTED_MAX;
+use parlor_world::World;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 

@@ -12,10 +12,9 @@ use parlor_engine::travel::{self, Departure};
 use parlor_macros::outlined;
 use parlor_model::pace::Pace;
 use parlor_model::quarrel::Quarrel;
-use parlor_model::world::Place;
 use parlor_model::{
-    Character, Conversation, ConversationId, Effects, EventId, Guard, Move, MoveState, MovedBy,
-    Name, NewMove, NewTravelRun, RunId, Slug, World,
+    Conversation, ConversationId, Effects, EventId, Guard, Move, MoveState, MovedBy, Name, NewMove,
+    NewTravelRun, RunId, Slug,
 };
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
@@ -26,6 +25,7 @@ use parlor_ports::travel::{RunFilter, Whereabouts};
 use parlor_runtime::WorldRuntime;
 use parlor_services::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
 use parlor_telemetry::metric;
+use parlor_world::{Character, Place, World};
 use std::slice;
 use std::sync::Arc;
 use uuid::Uuid;

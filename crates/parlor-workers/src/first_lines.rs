@@ -3,11 +3,12 @@
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_model::{Character, ConversationId, Name, Prompt};
+use parlor_model::{ConversationId, Name};
 use parlor_ports::PortResult;
 use parlor_ports::store::{Change, Happening};
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::{ChatModel, Dialect, Utterance};
+use parlor_world::{Character, Prompt};
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use uuid::Uuid;

@@ -2,8 +2,8 @@
 //! the process that it can reach the store ([`parlor_runtime::lease`]).
 
 use crate::step::StepRunner;
-use parlor_model::World;
 use parlor_ports::presence::{BEAT_EVERY, RoleReport};
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::MissedTickBehavior;

@@ -7,13 +7,13 @@ use parlor_engine::quarrels::SceneQuarrels;
 use parlor_engine::{Decision, Engine, Scene, WordSource};
 use parlor_model::pace::Pace;
 use parlor_model::{
-    Character, Conversation, ConversationId, ConversationStatus, Envelope, Message, MessageKind,
-    Name, Prompt,
+    Conversation, ConversationId, ConversationStatus, Envelope, Message, MessageKind, Name,
 };
 use parlor_ports::PortError;
 use parlor_ports::store::{MessageCursor, SceneRequest, Store};
 use parlor_runtime::posted_facts::PostedFacts;
 use parlor_runtime::quarrel_cache::QuarrelCache;
+use parlor_world::{Character, Prompt};
 use std::sync::Arc;
 
 /// Maximum number of messages searched for a line. There may be asides between two lines.

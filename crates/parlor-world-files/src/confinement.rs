@@ -5,9 +5,10 @@
 use super::bundle::is_plain;
 use super::located::{self, PointedProblem, matching};
 use super::{WorldSource, directory_of, parse_with, read_inside};
+use parlor_model::Slug;
 use parlor_model::file_problem::FileProblem;
 use parlor_model::spelling::shorten;
-use parlor_model::{Slug, World};
+use parlor_world::World;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -188,7 +189,7 @@ impl<'a> Confinement<'a> {
     fn may_read(&self, path: &str) -> bool {
         let is_face = path.rsplit_once('/').is_some_and(|(dir, name)| {
             let extension = name.rsplit('.').next().unwrap_or_default();
-            parlor_model::world::Face::EXTENSIONS.contains(&extension)
+            parlor_world::Face::EXTENSIONS.contains(&extension)
                 && self.allows(OutsideKind::Faces, dir)
         });
         is_face || self.allows(OutsideKind::File, path)

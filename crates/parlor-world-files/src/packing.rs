@@ -9,9 +9,10 @@ use parlor_characters::importer::{
 };
 use parlor_import::card::from_json;
 use parlor_model::card::{Card, Picture};
-use parlor_model::{Character, Clock, Slug, SystemClock, World};
+use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::catalogue::{Catalogue, CatalogueListing};
 use parlor_runtime::ids::random_id;
+use parlor_world::{Character, World};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

@@ -3,8 +3,8 @@
 
 use super::located::{self, PointedProblem};
 use parlor_engine::plot::{CaseProof, leaked_secrets};
-use parlor_model::World;
 use parlor_model::file_problem::FileProblem;
+use parlor_world::World;
 
 #[derive(Debug, Default)]
 pub struct PlotReview {

@@ -266,7 +266,7 @@ mod tests {
     use super::*;
     use crate::confinement::Confinement;
     use crate::load_from;
-    use parlor_model::World;
+    use parlor_world::World;
     use std::sync::Arc;
 
     fn loaded(started: &StartedWorld) -> Arc<World> {

@@ -2,7 +2,7 @@
 
 use super::{WorldLocation, directory_of, parse_with, read_file};
 use anyhow::bail;
-use parlor_model::World;
+use parlor_world::World;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

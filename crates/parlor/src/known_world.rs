@@ -1,10 +1,11 @@
 //! Resolves the worlds that a command names with `--world`, including those that only the store still knows.
 
 use anyhow::bail;
+use parlor_model::Slug;
 use parlor_model::spelling::suggest;
-use parlor_model::{Slug, World};
 use parlor_ports::inspect::Inspection;
 use parlor_ports::presence::Presence;
+use parlor_world::World;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;

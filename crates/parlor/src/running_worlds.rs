@@ -2,9 +2,10 @@
 
 use chrono::{DateTime, Utc};
 use parlor_console::direct_client;
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
 use parlor_ports::presence::{RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
+use parlor_world::World;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;

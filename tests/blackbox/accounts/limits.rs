@@ -182,7 +182,7 @@ async fn jpeg_and_webp_have_the_same_dimension_limit_as_png() {
     let path = format!("/api/characters/id/{}/picture", text(&made["id"]));
     for (width, height, status) in [(8_192, 8_192, 200), (8_193, 9, 422), (9, 8_193, 422)] {
         for picture in pictures(width, height) {
-            let is_face = parlor_model::world::Face::new(picture.clone()).is_ok();
+            let is_face = parlor_world::Face::new(picture.clone()).is_ok();
             assert_eq!(is_face, status == 200);
             let request = chat.api.request(Method::PUT, &path).bearer_auth(&ann.token);
             let answer = Api::send(request.body(picture)).await;

@@ -2,8 +2,8 @@
 
 use super::PlotCheck;
 use parlor_model::json_schema::Validator;
-use parlor_model::world::plot::tables::WorldActionTable;
-use parlor_model::world::plot::{ActionRule, WorldAction};
+use parlor_world::plot::tables::WorldActionTable;
+use parlor_world::plot::{ActionRule, WorldAction};
 use serde_json::{Map, Value, json};
 use std::collections::HashSet;
 use std::sync::Arc;

@@ -3,9 +3,9 @@
 use super::PlotCheck;
 use parlor_model::json_schema::escape;
 use parlor_model::plot::{CastCircle, CircleMember, FACT_CHARS_MAX};
-use parlor_model::world::plot::tables::FactTable;
-use parlor_model::world::plot::{Fact, FactQuestion, FactSecrecy, derived_question};
 use parlor_model::{FactId, Slug};
+use parlor_world::plot::tables::FactTable;
+use parlor_world::plot::{Fact, FactQuestion, FactSecrecy, derived_question};
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 impl PlotCheck<'_> {

@@ -1,10 +1,10 @@
 //! Checks `[mystery]`.
 
 use super::PlotCheck;
-use parlor_model::Character;
 use parlor_model::plot::CircleMember;
-use parlor_model::world::plot::tables::MysteryTable;
-use parlor_model::world::plot::{EvidenceQuestion, Mystery};
+use parlor_world::Character;
+use parlor_world::plot::tables::MysteryTable;
+use parlor_world::plot::{EvidenceQuestion, Mystery};
 
 impl PlotCheck<'_> {
     pub(super) fn mystery(&self, table: &MysteryTable, cast: &[Character]) -> Option<Mystery> {

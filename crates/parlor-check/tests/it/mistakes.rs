@@ -3,7 +3,7 @@
 use crate::vocabulary::{before, problems, with};
 use insta::assert_snapshot;
 use parlor_check::load;
-use parlor_model::world::vocabulary::Vocabulary;
+use parlor_world::vocabulary::Vocabulary;
 
 /// A dozen different mistakes, and more.
 const BAD: &str = r#"#:schema ./world.schema.json

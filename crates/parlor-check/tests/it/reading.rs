@@ -1,11 +1,11 @@
 //! Good files and what they give.
 
 use crate::vocabulary::{SMALL, read};
+use parlor_model::Slug;
 use parlor_model::topology::ExchangeKind;
-use parlor_model::world::{
-    Access, DialectKind, InboxKind, Llm, Objection, OnFailure, TriggerStart,
+use parlor_world::{
+    Access, Character, DialectKind, InboxKind, Llm, Objection, OnFailure, TriggerStart,
 };
-use parlor_model::{Character, Slug};
 
 const FULL: &str = r#"
 #:schema ./world.schema.json

@@ -2,10 +2,9 @@
 //! dialect.
 
 use parlor_check::load;
-use parlor_model::World;
 use parlor_model::file_problem::{FileProblem, FileProblems};
-use parlor_model::world::vocabulary::{DialectEntry, MechanicEntry, Vocabulary};
-use parlor_model::world::{DialectKind, DialectSpec};
+use parlor_world::vocabulary::{DialectEntry, MechanicEntry, Vocabulary};
+use parlor_world::{DialectKind, DialectSpec, World};
 use serde_json::{Value, json};
 
 /// The smallest valid world.

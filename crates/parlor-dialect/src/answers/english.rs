@@ -109,7 +109,7 @@ fn any_pattern<'de, D: Deserializer<'de>>(from: D) -> Result<ClausePattern, D::E
 #[cfg(test)]
 mod tests {
     use super::*;
-    use parlor_model::world::answers::SHARED_QUESTIONS;
+    use parlor_world::answers::SHARED_QUESTIONS;
 
     #[test]
     fn every_english_phrase_maps_to_a_known_question() {

@@ -31,12 +31,11 @@ use parlor_model::nameless::{NAMELESS, said_to};
 use parlor_model::text::searchable;
 use parlor_model::text_cache::TextCache;
 use parlor_model::words::ends_sentence;
-use parlor_model::world::answers::ScriptedAnswers;
-use parlor_model::{
-    Character, ChatTask, CrisisHelp, Dice, Name, Origin, Pain, Prompt, Purpose, Slug, World,
-};
+use parlor_model::{ChatTask, CrisisHelp, Dice, Name, Pain, Slug};
 use parlor_ports::error::PortResult;
 use parlor_services::dialect::{Dialect, Utterance};
+use parlor_world::answers::ScriptedAnswers;
+use parlor_world::{Character, Origin, Prompt, Purpose, World};
 use points::{ABOUT_THE_SPEAKER, HeardLine, LinePoint};
 use std::sync::{Arc, OnceLock};
 use told::{ToldByLine, stems};

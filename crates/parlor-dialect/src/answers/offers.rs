@@ -7,9 +7,9 @@ use super::english::ENGLISH;
 use super::points::{HeardLine, LinePoint};
 use super::{AnswerBook, times_said};
 use foldhash::HashMap;
-use parlor_model::Prompt;
 use parlor_model::text::searchable;
-use parlor_model::world::answers::ABOUT;
+use parlor_world::Prompt;
+use parlor_world::answers::ABOUT;
 
 /// How many questions are offered at a time.
 const OFFERED: usize = 3;

@@ -9,7 +9,7 @@ use super::english::{ClauseForm, ClauseKind, ENGLISH};
 use super::meaning::{has_capital, meaning, name_in};
 use crate::grammar::is_stop_word;
 use foldhash::quality::FixedState;
-use parlor_model::world::answers::TOLD;
+use parlor_world::answers::TOLD;
 use std::hash::BuildHasher;
 
 /// Words of a question that are about the asking, not about what is asked for.

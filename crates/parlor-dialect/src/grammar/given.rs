@@ -3,9 +3,10 @@
 use super::Grammar;
 use super::words::{keyword_of, noun_of};
 use crate::phrases::{addressees, heard, in_a_sentence, in_quotes};
+use parlor_model::Name;
 use parlor_model::dice::Roll;
 use parlor_model::quarrel::Grudge;
-use parlor_model::{Name, Prompt, PromptLine, Purpose};
+use parlor_world::{Prompt, PromptLine, Purpose};
 use std::borrow::Cow;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -139,7 +140,7 @@ impl<'a> Facts<'a> {
         }
     }
 
-    fn quote(&self) -> Option<&'a parlor_model::Quote> {
+    fn quote(&self) -> Option<&'a parlor_world::Quote> {
         match &self.prompt.purpose {
             Purpose::Gossip(quote) => Some(quote),
             _ => None,

@@ -6,7 +6,8 @@ use super::entrance::Occasion;
 use super::parse::SymbolId;
 use super::words::LineAnalysis;
 use crate::phrases::heard;
-use parlor_model::{CrisisHelp, Prompt, Tact};
+use parlor_model::{CrisisHelp, Tact};
+use parlor_world::Prompt;
 
 const GRIEF: &str = "grief";
 

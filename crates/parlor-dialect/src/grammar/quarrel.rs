@@ -3,8 +3,8 @@
 use super::Grammar;
 use super::entrance::Occasion;
 use super::parse::SymbolId;
-use parlor_model::Prompt;
 use parlor_model::quarrel::QuarrelTurn;
+use parlor_world::Prompt;
 
 /// The cue for each turn of a quarrel.
 pub(super) const QUARREL_CUES: [(&str, QuarrelTurn); 8] = [

@@ -16,9 +16,9 @@ use index::ReplayIndex;
 use parlor_import::chat::{ImportError, Messages, ReadOptions};
 use parlor_model::dice::Roll;
 use parlor_model::text::{shorten, tidy};
-use parlor_model::{Prompt, Purpose};
 use parlor_ports::error::PortResult;
 use parlor_services::dialect::{Dialect, Utterance};
+use parlor_world::{Prompt, Purpose};
 use std::collections::HashMap;
 use std::ops::Range;
 

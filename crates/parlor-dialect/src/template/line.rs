@@ -4,7 +4,7 @@ use crate::phrases;
 use parlor_model::dice::Roll;
 use parlor_model::text::shorten;
 use parlor_model::words::ends_sentence;
-use parlor_model::{Prompt, Purpose};
+use parlor_world::{Prompt, Purpose};
 use std::borrow::Cow;
 
 /// A variable that can appear in brackets.

@@ -2,7 +2,8 @@
 
 use super::condition::LineOccasion;
 use parlor_model::dice::Roll;
-use parlor_model::{Mood, Prompt, Purpose, SpeechAct};
+use parlor_model::{Mood, SpeechAct};
+use parlor_world::{Prompt, Purpose};
 
 /// A mood at or above this is happy; at or below its negative, unhappy.
 const STRONG_MOOD: f64 = 0.3;

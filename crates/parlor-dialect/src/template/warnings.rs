@@ -1,8 +1,8 @@
 //! Finds what is likely a mistake in a valid template file.
 
 use super::sheet::TemplateSheet;
-use parlor_model::World;
 use parlor_model::text::shorten;
+use parlor_world::World;
 
 /// Maximum number of warnings about one file.
 const TEMPLATE_WARNINGS_MAX: usize = 20;

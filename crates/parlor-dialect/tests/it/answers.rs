@@ -3,9 +3,10 @@
 use crate::support::{line, load, worlds};
 use futures::executor::block_on;
 use parlor_dialect::registry;
-use parlor_model::world::answers::SHARED_QUESTIONS;
-use parlor_model::{Character, Dice, Prompt, Purpose, World};
+use parlor_model::Dice;
 use parlor_services::dialect::{Dialect, Utterance};
+use parlor_world::answers::SHARED_QUESTIONS;
+use parlor_world::{Character, Prompt, Purpose, World};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use uuid::Uuid;

@@ -1,7 +1,7 @@
 use crate::support::{line, reply, with_dice};
 use parlor_dialect::grammar::Grammar;
 use parlor_model::dice::Dice;
-use parlor_model::{Purpose, Quote};
+use parlor_world::{Purpose, Quote};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::json;

@@ -2,9 +2,9 @@ use crate::support::{line, load, reply, with_dice, worlds};
 use futures::executor::block_on;
 use parlor_dialect::gibberish::Gibberish;
 use parlor_dialect::registry;
-use parlor_model::world::DialectKind;
 use parlor_ports::error::PortResult;
 use parlor_services::dialect::{Dialect, Utterance};
+use parlor_world::DialectKind;
 use std::sync::Arc;
 
 const WORLD: &str = r#"

@@ -2,7 +2,7 @@
 
 use crate::support::{line, reply, with_dice};
 use parlor_dialect::replay::{Replay, ReplayLines};
-use parlor_model::{Prompt, Purpose};
+use parlor_world::{Prompt, Purpose};
 use std::collections::HashSet;
 
 const CHAT: &str = "Ann: who ate my sandwich?\nBen: it was the dog, I swear\nBen: honestly\n\

@@ -2,8 +2,9 @@
 
 use parlor_dialect::registry;
 use parlor_model::dice::Dice;
-use parlor_model::world::vocabulary::{MechanicEntry, Vocabulary};
-use parlor_model::{Character, MessageKind, Prompt, PromptLine, Purpose, Slug, World};
+use parlor_model::{MessageKind, Slug};
+use parlor_world::vocabulary::{MechanicEntry, Vocabulary};
+use parlor_world::{Character, Prompt, PromptLine, Purpose, World};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use uuid::Uuid;

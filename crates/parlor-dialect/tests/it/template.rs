@@ -2,7 +2,7 @@
 
 use crate::support::{character, line, reply, with_dice};
 use parlor_dialect::template::{InvalidTemplates, Templates};
-use parlor_model::{Character, Prompt, Purpose};
+use parlor_world::{Character, Prompt, Purpose};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 

@@ -13,7 +13,7 @@ use crate::forms::form_of;
 use crate::part::DraftPart;
 use crate::phrasebook::DraftPattern;
 use parlor_engine::plot::{CaseProof, leaked_secrets};
-use parlor_model::world::vocabulary::Vocabulary;
+use parlor_world::vocabulary::Vocabulary;
 use wording::DraftWording;
 
 impl DraftedWorld {

@@ -6,7 +6,7 @@ use crate::draft::{DraftedWorld, numbered};
 use crate::part::DraftPart;
 use crate::phrasebook::fill;
 use crate::plan::DraftPlan;
-use parlor_model::world::plot::id_of_fact;
+use parlor_world::plot::id_of_fact;
 use std::collections::BTreeMap;
 
 /// The grammar's symbol for the one who is spoken to.

@@ -1,8 +1,8 @@
 //! Counts how often drafted cases repeat a structure, and how often a rule of thumb names the culprit.
 
 use parlor_drafting::DraftedWorld;
-use parlor_model::world::plot::Fact;
-use parlor_model::{Character, World};
+use parlor_world::plot::Fact;
+use parlor_world::{Character, World};
 use std::collections::{BTreeMap, BTreeSet};
 
 type Suspicion = fn(&Fact, &Character) -> bool;

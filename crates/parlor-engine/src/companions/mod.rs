@@ -19,8 +19,6 @@ mod turn;
 pub use agenda::Agenda;
 pub use turn::{About, CompanionUpdate, HouseholdTurn, Participant, PlannedConversation, Skip};
 
-use crate::EngineError;
-use crate::settings;
 use crate::settings::absence::Absence;
 use crate::settings::friendship::Friendship;
 use crate::settings::group::Group;
@@ -35,7 +33,9 @@ use crate::settings::runaway::Runaway;
 use crate::settings::seasons::Seasons;
 use crate::settings::synergy::Synergy;
 use crate::settings::tastes::Tastes;
-use parlor_model::{Character, Companion, Slug, World};
+use crate::{EngineError, settings};
+use parlor_model::{Companion, Slug};
+use parlor_world::{Character, World};
 use std::collections::HashMap;
 use std::sync::Arc;
 

@@ -2,8 +2,8 @@
 
 use super::CompanionRules;
 use crate::settings::newcomers::Newcomers;
-use parlor_model::world::Origin;
-use parlor_model::{Character, Dice, Mood, NewCompanion, World};
+use parlor_model::{Dice, Mood, NewCompanion};
+use parlor_world::{Character, Origin, World};
 use std::collections::BTreeMap;
 
 /// Draws `count` companions for a person, each from the whole cast.

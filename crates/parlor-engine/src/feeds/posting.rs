@@ -7,9 +7,10 @@ use chrono::{DateTime, Utc};
 use parlor_model::feed::{NewPost, Post, PostKind, feed_of};
 use parlor_model::text::printable;
 use parlor_model::{
-    Character, Conversation, ConversationKind, ConversationStatus, Dice, Message, MessageId,
-    MessageKind, Name, Prompt, PromptLine, Purpose, SpeakerRole,
+    Conversation, ConversationKind, ConversationStatus, Dice, Message, MessageId, MessageKind,
+    Name, SpeakerRole,
 };
+use parlor_world::{Character, Prompt, PromptLine, Purpose};
 use std::sync::Arc;
 
 /// The background note that a dialect gets for a post.

@@ -11,9 +11,8 @@ use super::Mechanic;
 use crate::plan::{Plan, PlannedLine, SettledLine, WordSource};
 use crate::scene::Scene;
 use crate::settings::MechanicSettings;
-use parlor_model::{
-    Conversation, Envelope, EventBody, MessageKind, OutboxRow, Prompt, Purpose, Slug, World,
-};
+use parlor_model::{Conversation, Envelope, EventBody, MessageKind, OutboxRow, Slug};
+use parlor_world::{Prompt, Purpose, World};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

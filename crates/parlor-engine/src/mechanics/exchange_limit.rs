@@ -7,7 +7,7 @@ use super::Mechanic;
 use crate::plan::Plan;
 use crate::scene::Scene;
 use crate::settings::MechanicSettings;
-use parlor_model::World;
+use parlor_world::World;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

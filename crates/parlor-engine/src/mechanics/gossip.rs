@@ -12,8 +12,9 @@ use crate::settings::MechanicSettings;
 use crate::treatment;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, ConversationStatus, Dice, EventBody, EventId,
-    Message, MessageKind, Name, Prompt, Purpose, Quote, World,
+    Message, MessageKind, Name,
 };
+use parlor_world::{Prompt, Purpose, Quote, World};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

@@ -8,7 +8,7 @@ use crate::scene::Scene;
 use crate::settings::MechanicSettings;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::quarrel::{Grudge, QuarrelTurn};
-use parlor_model::{Prompt, Purpose, World};
+use parlor_world::{Prompt, Purpose, World};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

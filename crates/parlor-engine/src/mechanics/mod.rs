@@ -11,8 +11,9 @@ use crate::EngineError;
 use crate::plan::{Plan, SettledLine};
 use crate::scene::Scene;
 use crate::settings::{self, MechanicSettings};
-use parlor_model::world::vocabulary::MechanicEntry;
-use parlor_model::{Conversation, World};
+use parlor_model::Conversation;
+use parlor_world::World;
+use parlor_world::vocabulary::MechanicEntry;
 
 /// A rule. Its hooks do nothing by default.
 pub trait Mechanic: Send + Sync {

@@ -1,8 +1,9 @@
 //! When an accusation counts, and when it solves the case. A player's game and the proof of a mystery both ask here.
 
 use super::PlayerCase;
-use parlor_model::world::plot::{AccusationRefusal, Mystery};
-use parlor_model::{Character, FactId, World};
+use parlor_model::FactId;
+use parlor_world::plot::{AccusationRefusal, Mystery};
+use parlor_world::{Character, World};
 
 impl PlayerCase {
     /// Returns the accused if the player may accuse them now, with one note of `evidence` for each of the mystery's

@@ -4,10 +4,10 @@
 //! wet boots" and "I have some questions about last night" are part of the game.
 
 use super::names::{TITLES, name_terms};
-use parlor_model::World;
 use parlor_model::past_talks::TermSet;
 use parlor_model::words::is_foreign;
-use parlor_model::world::plot::Fact;
+use parlor_world::World;
+use parlor_world::plot::Fact;
 
 /// A statement in which the player speaks of themselves, and names nobody of the cast.
 pub(super) struct OwnStatement {

@@ -9,11 +9,12 @@
 //! | an event of one playthrough | no | if its player is the only one |
 
 use super::PlayerCase;
+use parlor_model::FactId;
 use parlor_model::past_talks::RecallCue;
 use parlor_model::plot::Playthrough;
-use parlor_model::prompt::{PromptFact, PromptFactKind, PromptPlot};
-use parlor_model::world::plot::{Fact, FactBook, FactSecrecy, PersonCondition};
-use parlor_model::{Character, FactId, Prompt, World};
+use parlor_world::plot::{Fact, FactBook, FactSecrecy, PersonCondition};
+use parlor_world::prompt::{PromptFact, PromptFactKind, PromptPlot};
+use parlor_world::{Character, Prompt, World};
 use std::collections::HashSet;
 use std::sync::Arc;
 

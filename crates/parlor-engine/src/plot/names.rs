@@ -2,7 +2,7 @@
 
 use parlor_model::past_talks::{TermRun, TermSet};
 use parlor_model::words::{self, is_filler};
-use parlor_model::{Character, World};
+use parlor_world::{Character, World};
 
 #[rustfmt::skip] // one word a line would be half a page
 pub(super) const TITLES: [&str; 18] = [

@@ -4,12 +4,11 @@
 use super::mind::{KnownFact, PlotListener};
 use parlor_model::past_talks::TermSet;
 use parlor_model::plot::{LinePlot, PlotMark, TakenAction, Telling};
-use parlor_model::prompt::PromptFactKind;
 use parlor_model::room::{Privacy, SeatNumber};
-use parlor_model::world::plot::Fact;
-use parlor_model::{
-    ActionId, Character, ConversationId, Dice, FactId, MessageId, Utterance, World,
-};
+use parlor_model::{ActionId, ConversationId, Dice, FactId, MessageId, Utterance};
+use parlor_world::plot::Fact;
+use parlor_world::prompt::PromptFactKind;
+use parlor_world::{Character, World};
 use std::cell::LazyCell;
 use std::sync::Arc;
 

@@ -5,14 +5,15 @@ use super::asking::Inquiry;
 use super::mind::{FactMind, KnownFact};
 use super::mystery::{Interview, SuspectAnswer};
 use super::outcome::PlotOutlook;
+use parlor_model::FactId;
 use parlor_model::client::ToolCall;
 use parlor_model::past_talks::RecallCue;
 use parlor_model::plot::CastCircle;
-use parlor_model::prompt::{PromptFactKind, PromptPlot};
 use parlor_model::room::RoomLine;
 use parlor_model::text::shorten;
-use parlor_model::world::plot::{Fact, ReactionKind};
-use parlor_model::{FactId, Prompt};
+use parlor_world::Prompt;
+use parlor_world::plot::{Fact, ReactionKind};
+use parlor_world::prompt::{PromptFactKind, PromptPlot};
 use std::sync::Arc;
 
 /// This many of the latest events in a talk, and as many of the speaker's actions, take priority over other events.

@@ -3,7 +3,8 @@
 use super::RoomRules;
 use parlor_model::likeness::NamesInTalk;
 use parlor_model::room::{MemberStanding, Room, RoomMember};
-use parlor_model::{Character, Name, Slug, World};
+use parlor_model::{Name, Slug};
+use parlor_world::{Character, World};
 use uuid::Uuid;
 
 impl RoomRules {

@@ -2,10 +2,11 @@
 
 use super::{RoomRules, is_gentle, queue, turn_after};
 use crate::treatment::Treatment;
+use parlor_model::Roll;
 use parlor_model::room::{
     MemberStanding, Room, RoomCharacter, RoomLine, RoomTurn, RoomTurnKind, SeatNumber,
 };
-use parlor_model::{Character, Roll};
+use parlor_world::Character;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -8,8 +8,8 @@
 //! | [`Privacy::Confided`] | anybody | no |
 
 use parlor_model::SpeakerRole;
-use parlor_model::prompt::HearingMark;
 use parlor_model::room::{Privacy, Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
+use parlor_world::prompt::HearingMark;
 
 /// Those for whom a prompt is built.
 #[derive(Debug, Clone, Copy)]

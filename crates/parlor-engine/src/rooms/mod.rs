@@ -36,9 +36,8 @@ use owed::attends;
 use parlor_model::care::CareVerdict;
 use parlor_model::room::{Privacy, Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::text::printable;
-use parlor_model::{
-    Character, ChatTask, Dice, LineCare, LineChanges, MessageId, SpeakerRole, World,
-};
+use parlor_model::{ChatTask, Dice, LineCare, LineChanges, MessageId, SpeakerRole};
+use parlor_world::{Character, World};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -125,7 +124,7 @@ impl RoomRules {
             account: room.member(said.seat).and_then(|member| member.account),
             at: now,
             changes: LineChanges {
-                in_story: self.world.story_mark(room.is_story(&self.world)),
+                in_story: self.world.story_mark(self.world.is_story(&room)),
                 has_inferred_addressee,
                 ..LineChanges::default()
             },
@@ -175,7 +174,7 @@ impl RoomRules {
     /// True for a doubtful line in a story with a card. Only its answer shows whether it was meant.
     fn may_be_confided(&self, room: &Room, line: &RoomLine) -> bool {
         line.changes.in_story == Some(true)
-            && self.world.may_confide_in(&room.cast(&self.world))
+            && self.world.may_confide_in(&self.world.cast_in(&room))
             && self.world.crisis_phrases.recognise(&line.text).is_some()
     }
 

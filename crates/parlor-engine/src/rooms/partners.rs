@@ -15,7 +15,7 @@ impl RoomRules {
     /// The character who last spoke with this person, or whose greeting they are about to answer.
     pub(super) fn partner_of(&self, room: &Room, person: SeatNumber) -> Option<SeatNumber> {
         if room.state.lines == 0 {
-            return room.greeting(&self.world).map(|(greeter, _)| greeter);
+            return self.world.greeting_in(&room).map(|(greeter, _)| greeter);
         }
         room.state.partners.get(&person).copied()
     }

@@ -1,9 +1,10 @@
 //! How much a character has at stake in a line that is not addressed to them.
 
 use super::addressing::{Addressing, is_question};
+use parlor_model::Dice;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::words::{self, is_filler};
-use parlor_model::{Character, Dice};
+use parlor_world::Character;
 
 /// The stake needed to answer a person, and to follow another character.
 pub(super) const TO_ANSWER: f64 = 0.55;

@@ -22,8 +22,8 @@ pub mod tastes;
 pub mod travel;
 
 use crate::EngineError;
-use parlor_model::World;
-use parlor_model::world::vocabulary::{Needs, SettingsProblem};
+use parlor_world::World;
+use parlor_world::vocabulary::{Needs, SettingsProblem};
 
 /// A dialect named in settings: the settings key, the dialect's name, and the requirement it must meet.
 pub(crate) type NamedDialect = (&'static str, String, Needs);

@@ -4,8 +4,8 @@
 
 use super::MechanicSettings;
 use crate::EngineError;
-use parlor_model::World;
 use parlor_model::pace::Pace;
+use parlor_world::World;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;

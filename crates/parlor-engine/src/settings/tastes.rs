@@ -3,7 +3,7 @@
 //! from the character's `likes` and `dislikes`.
 
 use super::MechanicSettings;
-use parlor_model::Character;
+use parlor_world::Character;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

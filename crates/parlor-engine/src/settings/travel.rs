@@ -19,8 +19,8 @@ pub use script::{IncidentTable, PartTable, SceneRoles, StorylineTable};
 pub(crate) use script::{can_play, fill_line, happens_at};
 
 use super::{MechanicSettings, NamedDialect};
-use parlor_model::World;
-use parlor_model::world::vocabulary::{Needs, SettingsProblem};
+use parlor_world::World;
+use parlor_world::vocabulary::{Needs, SettingsProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -4,11 +4,10 @@ use super::{deck, row};
 use crate::settings::travel::Travel;
 use chrono::{DateTime, Utc};
 use parlor_model::dice::Roll;
-use parlor_model::world::Place;
 use parlor_model::{
-    Character, ConversationId, Dice, EventId, Incident, Move, MoveState, MovedBy, NewTravelRun,
-    RunId, Slug, World,
+    ConversationId, Dice, EventId, Incident, Move, MoveState, MovedBy, NewTravelRun, RunId, Slug,
 };
+use parlor_world::{Character, Place, World};
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;

@@ -2,9 +2,8 @@
 
 use super::incident::{fits, one_line};
 use crate::settings::travel::{SceneRoles, can_play, fill_line};
-use parlor_model::Character;
 use parlor_model::dice::Roll;
-use parlor_model::world::Place;
+use parlor_world::{Character, Place};
 use std::sync::Arc;
 
 /// How many characters are tried for one role, which bounds the search.

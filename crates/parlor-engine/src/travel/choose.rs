@@ -4,8 +4,7 @@ use super::{Departure, Stop, is_home};
 use crate::settings::travel::Travel;
 use parlor_model::dice::{Roll, weighted_index};
 use parlor_model::travel::Occupant;
-use parlor_model::world::Place;
-use parlor_model::{Character, World};
+use parlor_world::{Character, Place, World};
 use std::sync::Arc;
 
 /// The extra weight of a place that a character likes to visit.

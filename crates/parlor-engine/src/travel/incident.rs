@@ -3,8 +3,8 @@
 use super::Departure;
 use parlor_model::text::printable;
 use parlor_model::travel::{SCENE_CHARS_MAX, SCENE_WORDS_MAX};
-use parlor_model::world::Place;
-use parlor_model::{Character, Dice, Incident, Name, Prompt, Purpose, World};
+use parlor_model::{Dice, Incident, Name};
+use parlor_world::{Character, Place, Prompt, Purpose, World};
 use std::sync::Arc;
 
 /// The prompt from which a dialect narrates what happens. The place is the speaker (`#me#`, `open@its-slug`),

@@ -29,11 +29,11 @@ pub use relief::relief;
 use crate::settings::travel::Travel;
 use chrono::{DateTime, Utc};
 use parlor_model::travel::{Occupant, PlaceRecord};
-use parlor_model::world::Place;
 use parlor_model::{
-    Character, Dice, Effects, Envelope, Guard, Incident, Move, MoveState, MovedBy, NewMove,
-    OutboxRow, Slug, Traveller, World,
+    Dice, Effects, Envelope, Guard, Incident, Move, MoveState, MovedBy, NewMove, OutboxRow, Slug,
+    Traveller,
 };
+use parlor_world::{Character, Place, World};
 use std::sync::Arc;
 use std::time::Duration;
 

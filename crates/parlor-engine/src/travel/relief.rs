@@ -1,7 +1,8 @@
 //! A group continues from another place while its own move waits for a place that is down.
 
 use chrono::{DateTime, Utc};
-use parlor_model::{Incident, Move, MoveState, MovedBy, Slug, World};
+use parlor_model::{Incident, Move, MoveState, MovedBy, Slug};
+use parlor_world::World;
 
 /// The move with which the group of `waiting` continues: it restarts at the most crowded place. `crowds` lists the
 /// slugs of places that are up, with their head counts. The travellers in `waiting` arrive once their place is back,

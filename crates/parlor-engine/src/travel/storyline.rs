@@ -8,10 +8,10 @@ use super::casting::{SceneNames, cast_roles, in_random_order, sentence_of};
 use super::deck::{DeckInHand, first_of_storyline};
 use super::{Departure, Stop, choose, incident_of};
 use crate::settings::travel::{PartTable, StorylineTable, Travel, can_play, happens_at};
+use parlor_model::Incident;
 use parlor_model::dice::Roll;
 use parlor_model::travel::StorylineProgress;
-use parlor_model::world::Place;
-use parlor_model::{Character, Incident};
+use parlor_world::{Character, Place};
 use std::cmp::Ordering;
 use std::sync::Arc;
 

@@ -4,8 +4,9 @@ use super::casting::{SceneNames, cast_roles, in_random_order, sentence_of};
 use super::deck::{DeckInHand, first_of_incident};
 use super::{Departure, Stop, incident_of};
 use crate::settings::travel::{Travel, can_play, happens_at};
+use parlor_model::Incident;
 use parlor_model::dice::Roll;
-use parlor_model::{Character, Incident};
+use parlor_world::Character;
 use std::sync::Arc;
 
 /// Which lines may be told, from the most wanted to the least.

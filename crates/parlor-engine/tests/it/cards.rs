@@ -1,8 +1,9 @@
 //! Characters with cards: the player's greetings are not used, and lore comes up.
 
 use crate::stage::{Stage, world_of};
+use parlor_model::Slug;
 use parlor_model::card::Card;
-use parlor_model::{Character, Slug};
+use parlor_world::Character;
 use serde_json::json;
 use std::sync::Arc;
 
@@ -19,7 +20,7 @@ fn marla() -> Character {
     let card = Arc::new(Card::from_json(card.to_string().as_bytes()).unwrap());
     Character {
         dialect: "d".into(),
-        ..card.character(Slug::new("marla-quince").unwrap())
+        ..Character::of_card(&card, Slug::new("marla-quince").unwrap())
     }
 }
 

@@ -8,14 +8,12 @@ use parlor_engine::plot::{
 };
 use parlor_model::file_problem::FileProblems;
 use parlor_model::plot::CaseLine;
-use parlor_model::prompt::PromptPlot;
 use parlor_model::room::RoomLine;
-use parlor_model::world::plot::{FactBook, ReactionKind};
-use parlor_model::world::vocabulary::Vocabulary;
-use parlor_model::{
-    ConversationId, Dice, LineChanges, MessageId, MessageKind, Prompt, PromptLine, Purpose,
-    Utterance, World,
-};
+use parlor_model::{ConversationId, Dice, LineChanges, MessageId, MessageKind, Utterance};
+use parlor_world::plot::{FactBook, ReactionKind};
+use parlor_world::prompt::PromptPlot;
+use parlor_world::vocabulary::Vocabulary;
+use parlor_world::{Prompt, PromptLine, Purpose, World};
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -7,14 +7,12 @@ use parlor_engine::plot::{
 };
 use parlor_model::file_problem::FileProblems;
 use parlor_model::plot::{CaseLine, CastCircle};
-use parlor_model::prompt::PromptPlot;
 use parlor_model::room::RoomLine;
-use parlor_model::world::plot::{Fact, FactBook};
-use parlor_model::world::vocabulary::Vocabulary;
-use parlor_model::{
-    ConversationId, Dice, FactId, LineChanges, MessageId, MessageKind, Prompt, PromptLine, Purpose,
-    Utterance, World,
-};
+use parlor_model::{ConversationId, Dice, FactId, LineChanges, MessageId, MessageKind, Utterance};
+use parlor_world::plot::{Fact, FactBook};
+use parlor_world::prompt::PromptPlot;
+use parlor_world::vocabulary::Vocabulary;
+use parlor_world::{Prompt, PromptLine, Purpose, World};
 use std::sync::Arc;
 use uuid::Uuid;
 

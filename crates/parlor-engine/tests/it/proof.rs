@@ -2,9 +2,9 @@
 
 use parlor_check::load;
 use parlor_engine::plot::{CaseProof, leaked_secrets};
-use parlor_model::World;
 use parlor_model::file_problem::FileProblems;
-use parlor_model::world::vocabulary::Vocabulary;
+use parlor_world::World;
+use parlor_world::vocabulary::Vocabulary;
 
 /// Vera is cleared by a short chain or by a long one, and Ben once he trusts the player.
 const MANOR: &str = r#"world.name = "manor"

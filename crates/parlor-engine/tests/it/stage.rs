@@ -5,12 +5,13 @@ use chrono::{DateTime, Utc};
 use parlor_engine::opening::OpeningRequest;
 use parlor_engine::{Decision, Engine, Scene, WordSource};
 use parlor_model::topology::ExchangeKind;
-use parlor_model::world::{
-    Access, DialectKind, DialectSpec, InboxKind, Llm, Memory, Routing, Template, Trigger, World,
-};
 use parlor_model::{
-    Character, Conversation, ConversationId, ConversationStatus, Effects, Envelope, EventBody,
-    Guard, Message, MessageKind, NewMessage, Prompt, Slug, Utterance,
+    Conversation, ConversationId, ConversationStatus, Effects, Envelope, EventBody, Guard, Message,
+    MessageKind, NewMessage, Slug, Utterance,
+};
+use parlor_world::{
+    Access, Character, DialectKind, DialectSpec, InboxKind, Llm, Memory, Prompt, Routing, Template,
+    Trigger, World,
 };
 use serde_json::json;
 use std::collections::{BTreeMap, HashMap, VecDeque};
@@ -34,7 +35,7 @@ pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Ar
     let dialect = DialectSpec::new(DialectKind::Gibberish);
     let world = World {
         plot: Arc::default(),
-        visiting: parlor_model::world::Visiting::default(),
+        visiting: parlor_world::Visiting::default(),
         name: Slug::new("toy").unwrap(),
         title: "Toy".into(),
         about: String::new(),

@@ -7,8 +7,8 @@ use parlor_engine::travel::{
     ArrivalOutcome, Departure, Stop, TravelChoice, begin, incident_of, past, question_of, relief,
 };
 use parlor_model::travel::{Occupant, PlaceRecord, SCENE_WORDS_MAX};
-use parlor_model::world::Place;
-use parlor_model::{Character, Dice, Effects, Guard, Move, MoveState, MovedBy, RunId, Slug, World};
+use parlor_model::{Dice, Effects, Guard, Move, MoveState, MovedBy, RunId, Slug};
+use parlor_world::{Character, Place, World};
 use proptest::prelude::*;
 use serde_json::json;
 use std::collections::{BTreeMap, VecDeque};

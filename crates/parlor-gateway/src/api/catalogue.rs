@@ -15,11 +15,11 @@ use axum::response::{IntoResponse, Response};
 use parlor_characters::importer::{CardImportError, SlugChoice};
 use parlor_import::card::read_uploaded_card;
 use parlor_macros::operation;
+use parlor_model::Slug;
 use parlor_model::card::Card;
 use parlor_model::session::character_id;
-use parlor_model::world::Objection;
-use parlor_model::{Origin, Slug, World};
 use parlor_ports::catalogue::CatalogueListing;
+use parlor_world::{Objection, Origin, World};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 

@@ -12,7 +12,7 @@ use axum::response::{IntoResponse, Response};
 use parlor_characters::PictureFile;
 use parlor_macros::operation;
 use parlor_model::session::character_id;
-use parlor_model::{Character, World};
+use parlor_world::{Character, World};
 
 /// The content security policy for pictures: they can only be displayed.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";

@@ -11,9 +11,10 @@ use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_engine::mood;
 use parlor_macros::operation;
-use parlor_model::{self as model, Message, MessageKind, Move, NameAndSlug, World};
+use parlor_model::{Message, MessageKind, Move, NameAndSlug};
 use parlor_ports::page::Cursor;
 use parlor_ports::travel::RunFilter;
+use parlor_world::World;
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -151,7 +152,7 @@ pub(crate) async fn character_profile(
 async fn latest_moves(
     app: &AppState,
     world: &World,
-    me: &model::Character,
+    me: &parlor_world::Character,
 ) -> Result<Vec<Move>, Problem> {
     let store = &app.store;
     if !world.travels() {
@@ -168,7 +169,12 @@ async fn latest_moves(
     Ok(journey.await?.items)
 }
 
-fn likes(viewer: &Viewer, world: &World, me: &model::Character, lines: &[Message]) -> Vec<Liking> {
+fn likes(
+    viewer: &Viewer,
+    world: &World,
+    me: &parlor_world::Character,
+    lines: &[Message],
+) -> Vec<Liking> {
     let liking = |name: String, warmth, lines| Liking {
         slug: viewer
             .find_named(world, &name)
@@ -216,7 +222,7 @@ fn places(moves: &[Move]) -> Vec<VisitedPlace> {
     places
 }
 
-fn best_lines(me: &model::Character, mut lines: Vec<Message>) -> Vec<BestLine> {
+fn best_lines(me: &parlor_world::Character, mut lines: Vec<Message>) -> Vec<BestLine> {
     lines.retain(|line| line.from == me.name && line.kind != MessageKind::Scene && !line.fallback);
     let score = |line: &Message| {
         let chars = f64::from(u32::try_from(line.text.chars().count()).unwrap_or(u32::MAX));

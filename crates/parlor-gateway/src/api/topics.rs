@@ -8,8 +8,9 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
-use parlor_model::{ConversationId, World};
+use parlor_model::ConversationId;
 use parlor_talks::TalkTopics;
+use parlor_world::World;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 

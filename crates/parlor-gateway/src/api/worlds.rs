@@ -15,7 +15,6 @@ use axum::response::{IntoResponse, Response};
 use futures::FutureExt;
 use futures::future::ready;
 use parlor_macros::operation;
-use parlor_model as model;
 use parlor_model::pace::Pace;
 use parlor_ports::presence::RoleReport;
 use serde::Deserialize;
@@ -162,7 +161,7 @@ pub(crate) async fn characters(
 /// A cast is sent in parts, because people's public characters can be as large as all their cards together.
 struct CastListing {
     viewer: Viewer,
-    world: Arc<model::World>,
+    world: Arc<parlor_world::World>,
     living: Vec<RoleReport>,
     is_brief: bool,
 }

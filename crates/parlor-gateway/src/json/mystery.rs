@@ -1,7 +1,7 @@
 //! What everybody may know of a world's mystery.
 
 use crate::described::ToSchema;
-use parlor_model::World;
+use parlor_world::World;
 use serde::Serialize;
 
 /// A case to solve; see `/me/cases/{world}`.

@@ -1,10 +1,9 @@
 //! A world's own life, as the API shows it.
 
 use crate::described::ToSchema;
-use parlor_model::World;
-use parlor_model::world::{DialectKind, WhenWatched};
 use parlor_ports::presence::RoleReport;
 use parlor_services::model_connector::{OwnLife, OwnLifeMode};
+use parlor_world::{DialectKind, WhenWatched, World};
 use serde::Serialize;
 
 /// What characters say and do among themselves, and what that takes with a model.

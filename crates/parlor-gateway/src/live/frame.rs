@@ -2,11 +2,11 @@
 
 use crate::json;
 use bytes::{Bytes, BytesMut};
-use parlor_model::world::Access;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};
 use parlor_services::worlds::Worlds;
+use parlor_world::Access;
 use std::ops::Range;
 
 /// Selects the events that a reader wants.

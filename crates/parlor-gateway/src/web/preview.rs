@@ -9,7 +9,7 @@ use crate::state::AppState;
 use axum::http::HeaderMap;
 use parlor_model::session::character_id;
 use parlor_model::text::shorten;
-use parlor_model::{Character, World};
+use parlor_world::{Character, World};
 
 const DESCRIPTION_CHARS_MAX: usize = 200;
 

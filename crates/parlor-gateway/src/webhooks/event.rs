@@ -3,13 +3,14 @@
 use super::feelings::new_mood;
 use crate::ws::action::ActionShape;
 use parlor_engine::mood::TREATED_LINES_MAX;
+use parlor_model::Slug;
 use parlor_model::room::{CHARACTER_SEAT, Room, RoomLine};
 use parlor_model::session::character_id;
-use parlor_model::{Character, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::webhooks::{WebhookDelivery, WebhookKind};
 use parlor_services::worlds::Worlds;
 use parlor_talks::{LinePage, StoredTalk, TalkForm, TalkRef, Talks};
+use parlor_world::Character;
 use serde_json::{Value, json};
 use std::sync::Arc;
 

@@ -7,10 +7,10 @@ use axum::Router;
 use axum::http::StatusCode;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_gateway::Gateway;
-use parlor_model::world::Access;
 use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::directory::{Directory, Lease, NewBot};
 use parlor_services::bots::{BotApi, BotError, BotReply, BotRequest, KeyHolder};
+use parlor_world::Access;
 use serde_json::json;
 use uuid::Uuid;
 

@@ -6,11 +6,10 @@ use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
 use parlor_gateway::Gateway;
-use parlor_model::World;
 use parlor_model::card::Card;
-use parlor_model::world::Access;
 use parlor_ports::catalogue::{Catalogue, CatalogueListing};
 use parlor_services::worlds::Worlds;
+use parlor_world::{Access, World};
 use serde_json::{Value, json};
 use std::sync::Arc;
 

@@ -19,11 +19,10 @@ use parlor_gateway::{
 use parlor_model::id::Ids;
 use parlor_model::pace::Pace;
 use parlor_model::topology::{ExchangeKind, Topology};
-use parlor_model::world::{Access, InboxKind, Llm, Memory, Routing, Template, Trigger};
 use parlor_model::{
-    Character, Conversation, ConversationId, ConversationKind, ConversationStatus, EventId,
-    Incident, ManualClock, Message, MessageId, MessageKind, Move, MoveState, MovedBy, NameAndSlug,
-    RunId, Slug, SpeakerRole, World,
+    Conversation, ConversationId, ConversationKind, ConversationStatus, EventId, Incident,
+    ManualClock, Message, MessageId, MessageKind, Move, MoveState, MovedBy, NameAndSlug, RunId,
+    Slug, SpeakerRole,
 };
 use parlor_ports::bus::{
     Bus, BusCapabilities, DeadLetter, InboxStatus, OutgoingEnvelope, SubscribeOptions, Subscription,
@@ -39,6 +38,7 @@ use parlor_services::quota::RequestQuota;
 use parlor_services::talk::error::TalkError;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_talks::talk::parts::TalkParts;
+use parlor_world::{Access, Character, InboxKind, Llm, Memory, Routing, Template, Trigger, World};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -70,7 +70,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
         ..Character::new(Slug::of_name(name).unwrap(), name)
     };
     let world = World {
-        visiting: parlor_model::world::Visiting::default(),
+        visiting: parlor_world::Visiting::default(),
         name: slug(name),
         title: "Central Perk".to_owned(),
         about: "Friends who can't let a remark go.".to_owned(),

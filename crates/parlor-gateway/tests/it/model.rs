@@ -2,12 +2,12 @@
 
 use crate::house::House;
 use async_trait::async_trait;
-use parlor_model::World;
 use parlor_ports::usage::DailyLimits;
 use parlor_services::model_connector::{
     ConnectError, LocalProvider, MeaningRecall, ModelConnector, ModelLimits, ModelStatus,
     ModelTrial, OwnLife, OwnLifeMode, ProviderAccess, TypicalAnswer,
 };
+use parlor_world::World;
 use std::time::Duration;
 
 #[async_trait]

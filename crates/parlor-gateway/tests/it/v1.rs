@@ -26,7 +26,7 @@ impl CharacterCompletion for House {
     async fn persona_overflow(
         &self,
         _: &parlor_model::Slug,
-        _: Arc<parlor_model::Character>,
+        _: Arc<parlor_world::Character>,
     ) -> Option<parlor_services::dialect::PersonaOverflow> {
         None
     }

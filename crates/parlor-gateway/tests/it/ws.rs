@@ -12,7 +12,6 @@ use parlor_gateway::{
 use parlor_model::account::{Account, AccountRole, Username};
 use parlor_model::plot::CastCircle;
 use parlor_model::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine, TalkOptions};
-use parlor_model::world::Access;
 use parlor_model::{
     AccountId, ConversationId, ConversationStatus, ManualClock, MessageId, Session, SessionLine,
     SpeakerRole,
@@ -28,6 +27,7 @@ use parlor_services::talk::port::TalkPort;
 use parlor_services::talk::visitor::Visitor;
 use parlor_services::worlds::Worlds;
 use parlor_talks::Talks;
+use parlor_world::Access;
 use serde_json::Value;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};

@@ -16,7 +16,7 @@ pub use lorebook::{read_lorebook, read_uploaded_lorebook};
 
 use crate::archives::unpacked_upload_bytes_max;
 use parlor_model::card::{Card, CardError, Media, Members, limits};
-use parlor_model::world::vocabulary::CardReaders;
+use parlor_world::vocabulary::CardReaders;
 use std::borrow::Cow;
 
 /// Maximum size of a CHARX archive. It may be larger than other files, because only the card and one picture are

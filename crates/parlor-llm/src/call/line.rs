@@ -6,8 +6,8 @@ use crate::draft::LineDraft;
 use crate::model::{Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink};
 use crate::prompt::{PromptLimits, data};
 use crate::repeats::SaidBefore;
-use parlor_model::LineMarks;
-use parlor_model::{AnswerState, Prompt, Utterance};
+use parlor_model::{AnswerState, LineMarks, Utterance};
+use parlor_world::Prompt;
 use tokio::sync::mpsc;
 
 /// The line that a caller wants.

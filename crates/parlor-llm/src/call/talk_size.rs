@@ -8,8 +8,7 @@ use crate::prompt::PromptLimits;
 use crate::prompt::chat::ChatLayout;
 use crate::prompt::client::ClientLayout;
 use crate::prompt_size::REPLY_SHARE;
-use parlor_model::Prompt;
-use parlor_model::world::Llm;
+use parlor_world::{Llm, Prompt};
 
 /// A prompt grows in steps of this many tokens, so that its size rarely changes during a talk.
 const GROWTH_STEP: u32 = 512;

@@ -2,8 +2,8 @@
 //! be spoken.
 
 use crate::clean::without_reasoning;
-use parlor_model::Prompt;
 use parlor_model::client::ToolCall;
+use parlor_world::Prompt;
 use regex::Regex;
 use serde_json::{Map, Value};
 use std::ops::Range;

@@ -6,7 +6,7 @@
 use super::forgery::{NOT_HEARD_BY, WHISPERS_TO};
 use super::shaped;
 use crate::clean::NOTE_BEGINS;
-use parlor_model::Prompt;
+use parlor_world::Prompt;
 
 /// The tags around the parts of the system text among characters, in their order.
 pub(super) const SECTIONS: [&str; 6] = [

@@ -7,7 +7,7 @@ use super::authored;
 use crate::tokens::head;
 use parlor_model::card::lore::{Lore, LorePlace};
 use parlor_model::card::{Card, MacroValues};
-use parlor_model::{Character, Prompt};
+use parlor_world::{Character, Prompt};
 
 /// Token limit for each of the author's instructions and the scenario, among characters.
 const AUTHOR_TOKENS_MAX: usize = 256;
@@ -34,7 +34,7 @@ impl SpeakerTexts {
                 ..Self::default()
             };
         };
-        let macros = MacroValues::of(prompt);
+        let macros = prompt.macro_values();
         let lore = |places: &'static [LorePlace]| {
             let there = fitting
                 .iter()

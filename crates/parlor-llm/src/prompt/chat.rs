@@ -29,13 +29,13 @@ use super::{
 };
 use crate::model::{CacheMark, PromptTurn, TurnRole};
 use crate::tokens::{estimate, head};
-use parlor_model::card::MacroValues;
+use parlor_model::Crisis;
 use parlor_model::card::lore::{Lore, LoreBudget, LorePlace};
 use parlor_model::likeness::COLONS;
 use parlor_model::nameless::NAMELESS;
-use parlor_model::prompt::PromptPartKind;
-use parlor_model::{ChatPrompt, Crisis, Prompt, PromptLine};
 use parlor_services::dialect::PersonaOverflow;
+use parlor_world::prompt::PromptPartKind;
+use parlor_world::{ChatPrompt, Prompt, PromptLine};
 use std::borrow::Cow;
 
 /// Tokens for the note after the history, excluding lore and recalled lines: the mood, the reminder, the crisis rule.
@@ -399,7 +399,7 @@ impl<'a> ChatLayout<'a> {
 
         let own = format!("Write {me}'s next reply, in the language of the chat.");
         let card = prompt.speaker.card.as_ref();
-        let authors = card.and_then(|card| card.system(&MacroValues::of(prompt), &own));
+        let authors = card.and_then(|card| card.system(&prompt.macro_values(), &own));
         let task = authors.map_or(own, |text| authored::text(prompt, &text));
         text = format!("{text} {task}");
         match prompt.crisis {

@@ -8,7 +8,7 @@ use crate::clean::NOTE_BEGINS;
 use crate::model::{PromptTurn, TurnRole};
 use crate::tokens::{estimate, offer_tokens, use_tokens};
 use parlor_model::client::{Interlude, InterludeContent, ToolChoice, WantedJson};
-use parlor_model::{Prompt, PromptLine};
+use parlor_world::{Prompt, PromptLine};
 use std::ops::RangeBounds;
 
 /// Clients insert notes a few lines from the end, and move them with every request. A note that is further back than

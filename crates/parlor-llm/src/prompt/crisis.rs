@@ -1,6 +1,7 @@
 //! Instructions to a model for chats in which a person may talk about a danger or other pain.
 
-use parlor_model::{Crisis, Danger, Prompt, Tact};
+use parlor_model::{Crisis, Danger, Tact};
+use parlor_world::Prompt;
 
 /// Applies throughout a chat, because no list of phrases can catch every way to say it.
 pub(super) const STANDING_RULE: &str = "Should anybody be in real danger (suicide, self-harm, poisoning, violence, abuse), be gentle and serious, name no \

@@ -8,10 +8,11 @@ pub(super) use super::forgery::SpeakerNames;
 
 use super::forgery::without_whispers;
 use super::tags::{is_harmless_tag, without_bracket_markers};
+use parlor_model::Name;
 use parlor_model::likeness::label;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::text::is_invisible;
-use parlor_model::{Name, Prompt};
+use parlor_world::Prompt;
 
 /// Folds `text` into one line. Whitespace, control and invisible characters become single spaces, and anything that
 /// could open or close one of the prompt's tags is neutralized.

@@ -2,8 +2,8 @@
 
 use super::data::{self, SpeakerNames};
 use crate::tokens::estimate;
-use parlor_model::Prompt;
-use parlor_model::prompt::{PromptFact, PromptFactKind};
+use parlor_world::Prompt;
+use parlor_world::prompt::{PromptFact, PromptFactKind};
 
 const HEADINGS: [(PromptFactKind, &str); 6] = [
     (PromptFactKind::Witnessed, "What you know:"),

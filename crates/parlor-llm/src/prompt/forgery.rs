@@ -1,9 +1,10 @@
 //! Finds and defuses text that could pass for another speaker's turn or for one of Parlor's marks.
 
 use crate::clean::begins_with_figure;
+use parlor_model::Name;
 use parlor_model::likeness::{self, COLONS, NameLook, tells_apart};
 use parlor_model::memory_source::MemorySource;
-use parlor_model::{Name, Prompt, Purpose};
+use parlor_world::{Prompt, Purpose};
 use std::collections::BTreeSet;
 use std::sync::{LazyLock, OnceLock};
 

@@ -2,7 +2,7 @@
 
 use crate::prompt::authored;
 use crate::tokens::estimate;
-use parlor_model::Prompt;
+use parlor_world::Prompt;
 
 const LIFE_HEADING: &str = "Your life, in your own words. Keep to these facts, use new words, and mention them only \
                             where they fit:";

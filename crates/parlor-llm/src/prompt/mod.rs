@@ -36,9 +36,9 @@ use super::model::{ModelRequest, PromptTurn, TurnRole};
 use super::tokens::{estimate, head};
 use card::SpeakerTexts;
 use data::SpeakerNames;
+use parlor_model::MessageKind;
 use parlor_model::card::lore::{Lore, LoreBudget, LorePlace, LoreRole, TokenRequest, share};
-use parlor_model::world::Llm;
-use parlor_model::{MessageKind, Prompt, PromptLine, Purpose, Recollection};
+use parlor_world::{Llm, Prompt, PromptLine, Purpose, Recollection};
 use serde::Serialize;
 use system::SystemText;
 

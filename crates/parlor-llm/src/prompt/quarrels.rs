@@ -3,8 +3,8 @@
 use super::data::{self, SpeakerNames};
 use super::words;
 use crate::tokens::head;
-use parlor_model::Prompt;
 use parlor_model::quarrel::{Grudge, QuarrelTurn};
+use parlor_world::Prompt;
 
 /// How many grudges are described, and how much is quoted of the line that began each.
 const GRUDGES_DESCRIBED_MAX: usize = 3;

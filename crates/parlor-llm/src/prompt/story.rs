@@ -6,7 +6,7 @@ use super::summary_frame::FRAME_RULE;
 use super::{HEARD_TOKENS_MIN, PromptLimits};
 use crate::model::{CallKind, ModelRequest, PromptTurn, TurnRole};
 use crate::tokens::{estimate, head};
-use parlor_model::{Prompt, PromptLine};
+use parlor_world::{Prompt, PromptLine};
 
 const TASK: &str = "You keep a summary of a story that is told in a chat. Whoever continues the story will have only your \
     summary in place of these lines. Tell what has happened, in order and in the third person, calling everybody by name. \

@@ -4,8 +4,8 @@ use super::card::SpeakerTexts;
 use super::data::SpeakerNames;
 use super::{authored, data, facts, labelled, quarrels, shaped, words};
 use crate::tokens::head;
-use parlor_model::world::DescribedTo;
-use parlor_model::{Name, Prompt, PromptLine, Purpose, Quote, Recollection};
+use parlor_model::Name;
+use parlor_world::{DescribedTo, Prompt, PromptLine, Purpose, Quote, Recollection};
 use std::fmt::Write;
 
 /// Maximum number of people listed by name.
@@ -29,7 +29,7 @@ pub(super) struct SystemText<'a> {
     pub(super) recalled: &'a [&'a Recollection],
     /// Lines of another conversation that led to this one, oldest first.
     pub(super) lead_up: &'a [&'a PromptLine],
-    /// See [`parlor_model::prompt::PromptBackground`].
+    /// See [`parlor_world::prompt::PromptBackground`].
     pub(super) last_conversation: &'a [Recollection],
     pub(super) news: &'a [PromptLine],
     /// What the speaker's scripted answers say about its life, as far as it fits.

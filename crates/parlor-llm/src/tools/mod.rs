@@ -19,9 +19,10 @@ pub(super) use offer::add_form;
 use super::fault::{Clue, RequestFailure};
 use super::model::{ModelError, ModelFault, ModelRequest};
 use parlor_model::client::{ClientParts, InterludeContent, ReplyForm};
-use parlor_model::{Prompt, TokenCount, Utterance};
+use parlor_model::{TokenCount, Utterance};
 use parlor_ports::PortError;
 use parlor_ports::error::ModelObjection;
+use parlor_world::Prompt;
 
 /// Prefixes of the words that providers use for tools and formats in their errors.
 const FORM_STEMS: [&str; 10] = [

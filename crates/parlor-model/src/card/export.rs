@@ -27,7 +27,7 @@ const NEWER: &str = "This character card is of version 3 of the format. A progra
 
 impl Card {
     /// A card of version 3 with these fields, which Parlor has written itself.
-    pub(crate) fn of_fields(mut data: Members) -> Self {
+    pub fn of_fields(mut data: Members) -> Self {
         complete(&mut data);
         Self {
             version: Version::V3,

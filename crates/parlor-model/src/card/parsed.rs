@@ -98,7 +98,7 @@ impl Card {
     }
 
     /// A fresh allowance for the card's texts in one prompt, or for all its greetings.
-    pub(crate) fn macro_allowance(&self) -> MacroAllowance {
+    pub fn macro_allowance(&self) -> MacroAllowance {
         let sizes = USED_MEMBERS.iter().map(|key| self.data.written_bytes(key));
         MacroAllowance::of(sizes.sum())
     }

@@ -31,7 +31,7 @@ impl Media {
     }
 
     /// Rejects a picture that is too wide or too high. One whose header gives no size can't be drawn, and passes.
-    pub(crate) fn check_sides(self, bytes: &[u8]) -> Result<(), String> {
+    pub fn check_sides(self, bytes: &[u8]) -> Result<(), String> {
         let found = match self {
             Self::Png => sides::of_png(bytes),
             Self::Jpeg => sides::of_jpeg(bytes),

@@ -9,7 +9,7 @@ const EXAMPLE_START: &str = "<start>";
 
 impl CardFields {
     /// The greeting for groups that the dice of a conversation choose, with its index in the format.
-    pub(crate) fn choose_group_greeting(&self, lasting: Dice) -> Option<(usize, &str)> {
+    pub fn choose_group_greeting(&self, lasting: Dice) -> Option<(usize, &str)> {
         let for_groups: Vec<_> = self
             .greetings(true)
             .skip(self.greetings(false).count())

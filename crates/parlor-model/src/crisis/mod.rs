@@ -136,7 +136,7 @@ impl CrisisHelp {
         }
     }
 
-    pub(crate) fn own_words<'a>(&self, line: &'a str) -> &'a str {
+    pub fn own_words<'a>(&self, line: &'a str) -> &'a str {
         self.quotations.own_words(line)
     }
 

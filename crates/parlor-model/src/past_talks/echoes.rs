@@ -7,9 +7,9 @@
 use super::index::{IndexedLine, LineIndex};
 use super::taken_back::{LostWord, TakenBack, TakenBackLine, WordRarity};
 use super::terms::{Term, TermCache, folded_words};
+use crate::LineKey;
 use crate::conversation::SpeakerRole;
 use crate::id::ConversationId;
-use crate::line_key::LineKey;
 use crate::room::RoomLine;
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};

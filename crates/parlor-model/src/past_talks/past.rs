@@ -2,8 +2,8 @@
 
 use super::index::{IndexedLine, IndexedTalk, LineIndex, Slot};
 use super::passages::excerpt;
+use crate::LineKey;
 use crate::conversation::SpeakerRole;
-use crate::line_key::LineKey;
 use chrono::{DateTime, Utc};
 use std::collections::{BinaryHeap, HashSet};
 use uuid::Uuid;

@@ -3,13 +3,12 @@
 use super::passages::passages;
 use super::respelling::respelt_words;
 use super::terms::{Term, distinct_terms};
+use crate::LineKey;
 use crate::card::with_names;
 use crate::id::ConversationId;
-use crate::line_key::LineKey;
 use crate::persona::Persona;
 use crate::room::RoomLine;
-use crate::words::{self, Word, is_dense, is_filler};
-use crate::words::{ends_sentence, ends_sentence_or_row};
+use crate::words::{self, Word, ends_sentence, ends_sentence_or_row, is_dense, is_filler};
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};
 use std::sync::LazyLock;

@@ -26,9 +26,7 @@ pub struct Session {
     pub id: ConversationId,
     pub world: Slug,
     pub character: Slug,
-    /// The slug by which people found the character when the session began ([`Character::address`]).
-    ///
-    /// [`Character::address`]: crate::Character::address
+    /// The slug by which people found the character when the session began.
     pub address: Slug,
     /// The id of the account that owns it.
     pub owner: Uuid,

@@ -9,12 +9,12 @@ use parlor_llm::model::{
     CallKind, CallRank, Completion, Model, ModelError, ModelFault, ModelRequest, ReasoningRoom,
     ReplySink,
 };
-use parlor_model::world::Llm;
-use parlor_model::{Clock, ManualClock, TokenCount, World};
+use parlor_model::{Clock, ManualClock, TokenCount};
 use parlor_ports::store::{Store, StoreAdmin};
 use parlor_ports::usage::{BudgetDay, DailyLimits, Usage, UsageAmount};
 use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
+use parlor_world::{Llm, World};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};

@@ -7,7 +7,7 @@ use parlor_model::account::{Account, AccountRole};
 use parlor_model::room::TalkSetup;
 use parlor_model::{
     AccountId, Clock, ConversationId, ConversationStatus, MessageId, SessionLine, Slug,
-    SpeakerRole, SystemClock, World,
+    SpeakerRole, SystemClock,
 };
 use parlor_ports::accounts::PasswordHash;
 use parlor_ports::bus::Bus;
@@ -32,6 +32,7 @@ use parlor_talks::chat::{
 use parlor_talks::talk::hub::ConnectionCounter;
 use parlor_talks::talk::parts::TalkParts;
 use parlor_workers::worker::character::Concurrency;
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::Duration;
 use tempfile::TempDir;

@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta};
 use parlor_engine::opening::OpeningRequest;
-use parlor_model::{Clock, ManualClock, Prompt};
+use parlor_model::{Clock, ManualClock};
 use parlor_ports::PortResult;
 use parlor_ports::store::{Store, StoreAdmin};
 use parlor_runtime::WorldRuntime;
@@ -13,6 +13,7 @@ use parlor_services::dialect::{Dialect, Utterance};
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::StepRunner;
 use parlor_workers::play::play;
+use parlor_world::Prompt;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use toml::{Table, Value};

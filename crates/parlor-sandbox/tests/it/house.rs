@@ -3,9 +3,7 @@
 
 use parlor_bus::EmbeddedBus;
 use parlor_engine::Engine;
-use parlor_model::{
-    Clock, ConversationId, ConversationStatus, Message, MessageKind, SystemClock, World,
-};
+use parlor_model::{Clock, ConversationId, ConversationStatus, Message, MessageKind, SystemClock};
 use parlor_ports::bus::Bus;
 use parlor_ports::store::{MessageCursor, Store, StoreAdmin};
 use parlor_runtime::WorldRuntime;
@@ -15,6 +13,7 @@ use parlor_sandbox::{Node, NodeOptions, Scenario};
 use parlor_services::dialect::Dialect;
 use parlor_services::director::StartRequest;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;

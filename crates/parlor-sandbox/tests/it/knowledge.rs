@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 use parlor_engine::opening::OpeningRequest;
-use parlor_model::{Clock, ManualClock, Message, MessageKind, Name, Prompt, Purpose};
+use parlor_model::{Clock, ManualClock, Message, MessageKind, Name};
 use parlor_ports::PortResult;
 use parlor_ports::store::{Happening, Store, StoreAdmin};
 use parlor_sandbox::Scenario;
@@ -11,6 +11,7 @@ use parlor_services::dialect::{Dialect, Utterance};
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::StepRunner;
 use parlor_workers::play::play;
+use parlor_world::{Prompt, Purpose};
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

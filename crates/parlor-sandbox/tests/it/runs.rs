@@ -2,8 +2,7 @@
 
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_dialect::registry;
-use parlor_model::world::Schedule;
-use parlor_model::{AccountId, Clock, ManualClock, Mood, Slug, World};
+use parlor_model::{AccountId, Clock, ManualClock, Mood, Slug};
 use parlor_ports::companions::{
     CompanionRunStore, Companions, NewCompanion, NewCompanionRun, RunStatus,
 };
@@ -12,6 +11,7 @@ use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::companions::schedule::ScheduleRole;
 use parlor_workers::companions::{GenerationOptions, Producer};
+use parlor_world::{Schedule, World};
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -3,13 +3,14 @@
 use crate::house::{House, PATIENCE};
 use async_trait::async_trait;
 use parlor_engine::opening::OpeningRequest;
-use parlor_model::{EventBody, MessageKind, Prompt};
+use parlor_model::{EventBody, MessageKind};
 use parlor_ports::PortError;
 use parlor_ports::error::PortResult;
 use parlor_ports::store::MessageCursor;
 use parlor_sandbox::{Scenario, load};
 use parlor_services::dialect::{Dialect, Utterance};
 use parlor_workers::{StepResult, StepRunner};
+use parlor_world::Prompt;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex};

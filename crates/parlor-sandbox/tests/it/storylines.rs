@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use parlor_engine::travel::{self, Stop};
 use parlor_model::travel::{Occupant, PlaceRecord};
-use parlor_model::{Dice, ManualClock, Move, MoveState, RunId, Slug, World};
+use parlor_model::{Dice, ManualClock, Move, MoveState, RunId, Slug};
 use parlor_ports::store::{Change, Happening, Store};
 use parlor_sandbox::Scenario;
 use parlor_server::process::{steps::simulated_store, wiring};
@@ -11,6 +11,7 @@ use parlor_services::decision::{DecisionError, DecisionModel, DecisionRequest};
 use parlor_store_sqlite::SqliteOptions;
 use parlor_workers::play::play_travel;
 use parlor_workers::{StepResult, StepRunner};
+use parlor_world::World;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

@@ -1,6 +1,6 @@
 //! The prefix of all names on the bus, so that servers with separate stores can share a broker.
 
-use parlor_model::World;
+use parlor_world::World;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 

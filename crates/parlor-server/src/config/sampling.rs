@@ -4,7 +4,7 @@ use super::Settings;
 use parlor_llm::parameters::FurtherParameters;
 use parlor_model::Sampling;
 use parlor_model::json_schema::Validator;
-use parlor_model::world::Llm;
+use parlor_world::Llm;
 
 impl Settings {
     /// The sampling that applies unless a character or its world overrides it.

@@ -2,9 +2,9 @@
 
 use parlor_accounts::AccountError;
 use parlor_characters::CharacterError;
-use parlor_model::world::plot::AccusationRefusal;
 use parlor_ports::PortError;
 use parlor_services::talk::error::TalkError;
+use parlor_world::plot::AccusationRefusal;
 use std::time::Duration;
 
 /// Why a call has failed. Match on the variant; the text is for people, names the remedy, and may change.

@@ -3,10 +3,10 @@
 use async_trait::async_trait;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use parlor_model::prompt::PromptFactKind;
-use parlor_model::{Character, Prompt};
 use parlor_ports::{PortError, PortResult};
 use parlor_services::dialect::{Dialect, Utterance};
+use parlor_world::prompt::PromptFactKind;
+use parlor_world::{Character, Prompt};
 use std::collections::HashSet;
 use std::panic::AssertUnwindSafe;
 use std::time::Duration;

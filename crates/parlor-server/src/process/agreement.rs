@@ -2,9 +2,10 @@
 //! messages.
 
 use anyhow::bail;
-use parlor_model::{Clock, World};
+use parlor_model::Clock;
 use parlor_ports::presence::{BEAT_EVERY, RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
+use parlor_world::World;
 use std::collections::HashMap;
 use std::sync::Arc;
 

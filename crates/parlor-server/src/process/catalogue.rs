@@ -4,11 +4,12 @@ use anyhow::Context;
 use chrono::{DateTime, Utc};
 use futures::future::try_join_all;
 use parlor_model::card::Card;
-use parlor_model::{Character, ConversationStatus, Slug, World};
+use parlor_model::{ConversationStatus, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::catalogue::{CatalogueListing, KeptCard};
 use parlor_ports::directory::BOTS_AT_ONCE_MAX;
 use parlor_ports::store::{ConversationFilter, Store};
+use parlor_world::{Character, World};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 

@@ -2,7 +2,6 @@
 
 use crate::process::server::Server;
 use parlor_gateway::webhooks::WebhookSender;
-use parlor_model::World;
 use parlor_ports::cache::SessionHolder;
 use parlor_runtime::ids::random_id;
 use parlor_runtime::lease::LeaseTerm;
@@ -14,6 +13,7 @@ use parlor_talks::chat::{
 };
 use parlor_talks::check_ins::CheckInWatch;
 use parlor_talks::rooms::RoomService;
+use parlor_world::World;
 use std::sync::Arc;
 
 impl Server {

@@ -19,13 +19,14 @@ use parlor_llm::{
     ProviderKeys, SpecError, WorkspaceId,
 };
 use parlor_macros::outlined;
-use parlor_model::{Clock, World};
+use parlor_model::Clock;
 use parlor_ports::usage::DailyLimits;
 use parlor_services::model_connector::{
     ConnectError, ConnectObstacle, DefaultModel, LocalProvider, MeaningRecall, ModelConnector,
     ModelLimits, ModelStatus, ModelTrial, OwnLife, ProviderAccess, TypicalAnswer,
 };
 use parlor_workers::StepRunner;
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 

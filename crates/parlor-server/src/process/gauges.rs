@@ -1,11 +1,11 @@
 //! Gauges that have to be polled, such as the depths of queues. One process of a server polls them periodically and
 //! exposes them with its metrics.
 
-use parlor_model::World;
 use parlor_ports::bus::Bus;
 use parlor_ports::store::{OutboxStore, Store};
 use parlor_services::worlds::Worlds;
 use parlor_telemetry::metric;
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;

@@ -5,10 +5,9 @@
 //! they would bring back a deleted inbox if they declared it too.
 
 use parlor_model::topology::Topology;
-use parlor_model::world::InboxKind;
-use parlor_model::{Character, Origin, World};
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
+use parlor_world::{Character, InboxKind, Origin, World};
 use std::collections::HashSet;
 use std::sync::Arc;
 

@@ -1,7 +1,7 @@
 //! Removes what a failed or interrupted upload has left behind.
 
 use crate::process::wiring::ServerParts;
-use parlor_model::world::Face;
+use parlor_world::Face;
 use parlor_world_files::confinement::attachments_dir;
 use parlor_world_files::directory_of;
 use parlor_world_files::own::OwnWorlds;

@@ -9,10 +9,10 @@ use parlor_llm::{
     ClientOptions, Clients, DEFAULT_MODEL, ModelSpec, Models, NamedModel, Provider, ProviderKeys,
     ScriptedWorlds, UsageMeter, Wrap,
 };
-use parlor_model::world::{ModelTask, ModelUser};
-use parlor_model::{Clock, Dice, SystemClock, World};
+use parlor_model::{Clock, Dice, SystemClock};
 use parlor_ports::store::Store;
 use parlor_runtime::ids::random_id;
+use parlor_world::{ModelTask, ModelUser, World};
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -3,11 +3,12 @@
 use crate::config::Settings;
 use crate::process::catalogue::{CastVersions, CatalogueState};
 use crate::process::runtime;
-use parlor_model::{Clock, Slug, SystemClock, World};
+use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::store::Store;
 use parlor_runtime::ProcessRuntime;
 use parlor_talks::Talks;
 use parlor_talks::talk::parts::TalkParts;
+use parlor_world::World;
 use parlor_world_files::own::OwnWorlds;
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -7,10 +7,11 @@ use crate::process::server::Server;
 use crate::process::wiring::ServerParts;
 use async_trait::async_trait;
 use parlor_macros::outlined;
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
 use parlor_services::bundled_worlds::{
     BundledState, BundledWorldError, BundledWorlds, OpenableWorld,
 };
+use parlor_world::World;
 use parlor_world_files::own::{self, OwnWorlds};
 use parlor_world_files::{WorldLocation, watched};
 use std::sync::Arc;

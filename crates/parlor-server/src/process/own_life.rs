@@ -5,12 +5,11 @@ use crate::process::models;
 use crate::process::wiring::{self, ServerParts};
 use crate::process::workers::Starts;
 use parlor_engine::Engine;
-use parlor_model::World;
 use parlor_model::text::grouped;
-use parlor_model::world::{TriggerStart, WhenWatched};
 use parlor_ports::usage::DailyLimits;
 use parlor_services::daily_limits::{limits_of, own_life_limits_of};
 use parlor_services::model_connector::{OwnLife, OwnLifeMode};
+use parlor_world::{TriggerStart, WhenWatched, World};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 

@@ -1,10 +1,10 @@
 //! Allows one store per world on a broker: servers with different stores would take each other's messages.
 
 use anyhow::bail;
-use parlor_model::World;
 use parlor_ports::PortResult;
 use parlor_ports::bus::{Bus, Ownership};
 use parlor_ports::store::Store;
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;

@@ -1,9 +1,10 @@
 //! What a process tells the others about itself.
 
 use chrono::{DateTime, Utc};
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
 use parlor_os::process::host_name;
 use parlor_ports::presence::RoleReport;
+use parlor_world::World;
 use std::sync::Arc;
 
 /// The role whose `names` are places rather than characters.

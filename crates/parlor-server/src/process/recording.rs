@@ -2,11 +2,11 @@
 
 use anyhow::{Context, bail};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use parlor_model::World;
 use parlor_model::encoding::{Utf8Reader, has_bom};
 use parlor_runtime::WorldRuntime;
 use parlor_workers::replay::file::{ANGER_IS_AIMED, MODELS_HAVE_A_LIMIT, VERSION};
 use parlor_workers::replay::{PromptNotes, Recorder, Recording, RecordingHeader};
+use parlor_world::World;
 use parlor_world_files::WithFiles;
 use serde_json::{Value, json};
 use std::fs::File;

@@ -8,11 +8,10 @@ use crate::process::server::Server;
 use crate::process::wiring;
 use crate::topics;
 use parlor_dialect::registry;
-use parlor_model::World;
-use parlor_model::world::TriggerStart;
 use parlor_runtime::ids::random_id;
 use parlor_workers::companions::schedule::ScheduleRole;
 use parlor_workers::companions::{CurrentAuthors, GenerationOptions};
+use parlor_world::{TriggerStart, World};
 use std::sync::Arc;
 
 impl Server {

@@ -4,13 +4,13 @@ use crate::process::lifecycle::Lifecycle;
 use crate::process::presence::{self, RoleScope};
 use crate::process::wiring::ServerParts;
 use crate::process::{gauges, models};
-use parlor_model::World;
 use parlor_ports::presence::RoleReport;
 use parlor_runtime::ids::random_id;
 use parlor_services::model_connector::ConnectObstacle;
 use parlor_workers::indexer;
 use parlor_workers::retention::RetentionRole;
 use parlor_workers::store_watch::StoreWatch;
+use parlor_world::World;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 

@@ -3,8 +3,7 @@
 use crate::config::Config;
 use crate::process::models;
 use parlor_accounts::SignUp;
-use parlor_model::World;
-use parlor_model::world::Access;
+use parlor_world::{Access, World};
 use std::sync::Arc;
 
 /// What the operator can do about it.

@@ -3,9 +3,9 @@
 use crate::process::server::Server;
 use crate::process::workers::{Starts, named_characters, named_places};
 use parlor_engine::settings::rooms::has_talks;
-use parlor_model::{Origin, World};
 use parlor_talks::chat::ChatParts;
 use parlor_workers::worker::cast::CastFilter;
+use parlor_world::{Origin, World};
 use std::sync::Arc;
 
 #[derive(Clone)]

@@ -3,10 +3,10 @@
 use parlor_model::persona::PERSONAS_MAX;
 use parlor_model::plot::{FACT_CHARS_MAX, FACTS_MAX};
 use parlor_model::talk_options::InvalidTalkOption;
-use parlor_model::world::plot::AccusationRefusal;
 use parlor_model::{ConversationId, MessageId, Slug};
 use parlor_ports::error::PortError;
 use parlor_ports::playthroughs::{PlaythroughRefusal, SAVE_DATA_BYTES_MAX, SAVE_NAME_CHARS_MAX};
+use parlor_world::plot::AccusationRefusal;
 use std::time::Duration;
 
 pub type TalkResult<T> = Result<T, TalkError>;

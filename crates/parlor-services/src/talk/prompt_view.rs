@@ -1,8 +1,8 @@
 //! The prompt behind an answer, as one person may see it.
 
-use parlor_model::prompt::PromptPartKind;
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::stories::StoryPoint;
+use parlor_world::prompt::PromptPartKind;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PromptRequest {

@@ -4,10 +4,9 @@ use super::events::AnswerRequest;
 use super::parts::ChatParts;
 use parlor_model::account::Account;
 use parlor_model::room::TalkOptions;
-use parlor_model::{
-    AnswerTask, Character, ConversationId, ConversationStatus, EventId, MessageId, Session, World,
-};
+use parlor_model::{AnswerTask, ConversationId, ConversationStatus, EventId, MessageId, Session};
 use parlor_ports::PortResult;
+use parlor_world::{Character, World};
 
 impl ChatParts {
     /// Creates a closed session for this line, for a person who has no talk with the character yet.

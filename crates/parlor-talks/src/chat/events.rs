@@ -6,12 +6,13 @@ use chrono::{DateTime, Utc};
 use parlor_model::session::character_id;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
-    AnswerState, AnswerTask, Character, ConversationId, Effects, Envelope, EventBody, EventId,
-    LineEdit, LineMarks, MessageId, OutboxRow, SessionEvent, SessionLine, World,
+    AnswerState, AnswerTask, ConversationId, Effects, Envelope, EventBody, EventId, LineEdit,
+    LineMarks, MessageId, OutboxRow, SessionEvent, SessionLine,
 };
 use parlor_ports::PortResult;
 use parlor_ports::session_edits::LineReplacement;
 use parlor_services::chat::{SessionNotice, SessionPush};
+use parlor_world::{Character, World};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

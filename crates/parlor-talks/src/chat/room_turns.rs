@@ -8,10 +8,11 @@
 use super::events::AnswerRequest;
 use super::parts::ChatParts;
 use parlor_model::room::{Room, RoomTurn};
-use parlor_model::{AnswerTask, Character, ConversationId, EventId, World};
+use parlor_model::{AnswerTask, ConversationId, EventId};
 use parlor_ports::PortResult;
 use parlor_services::chat::SessionPush;
 use parlor_services::talk::turn::{TurnEnd, TurnNews};
+use parlor_world::{Character, World};
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 

@@ -1,11 +1,11 @@
 //! How the turns of a world's chats reach the responder, and how the answers reach the dispatcher: over the bus if the
 //! world names inboxes for them, and otherwise within this process.
 
-use parlor_model::World;
 use parlor_ports::PortResult;
 use parlor_ports::bus::{Bus, SubscribeOptions, Subscription};
 use parlor_runtime::retry;
 use parlor_workers::relay::{ChatInbox, RelayHandle};
+use parlor_world::World;
 use std::time::Duration;
 
 pub(super) struct TurnRoute<'a> {

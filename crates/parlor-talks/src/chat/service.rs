@@ -19,8 +19,7 @@ use parlor_macros::outlined;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{Room, TalkSetup};
 use parlor_model::{
-    Character, ConversationId, ConversationStatus, MessageId, Session, SessionLine, Slug,
-    SpeakerRole, World,
+    ConversationId, ConversationStatus, MessageId, Session, SessionLine, Slug, SpeakerRole,
 };
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
@@ -32,6 +31,7 @@ use parlor_services::chat::{
 use parlor_services::talk::error::TalkError;
 use parlor_services::talk::visitor::Visitor;
 use parlor_workers::step::root_span::RootSpan;
+use parlor_world::{Character, World};
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;

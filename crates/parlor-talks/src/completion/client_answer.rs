@@ -1,13 +1,13 @@
 //! The answer for a program that supplies its own talk: who gives it, how it ended, and how many tokens it took.
 
 use crate::talk::answer::PreparedAnswer;
-use parlor_model::card::MacroValues;
+use parlor_model::TokenCount;
 use parlor_model::card::lore::tokens;
 use parlor_model::client::ReplyForm;
 use parlor_model::nameless::said_to;
-use parlor_model::{Prompt, Purpose, TokenCount};
 use parlor_services::completion::{AnswerEnding, CharacterAnswer, CompletionError};
 use parlor_services::dialect::Utterance;
+use parlor_world::{Prompt, Purpose};
 use tokio::sync::mpsc;
 
 pub(super) async fn answer(
@@ -89,7 +89,7 @@ fn greeting(prompt: &Prompt) -> Option<String> {
         .client()
         .is_some_and(|client| !client.interludes.is_empty());
     let opens = prompt.purpose == Purpose::Open && !has_begun;
-    let greeting = opens.then(|| card.greeting(&MacroValues::of(prompt)));
+    let greeting = opens.then(|| card.greeting(&prompt.macro_values()));
     Some(said_to(&prompt.to, greeting.flatten()?))
 }
 

@@ -14,12 +14,13 @@ use parlor_macros::outlined;
 use parlor_model::likeness::{NamesInTalk, look_alike};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::PERSON_SEAT;
-use parlor_model::{Character, ConversationId, Crisis, Dice, Name, Prompt, Purpose, Slug};
+use parlor_model::{ConversationId, Crisis, Dice, Name, Slug};
 use parlor_services::completion::{
     CharacterAnswer, CharacterCompletion, CompletionError, CompletionListener, CompletionRequest,
     HistoryLine, HistorySpeaker,
 };
 use parlor_services::dialect::PersonaOverflow;
+use parlor_world::{Character, Prompt, Purpose};
 use std::collections::HashMap;
 use std::sync::Arc;
 use tokio::sync::Semaphore;

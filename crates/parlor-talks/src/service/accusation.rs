@@ -3,12 +3,13 @@
 use crate::{CastView, StoredTalk, Talks};
 use chrono::{DateTime, Utc};
 use parlor_engine::plot::PlayerCase;
+use parlor_model::MessageId;
 use parlor_model::plot::{CastCircle, PlotMark};
 use parlor_model::room::{MemberStanding, RoomLine};
-use parlor_model::world::plot::AccusationRefusal;
-use parlor_model::{Character, MessageId, World};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_services::talk::error::TalkResult;
+use parlor_world::plot::AccusationRefusal;
+use parlor_world::{Character, World};
 
 /// An accusation as a player words it.
 #[derive(Debug, Clone, Copy)]

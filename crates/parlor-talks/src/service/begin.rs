@@ -5,11 +5,12 @@ use crate::service::planner::RoomPlanner;
 use crate::{CastView, JoinedChat, RoomCast, Talks};
 use parlor_model::room::{Room, TalkSetup};
 use parlor_model::talk_options::TalkChoices;
-use parlor_model::{Character, ConversationId, Session, World};
+use parlor_model::{ConversationId, Session};
 use parlor_ports::PortError;
 use parlor_services::chat::{JoinRequest, SessionChoice};
 use parlor_services::talk::error::TalkResult;
 use parlor_services::talk::visitor::Visitor;
+use parlor_world::{Character, World};
 use std::sync::Arc;
 
 /// A character whom a person may chat with.

@@ -1,10 +1,10 @@
 //! Which characters a person may find and talk with.
 
 use parlor_engine::settings::rooms::has_talks;
-use parlor_model::world::Access;
-use parlor_model::{Character, Slug, World};
+use parlor_model::Slug;
 use parlor_services::talk::visitor::Visitor;
 use parlor_services::worlds::Worlds;
+use parlor_world::{Access, Character, World};
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -4,11 +4,12 @@ use crate::{StoredTalk, TalkRef, Talks};
 use parlor_model::plot::{CastCircle, FACT_CHARS_MAX, FACTS_MAX, FactPoster, PostedFact};
 use parlor_model::room::RoomLine;
 use parlor_model::text::printable;
-use parlor_model::{FactId, LineEdit, MessageId, World};
+use parlor_model::{FactId, LineEdit, MessageId};
 use parlor_ports::facts::{FACTS_FRESH_FOR, FactPosting};
 use parlor_services::talk::command::TalkCommand;
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::visitor::Visitor;
+use parlor_world::World;
 
 impl Talks {
     /// Checks the text of a fact, and returns it as it is stored.

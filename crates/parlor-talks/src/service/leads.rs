@@ -6,10 +6,11 @@ use parlor_engine::plot::{FactMind, LineAccusation, OpenTopics, PlayerCase, Plot
 use parlor_engine::treatment::Treatment;
 use parlor_model::plot::Playthrough;
 use parlor_model::room::{MemberStanding, RoomLine, SeatNumber};
-use parlor_model::world::plot::FactBook;
-use parlor_model::{Character, ConversationId, MessageId, Slug, World};
+use parlor_model::{ConversationId, MessageId, Slug};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_services::talk::error::TalkResult;
+use parlor_world::plot::FactBook;
+use parlor_world::{Character, World};
 use uuid::Uuid;
 
 /// How many of a player's latest chats, and of their latest rooms, are searched for a talk with a suspect.

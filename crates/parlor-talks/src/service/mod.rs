@@ -45,8 +45,8 @@ pub use transcripts::{ImportSummaries, ImportedTalk};
 use crate::error;
 use crate::rooms::RoomService;
 use crate::talk::parts::TalkParts;
+use parlor_model::AccountId;
 use parlor_model::id::Ids;
-use parlor_model::{AccountId, World};
 use parlor_ports::store::TalkStore;
 use parlor_runtime::ids::random_id;
 use parlor_services::chat::Chat;
@@ -54,6 +54,7 @@ use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::port::TalkPort;
 use parlor_services::talk::visitor::Visitor;
 use parlor_services::worlds::Worlds;
+use parlor_world::World;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -5,14 +5,11 @@ use crate::{CastView, Talks};
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::Rooms;
 use parlor_model::room::{RoomCharacter, TalkSetup};
-use parlor_model::world::Access;
-use parlor_model::{
-    AccountId, Character, Companion, Conversation, Message, MessageKind, MoveState, Name, Place,
-    World,
-};
+use parlor_model::{AccountId, Companion, Conversation, Message, MessageKind, MoveState, Name};
 use parlor_ports::store::MessageCursor;
 use parlor_services::rooms::{JoinedTalk, NewRoom};
 use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_world::{Access, Character, Place, World};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use uuid::Uuid;

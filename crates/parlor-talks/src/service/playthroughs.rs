@@ -3,15 +3,16 @@
 use crate::Talks;
 use chrono::{DateTime, Utc};
 use parlor_engine::plot::PlayerCase;
+use parlor_model::FactId;
 use parlor_model::plot::{CastCircle, Playthrough, PlaythroughChange, PlaythroughFact};
 use parlor_model::text::without_invisible;
-use parlor_model::{FactId, World};
 use parlor_ports::facts::FACTS_FRESH_FOR;
 use parlor_ports::playthroughs::{
     ListedSave, LoadedSave, NewSave, PlaythroughRefusal, SAVE_DATA_BYTES_MAX, SAVE_NAME_CHARS_MAX,
     SaveChoice, WorldPlayer,
 };
 use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_world::World;
 
 /// A fact that a game gives to a player. It needs an id, a text, or both.
 #[derive(Debug, Clone, Copy)]

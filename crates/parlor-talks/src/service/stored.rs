@@ -5,10 +5,11 @@ use parlor_engine::rooms::{GOSSIP_LINES_MAX, RoomRules};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{NamedRoomLine, Room, RoomLine};
 use parlor_model::withheld::WithheldReason;
-use parlor_model::{Character, ConversationId, MessageId, Name, Session, World};
+use parlor_model::{ConversationId, MessageId, Name, Session};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_world::{Character, World};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -75,7 +76,7 @@ impl StoredTalk {
     pub(crate) fn greeter<'w>(&self, world: &'w World) -> Option<&'w Character> {
         match &self.chat {
             Some(chat) => partner_in(chat, world).map(Arc::as_ref),
-            None => self.room.greeter(world).map(|(_, me)| me),
+            None => world.greeter_in(&self.room).map(|(_, me)| me),
         }
     }
 

@@ -4,12 +4,11 @@ use crate::{ChatPartner, StoredTalk, Talks};
 use parlor_memory::turn::chat_model;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
-use parlor_model::{
-    Character, ConversationId, Dice, MessageKind, Prompt, PromptLine, Purpose, Slug, World,
-};
+use parlor_model::{ConversationId, Dice, MessageKind, Slug};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_runtime::WorldRuntime;
 use parlor_services::talk::error::TalkResult;
+use parlor_world::{Character, Prompt, PromptLine, Purpose, World};
 use std::sync::Arc;
 use uuid::Uuid;
 

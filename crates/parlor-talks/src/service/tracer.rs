@@ -3,10 +3,11 @@
 
 use crate::TalkForm;
 use parlor_model::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine};
-use parlor_model::{AccountId, ConversationId, Session, World};
+use parlor_model::{AccountId, ConversationId, Session};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::TalkStore;
+use parlor_world::World;
 use std::collections::{HashMap, HashSet};
 
 const READ_AT_ONCE: u32 = 500;

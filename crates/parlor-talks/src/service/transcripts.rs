@@ -48,8 +48,8 @@ impl Talks {
             _ if after > 0 => None,
             Some(world) => talk
                 .greeter(&world)
-                .and_then(|me| chat.greeting(&world, me, own_name)),
-            None => chat.greeting_without_world(own_name),
+                .and_then(|me| world.chat_greeting(&chat, me, own_name)),
+            None => parlor_world::greeting_without_world(&chat, own_name),
         };
         let mut lines = Vec::from_iter(greeting.map(|text| TranscriptLine {
             by: TranscriptSpeaker::Character(0),

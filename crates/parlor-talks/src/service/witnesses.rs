@@ -1,11 +1,12 @@
 //! Resolves the names of a fact's witnesses.
 
 use crate::{CastView, Talks};
+use parlor_model::MoveState;
 use parlor_model::plot::{CastCircle, CircleMember};
-use parlor_model::world::file::CHARACTERS_MAX;
-use parlor_model::world::plot::CircleNames;
-use parlor_model::{MoveState, World};
 use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_world::World;
+use parlor_world::file::CHARACTERS_MAX;
+use parlor_world::plot::CircleNames;
 use std::sync::Arc;
 
 const WITNESS_NAMES_MAX: usize = 1_000;

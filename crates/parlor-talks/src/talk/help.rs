@@ -1,10 +1,10 @@
 //! Counts how often people are shown crisis help: where a line is said or changed, so once for all their tabs.
 
 use crate::talk::parts::TalkParts;
-use parlor_model::World;
 use parlor_model::room::{RoomLine, SeatNumber};
 use parlor_model::shown_help::ShownHelp;
 use parlor_telemetry::count_crisis_help;
+use parlor_world::World;
 
 /// For a line that the person in `seat` has just said or changed.
 pub(crate) async fn count_for_line(

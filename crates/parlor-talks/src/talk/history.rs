@@ -7,9 +7,10 @@ use parlor_engine::rooms::GENTLE_ROOM_LINES;
 use parlor_memory::Forgetting;
 use parlor_memory::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
 use parlor_model::room::RoomLine;
-use parlor_model::{Character, LineCare, MessageId, World};
+use parlor_model::{LineCare, MessageId};
 use parlor_ports::PortResult;
 use parlor_runtime::WorldRuntime;
+use parlor_world::{Character, World};
 use std::sync::Arc;
 
 /// A model gets up to two blocks of a long talk. The start moves by half a block at a time, so that it can be cached.

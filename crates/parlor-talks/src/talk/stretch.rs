@@ -7,10 +7,9 @@ use parlor_memory::turn::danger_model;
 use parlor_model::care::CareStretch;
 use parlor_model::crisis::SentencePain;
 use parlor_model::room::{Room, RoomLine};
-use parlor_model::{
-    Character, ConversationId, LineCare, LineEdit, MessageId, Pain, SpeakerRole, World,
-};
+use parlor_model::{ConversationId, LineCare, LineEdit, MessageId, Pain, SpeakerRole};
 use parlor_ports::PortResult;
+use parlor_world::{Character, World};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -142,7 +141,7 @@ pub(super) async fn mark_changed(
         talk: talk.id,
         id: line.id,
         text,
-        cast: &talk.cast(&world),
+        cast: &world.cast_in(&talk),
         is_story: Some(line.changes.in_story.unwrap_or(phrases.is_story())),
     };
     Ok(LineCare::graver(old, mark(parts, &world, new).await?.care))

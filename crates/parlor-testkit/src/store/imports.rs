@@ -7,11 +7,12 @@ use parlor_characters::importer::{
 };
 use parlor_characters::{Requester, entry_of};
 use parlor_check::load;
+use parlor_model::Slug;
 use parlor_model::card::{Card, Visibility};
-use parlor_model::world::vocabulary::Vocabulary;
-use parlor_model::{Slug, World};
 use parlor_ports::catalogue::{PutResult, ReplacePolicy};
 use parlor_ports::store::Store;
+use parlor_world::World;
+use parlor_world::vocabulary::Vocabulary;
 use serde_json::{Value, json};
 use std::collections::HashSet;
 use std::sync::Arc;

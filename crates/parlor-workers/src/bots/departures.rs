@@ -4,7 +4,8 @@
 //! that was frozen or a gateway with an open connection to the bot, and a host can be stopped while it declares one.
 
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
+use parlor_world::World;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -3,10 +3,10 @@
 use super::{AT_ONCE, BotsRole, DRAWS_MAX, directory, lease};
 use crate::worker::character::Handling;
 use parlor_model::Slug;
-use parlor_model::world::InboxKind;
 use parlor_ports::directory::NewBot;
 use parlor_ports::{PortError, PortResult};
 use parlor_telemetry::metric;
+use parlor_world::InboxKind;
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;

@@ -1,9 +1,10 @@
 //! Reads a world's conversations page by page.
 
-use parlor_model::{Conversation, ConversationStatus, World};
+use parlor_model::{Conversation, ConversationStatus};
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{ConversationFilter, ConversationStore};
+use parlor_world::World;
 
 /// Maximum number of conversations read or closed at a time.
 pub(super) const CONVERSATIONS_AT_ONCE: u32 = 200;

@@ -6,9 +6,9 @@
 
 use super::pages::ConversationPages;
 use crate::worker::character::RoleFactory;
-use parlor_model::world::InboxKind;
-use parlor_model::{ConversationKind, ConversationStatus, Name, Origin, Slug, World};
+use parlor_model::{ConversationKind, ConversationStatus, Name, Slug};
 use parlor_ports::PortResult;
+use parlor_world::{InboxKind, Origin, World};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};

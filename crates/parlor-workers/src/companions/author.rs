@@ -5,12 +5,12 @@
 use super::{Authors, GenerationOptions, Producer};
 use futures::StreamExt;
 use parlor_engine::sentiment;
-use parlor_model::Character;
 use parlor_ports::companions::{
     BatchResult, BulkConversation, ConversationParticipant, GenerationRun,
 };
 use parlor_runtime::lease::LeaseTerm;
 use parlor_services::decision::{DecisionError, DecisionModel, DecisionRequest};
+use parlor_world::Character;
 use serde_json::{Value, json};
 use std::fmt::Write;
 use std::sync::Arc;

@@ -18,7 +18,7 @@ use chrono::{DateTime, Utc};
 use parlor_engine::EngineError;
 use parlor_engine::companions::{About, Agenda, Generator, HouseholdTurn, Skip};
 use parlor_model::topic::Topic;
-use parlor_model::{AccountId, ConversationId, Dice, Difficulty, Household, World};
+use parlor_model::{AccountId, ConversationId, Dice, Difficulty, Household};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{
     BatchResult, BulkConversation, ClaimedBatch, CompanionChange, ConversationDetails,
@@ -28,6 +28,7 @@ use parlor_ports::store::CompanionWorkStore;
 use parlor_runtime::lease::LeaseTerm;
 use parlor_services::decision::DecisionModel;
 use parlor_services::dialect::Phrasing;
+use parlor_world::World;
 use std::collections::{BTreeMap, HashSet};
 use std::num::NonZeroU32;
 use std::sync::Arc;

@@ -7,12 +7,12 @@
 
 use crate::companions::{GenerationOptions, Producer, TopicSource, work};
 use chrono::{DateTime, Utc};
-use parlor_model::world::Schedule;
 use parlor_model::{Clock, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{GenerationRun, NewCompanionRun};
 use parlor_ports::store::CompanionWorkStore;
 use parlor_runtime::lease::{LeaseTerm, StoreContact};
+use parlor_world::Schedule;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;

@@ -2,9 +2,10 @@
 
 use parlor_engine::companions::{Generator, PlannedConversation};
 use parlor_engine::sentiment;
-use parlor_model::{Dice, Household, Slug, SpeechAct, World};
+use parlor_model::{Dice, Household, Slug, SpeechAct};
 use parlor_ports::companions::BulkLine;
 use parlor_services::dialect::{PhraseRequest, Phrasing};
+use parlor_world::World;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 

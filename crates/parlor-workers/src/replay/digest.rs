@@ -1,6 +1,6 @@
 //! The digest of a prompt.
 
-use parlor_model::{Prompt, PromptLine, Purpose};
+use parlor_world::{Prompt, PromptLine, Purpose};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 

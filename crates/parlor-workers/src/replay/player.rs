@@ -10,13 +10,14 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_model::{
     Conversation, ConversationId, LineMarks, ManualClock, Message, MessageId, MessageKind,
-    OutboxRow, Prompt,
+    OutboxRow,
 };
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::Dialects;
 use parlor_services::dialect::{Dialect, Utterance};
+use parlor_world::Prompt;
 use serde_json::{Value, json};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;

@@ -3,10 +3,11 @@
 use super::digest::digest;
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_model::{Character, MessageId, Name, Prompt};
+use parlor_model::{MessageId, Name};
 use parlor_ports::PortResult;
 use parlor_runtime::Dialects;
 use parlor_services::dialect::{ChatModel, Dialect, Utterance};
+use parlor_world::{Character, Prompt};
 use std::collections::HashMap;
 use std::sync::Arc;
 use tokio::sync::mpsc;

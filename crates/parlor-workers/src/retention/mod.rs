@@ -12,12 +12,13 @@ pub use policy::RetentionPolicy;
 
 use chrono::{DateTime, TimeDelta, Utc};
 use describe::{describe_jump, describe_notice};
+use parlor_model::Clock;
 use parlor_model::retention::{Retention, RetentionScope, RetentionState};
-use parlor_model::{Clock, World};
 use parlor_ports::PortResult;
 use parlor_ports::archive::HistoryChange;
 use parlor_ports::store::ExpiryStore;
 use parlor_services::worlds::Worlds;
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::Duration;
 use sweep::RetentionSweep;

@@ -1,12 +1,13 @@
 //! The retention that one process asks for, from its settings and its worlds' files, and how that reaches the store.
 
 use chrono::{DateTime, Utc};
+use parlor_model::Slug;
 use parlor_model::retention::{
     Retention, RetentionRequest, RetentionScope, RetentionSetting, RetentionState,
 };
-use parlor_model::{Slug, World};
 use parlor_ports::store::ExpiryStore;
 use parlor_ports::{PortError, PortResult, expiry};
+use parlor_world::World;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -2,9 +2,10 @@
 
 use super::StepRunner;
 use async_trait::async_trait;
-use parlor_model::{Conversation, ConversationKind, Envelope, EventBody, Name, Slug, World};
+use parlor_model::{Conversation, ConversationKind, Envelope, EventBody, Name, Slug};
 use parlor_ports::store::SceneRecord;
 use parlor_runtime::retry::Backoff;
+use parlor_world::World;
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 use uuid::Uuid;

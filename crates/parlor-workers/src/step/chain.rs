@@ -8,10 +8,11 @@ use super::{PreparedStep, Progress, SpokenStep, StepRunner, speak};
 use parlor_engine::quarrels::SceneQuarrels;
 use parlor_engine::{Decision, Scene};
 use parlor_model::{
-    Character, Conversation, ConversationStatus, Effects, Envelope, EventBody, Guard, Message, Name,
+    Conversation, ConversationStatus, Effects, Envelope, EventBody, Guard, Message, Name,
 };
 use parlor_ports::store::SceneRecord;
 use parlor_runtime::RunningWorld;
+use parlor_world::Character;
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -1,14 +1,14 @@
 //! The end of a step: one transaction per batch, and a result for each event.
 
 use super::spans::CommitTiming;
-use super::travel;
-use super::{BatchItem, PendingResult, PreparedStep, Progress, StepResult, StepRunner};
+use super::{BatchItem, PendingResult, PreparedStep, Progress, StepResult, StepRunner, travel};
 use crate::traffic::Traffic;
-use parlor_model::{Effects, Guard, MessageKind, World};
+use parlor_model::{Effects, Guard, MessageKind};
 use parlor_ports::store::CommitOutcome;
 use parlor_ports::{PortResult, trace};
 use parlor_runtime::retry::Backoff;
 use parlor_telemetry::{exemplar, metric};
+use parlor_world::World;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Instant;

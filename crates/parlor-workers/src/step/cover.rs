@@ -2,10 +2,11 @@
 //! have to stop at those characters (docs/decisions/the-step.md).
 
 use super::StepRunner;
+use parlor_model::Slug;
 use parlor_model::pace::Pace;
-use parlor_model::{Character, Slug};
 use parlor_ports::presence::{RoleReport, RoleStatus};
 use parlor_ports::store::SceneRecord;
+use parlor_world::Character;
 
 /// A process with at least this many unsettled deliveries is behind, and its conversations are waiting for the broker.
 const BEHIND_FROM: u64 = 256;

@@ -2,7 +2,8 @@
 
 use foldhash::{HashMap, HashSet};
 use parking_lot::RwLock;
-use parlor_model::{Character, Origin, Slug};
+use parlor_model::Slug;
+use parlor_world::{Character, Origin};
 
 /// The characters of this process, by world.
 #[derive(Debug, Default)]

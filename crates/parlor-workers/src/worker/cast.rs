@@ -1,9 +1,9 @@
 //! The cast role acts for a whole cast, including characters that join it while the role runs.
 
 use crate::worker::character::{CharacterRole, RoleFactory};
-use parlor_model::world::InboxKind;
-use parlor_model::{Character, Origin, Slug};
+use parlor_model::Slug;
 use parlor_ports::PortError;
+use parlor_world::{Character, InboxKind, Origin};
 use std::collections::HashSet;
 use std::sync::Arc;
 use tokio::task::JoinSet;

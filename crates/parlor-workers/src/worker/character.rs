@@ -6,12 +6,12 @@ use crate::step::{
     BatchItem, DeferredStep, PreparedStep, StepBatch, StepResult, StepRunner, unknown_character,
 };
 use crate::worker::slow::SlowPath;
-use parlor_model::world::InboxKind;
-use parlor_model::{Envelope, EventId, OutboxRow, Slug, World};
+use parlor_model::{Envelope, EventId, OutboxRow, Slug};
 use parlor_ports::bus::{Bus, Delivery, Settler, SubscribeOptions, Subscription, Verdict};
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::retry;
 use parlor_telemetry::metric;
+use parlor_world::{InboxKind, World};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Semaphore, mpsc};

@@ -3,8 +3,7 @@
 //! inbox.
 
 use crate::worker::character::{CharacterRole, RoleFactory};
-use parlor_model::World;
-use parlor_model::world::Place;
+use parlor_world::{Place, World};
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -6,10 +6,9 @@ use super::pins::uid_pointer;
 use super::{WorldIdentities, WorldPast, counted};
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::has_talks;
+use parlor_model::FactId;
 use parlor_model::retention::{NOTICE_PERIOD, RetentionScope};
 use parlor_model::text::shorten;
-use parlor_model::world::plot::{Fact, FactSecrecy};
-use parlor_model::{FactId, World};
 use parlor_ports::PortResult;
 use parlor_ports::archive::{HistoryFilter, HistoryKind};
 use parlor_ports::expiry::ExpiryCounts;
@@ -17,6 +16,8 @@ use parlor_ports::store::WorldFileStore;
 use parlor_ports::world_records::{OutlinedFact, WorldOutline};
 use parlor_runtime::ids::random_id;
 use parlor_services::world_editor::{ConsequenceChoice, EditConsequence};
+use parlor_world::World;
+use parlor_world::plot::{Fact, FactSecrecy};
 use std::collections::HashMap;
 
 /// Counting who knows a fact reads all saves of its world, so it is done for no more facts than this.

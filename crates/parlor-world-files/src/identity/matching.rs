@@ -4,9 +4,10 @@
 use super::{description_of, file_cast, outlined_fact};
 use crate::references::numbered_slug;
 use parlor_model::past_talks::TermSet;
-use parlor_model::{Character, FactId, Slug, World};
+use parlor_model::{FactId, Slug};
 use parlor_ports::world_records::{OutlinedCharacter, OutlinedFact, WorldOutline};
 use parlor_runtime::ids::random_id;
+use parlor_world::{Character, World};
 use serde_json::Value;
 use std::collections::{BTreeSet, HashMap, HashSet};
 

@@ -2,10 +2,11 @@
 
 use super::{WorldIdentities, file_cast};
 use crate::references;
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
 use parlor_ports::world_records::WorldOutline;
 use parlor_runtime::ids::random_id;
 use parlor_services::world_editor::FormChange;
+use parlor_world::World;
 use serde_json::{Value, json};
 use std::collections::HashSet;
 

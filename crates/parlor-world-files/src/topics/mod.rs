@@ -2,7 +2,7 @@
 
 pub mod feed;
 
-use parlor_model::World;
+use parlor_world::World;
 
 /// The mechanic that has topics, under `[mechanics]`.
 pub(crate) const POOL: &str = "pool";

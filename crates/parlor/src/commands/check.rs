@@ -7,9 +7,9 @@ use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::plural;
 use parlor_dialect::registry;
-use parlor_model::World;
 use parlor_server::flags::SettingsArgs;
 use parlor_server::process::models;
+use parlor_world::World;
 use parlor_world_files::review::PlotReview;
 
 /// Checks each file and reports all its problems. Settings that are merely unwise only cause a warning.

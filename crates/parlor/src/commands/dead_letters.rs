@@ -6,11 +6,12 @@ use crate::running_worlds::{DEFAULT_WORLD, RunningWorlds};
 use anyhow::bail;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
-use parlor_model::{Clock, SystemClock, World};
+use parlor_model::{Clock, SystemClock};
 use parlor_ports::bus::Bus;
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
 use parlor_server::process::resolve;
+use parlor_world::World;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -8,11 +8,10 @@ use parlor_console::bar::{DRAWN_EVERY, ProgressBar};
 use parlor_console::output::say;
 use parlor_dialect::registry;
 use parlor_llm::UsageMeter;
-use parlor_model::{AccountId, Clock, Companion, SystemClock, World};
+use parlor_model::{AccountId, Clock, Companion, SystemClock};
 use parlor_ports::companions::{GenerationRun, NewCompanionRun, RunStatus, RunTotals};
 use parlor_ports::presence::RoleStatus;
-use parlor_ports::store::CompanionWorkStore;
-use parlor_ports::store::Store;
+use parlor_ports::store::{CompanionWorkStore, Store};
 use parlor_server::config::Config;
 use parlor_server::process::models::{self, ModelUse};
 use parlor_server::process::schedule::producer;
@@ -21,6 +20,7 @@ use parlor_server::topics;
 use parlor_workers::companions::{
     Authors, CurrentAuthors, GenerationOptions, Producer, TopicSource, work,
 };
+use parlor_world::World;
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;

@@ -9,11 +9,11 @@ use parlor_console::render::Terminal;
 use parlor_engine::Engine;
 use parlor_llm::model::{PromptTurn, TurnRole};
 use parlor_llm::prompt::{FittedRequest, PromptLimits, PromptSize, build};
-use parlor_model::world::DialectKind;
-use parlor_model::{Character, Conversation, World};
+use parlor_model::Conversation;
 use parlor_server::config::Config;
 use parlor_server::process::{models, wiring};
 use parlor_workers::prompt_preview::{LineChoice, PromptPreview, rehearse};
+use parlor_world::{Character, DialectKind, World};
 use serde_json::json;
 use std::sync::Arc;
 
@@ -181,7 +181,7 @@ fn print_text(
     Ok(())
 }
 
-fn scripted(prompt: &parlor_model::Prompt) -> String {
+fn scripted(prompt: &parlor_world::Prompt) -> String {
     format!(
         "none: the dialect '{}' uses no model; this is the prompt that one would get",
         prompt.speaker.dialect

@@ -6,7 +6,7 @@ use anyhow::{Context, bail};
 use parlor_console::ExitStatus;
 use parlor_console::output::{as_argument, unwritable};
 use parlor_engine::Engine;
-use parlor_model::{ManualClock, MessageId, World};
+use parlor_model::{ManualClock, MessageId};
 use parlor_os::private;
 use parlor_ports::store::{Change, Happening, Store};
 use parlor_runtime::{Dialects, WorldRuntime};
@@ -17,6 +17,7 @@ use parlor_store_sqlite::SqliteOptions;
 use parlor_workers::StepRunner;
 use parlor_workers::first_lines::FirstLines;
 use parlor_workers::replay::{Playback, Player, PromptNotes, Recorder, Recording};
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::Duration;
 

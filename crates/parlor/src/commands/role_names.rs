@@ -5,9 +5,9 @@
 use crate::args::RunArgs;
 use anyhow::bail;
 use clap::ValueEnum;
-use parlor_model::World;
 use parlor_model::spelling::suggest;
 use parlor_server::process::one_role::RoleName;
+use parlor_world::World;
 
 /// Returns the requested role. If the name is that of a place, a character or a dialect, it is
 /// added to `args`.

@@ -12,8 +12,9 @@ use super::{AnswerBook, times_said};
 use crate::grammar::STRONG_FEELING;
 use parlor_model::memory_source::MemorySource;
 use parlor_model::nameless::NAMELESS;
-use parlor_model::world::answers::{ABOUT, TOLD};
-use parlor_model::{Name, Prompt, PromptLine, Tact};
+use parlor_model::{Name, Tact};
+use parlor_world::answers::{ABOUT, TOLD};
+use parlor_world::{Prompt, PromptLine};
 use std::cell::OnceCell;
 use std::sync::Arc;
 

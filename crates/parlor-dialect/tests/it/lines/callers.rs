@@ -12,11 +12,10 @@ use parlor_llm::model::{
     ReplySink, TurnRole,
 };
 use parlor_llm::{ClientOptions, Clients, Models, Provider};
-use parlor_model::{
-    ChatPrompt, Dice, Prompt, Purpose, Quote, Sampling, SystemClock, TokenCount, World,
-};
+use parlor_model::{Dice, Sampling, SystemClock, TokenCount};
 use parlor_services::decision::DecisionRequest;
 use parlor_services::dialect::SummarySubject;
+use parlor_world::{ChatPrompt, Prompt, Purpose, Quote, World};
 use serde_json::{Value, json};
 use std::sync::Arc;
 use std::time::Duration;

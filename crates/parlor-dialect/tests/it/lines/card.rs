@@ -3,10 +3,11 @@
 use super::prompt::{line, reply, shown};
 use insta::assert_snapshot;
 use parlor_llm::prompt::{PromptLimits, build};
+use parlor_model::Slug;
 use parlor_model::card::Card;
 use parlor_model::card::lore::{Lore, LorePlace, LoreRole};
-use parlor_model::prompt::PromptPersona;
-use parlor_model::{Character, ChatPrompt, Prompt, Slug};
+use parlor_world::prompt::PromptPersona;
+use parlor_world::{Character, ChatPrompt, Prompt};
 use serde_json::json;
 use std::sync::Arc;
 
@@ -34,7 +35,10 @@ fn marla() -> Prompt {
         priority: 0.0,
     };
     Prompt {
-        speaker: Arc::new(card.character(Slug::new("marla-quince").unwrap())),
+        speaker: Arc::new(Character::of_card(
+            &card,
+            Slug::new("marla-quince").unwrap(),
+        )),
         present: vec!["Marla Quince".into(), "Rachel".into()],
         memory: vec![line("Rachel", "It is wet out there.")],
         recalled: Vec::new(),
@@ -201,7 +205,7 @@ fn chat_with_text_everywhere(text: &str) -> String {
     };
 
     let mut prompt = Prompt {
-        speaker: Arc::new(card.character(Slug::new("marla").unwrap())),
+        speaker: Arc::new(Character::of_card(&card, Slug::new("marla").unwrap())),
         chat: Some(Box::new(chat)),
         ..marla()
     };

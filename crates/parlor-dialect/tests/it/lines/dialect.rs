@@ -5,11 +5,10 @@ use crate::support::load;
 use parlor_dialect::registry::{self, BuildError, BuiltDialects};
 use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest, Script};
 use parlor_llm::{BreakerOptions, ClientOptions, Clients, ModelSpec, Models, Provider};
-use parlor_model::{
-    AnswerState, CrisisHelp, Dice, LineMarks, MessageKind, Prompt, PromptLine, SystemClock,
-};
+use parlor_model::{AnswerState, CrisisHelp, Dice, LineMarks, MessageKind, SystemClock};
 use parlor_ports::PortResult;
 use parlor_services::dialect::Utterance;
+use parlor_world::{Prompt, PromptLine};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::mpsc;

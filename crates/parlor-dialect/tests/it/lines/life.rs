@@ -3,7 +3,8 @@
 use super::prompt::line;
 use crate::support::{load, worlds};
 use parlor_llm::prompt::{FittedRequest, PromptLimits, build};
-use parlor_model::{Dice, Prompt, Purpose};
+use parlor_model::Dice;
+use parlor_world::{Prompt, Purpose};
 use uuid::Uuid;
 
 /// The prompt with which Ines of the bundled Companions answers a person.

@@ -6,9 +6,8 @@ use insta::assert_snapshot;
 use parlor_llm::model::TurnRole;
 use parlor_llm::prompt::{FittedRequest, PromptLimits, build};
 use parlor_llm::tokens::estimate;
-use parlor_model::{
-    Character, Dice, MessageKind, Prompt, PromptLine, Purpose, Quote, Recollection, Setting, Slug,
-};
+use parlor_model::{Dice, MessageKind, Slug};
+use parlor_world::{Character, Prompt, PromptLine, Purpose, Quote, Recollection, Setting};
 use proptest::prelude::*;
 use std::collections::BTreeMap;
 use std::sync::Arc;

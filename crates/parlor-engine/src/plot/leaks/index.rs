@@ -4,9 +4,9 @@
 //! sentences, and are about one of the characters whom it names. The order of the words doesn't matter, nor do filler words.
 
 use crate::plot::names::TITLES;
-use parlor_model::World;
 use parlor_model::words::{self, ends_sentence, is_filler};
-use parlor_model::world::plot::Fact;
+use parlor_world::World;
+use parlor_world::plot::Fact;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// A part of a secret gives something away only if it has this many words.

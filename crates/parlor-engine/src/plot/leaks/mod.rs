@@ -4,11 +4,11 @@ mod index;
 
 use self::index::TextOwner::{Anybody, Named, Nobody};
 use self::index::{SecretIndex, TextOwner};
+use parlor_model::FactId;
 use parlor_model::plot::CastCircle;
-use parlor_model::world::GreetingMoment;
-use parlor_model::world::answers::AnswersTable;
-use parlor_model::world::plot::Fact;
-use parlor_model::{Character, FactId, World};
+use parlor_world::answers::AnswersTable;
+use parlor_world::plot::Fact;
+use parlor_world::{Character, GreetingMoment, World};
 use serde_json::Value;
 use uuid::Uuid;
 

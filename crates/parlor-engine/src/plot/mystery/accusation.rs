@@ -3,9 +3,8 @@
 use crate::plot::asking::{Phrases, phrases};
 use crate::plot::names::{SuspectNames, TITLES};
 use parlor_model::past_talks::TermRun;
-use parlor_model::words::ends_sentence_or_row;
-use parlor_model::words::{self, is_filler};
-use parlor_model::{Character, World};
+use parlor_model::words::{self, ends_sentence_or_row, is_filler};
+use parlor_world::{Character, World};
 use std::sync::LazyLock;
 
 /// A sentence with one of these denies, supposes or reports.

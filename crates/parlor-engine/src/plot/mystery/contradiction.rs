@@ -5,8 +5,8 @@ use crate::plot::asking::Inquiry;
 use crate::plot::mind::KnownFact;
 use parlor_model::FactId;
 use parlor_model::past_talks::TermSet;
-use parlor_model::prompt::PromptFactKind;
-use parlor_model::world::plot::{Fact, FactSecrecy, Quotations, ReactionKind};
+use parlor_world::plot::{Fact, FactSecrecy, Quotations, ReactionKind};
+use parlor_world::prompt::PromptFactKind;
 use std::sync::Arc;
 
 /// If more notes than this fit the rest of a line equally well, it means none of them.

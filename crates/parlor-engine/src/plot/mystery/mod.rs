@@ -19,9 +19,9 @@ use super::asking::{AskingWay, Inquiry};
 use super::mind::{FactMind, KnownFact};
 use super::names::SuspectNames;
 use crate::treatment::Treatment;
-use parlor_model::Character;
-use parlor_model::prompt::PromptFactKind;
-use parlor_model::world::plot::{Fact, Quotations, ReactionKind};
+use parlor_world::Character;
+use parlor_world::plot::{Fact, Quotations, ReactionKind};
+use parlor_world::prompt::PromptFactKind;
 use std::sync::Arc;
 
 /// A line refers to a note if it has this many of the note's words, not counting names.

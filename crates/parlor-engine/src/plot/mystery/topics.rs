@@ -5,9 +5,9 @@ use crate::mood;
 use crate::plot::asking::Inquiry;
 use crate::plot::mind::{FactMind, KnownFact};
 use crate::treatment::Treatment;
-use parlor_model::World;
 use parlor_model::past_talks::{RecallCue, TermRun};
-use parlor_model::world::plot::{Fact, Quotations};
+use parlor_world::World;
+use parlor_world::plot::{Fact, Quotations};
 use std::sync::Arc;
 
 /// Maximum number of questions that are offered at a time for single facts.

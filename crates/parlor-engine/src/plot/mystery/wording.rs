@@ -2,9 +2,9 @@
 
 use super::SuspectReaction;
 use crate::plot::FactMind;
-use parlor_model::Prompt;
-use parlor_model::prompt::PromptReaction;
-use parlor_model::world::plot::ReactionKind;
+use parlor_world::Prompt;
+use parlor_world::plot::ReactionKind;
+use parlor_world::prompt::PromptReaction;
 
 impl SuspectReaction<'_> {
     /// Returns the reaction for the prompt, and what a script says. The words are `None` if the script is to take them

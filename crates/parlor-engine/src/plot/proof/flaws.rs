@@ -2,8 +2,9 @@
 
 use super::sleuth::Sleuth;
 use crate::settings::rooms::has_talks;
-use parlor_model::world::plot::{Fact, FactBook, FactSecrecy, Mystery};
-use parlor_model::{Character, FactId, World};
+use parlor_model::FactId;
+use parlor_world::plot::{Fact, FactBook, FactSecrecy, Mystery};
+use parlor_world::{Character, World};
 use std::collections::HashSet;
 use std::sync::Arc;
 

@@ -13,7 +13,7 @@ pub use self::shortest::CaseSolution;
 pub use self::sleuth::{SleuthMove, SolutionStep};
 
 use self::sleuth::Sleuth;
-use parlor_model::World;
+use parlor_world::World;
 
 /// The largest mystery that is played.
 const PLAYED_FACTS_MAX: usize = 500;

@@ -1,9 +1,10 @@
 //! Finds the solution of a mystery that takes the fewest moves.
 
 use super::sleuth::{Sleuth, SleuthMove, SolutionStep};
+use parlor_model::FactId;
 use parlor_model::plot::CastCircle;
-use parlor_model::world::plot::{Fact, Mystery};
-use parlor_model::{Character, FactId, World};
+use parlor_world::plot::{Fact, Mystery};
+use parlor_world::{Character, World};
 use std::sync::Arc;
 
 /// How many choices of clues are compared. The problem is a set cover, so a full search may take forever.

@@ -1,7 +1,6 @@
 //! The incidents and storylines that a world file writes for its travellers, and the placeholders in their lines.
 
-use parlor_model::Character;
-use parlor_model::world::Place;
+use parlor_world::{Character, Place};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

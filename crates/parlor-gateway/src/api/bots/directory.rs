@@ -12,9 +12,10 @@ use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_macros::operation;
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
 use parlor_ports::directory::BotRecord;
 use parlor_ports::store::BotDirectoryStore;
+use parlor_world::World;
 use serde::Deserialize;
 use std::sync::Arc;
 

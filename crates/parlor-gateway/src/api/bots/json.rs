@@ -2,8 +2,8 @@
 
 use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
-use parlor_model::World;
 use parlor_ports::directory::BotRecord;
+use parlor_world::World;
 use serde::Serialize;
 
 /// A bot.

@@ -6,11 +6,12 @@ use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::has_talks;
+use parlor_model::Slug;
 use parlor_model::session::character_id;
-use parlor_model::{Slug, World};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::retention::UsedThing;
 use parlor_services::talk::error::TalkError;
+use parlor_world::World;
 use uuid::Uuid;
 
 /// Finds a character that the person may meet, by id or slug.

@@ -177,7 +177,9 @@ impl ChatEndpoint {
         if access_log::may_log() {
             tracing::info!(session = %session.id, character.slug = %session.character, "a client joined a session");
         }
-        let greeting = session.greeting(&partner.world, &partner.character, name.as_deref());
+        let greeting = partner
+            .world
+            .chat_greeting(&session, &partner.character, name.as_deref());
         let first = ServerFrame::Connection {
             message: "Connected to chat",
             session_id: session.id,

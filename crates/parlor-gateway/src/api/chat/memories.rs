@@ -16,10 +16,10 @@ use parlor_model::LineKey;
 use parlor_model::memory_source::MemorySource;
 use parlor_model::recallable::is_recallable;
 use parlor_model::session::character_id;
-use parlor_model::world::PeopleMemory;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::notebook::NotebookQuery;
 use parlor_services::worlds::Worlds;
+use parlor_world::PeopleMemory;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 

@@ -25,10 +25,11 @@ use axum::response::Response;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::companions::CompanionRules;
 use parlor_macros::operation;
-use parlor_model::{AccountId, ConversationId, Dice, Household, Slug, World};
+use parlor_model::{AccountId, ConversationId, Dice, Household, Slug};
 use parlor_ports::companions::{
     Attempt, AttemptOutcome, NewCompanionRun, RunawayRecord, UNREAD_MAX,
 };
+use parlor_world::World;
 use serde::Deserialize;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -158,7 +159,7 @@ pub(crate) async fn chatroom_conversation(
         .owned_conversation(person.account, ConversationId(id))
         .await?;
     let Some(record) = record else {
-        let has_companions = |world: &parlor_model::World| world.mechanics.contains_key("group");
+        let has_companions = |world: &parlor_world::World| world.mechanics.contains_key("group");
         app.refuse_if_archived(ConversationId(id), has_companions)
             .await?;
         return Err(unknown_conversation(id));

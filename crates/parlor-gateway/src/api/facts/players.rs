@@ -10,11 +10,12 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use parlor_macros::operation;
+use parlor_model::AccountId;
 use parlor_model::plot::{FixedTrust, PlaythroughChange};
 use parlor_model::story_date::{DateChange, StoryDate};
-use parlor_model::{AccountId, World};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_talks::GivenFact;
+use parlor_world::World;
 use std::sync::Arc;
 
 /// The player whom the game names by its own id for them, or by the id of their account.

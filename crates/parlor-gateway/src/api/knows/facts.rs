@@ -5,10 +5,11 @@ use chrono::DateTime;
 use parlor_engine::knowledge::{TalkKind, WitnessedLine};
 use parlor_model::plot::{CircleMember, LinePlot};
 use parlor_model::room::NARRATOR;
-use parlor_model::world::plot::Fact;
-use parlor_model::{ConversationId, FactId, MessageId, Name, Slug, World};
+use parlor_model::{ConversationId, FactId, MessageId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
+use parlor_world::World;
+use parlor_world::plot::Fact;
 use std::collections::HashSet;
 use uuid::Uuid;
 

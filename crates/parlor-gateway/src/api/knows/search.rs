@@ -7,12 +7,13 @@ use parlor_engine::knowledge::{TalkKind, WitnessedLine, link_to_sources, put_in_
 use parlor_model::room::RoomLine;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, Message, MessageId, MessageKind, Name, Slug,
-    World, words,
+    words,
 };
 use parlor_ports::PortResult;
 use parlor_ports::recall::{SearchRequest, Sort};
 use parlor_ports::store::{ConversationFilter, MessageCursor, Store};
 use parlor_talks::{TalkForm, TalkTracer, TracedTalk};
+use parlor_world::World;
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 

@@ -14,11 +14,11 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
-use parlor_model::world::InboxKind;
 use parlor_model::{ConversationKind, ConversationStatus, Slug};
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::presence::InboxTraffic;
 use parlor_ports::store::ConversationFilter;
+use parlor_world::InboxKind;
 use serde::Deserialize;
 use std::collections::{BTreeSet, HashMap};
 

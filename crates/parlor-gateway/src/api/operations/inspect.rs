@@ -10,10 +10,9 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
-use parlor_model::{
-    Character, Conversation, ConversationId, Envelope, Message, MessageId, MessageKind, World,
-};
+use parlor_model::{Conversation, ConversationId, Envelope, Message, MessageId, MessageKind};
 use parlor_ports::inspect::{InspectionResult, NEWEST_SEARCHED};
+use parlor_world::{Character, World};
 use serde::Deserialize;
 use std::sync::Arc;
 use uuid::Uuid;

@@ -2,10 +2,11 @@
 
 use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
+use parlor_model::Slug;
 use parlor_model::plot::Playthrough;
-use parlor_model::{Slug, World};
 use parlor_ports::playthroughs::{ListedSave, LoadedSave};
 use parlor_talks::{StoredTalk, TalkForm};
+use parlor_world::World;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use uuid::Uuid;

@@ -12,10 +12,10 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_macros::operation;
-use parlor_model::World;
 use parlor_ports::playthroughs::{NewSave, WorldPlayer};
 use parlor_ports::retention::UsedThing;
 use parlor_services::rooms::ROOMS_LISTED_MAX;
+use parlor_world::World;
 use std::sync::Arc;
 
 /// The person as a player of a world.

@@ -8,8 +8,9 @@ use chrono::{DateTime, Utc};
 use parlor_model::room::{Room, RoomMember};
 use parlor_model::session::character_id;
 use parlor_model::text::without_invisible;
-use parlor_model::{Character, ConversationStatus, Session, SpeakerRole, World};
+use parlor_model::{ConversationStatus, Session, SpeakerRole};
 use parlor_services::worlds::Worlds;
+use parlor_world::{Character, World};
 use serde::Serialize;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -63,10 +64,9 @@ impl SessionShape {
     /// `person` is the name by which the session's owner is greeted.
     pub(crate) fn of(session: Session, worlds: &Worlds, person: Option<&str>) -> Self {
         let greeting = match worlds.get(&session.world) {
-            Some(world) => {
-                partner_in(&world, &session).and_then(|me| session.greeting(&world, me, person))
-            }
-            None => session.greeting_without_world(person),
+            Some(world) => partner_in(&world, &session)
+                .and_then(|me| world.chat_greeting(&session, me, person)),
+            None => parlor_world::greeting_without_world(&session, person),
         };
         Self::with_greeting(session, worlds, greeting)
     }

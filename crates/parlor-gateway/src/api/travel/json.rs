@@ -87,7 +87,7 @@ pub(crate) struct RunBegun {
 }
 
 impl RunBegun {
-    pub(crate) fn of(world: &model::World, run: model::RunId) -> Self {
+    pub(crate) fn of(world: &parlor_world::World, run: model::RunId) -> Self {
         Self {
             status: "started",
             world: world.name.to_string(),

@@ -7,8 +7,8 @@ use crate::problem::Problem;
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use parlor_accounts::AccountError;
-use parlor_model::World;
 use parlor_ports::keys::KEY_SIGN;
+use parlor_world::World;
 
 /// The caller: a program with a key, a person with an access token, or anonymous. A key belongs to no account, so it
 /// gives no access to people's private characters.

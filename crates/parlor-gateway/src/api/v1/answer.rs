@@ -16,12 +16,13 @@ use axum::Json;
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use futures::{FutureExt, StreamExt};
+use parlor_model::AccountId;
 use parlor_model::client::ClientParts;
-use parlor_model::{AccountId, World};
 use parlor_services::completion::{
     CharacterAnswer, CharacterCompletion, CompletionListener, CompletionRequest,
 };
 use parlor_telemetry::count_crisis_help;
+use parlor_world::World;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use tokio::time::Instant;

@@ -5,8 +5,9 @@ use super::messages::SentTalk;
 use crate::problem::Problem;
 use parlor_model::client::{InterludeContent, ReplyForm};
 use parlor_model::shown_help::ShownHelp;
-use parlor_model::{Crisis, CrisisHelp, Dice, World};
+use parlor_model::{Crisis, CrisisHelp, Dice};
 use parlor_services::completion::{CharacterAnswer, CompletionError, HistorySpeaker};
+use parlor_world::World;
 use uuid::Uuid;
 
 /// The separator between the character's words and the paragraph.

@@ -7,7 +7,7 @@ use crate::extract::Path;
 use crate::problem::{Problem, excerpt};
 use axum::Json;
 use axum::extract::State;
-use parlor_model::{Character, World};
+use parlor_world::{Character, World};
 use serde::Serialize;
 use std::sync::Arc;
 

@@ -4,8 +4,9 @@ use super::{base64, card, png, text_chunk, v2, v3};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use parlor_import::card::read_card;
-use parlor_model::card::{Card, Version, into_png, plain_picture};
-use parlor_model::{Character, Slug};
+use parlor_model::Slug;
+use parlor_model::card::{Version, into_png, plain_picture};
+use parlor_world::Character;
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -151,7 +152,7 @@ fn a_character_without_a_card_gets_one() {
         dialect: "banter".into(),
         ..Character::new(Slug::new("ross").unwrap(), "Ross")
     };
-    let out = value(&Card::of(&ross).to_v3_json());
+    let out = value(&ross.to_card().to_v3_json());
     assert_eq!(out["spec"], "chara_card_v3");
     assert_eq!(out["data"]["description"], "Digs up bones.");
     assert_eq!(
@@ -166,5 +167,5 @@ fn a_character_without_a_card_gets_one() {
         ""
     );
     let marla = Arc::new(card(&v3()));
-    assert_eq!(Card::of(&marla.character(marla.slug())), marla);
+    assert_eq!(Character::of_card(&marla, marla.slug()).to_card(), marla);
 }

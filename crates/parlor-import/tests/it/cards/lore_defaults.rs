@@ -1,8 +1,9 @@
 //! What a lorebook does where its file leaves a choice open, and how entries behave over several turns.
 
 use super::lorebook::{by_rank, found, lore_for, prompt, sillytavern, with_book};
+use parlor_model::ChatTask;
 use parlor_model::card::Card;
-use parlor_model::{ChatPrompt, ChatTask};
+use parlor_world::ChatPrompt;
 use serde_json::{Value, json};
 
 fn with_entry(key: &str, settings: &Value) -> Card {

@@ -1,9 +1,10 @@
 //! Which lore is active, and where it goes.
 
 use super::{card, v3};
+use parlor_model::card::Card;
 use parlor_model::card::lore::{Lore, LoreContext, LorePlace, LoreRole, active};
-use parlor_model::card::{Card, MacroValues};
-use parlor_model::{ConversationId, Dice, MessageKind, Prompt, PromptLine, Purpose, Slug};
+use parlor_model::{ConversationId, Dice, MessageKind, Slug};
+use parlor_world::{Character, Prompt, PromptLine, Purpose};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -255,7 +256,7 @@ pub(super) fn lore_for(prompt: &Prompt) -> Vec<Lore> {
 }
 
 pub(super) fn prompt(card: Card, lines: &[&str]) -> Prompt {
-    let marla = Arc::new(card).character(Slug::new("marla-quince").unwrap());
+    let marla = Character::of_card(&Arc::new(card), Slug::new("marla-quince").unwrap());
     let memory = lines.iter().map(|text| PromptLine {
         from: "Ross".into(),
         text: (*text).to_owned(),
@@ -405,8 +406,8 @@ fn secondary_keys_follow_the_logic_of_the_entry() {
 
 fn with_dice(card: &Card, event: u128) -> Vec<String> {
     let dice = Dice::new(7, Uuid::from_u128(event));
-    let marla = Arc::new(card.clone()).character(Slug::new("marla-quince").unwrap());
-    let filling = MacroValues::new(&marla, &["Ross".into()], None, dice);
+    let marla = Character::of_card(&Arc::new(card.clone()), Slug::new("marla-quince").unwrap());
+    let filling = marla.macros(&["Ross".into()], None, dice);
     let talk = LoreContext {
         lines: &["lamp"],
         speakers: &["Ross"],

@@ -279,7 +279,7 @@ fn the_texts_of_a_prompt_share_their_variables() {
     let mut prompt = prompt(card.clone(), &["You thief!"]);
     prompt.add_card();
 
-    let macros = MacroValues::of(&prompt);
+    let macros = prompt.macro_values();
     assert_eq!(card.description(&macros).unwrap(), "furious");
     assert_eq!(card.scenario(&macros).unwrap(), "HP 15");
     assert_eq!(card.system(&macros, "").unwrap(), "HP 15 / A theft.");

@@ -3,6 +3,7 @@
 use super::{card, v3};
 use parlor_model::card::MacroValues;
 use parlor_model::{Dice, Slug};
+use parlor_world::Character;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,14 +11,9 @@ use uuid::Uuid;
 
 fn filling(conversation: u128) -> MacroValues {
     let card = Arc::new(card(&v3()));
-    let marla = card.character(Slug::new("marla-quince").unwrap());
+    let marla = Character::of_card(&card, Slug::new("marla-quince").unwrap());
     let dice = Dice::new(7, Uuid::from_u128(1));
-    MacroValues::new(
-        &marla,
-        &["Ross".into()],
-        Some(Uuid::from_u128(conversation)),
-        dice,
-    )
+    marla.macros(&["Ross".into()], Some(Uuid::from_u128(conversation)), dice)
 }
 
 #[test]

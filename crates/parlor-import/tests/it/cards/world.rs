@@ -2,9 +2,8 @@
 
 use super::{base64, png, text_chunk, v3};
 use parlor_check::load;
-use parlor_model::world::DialectKind;
-use parlor_model::world::vocabulary::{DialectEntry, Vocabulary};
-use parlor_model::{Origin, World};
+use parlor_world::vocabulary::{DialectEntry, Vocabulary};
+use parlor_world::{DialectKind, Origin, World};
 
 const WORLD: &str = r#"
 [world]

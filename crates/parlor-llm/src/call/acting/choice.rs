@@ -1,8 +1,8 @@
 //! Decides which of a model's tool calls are accepted and which are dropped.
 
-use parlor_model::Prompt;
 use parlor_model::client::ToolCall;
 use parlor_telemetry::metric;
+use parlor_world::Prompt;
 use serde_json::Value;
 
 /// The maximum number of actions that can accompany one line.

@@ -13,7 +13,7 @@ use crate::model::{ModelError, ModelRequest, PromptTurn, TurnRole};
 use crate::prompt::PromptLimits;
 use parlor_model::Utterance;
 use parlor_model::client::{OfferedTool, ReplyForm, ToolCall, ToolChoice, ToolUse};
-use parlor_model::world::plot::WorldAction;
+use parlor_world::plot::WorldAction;
 use std::sync::Arc;
 
 const TOOLS_HINT: &str =

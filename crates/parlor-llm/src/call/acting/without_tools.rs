@@ -9,7 +9,7 @@ use crate::prompt::PromptLimits;
 use parking_lot::Mutex;
 use parlor_model::Utterance;
 use parlor_model::client::{ReplyForm, ToolCall};
-use parlor_model::world::plot::WorldAction;
+use parlor_world::plot::WorldAction;
 use serde_json::{Value, json};
 use std::sync::Arc;
 

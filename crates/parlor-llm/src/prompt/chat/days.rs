@@ -3,8 +3,8 @@
 use super::ChatLayout;
 use crate::prompt::{data, words};
 use chrono::{DateTime, NaiveDate, Utc};
-use parlor_model::prompt::RecalledLine;
 use parlor_model::story_date::StoryDate;
+use parlor_world::prompt::RecalledLine;
 
 /// The memories that share a heading.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

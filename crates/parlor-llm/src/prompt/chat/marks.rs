@@ -6,7 +6,7 @@ use crate::prompt::forgery::{NOT_HEARD_BY, WHISPERS_TO};
 use crate::prompt::{LABEL_TOKENS, data};
 use crate::tokens::estimate;
 use parlor_model::Name;
-use parlor_model::prompt::{HearingMark, PromptNarration};
+use parlor_world::prompt::{HearingMark, PromptNarration};
 use std::collections::BTreeSet;
 
 /// The narration between two lines takes at most 1/n of the context. Earlier events are left to the facts.

@@ -13,8 +13,8 @@ use parlor_model::LineKey;
 use parlor_model::memory_source::MemorySource;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::past_talks::asks_something;
-use parlor_model::prompt::{PromptPartKind, RecalledLine};
 use parlor_services::dialect::MemoryRoom;
+use parlor_world::prompt::{PromptPartKind, RecalledLine};
 use std::collections::{BTreeMap, HashSet};
 
 /// What changes from line to line usually takes 1/n of the context, or this many tokens if that is more.

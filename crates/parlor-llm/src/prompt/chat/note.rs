@@ -4,13 +4,14 @@ use super::ChatLayout;
 use crate::clean::NOTE_BEGINS;
 use crate::prompt::{authored, crisis, data, facts, quarrels, words};
 use crate::tokens::{estimate, head};
+use parlor_model::ChatTask;
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::LorePlace;
 use parlor_model::client::ReplyForm;
-use parlor_model::prompt::PromptPartKind;
 use parlor_model::story_date::StoryDate;
 use parlor_model::talk_options::ReplyLength;
-use parlor_model::{ChatTask, PromptLine};
+use parlor_world::PromptLine;
+use parlor_world::prompt::PromptPartKind;
 
 /// Facts take at most 1/n of the context.
 const FACTS_SHARE: usize = 5;
@@ -152,7 +153,7 @@ impl ChatLayout<'_> {
         };
 
         let card = self.prompt.speaker.card.as_ref();
-        let authors = card.and_then(|card| card.after(&MacroValues::of(self.prompt), &own));
+        let authors = card.and_then(|card| card.after(&self.prompt.macro_values(), &own));
         let mut rules = match authors.map(|text| authored::text(self.prompt, &text)) {
             Some(authors) if self.prompt.is_roleplay() || authors.contains(&own) => vec![authors],
             Some(authors) => vec![own, authors],
@@ -187,7 +188,7 @@ impl ChatLayout<'_> {
     fn macros_for_people(&self) -> MacroValues {
         MacroValues {
             shared: None,
-            ..MacroValues::of(self.prompt)
+            ..self.prompt.macro_values()
         }
     }
 

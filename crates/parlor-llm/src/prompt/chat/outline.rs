@@ -4,9 +4,9 @@ use super::ChatLayout;
 use crate::model::{PromptTurn, TurnRole};
 use crate::prompt::{PromptLimits, authored};
 use crate::tokens::estimate;
-use parlor_model::Prompt;
 use parlor_model::card::lore::LorePlace;
-use parlor_model::prompt::{PromptOutline, PromptPart, PromptPartKind};
+use parlor_world::Prompt;
+use parlor_world::prompt::{PromptOutline, PromptPart, PromptPartKind};
 use std::collections::BTreeMap;
 
 impl<'a> ChatLayout<'a> {

@@ -4,9 +4,9 @@ use super::ChatLayout;
 use crate::prompt::{data, words};
 use crate::tokens::{estimate, head};
 use chrono::{DateTime, Utc};
-use parlor_model::PromptLine;
-use parlor_model::prompt::PromptConversation;
 use parlor_model::story_date::StoryDate;
+use parlor_world::PromptLine;
+use parlor_world::prompt::PromptConversation;
 
 /// Token limit for one remembered line.
 const LINE_TOKENS_MAX: usize = 80;

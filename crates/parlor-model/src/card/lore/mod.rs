@@ -176,12 +176,12 @@ pub(super) fn check_keys(book: &Members) -> Result<(), CardError> {
 
 impl ActiveEntry<'_> {
     /// The name under which its macros are expanded.
-    pub(crate) fn part(&self) -> String {
+    pub fn part(&self) -> String {
         format!("lore/{}", self.entry.number)
     }
 
     /// `None` if its macros leave no text.
-    pub(crate) fn lore(&self, filling: &MacroValues) -> Option<Lore> {
+    pub fn lore(&self, filling: &MacroValues) -> Option<Lore> {
         let entry = self.entry;
         let text = filling.fill(&self.part(), &entry.content);
         Some(Lore {

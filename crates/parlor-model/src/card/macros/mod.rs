@@ -48,9 +48,9 @@ pub struct MacroValues {
 pub struct SharedMacros {
     variables: PromptVariables,
     /// The card's texts that macros such as `{{scenario}}` quote, by part.
-    pub(crate) parts: BTreeMap<&'static str, String>,
+    pub parts: BTreeMap<&'static str, String>,
     /// The active lore for each `{{outlet::name}}`.
-    pub(crate) outlets: BTreeMap<String, String>,
+    pub outlets: BTreeMap<String, String>,
 }
 
 impl MacroValues {
@@ -65,7 +65,7 @@ impl MacroValues {
     }
 
     /// Makes the variables that `text` sets known to the other parts.
-    pub(crate) fn share_variables(&mut self, part: &str, text: &str) {
+    pub fn share_variables(&mut self, part: &str, text: &str) {
         if text.contains("{{") {
             let changes = MacroExpansion::run(self, part, &MacroText::of(text), None)
                 .variables
@@ -74,7 +74,7 @@ impl MacroValues {
         }
     }
 
-    pub(crate) fn shared_mut(&mut self) -> &mut SharedMacros {
+    pub fn shared_mut(&mut self) -> &mut SharedMacros {
         Arc::make_mut(self.shared.get_or_insert_default())
     }
 }

@@ -2,11 +2,12 @@
 
 use async_trait::async_trait;
 use parlor_model::client::ToolCall;
-use parlor_model::{AnswerState, Character, LineKey, Prompt, PromptLine};
+use parlor_model::{AnswerState, LineKey};
 use parlor_ports::{PortError, PortResult};
 use parlor_services::dialect::{
     ChatModel, Dialect, Embedder, MemoryRoom, PersonaOverflow, SummarySubject, Utterance,
 };
+use parlor_world::{Character, Prompt, PromptLine};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};

@@ -2,9 +2,9 @@
 
 use super::ParlorPerson;
 use crate::library::ParlorError;
-use parlor_model::world::plot::AccusationRefusal;
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_talks::{CastView, PlayerAccusation};
+use parlor_world::plot::AccusationRefusal;
 
 /// How a case has ended.
 #[derive(Debug, Clone, PartialEq, Eq)]

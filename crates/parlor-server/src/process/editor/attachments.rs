@@ -3,11 +3,11 @@
 use super::edited_file::{EditedFile, unwritable, write_whole};
 use parlor_import::card::{read_uploaded_card, read_uploaded_lorebook};
 use parlor_model::Slug;
-use parlor_model::world::Face;
 use parlor_os::private;
 use parlor_services::world_editor::{
     AttachedFile, EditorError, EditorResult, WORLD_UPLOAD_BYTES_MAX, WorldAttachment,
 };
+use parlor_world::Face;
 use parlor_world_files::bundle::is_plain;
 use parlor_world_files::confinement::attachments_dir;
 use parlor_world_files::starters::attachment_path;

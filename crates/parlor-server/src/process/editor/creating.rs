@@ -5,14 +5,15 @@ use super::{EditorState, blocking, refused, store_failed, unusable};
 use crate::process::leftovers;
 use crate::process::opening::WorldOpener;
 use anyhow::Context;
+use parlor_model::Slug;
 use parlor_model::card::Card;
 use parlor_model::file_problem::{FileProblem, FileProblems};
 use parlor_model::name::SLUG_BYTES_MAX;
-use parlor_model::{Slug, World};
 use parlor_services::bundled_worlds::BundledWorlds;
 use parlor_services::world_editor::{
     EditorError, EditorResult, NewWorld, SavedWorld, WorldStarter,
 };
+use parlor_world::World;
 use parlor_world_files::bundle::WorldBundle;
 use parlor_world_files::identity::{self, pins};
 use parlor_world_files::starters::{self, StartedWorld};

@@ -2,11 +2,12 @@
 
 use super::edited_file::EditedFile;
 use super::{EditorState, blocking, store_failed};
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
 use parlor_ports::world_records::WorldOutline;
 use parlor_services::world_editor::{
     CheckedDraft, EditConsequence, EditorError, EditorResult, FormChange,
 };
+use parlor_world::World;
 use parlor_world_files::identity::{
     self, ComparedVersions, ComparisonScope, WorldIdentities, pins,
 };

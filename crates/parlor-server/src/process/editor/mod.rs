@@ -17,8 +17,8 @@ use async_trait::async_trait;
 use drafter::RunningDrafts;
 use edited_file::{EditedFile, version_of};
 use parlor_macros::outlined;
+use parlor_model::Slug;
 use parlor_model::spelling::shorten;
-use parlor_model::{Slug, World};
 use parlor_ports::PortError;
 use parlor_services::bundled_worlds::BundledWorlds;
 use parlor_services::world_editor::{
@@ -26,6 +26,7 @@ use parlor_services::world_editor::{
     NewWorld, PackedWorld, SavedWorld, TrialLine, WorldAttachment, WorldDrafter, WorldEditor,
     WorldUpload,
 };
+use parlor_world::World;
 use parlor_world_files::bundle::WorldBundle;
 use parlor_world_files::own::OwnWorlds;
 use parlor_world_files::{WorldLocation, located, packing};

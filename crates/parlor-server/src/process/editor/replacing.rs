@@ -8,13 +8,13 @@ use super::{EditorState, blocking, refused, unusable};
 use crate::process::admission;
 use anyhow::Context;
 use parlor_check::with_slashes;
-use parlor_model::world::Face;
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
 use parlor_os::private;
 use parlor_services::bundled_worlds::BundledWorlds;
 use parlor_services::world_editor::{
     EditConsequence, EditorError, EditorResult, FormChange, SavedWorld,
 };
+use parlor_world::{Face, World};
 use parlor_world_files::bundle::WorldBundle;
 use parlor_world_files::confinement::attachments_dir;
 use parlor_world_files::identity::pins;

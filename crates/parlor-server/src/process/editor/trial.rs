@@ -8,7 +8,7 @@ use crate::process::wiring::ServerParts;
 use crate::process::workers::named_characters;
 use parlor_engine::opening::OpeningRequest;
 use parlor_llm::Models;
-use parlor_model::{Character, ManualClock, Sampling, World};
+use parlor_model::{ManualClock, Sampling};
 use parlor_ports::store::{Change, Happening};
 use parlor_runtime::ids::{random_id, random_seed};
 use parlor_services::completion::{
@@ -20,6 +20,7 @@ use parlor_talks::CompletionService;
 use parlor_talks::talk::parts::TalkParts;
 use parlor_workers::StepRunner;
 use parlor_workers::play::play;
+use parlor_world::{Character, World};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;

@@ -2,8 +2,8 @@
 
 use super::{RegistryEntry, WorldRegistry};
 use anyhow::bail;
-use parlor_model::World;
 use parlor_ports::world_records::WorldOutline;
+use parlor_world::World;
 use parlor_world_files::identity;
 use parlor_world_files::own::history_of_started;
 use std::path::Path;

@@ -3,8 +3,9 @@
 use super::{RegistryEntry, WorldRegistry, departed};
 use crate::process::{admission, runtime, strangers};
 use anyhow::anyhow;
-use parlor_model::{Origin, Slug, World};
+use parlor_model::Slug;
 use parlor_ports::PortError;
+use parlor_world::{Origin, World};
 use parlor_world_files::watched::{self, FileStamps, WorldReading};
 use std::time::Duration;
 use tokio::task::spawn_blocking;

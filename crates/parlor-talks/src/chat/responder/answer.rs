@@ -14,8 +14,7 @@ use parlor_model::care::CareVerdict;
 use parlor_model::room::RoomLine;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
-    AnswerState, AnswerTask, Envelope, EventBody, EventId, LineMarks, OutboxRow, SessionEvent,
-    Slug, World,
+    AnswerState, AnswerTask, Envelope, EventBody, EventId, LineMarks, OutboxRow, SessionEvent, Slug,
 };
 use parlor_ports::PortError;
 use parlor_ports::bus::{Delivery, Verdict};
@@ -24,6 +23,7 @@ use parlor_services::dialect::Utterance;
 use parlor_workers::step::spans::StepSpans;
 use parlor_workers::step::speak::SPEECHLESS;
 use parlor_workers::step::{PreparedStep, unknown_character};
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::{Mutex, Semaphore};

@@ -5,12 +5,12 @@ use crate::talk::history::{HistoryReader, HistorySpan, WitnessedLines};
 use parlor_model::room::RoomLine;
 use parlor_model::{
     AnswerState, AnswerTask, LineCare, MessageId, Session, SessionEvent, SessionLine, SpeakerRole,
-    World,
 };
 use parlor_ports::PortResult;
 use parlor_ports::cache::LINES_MAX;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::session_edits::SessionState;
+use parlor_world::World;
 use std::collections::BTreeMap;
 use uuid::Uuid;
 

@@ -4,8 +4,9 @@ use super::history::SessionHistory;
 use parlor_memory::turn::{TurnContext, chat_for_prompts};
 use parlor_model::room::{CHARACTER_SEAT, PERSON_SEAT, Room, RoomTurn, RoomTurnKind, TalkOptions};
 use parlor_model::{
-    AnswerTask, Character, ChatTask, ConversationStatus, Envelope, MessageId, Session, SessionEvent,
+    AnswerTask, ChatTask, ConversationStatus, Envelope, MessageId, Session, SessionEvent,
 };
+use parlor_world::Character;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -8,13 +8,13 @@ use crate::talk::typed;
 use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules};
 use parlor_macros::outlined;
-use parlor_model::World;
 use parlor_model::plot::LinePlot;
 use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, SeatNumber};
 use parlor_ports::PortResult;
 use parlor_services::talk::connection::TalkSlot;
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::line::SentRoomLine;
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -35,7 +35,7 @@ impl TalkPort for RoomService {
         let offered = OfferedLine {
             world,
             slot,
-            cast: &room.cast(world),
+            cast: &world.cast_in(&room),
             is_story: room.state.options.is_story,
             id: line.id,
             text: line.text.clone(),

@@ -5,7 +5,8 @@ use parlor_engine::rooms::GENTLE_ROOM_LINES;
 use parlor_model::care::CareLevel;
 use parlor_model::crisis::GENTLE_LINES;
 use parlor_model::room::{RoomLine, SeatNumber};
-use parlor_model::{Crisis, CrisisHelp, Danger, Prompt, Tact, World};
+use parlor_model::{Crisis, CrisisHelp, Danger, Tact};
+use parlor_world::{Prompt, World};
 use std::collections::BTreeSet;
 
 impl HeardTalk<'_> {

@@ -1,8 +1,8 @@
 //! Gets a continuation from a script, which has few lines and may pick the one that it has just said.
 
-use parlor_model::Prompt;
 use parlor_ports::PortResult;
 use parlor_services::dialect::{Dialect, Utterance};
+use parlor_world::Prompt;
 use uuid::Uuid;
 
 /// How often a script is asked again before it is assumed to have nothing else to say.

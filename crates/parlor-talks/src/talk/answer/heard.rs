@@ -7,10 +7,8 @@ use parlor_engine::treatment::Treatment;
 use parlor_model::recall::Reminder;
 use parlor_model::room::SeatNumber;
 use parlor_model::story_date::StoryCalendar;
-use parlor_model::{
-    Character, ChatPrompt, ConversationId, Dice, LineCare, MessageKind, Name, Prompt, PromptLine,
-    Purpose, World,
-};
+use parlor_model::{ConversationId, Dice, LineCare, MessageKind, Name};
+use parlor_world::{Character, ChatPrompt, Prompt, PromptLine, Purpose, World};
 use std::sync::Arc;
 
 pub(crate) struct AudibleLine<'a> {

@@ -35,9 +35,10 @@ use parlor_engine::scene::prompt_line;
 use parlor_memory::TalkMemory;
 use parlor_memory::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
 use parlor_model::recallable::is_recallable;
-use parlor_model::{ChatPrompt, ChatTask, Dice, LineCare, Prompt, Recollection, World};
+use parlor_model::{ChatTask, Dice, LineCare};
 use parlor_ports::PortResult;
 use parlor_runtime::WorldRuntime;
+use parlor_world::{ChatPrompt, Prompt, Recollection, World};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::timeout;
@@ -89,7 +90,7 @@ impl Answerer {
         }
 
         let world = runtime.engine.world().clone();
-        let greeting = history.is_whole.then(|| context.room.greeting(&world));
+        let greeting = history.is_whole.then(|| world.greeting_in(&context.room));
         let greeting = greeting.flatten();
         let talk = turn::heard_talk(context, &world, greeting.as_ref(), &history);
         let dice = Dice::new(runtime.engine.seed(), context.turn.id.0);
@@ -111,9 +112,7 @@ impl Answerer {
             .is_some_and(|line| line.changes.rejected);
         chat.is_line_rejected = is_line_rejected;
         chat.personas = self.personas(context).await?;
-        prompt.macros = context
-            .room
-            .greeting_variables(&world, context.turn.speaker);
+        prompt.macros = world.greeting_variables(&context.room, context.turn.speaker);
         prompt.add_card();
         let danger = self
             .check_turn(&runtime, context, (&talk, &history), &mut prompt)
@@ -238,7 +237,7 @@ impl Answerer {
         };
 
         let world = runtime.engine.world();
-        let may_confide = world.may_confide_in(&context.room.cast(world));
+        let may_confide = world.may_confide_in(&world.cast_in(&context.room));
         let stored = CheckedLine {
             account,
             talk: talk.id,

@@ -4,9 +4,10 @@ use super::Answerer;
 use super::heard::HeardTalk;
 use parlor_engine::background::WITNESSED_LINES_MAX;
 use parlor_engine::scene::prompt_line;
-use parlor_model::prompt::PromptConversation;
-use parlor_model::{ConversationKind, Message, MessageKind, Name, Recollection, World};
+use parlor_model::{ConversationKind, Message, MessageKind, Name};
 use parlor_ports::PortResult;
+use parlor_world::prompt::PromptConversation;
+use parlor_world::{Recollection, World};
 
 /// How many lines are kept of the end of a conversation.
 const LINES_MAX: usize = 12;

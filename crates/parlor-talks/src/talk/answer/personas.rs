@@ -3,8 +3,8 @@
 use super::Answerer;
 use parlor_memory::turn::TurnContext;
 use parlor_model::card::with_names;
-use parlor_model::prompt::PromptPersona;
 use parlor_ports::PortResult;
+use parlor_world::prompt::PromptPersona;
 
 impl Answerer {
     /// Each is looked up in the account at its seat, so a talk can never refer to somebody else's.

@@ -7,16 +7,14 @@ use parlor_engine::plot::{
 use parlor_memory::Forgetting;
 use parlor_memory::turn::{TalkHistory, TurnContext};
 use parlor_model::plot::{CaseLine, LinePlot};
-use parlor_model::prompt::PromptNarration;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
-use parlor_model::world::PeopleMemory;
-use parlor_model::world::plot::FactBook;
-use parlor_model::{
-    AccountId, Character, FactId, MessageKind, Prompt, PromptLine, Purpose, SpeakerRole, World,
-};
+use parlor_model::{AccountId, FactId, MessageKind, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::{ChatModel, MeaningQuestion, Utterance};
+use parlor_world::plot::FactBook;
+use parlor_world::prompt::PromptNarration;
+use parlor_world::{Character, PeopleMemory, Prompt, PromptLine, Purpose, World};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, timeout_at};

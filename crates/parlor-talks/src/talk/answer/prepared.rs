@@ -10,11 +10,12 @@ use parlor_memory::turn::chat_model;
 use parlor_model::care::CareVerdict;
 use parlor_model::room::Privacy;
 use parlor_model::shown_help::ShownHelp;
-use parlor_model::{AnswerState, Danger, LineCare, Name, Prompt};
+use parlor_model::{AnswerState, Danger, LineCare, Name};
 use parlor_runtime::WorldRuntime;
 use parlor_services::completion::CompletionError;
 use parlor_services::dialect::{ChatModel, Utterance};
 use parlor_workers::step::speak::unknown_dialect;
+use parlor_world::Prompt;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 

@@ -5,8 +5,9 @@
 
 use super::line_marker::{FoundMark, LineMarker};
 use parlor_model::room::RoomLine;
-use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, Prompt, SpeakerRole};
+use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, SpeakerRole};
 use parlor_services::dialect::ChatModel;
+use parlor_world::Prompt;
 use std::time::Duration;
 use tokio::time::timeout;
 

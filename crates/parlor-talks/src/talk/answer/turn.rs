@@ -3,12 +3,12 @@
 use super::heard::{AudibleLine, HeardTalk};
 use parlor_engine::rooms::RoomRules;
 use parlor_memory::turn::{TalkHistory, TurnContext, character_at};
-use parlor_model::card::MacroValues;
-use parlor_model::prompt::PromptPersona;
 use parlor_model::room::{RoomLine, SeatNumber};
 use parlor_model::story_date::StoryCalendar;
-use parlor_model::{ChatTask, Dice, Name, Prompt, Purpose, SpeakerRole, World};
+use parlor_model::{ChatTask, Dice, Name, SpeakerRole};
 use parlor_runtime::WorldRuntime;
+use parlor_world::prompt::PromptPersona;
+use parlor_world::{Prompt, Purpose, World};
 
 /// The greeting comes before the first line, since people see it there and answer it.
 pub(super) fn heard_talk<'a>(
@@ -81,7 +81,7 @@ pub(super) fn complete(
     chat.instruction.clone_from(&context.turn.instruction);
     chat.in_session = true;
     chat.is_whisper = context.turn.whisper;
-    chat.is_story = context.room.is_story(world);
+    chat.is_story = world.is_story(&context.room);
     chat.reply_length = state.options.reply_length;
     chat.greeting = (!state.joined_in).then_some(state.options.greeting);
     if let Some((note, _)) = context.room.note_for(&context.audience) {
@@ -119,9 +119,8 @@ pub(super) fn set_dates(
     history: &TalkHistory,
 ) {
     // A card has a time of its own, which today's date would contradict. Everybody at a table shares it.
-    let has_card = context
-        .room
-        .cast(world)
+    let has_card = world
+        .cast_in(&context.room)
         .iter()
         .any(|one| one.is_roleplay_card());
     calendar.begins_undated = has_card && !world.plot.is_date_chosen;
@@ -142,7 +141,7 @@ pub(super) fn company(
         .filter(|member| member.seat != context.turn.speaker)
         .filter_map(|member| character_at(runtime, context.room, member))
         .map(|other| {
-            let macros = MacroValues::new(&other, player.as_slice(), Some(context.room.id.0), dice);
+            let macros = other.macros(player.as_slice(), Some(context.room.id.0), dice);
             PromptPersona {
                 name: other.name.clone(),
                 description: other.introduction(&macros),

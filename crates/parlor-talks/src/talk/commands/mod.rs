@@ -202,7 +202,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             let world = self.parts.worlds().get(&talk.world);
             let is_solo_story = world
                 .as_ref()
-                .is_some_and(|world| talk.is_solo_story(world));
+                .is_some_and(|world| world.is_solo_story(&talk));
             let edit = match edit {
                 LineEdit::Replace(text) if is_solo_story => amendment(&line, text),
                 other => other,

@@ -10,15 +10,16 @@ use super::room_turn::filter_of;
 use crate::talk::parts::TalkParts;
 use parlor_engine::rooms::RoomRules;
 use parlor_memory::turn::{TalkHistory, TurnContext, character_at, chat_for_prompts, chat_model};
-use parlor_model::prompt::PromptPartKind;
 use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
-use parlor_model::{Character, ChatTask, LineCare, SpeakerRole};
+use parlor_model::{ChatTask, LineCare, SpeakerRole};
 use parlor_runtime::WorldRuntime;
 use parlor_services::talk::error::TalkError;
 use parlor_services::talk::prompt_view::{
     PromptRequest, PromptView, PromptViewSize, ViewedPart, ViewedSummary,
 };
 use parlor_services::talk::visitor::Visitor;
+use parlor_world::Character;
+use parlor_world::prompt::PromptPartKind;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -1,8 +1,8 @@
 //! Decides which parts of a prompt a person may read. A part is shown only if they are known to be allowed all of it.
 
-use parlor_model::Prompt;
-use parlor_model::prompt::PromptPartKind;
 use parlor_model::room::{Room, SeatNumber};
+use parlor_world::Prompt;
+use parlor_world::prompt::PromptPartKind;
 use uuid::Uuid;
 
 /// One person's standing towards the prompt of an answer to them.

@@ -7,10 +7,11 @@ use parlor_engine::rooms::{Hearers, Meanwhile, RoomRules};
 use parlor_memory::Forgetting;
 use parlor_memory::turn::{TurnContext, character_at, chat_model};
 use parlor_model::room::{Privacy, Room, RoomLine, RoomTurn, RoomTurnKind};
-use parlor_model::{ChatTask, Dice, Name, Prompt, Purpose, Quote, Tact};
+use parlor_model::{ChatTask, Dice, Name, Tact};
 use parlor_ports::PortResult;
 use parlor_ports::memories::HeardLineFilter;
 use parlor_runtime::WorldRuntime;
+use parlor_world::{Prompt, Purpose, Quote};
 use std::sync::Arc;
 
 impl TurnWriter<'_> {

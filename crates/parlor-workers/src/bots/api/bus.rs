@@ -2,11 +2,12 @@
 
 use super::BotService;
 use bytes::Bytes;
-use parlor_model::{Slug, World};
+use parlor_model::Slug;
 use parlor_ports::bus::{Delivery, ForeignMessage, SubscribeOptions, Verdict};
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::retry;
 use parlor_services::bots::{BotApi, BotError, BotReply};
+use parlor_world::World;
 use serde_json::json;
 use std::sync::Arc;
 use std::time::Duration;

@@ -12,9 +12,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_engine::mechanics::bots::Bots;
 use parlor_macros::outlined;
-use parlor_model::{
-    Character, Conversation, ConversationId, Dice, Envelope, MessageId, Name, Origin, Slug, World,
-};
+use parlor_model::{Conversation, ConversationId, Dice, Envelope, MessageId, Name, Slug};
 use parlor_ports::PortError;
 use parlor_ports::bus::Bus;
 use parlor_ports::directory::{BotRecord, NewBot};
@@ -25,6 +23,7 @@ use parlor_services::bots::{
     ListedInbox,
 };
 use parlor_services::director::{Director, DirectorError, StartRequest};
+use parlor_world::{Character, Origin, World};
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
 use uuid::Uuid;

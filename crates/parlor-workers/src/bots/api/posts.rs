@@ -2,9 +2,10 @@
 
 use super::{BotService, character_of, check_length, slug};
 use crate::bots::feeds::FeedService;
-use parlor_model::{Character, Slug};
+use parlor_model::Slug;
 use parlor_ports::page::Cursor;
 use parlor_services::bots::{BotError, BotReply, LISTED_MAX, ListedTrend};
+use parlor_world::Character;
 use uuid::Uuid;
 
 /// The default number of trending words to list.

@@ -15,13 +15,14 @@ use parlor_engine::feeds::tastes::ReaderTastes;
 use parlor_engine::feeds::trends::{Trend, trends};
 use parlor_engine::settings::feed::{By, CandidatePost, Feed};
 use parlor_model::feed::{NewPost, Post, feed_of};
-use parlor_model::{Character, MessageId, Slug};
+use parlor_model::{MessageId, Slug};
 use parlor_ports::feeds::{FOLLOWING_MAX, PostFilter, PostResult};
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::stored_enum::StoredEnum;
 use parlor_runtime::WorldRuntime;
 use parlor_services::bots::{BotError, BotProfile, TIES_MAX};
 use parlor_telemetry::metric;
+use parlor_world::Character;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -5,11 +5,12 @@ use crate::identity::matching::{former_owner_of_description, is_described_like};
 use crate::identity::pins::slug_pointer;
 use crate::identity::{counted, file_cast, has_conversations};
 use crate::references::numbered_slug;
-use parlor_model::{Character, Slug};
+use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::store::WorldFileStore;
 use parlor_ports::world_records::{CharacterStakes, OutlinedCharacter};
 use parlor_services::world_editor::{ConsequenceChoice, EditConsequence};
+use parlor_world::Character;
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// A character of the new version.

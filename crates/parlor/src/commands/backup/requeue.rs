@@ -7,9 +7,10 @@
 
 use parlor_engine::Engine;
 use parlor_model::{
-    Clock, Conversation, ConversationStatus, Effects, Envelope, MessageKind, OutboxRow, World,
+    Clock, Conversation, ConversationStatus, Effects, Envelope, MessageKind, OutboxRow,
 };
 use parlor_ports::store::{ConversationFilter, ConversationStore, MessageCursor, Store};
+use parlor_world::World;
 use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;

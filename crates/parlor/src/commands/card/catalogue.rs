@@ -16,13 +16,13 @@ use parlor_import::card::read_lorebook;
 use parlor_model::card::{Card, CardError, Lorebook};
 use parlor_model::session::character_id;
 use parlor_model::spelling::suggest;
-use parlor_model::world::Objection;
-use parlor_model::{Clock, Slug, SystemClock, World};
+use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::catalogue::CatalogueListing;
 use parlor_ports::store::Store;
 use parlor_runtime::ids::random_id;
 use parlor_server::config::Config;
 use parlor_server::process::catalogue::close_conversations_of;
+use parlor_world::{Objection, World};
 use serde_json::json;
 
 /// Imports each file's character. A file that fails is reported, and the others are still imported.

@@ -5,9 +5,9 @@ use crate::commands::read_store;
 use anyhow::Context;
 use parlor_console::ExitStatus;
 use parlor_console::output::{say, unreadable, unwritable};
-use parlor_model::World;
 use parlor_model::card::{Card, Media, Picture, into_png, plain_picture};
 use parlor_server::config::Config;
+use parlor_world::World;
 use std::io::{ErrorKind, Write};
 use std::path::Path;
 use std::sync::Arc;
@@ -35,7 +35,7 @@ async fn find(config: &Config, who: &str, world: &str) -> anyhow::Result<Arc<Car
     }
     let world = parlor_world_files::load(world)?;
     if let Some(character) = world.find(who) {
-        return Ok(Card::of(character));
+        return Ok(character.to_card());
     }
     from_catalogue(config, who, &world).await?.with_context(|| {
         let name = &world.name;

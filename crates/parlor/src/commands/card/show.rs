@@ -6,7 +6,7 @@ use parlor_console::output::say;
 use parlor_console::render::steers;
 use parlor_import::card::read_lorebook;
 use parlor_model::card::{Card, Lorebook};
-use parlor_model::world::Llm;
+use parlor_world::Llm;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 

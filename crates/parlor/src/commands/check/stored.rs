@@ -4,12 +4,13 @@ use crate::commands::store_reader::{self, CommandStore, StoreAccess};
 use anyhow::bail;
 use parlor_model::file_problem::FileProblem;
 use parlor_model::text::printable;
-use parlor_model::{Clock, SystemClock, World};
+use parlor_model::{Clock, SystemClock};
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
 use parlor_server::flags::SettingsArgs;
 use parlor_server::process::resolve;
 use parlor_store_sqlite::Location;
+use parlor_world::World;
 use parlor_world_files::identity::{
     self, ComparedVersions, ComparisonScope, WorldIdentities, WorldPast,
 };

@@ -11,7 +11,7 @@ use parlor_import::chat::{
     ChatPeople, Collection, Messages, Pseudonyms, ReadOptions, Skips, slack_users, written_name,
 };
 use parlor_model::text::grouped;
-use parlor_model::world::file::DIALECT_BYTES_MAX;
+use parlor_world::file::DIALECT_BYTES_MAX;
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::collections::HashMap;

@@ -6,10 +6,11 @@ use futures::executor::block_on;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_dialect::registry;
+use parlor_model::MessageKind;
 use parlor_model::dice::Dice;
-use parlor_model::{MessageKind, Prompt, PromptLine, Purpose};
 use parlor_runtime::ids::random_id;
 use parlor_server::trial_world::{NAME, kind_of, world};
+use parlor_world::{Prompt, PromptLine, Purpose};
 use std::sync::Arc;
 use uuid::Uuid;
 

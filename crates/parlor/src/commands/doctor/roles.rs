@@ -4,12 +4,12 @@
 use super::Finding;
 use crate::running_worlds::ROLES_MAX;
 use chrono::{DateTime, Utc};
-use parlor_model::world::InboxKind;
-use parlor_model::{Origin, World, container};
+use parlor_model::container;
 use parlor_ports::presence::{Presence, RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
 use parlor_server::config::Settings;
 use parlor_server::process::agreement;
+use parlor_world::{InboxKind, Origin, World};
 
 /// The name of the role of a server that runs everything in one process.
 const ALL: &str = "all";

@@ -3,9 +3,9 @@
 use super::Finding;
 use crate::running_worlds::RunningWorlds;
 use chrono::{DateTime, Utc};
-use parlor_model::World;
 use parlor_ports::store::Store;
 use parlor_ports::world_records::WorldStakes;
+use parlor_world::World;
 use parlor_world_files::whereabouts::MissingWorld;
 use std::path::Path;
 use std::sync::Arc;

@@ -4,10 +4,11 @@ use anyhow::Context;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::companions::{CompanionRules, newcomers};
 use parlor_model::account::{Account, AccountRole};
-use parlor_model::{AccountId, Activity, Companion, Dice, Mood, Roll, Slug, World};
+use parlor_model::{AccountId, Activity, Companion, Dice, Mood, Roll, Slug};
 use parlor_ports::accounts::PasswordHash;
 use parlor_ports::companions::{Attempt, AttemptOutcome};
 use parlor_ports::store::Store;
+use parlor_world::World;
 use uuid::Uuid;
 
 /// The share of days on which a person looks after their companions.

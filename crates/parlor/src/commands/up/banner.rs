@@ -5,15 +5,14 @@ use parlor_accounts::SignUp;
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
 use parlor_llm::ProviderKeys;
-use parlor_model::World;
 use parlor_model::retention::{Retention, RetentionScope};
-use parlor_model::world::{Access, TriggerStart};
 use parlor_server::addresses;
 use parlor_server::config::{Settings, USUAL_BUS, USUAL_STORE, redact};
 use parlor_server::process::wiring::ServerParts;
 use parlor_server::process::workers::Starts;
 use parlor_server::process::{models, own_life, strangers};
 use parlor_workers::retention::describe_in_force;
+use parlor_world::{Access, TriggerStart, World};
 use std::net::SocketAddr;
 
 /// A title with labelled rows below it.

@@ -20,8 +20,8 @@ use base64::engine::general_purpose::STANDARD;
 use parlor_characters::{CardExport, card_warnings};
 use parlor_import::card;
 use parlor_macros::operation;
-use parlor_model::World;
 use parlor_model::card::{Card, CardError, Members};
+use parlor_world::World;
 use serde::{Deserialize, Serialize};
 
 /// An archive may be larger than other cards, because most of it is not unpacked.

@@ -9,7 +9,7 @@ use axum::extract::Request;
 use base64::Engine as _;
 use parlor_characters::{CharacterEdit, CharacterError, PictureChange};
 use parlor_model::card::{BASE64, Visibility};
-use parlor_model::world::Style;
+use parlor_world::Style;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 

@@ -10,10 +10,11 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
-use parlor_model::world::plot::Fact;
-use parlor_model::{ConversationId, World};
+use parlor_model::ConversationId;
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_talks::PlayerAccusation;
+use parlor_world::World;
+use parlor_world::plot::Fact;
 use std::collections::HashMap;
 
 /// What you have found out

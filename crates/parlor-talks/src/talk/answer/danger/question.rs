@@ -2,12 +2,12 @@
 
 use crate::talk::answer::{AudibleLine, HeardTalk};
 use parlor_memory::turn::chat_model;
-use parlor_model::card::MacroValues;
 use parlor_model::crisis::CrisisLanguage;
 use parlor_model::text::shorten;
-use parlor_model::{Crisis, MessageKind, Prompt, PromptLine, Purpose, World};
+use parlor_model::{Crisis, MessageKind};
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::MeaningQuestion;
+use parlor_world::{Prompt, PromptLine, Purpose, World};
 use std::sync::Arc;
 
 /// How many earlier lines the model is shown.
@@ -115,7 +115,7 @@ const DESCRIPTION_CHARS_MAX: usize = 160;
 /// What a story is about: its world if that is the story, the character, and the scenario of their card.
 fn premise(world: &World, answer: &Prompt) -> String {
     let me = &answer.speaker;
-    let macros = MacroValues::of(answer);
+    let macros = answer.macro_values();
     let of_world = world
         .crisis_phrases
         .is_story()

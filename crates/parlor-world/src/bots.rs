@@ -1,0 +1,171 @@
+//! Bots: members of a cast that come and go by themselves.
+
+use super::file::DEFAULT_DIALECT;
+use super::{Character, InboxKind, Origin, World};
+use parlor_model::conversation::Conversation;
+use parlor_model::dice::Dice;
+use parlor_model::name::{Name, Slug};
+use parlor_model::topology::{Binding, Topology};
+use std::sync::Arc;
+use uuid::Uuid;
+
+impl World {
+    /// True if bots can join and leave this world.
+    pub fn has_bots(&self) -> bool {
+        self.mechanics.contains_key("bots")
+    }
+
+    /// The bot with this name. It speaks `dialect` if the world has it, otherwise the world's dialect for bots.
+    pub fn bot(&self, name: &Slug, dialect: Option<&str>) -> Character {
+        let named = dialect.filter(|dialect| self.dialects.contains_key(*dialect));
+        Character {
+            dialect: named.unwrap_or_else(|| self.dialect_of_bots()).to_owned(),
+            origin: Origin::Registered,
+            persona: self.persona_of_bot(name),
+            ..Character::new(name.clone(), name.to_string())
+        }
+    }
+
+    /// Draws one sentence from each of the world's lists. Every process draws the same ones for a name.
+    fn persona_of_bot(&self, name: &Slug) -> String {
+        let bots = self.mechanics.get("bots");
+        let lists = bots.and_then(|bots| bots["personas"].as_array());
+        let mut roll = Dice::new(self.seed.unwrap_or_default(), Uuid::nil()).roll(name.as_str());
+
+        let lists = lists.into_iter().flatten();
+        let sentences = lists.filter_map(|list| roll.pick(list.as_array()?)?.as_str());
+        Vec::from_iter(sentences).join(" ")
+    }
+
+    /// The bot with this name, driven by an external program. It has its own inbox even if other bots do not,
+    /// because nobody else may consume what is said to it.
+    pub fn foreign_bot(&self, name: &Slug) -> Character {
+        Character {
+            inbox: self.foreign_inbox(name, true),
+            persona: String::new(),
+            ..self.bot(name, None)
+        }
+    }
+
+    /// The bot's dedicated inbox, if it has one regardless of the routing.
+    pub fn foreign_inbox(&self, name: &Slug, foreign: bool) -> Option<String> {
+        let own = foreign && self.routing.inbox != InboxKind::Character;
+        own.then(|| format!("{}.bot.{name}", self.name))
+    }
+
+    /// The bot for an entry of the directory.
+    pub fn bot_of(&self, name: Slug, dialect: Option<&str>, foreign: bool) -> Character {
+        if foreign {
+            self.foreign_bot(&name)
+        } else {
+            self.bot(&name, dialect)
+        }
+    }
+
+    /// The inbox of requests to the directory.
+    pub fn inbox_of_directory(&self) -> String {
+        format!("{}.directory", self.bus_name())
+    }
+
+    /// What must exist on the bus for this character.
+    pub fn topology_of(&self, character: Character) -> Topology {
+        self.topology_of_all(&[Arc::new(character)])
+    }
+
+    /// What must exist on the bus for these characters, in addition to what everybody shares.
+    pub fn topology_of_all(&self, characters: &[Arc<Character>]) -> Topology {
+        let own = match self.routing.inbox {
+            InboxKind::Place => &[],
+            _ => characters,
+        };
+        self.routing.topology(&self.name, own)
+    }
+
+    /// The dialect of bots that name none.
+    pub fn dialect_of_bots(&self) -> &str {
+        let bots = self.mechanics.get("bots");
+        let named = bots.and_then(|bots| bots["dialect"].as_str());
+        let first = self.dialects.keys().next().map(String::as_str);
+        named.or(first).unwrap_or(DEFAULT_DIALECT)
+    }
+
+    /// Members of the cast who register themselves.
+    pub fn registered(&self) -> impl Iterator<Item = &Arc<Character>> {
+        let registered = |c: &&Arc<Character>| c.origin == Origin::Registered;
+        self.cast.iter().filter(registered)
+    }
+
+    /// True if the recipient of an event may have left since it was sent.
+    pub fn may_have_left(&self, who: &Slug) -> bool {
+        self.has_bots() && self.character(who).is_none()
+    }
+
+    /// The inbox where a character hears what is said in a conversation.
+    pub fn inbox_in(&self, conversation: &Conversation, character: &Character) -> String {
+        if self.routing.inbox == InboxKind::Conversation && character.inbox.is_none() {
+            self.inbox_between(&conversation.participants)
+        } else {
+            self.inbox_of(character)
+        }
+    }
+
+    /// The routing key of [`World::inbox_in`].
+    pub fn key_in(&self, conversation: &Conversation, character: &Character) -> String {
+        if self.routing.inbox == InboxKind::Conversation && character.inbox.is_none() {
+            self.inbox_between(&conversation.participants)
+        } else {
+            self.key_of(character)
+        }
+    }
+
+    /// The inbox of a conversation between `participants` (display names, the opener first), if conversations have
+    /// inboxes.
+    pub fn inbox_between(&self, participants: &[Name]) -> String {
+        let slug = |at: usize| {
+            let name = participants.get(at).map_or("", Name::as_str);
+            // A bot that has left can't be looked up, but its name is its slug.
+            self.named(name).map_or(name, |known| known.slug.as_str())
+        };
+        let values = [
+            ("a", slug(0)),
+            ("b", slug(1)),
+            ("world", self.name.as_str()),
+        ];
+        self.routing.queue.fill(&values)
+    }
+
+    /// What must exist on the bus for these conversation inboxes.
+    pub fn topology_of_conversations(&self, inboxes: &[String]) -> Topology {
+        let binding = |inbox: &String| Binding {
+            inbox: inbox.clone(),
+            key: inbox.clone(),
+        };
+        Topology {
+            inboxes: inboxes.iter().map(binding).collect(),
+            passing: true,
+            ..self.routing.topology(&self.name, &[])
+        }
+    }
+
+    /// What must exist on the bus for these bots, who need not be in the cast yet.
+    pub fn topology_of_bots(&self, names: &[Slug]) -> Topology {
+        let cast: Vec<_> = names
+            .iter()
+            .map(|name| Arc::new(self.bot(name, None)))
+            .collect();
+        self.routing.topology(&self.name, &cast)
+    }
+
+    /// The inboxes that belong only to these bots and are deleted with them.
+    pub fn inboxes_of_bots(&self, names: &[Slug]) -> Vec<String> {
+        if self.routing.inbox != InboxKind::Character {
+            // Only external bots have their own inbox, so list that inbox for every name.
+            return names
+                .iter()
+                .map(|name| self.inbox_of(&self.foreign_bot(name)))
+                .collect();
+        }
+        let topology = self.topology_of_bots(names).inboxes.into_iter();
+        topology.map(|binding| binding.inbox).collect()
+    }
+}

@@ -1,0 +1,156 @@
+//! Converts cards to characters, and back.
+
+use super::greeting::{fill_greeting, named_macros};
+use super::{Character, GreetingMoment, Origin};
+use parlor_model::card::limits::TEXT_BYTES_MAX;
+use parlor_model::card::{Card, MacroAllowance, MacroValues, Members};
+use parlor_model::dice::Dice;
+use parlor_model::name::{Name, Slug};
+use parlor_model::text::shorten;
+use serde_json::json;
+use std::borrow::Cow;
+use std::sync::Arc;
+use uuid::Uuid;
+
+const INTRODUCTION_CHARS_MAX: usize = 240;
+
+impl Character {
+    /// The catalogue character for a card. Its dialect is left unset.
+    pub fn of_card(card: &Arc<Card>, slug: Slug) -> Self {
+        let own = card.own();
+        Self {
+            about: own.about,
+            style: card.style(),
+            origin: Origin::Catalogue,
+            owner: own.owner,
+            visibility: own.visibility,
+            card: Some(card.clone()),
+            picture: card.picture().is_some(),
+            ..Self::new(slug, card.name())
+        }
+    }
+
+    /// Returns the character's own card, or builds one from its definition in the world. Traits, likes and dialect
+    /// go in `extensions.parlor`.
+    pub fn to_card(&self) -> Arc<Card> {
+        if let Some(card) = &self.card {
+            return card.clone();
+        }
+
+        let sayings = self
+            .catchphrases
+            .iter()
+            .map(|saying| format!("<START>\n{{{{char}}}}: {saying}"));
+        let mut data = Members::default();
+        data.put("name", &self.name);
+        data.put("description", &self.persona);
+        data.put("mes_example", &sayings.collect::<Vec<_>>().join("\n"));
+        let parlor = json!({
+            "traits": self.traits,
+            "likes": self.likes,
+            "catchphrases": self.catchphrases,
+            "dialect": self.dialect,
+            "style": self.style,
+        });
+
+        data.put("extensions", &json!({ "parlor": parlor }));
+        Arc::new(Card::of_fields(data))
+    }
+
+    /// The macro values for a line that this character says to `to` (display names) in `conversation`, with the line's
+    /// dice.
+    pub fn macros(&self, to: &[Name], conversation: Option<Uuid>, dice: Dice) -> MacroValues {
+        MacroValues {
+            allowance: self.macro_allowance(),
+            ..named_macros(self.name_in_macros(), to, conversation, dice)
+        }
+    }
+
+    /// Who they are, for a language model and for people: what the world says, or else what their card says.
+    pub fn description(&self) -> Cow<'_, str> {
+        match &self.card {
+            Some(card) if self.persona.is_empty() => card.persona().into(),
+            _ => self.persona.as_str().into(),
+        }
+    }
+
+    /// What other characters know of this one. A description may give a secret away, so only `about` is public. `macros`
+    /// are those of this character.
+    pub fn introduction(&self, macros: &MacroValues) -> String {
+        shorten(
+            macros.fill("about", &self.about).trim(),
+            INTRODUCTION_CHARS_MAX,
+        )
+    }
+
+    /// All that the character's author has written for its prompts, with the macros unexpanded.
+    pub fn authored_texts(&self) -> Vec<String> {
+        let mut texts = vec![
+            self.name.to_string(),
+            self.description().into_owned(),
+            self.about.clone(),
+            self.wants.clone(),
+        ];
+        texts.extend(self.likes.iter().chain(&self.catchphrases).cloned());
+        let Some(card) = &self.card else {
+            return texts;
+        };
+
+        let fields = card.fields();
+        let own = [
+            &fields.scenario,
+            &fields.first_mes,
+            &fields.mes_example,
+            &fields.system_prompt,
+            &fields.post_history_instructions,
+        ];
+        texts.extend(own.into_iter().chain(&fields.alternate_greetings).cloned());
+        texts.extend(fields.depth_prompt.iter().map(|note| note.text.clone()));
+        for entry in card.book().iter().flat_map(|book| &book.entries) {
+            texts.extend([entry.name.clone(), entry.content.clone()]);
+        }
+        texts
+    }
+
+    /// The first message of the character's card, which greets people it has not talked with yet.
+    pub fn first_words(&self, to: &[Name], moment: GreetingMoment) -> Option<String> {
+        self.greeting(0, to, moment)
+    }
+
+    /// All greetings that [`Self::greeting`] returns, each with its number. Their macros share the card's allowance.
+    pub fn greetings(&self, to: &[Name], moment: GreetingMoment) -> Vec<(usize, String)> {
+        let Some(card) = &self.card else {
+            return Vec::new();
+        };
+        let macros = moment.macros(self.name_in_macros(), to, card.macro_allowance());
+        let fields = card.fields();
+        let all = fields.greetings(false);
+        all.filter_map(|(number, text)| Some((number, fill_greeting(&macros, text, to)?)))
+            .collect()
+    }
+
+    /// The card's first message (0), or one of its other greetings. `None` if it has none with this number.
+    pub fn greeting(&self, number: usize, to: &[Name], moment: GreetingMoment) -> Option<String> {
+        moment.fill(&self.greeting_text(number)?, self.name_in_macros(), to)
+    }
+
+    /// As much of a greeting's text as is used.
+    pub(super) fn greeting_text(&self, number: usize) -> Option<String> {
+        let fields = self.card.as_ref()?.fields();
+        let (_, text) = fields
+            .greetings(false)
+            .find(|(found, _)| *found == number)?;
+        Some(text[..text.floor_char_boundary(TEXT_BYTES_MAX)].to_owned())
+    }
+
+    /// What `{{char}}` stands for.
+    pub(super) fn name_in_macros(&self) -> String {
+        let nickname = self.card.as_ref().and_then(|card| card.nickname());
+        nickname.unwrap_or_else(|| self.name.to_string())
+    }
+
+    fn macro_allowance(&self) -> MacroAllowance {
+        let of_card = self.card.as_deref().map(Card::macro_allowance);
+        of_card.unwrap_or_else(|| MacroAllowance::of(0))
+    }
+}

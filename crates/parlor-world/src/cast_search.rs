@@ -1,0 +1,150 @@
+//! Searches, filters and sorts the characters that a person can list.
+
+use crate::{Character, World};
+use foldhash::HashMap;
+use indexmap::IndexMap;
+use parlor_model::card::{SearchWord, search_key};
+use serde::Deserialize;
+use std::cmp::Reverse;
+
+/// How much of a character's creator, introduction and likes is searched. Every search reads those of all public characters.
+const KEYWORD_CHARS_MAX: usize = 2_000;
+
+/// A character that the person can list, and how much of its card they may search.
+#[derive(Clone, Copy)]
+pub struct ListedCharacter<'a> {
+    pub world: &'a World,
+    pub character: &'a Character,
+    /// They may see its tags and its creator.
+    pub shows_tags: bool,
+    /// They may read its description.
+    pub shows_texts: bool,
+}
+
+impl ListedCharacter<'_> {
+    /// Its tags by their [`search_key`], each once.
+    pub fn tags(&self) -> IndexMap<String, String> {
+        let card = self.character.card.iter().filter(|_| self.shows_tags);
+        card.flat_map(|card| card.tags())
+            .map(|tag| (search_key(&tag), tag))
+            .collect()
+    }
+
+    pub fn creator(&self) -> String {
+        let card = self.character.card.as_ref().filter(|_| self.shows_tags);
+        card.map(|card| card.creator()).unwrap_or_default()
+    }
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum CastOrder {
+    /// The most recently added or changed first.
+    #[default]
+    Recent,
+    Name,
+}
+
+/// Where a word was found, best first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Relevance {
+    StartOfName,
+    Name,
+    Keywords,
+    Texts,
+}
+
+pub struct CastSearch {
+    words: Vec<SearchWord>,
+    /// The [`search_key`] of all words together.
+    phrase: String,
+    tags: Vec<String>,
+    order: CastOrder,
+}
+
+pub struct CastFindings<'a> {
+    /// The best matches first.
+    pub characters: Vec<ListedCharacter<'a>>,
+    /// Their tags, each with the number of those that have it, the most common first.
+    pub tags: Vec<(String, usize)>,
+}
+
+impl CastSearch {
+    /// A character must match all of the `words`, and have all of the `tags`, which are separated by commas.
+    pub fn new(words: &str, tags: &str, order: CastOrder) -> Self {
+        Self {
+            words: words.split_whitespace().map(SearchWord::new).collect(),
+            phrase: search_key(words.trim()),
+            tags: tags
+                .split(',')
+                .map(str::trim)
+                .filter(|tag| !tag.is_empty())
+                .map(search_key)
+                .collect(),
+            order,
+        }
+    }
+
+    pub fn run<'a>(&self, listed: Vec<ListedCharacter<'a>>) -> CastFindings<'a> {
+        let mut found = Vec::new();
+        let mut counts: HashMap<String, (String, usize)> = HashMap::default();
+        for one in listed {
+            let tags = one.tags();
+            let name = search_key(&one.character.name);
+            if self.tags.iter().all(|tag| tags.contains_key(tag))
+                && let Some(relevance) = self.relevance(one, &name, &tags)
+            {
+                found.push((relevance, name, one));
+                for (key, tag) in tags {
+                    counts.entry(key).or_insert((tag, 0)).1 += 1;
+                }
+            }
+        }
+
+        match self.order {
+            CastOrder::Recent => found.sort_by_key(|(relevance, _, one)| {
+                (*relevance, Reverse(one.character.card_version))
+            }),
+            CastOrder::Name => found.sort_by_cached_key(|(relevance, name, one)| {
+                (*relevance, name.clone(), one.character.since)
+            }),
+        }
+        let mut tags: Vec<_> = counts.into_values().collect();
+        tags.sort_by_cached_key(|(tag, count)| (Reverse(*count), search_key(tag)));
+        CastFindings {
+            characters: found.into_iter().map(|(_, _, one)| one).collect(),
+            tags,
+        }
+    }
+
+    /// The worst place in which one of the words was found; `None` if one is missing.
+    fn relevance(
+        &self,
+        one: ListedCharacter<'_>,
+        name: &str,
+        tags: &IndexMap<String, String>,
+    ) -> Option<Relevance> {
+        if name.starts_with(&self.phrase) {
+            return Some(Relevance::StartOfName);
+        }
+
+        let character = one.character;
+        let creator = one.creator();
+        let keywords = [&creator, &character.about]
+            .into_iter()
+            .chain(&character.likes);
+        let keywords = keywords.flat_map(|text| text.chars().chain([' ']));
+        let keywords = search_key(&String::from_iter(keywords.take(KEYWORD_CHARS_MAX)));
+        let mut worst = Relevance::Name;
+        for word in self.words.iter().filter(|word| !word.is_in(name)) {
+            if word.is_in(&keywords) || tags.keys().any(|tag| word.is_in(tag)) {
+                worst = worst.max(Relevance::Keywords);
+            } else if one.shows_texts && character.card.as_ref()?.mentions(word) {
+                worst = Relevance::Texts;
+            } else {
+                return None;
+            }
+        }
+        Some(worst)
+    }
+}

@@ -1,0 +1,196 @@
+//! Which of a world's greetings opens a talk.
+
+use super::{Character, World};
+use chrono::{DateTime, FixedOffset, Utc};
+use parlor_model::branch::TalkLineage;
+use parlor_model::card::{MacroAllowance, MacroValues, SharedMacros, with_names};
+use parlor_model::dice::Dice;
+use parlor_model::name::Name;
+use parlor_model::nameless::{NAMELESS, said_to};
+use parlor_model::room::{Room, SeatNumber};
+use parlor_model::session::Session;
+use parlor_model::story_date::StoryDate;
+use parlor_model::talk_options::{Greeter, TalkOptions};
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// What a greeting's macros depend on. They are filled in whenever it is shown, so this must stay the same for the life of a talk.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct GreetingMoment {
+    /// The source of the dice.
+    pub(super) talk: Uuid,
+    pub(super) at: Option<DateTime<FixedOffset>>,
+}
+
+impl GreetingMoment {
+    /// The moment at which a talk began. A branch has the dice of the talk that it comes from.
+    fn of(talk: &TalkLineage, options: &TalkOptions, world: Option<&World>) -> Self {
+        let chosen = options
+            .dates
+            .first()
+            .filter(|first| first.after.is_none())
+            .and_then(|first| first.date.as_ref());
+        let date = chosen
+            .or(world.map(|world| &world.plot.date))
+            .unwrap_or(&StoryDate::Real);
+        let zone = options
+            .greeting_zone
+            .as_ref()
+            .and_then(|name| name.parse().ok());
+        Self {
+            talk: talk.branched_from.last().unwrap_or(&talk.id).0,
+            at: date.time_at(talk.created_at, zone),
+        }
+    }
+
+    pub(super) fn macros(self, me: String, to: &[Name], allowance: MacroAllowance) -> MacroValues {
+        MacroValues {
+            at: self.at,
+            allowance,
+            ..named_macros(me, to, None, Dice::new(0, self.talk))
+        }
+    }
+
+    /// Fills in the macros of a single greeting. A talk keeps it without its card, so its allowance follows its own length.
+    pub(super) fn fill(self, text: &str, me: String, to: &[Name]) -> Option<String> {
+        let macros = self.macros(me, to, MacroAllowance::of(text.len()));
+        fill_greeting(&macros, text, to)
+    }
+}
+
+/// Returns `None` if no words are left.
+pub(super) fn fill_greeting(macros: &MacroValues, text: &str, to: &[Name]) -> Option<String> {
+    let words = said_to(to, macros.fill("greeting", text).trim().to_owned());
+    (!words.is_empty()).then_some(words)
+}
+
+fn greeting_text(options: &TalkOptions, me: &Character) -> Option<String> {
+    let kept = options.kept_greeting.text().map(str::to_owned);
+    kept.or_else(|| me.greeting_text(options.greeting))
+}
+
+/// The words with which `me` greets a person in a talk with these options.
+fn greeting_by(
+    options: &TalkOptions,
+    me: &Character,
+    person: Name,
+    moment: GreetingMoment,
+) -> Option<String> {
+    moment.fill(&greeting_text(options, me)?, me.name_in_macros(), &[person])
+}
+
+impl World {
+    /// The moment of a greeting that is shown before there is a talk, to somebody in the time zone of this name.
+    pub fn greeting_at(&self, now: DateTime<Utc>, zone: Option<&str>) -> GreetingMoment {
+        GreetingMoment {
+            talk: Uuid::nil(),
+            at: self
+                .plot
+                .date
+                .time_at(now, zone.and_then(|name| name.parse().ok())),
+        }
+    }
+
+    /// The greeting that `me` says to the owner of a chat, whose account has the name `own_name`. It is not stored as a line.
+    pub fn chat_greeting(
+        &self,
+        chat: &Session,
+        me: &Character,
+        own_name: Option<&str>,
+    ) -> Option<String> {
+        if chat.options.is_imported {
+            return None;
+        }
+        let person = chat.person_name(own_name).unwrap_or(NAMELESS);
+        let moment = GreetingMoment::of(&chat.lineage(), &chat.options, Some(self));
+        greeting_by(&chat.options, me, person.into(), moment)
+    }
+
+    /// The first character in a talk, whose greeting opens it. `None` if the person joined in, because they are not
+    /// greeted then, and if the talk was imported.
+    pub fn greeter_in(&self, room: &Room) -> Option<(SeatNumber, &Character)> {
+        let first = room.members.iter().find(|member| !member.is_person());
+        let first = first.filter(|_| !room.state.joined_in && !room.state.options.is_imported)?;
+        let character = self.character(&first.character.as_ref()?.slug)?;
+        Some((first.seat, character))
+    }
+
+    /// The greeting that [`Self::greeter_in`] says to the owner, with the greeter's seat. It is not stored as a line.
+    pub fn greeting_in(&self, room: &Room) -> Option<(SeatNumber, String)> {
+        let (seat, character) = self.greeter_in(room)?;
+        let owner = room.person(room.owner)?.name.clone();
+        let moment = GreetingMoment::of(&room.lineage(), &room.state.options, Some(self));
+        let words = greeting_by(&room.state.options, character, owner, moment)?;
+        Some((seat, words))
+    }
+
+    /// The variables that a talk's greeting sets, if the character at `seat` said it.
+    pub fn greeting_variables(&self, room: &Room, seat: SeatNumber) -> Option<Arc<SharedMacros>> {
+        let (_, character) = self
+            .greeter_in(room)
+            .filter(|(greeter, _)| *greeter == seat)?;
+        let options = &room.state.options;
+        let text = greeting_text(options, character)?;
+        let owner = room.person(room.owner)?.name.clone();
+
+        let mut macros = GreetingMoment::of(&room.lineage(), options, Some(self)).macros(
+            character.name_in_macros(),
+            &[owner],
+            MacroAllowance::of(text.len()),
+        );
+        macros.share_variables("greeting", &text);
+        macros.shared
+    }
+}
+
+/// A chat's greeting while its world is closed, if it has kept one.
+pub fn greeting_without_world(chat: &Session, own_name: Option<&str>) -> Option<String> {
+    let kept = chat.options.kept_greeting.text();
+    let text = kept.filter(|_| !chat.options.is_imported)?;
+    let person = chat.person_name(own_name).unwrap_or(NAMELESS);
+    GreetingMoment::of(&chat.lineage(), &chat.options, None).fill(
+        text,
+        chat.address.to_string(),
+        &[person.into()],
+    )
+}
+
+impl Greeter for Character {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn has_greeting(&self, number: usize) -> bool {
+        self.greeting(number, &[], GreetingMoment::default())
+            .is_some()
+    }
+
+    fn greeting_source(&self, number: usize) -> Option<String> {
+        self.card.as_ref()?;
+        let text = self.greeting_text(number).unwrap_or_default();
+        Some(with_names(&text, Some(&self.name_in_macros()), "{{user}}"))
+    }
+}
+
+pub(super) fn named_macros(
+    me: String,
+    to: &[Name],
+    conversation: Option<Uuid>,
+    dice: Dice,
+) -> MacroValues {
+    MacroValues {
+        me,
+        other: if to.is_empty() {
+            "everybody".to_owned()
+        } else {
+            to.join(", ")
+        },
+        persona: String::new(),
+        group: String::new(),
+        dice,
+        lasting: conversation.map_or(dice, |id| dice.about(id)),
+        at: None,
+        shared: None,
+        allowance: MacroAllowance::of(0),
+    }
+}

@@ -1,0 +1,144 @@
+//! Looks up characters in a cast.
+
+use super::{Character, World};
+use foldhash::HashMap;
+use parlor_model::card::Visibility;
+use parlor_model::name::{Name, Slug};
+use parlor_model::session::character_id;
+use std::sync::{Arc, OnceLock};
+use uuid::Uuid;
+
+/// Indexes into a cast. A cast may be a million bots, so this holds only what lookups need.
+#[derive(Debug, Clone, Default)]
+pub struct CastIndex {
+    by_slug: HashMap<Slug, usize>,
+    /// By address, if that differs from the slug. A public address belongs to only one character.
+    by_address: HashMap<Slug, usize>,
+    /// By display name, if that differs from the slug. A public name belongs to only one character.
+    by_name: HashMap<Name, usize>,
+    /// Built on the first lookup by id.
+    by_id: OnceLock<HashMap<Uuid, usize>>,
+}
+
+impl CastIndex {
+    pub(super) fn of(cast: &[Arc<Character>]) -> Self {
+        let indexed = || cast.iter().enumerate();
+        let known = || indexed().filter(|(_, c)| !c.is_apart());
+        let addressed = known().filter_map(|(i, c)| Some((c.address.clone()?, i)));
+        let renamed = known().filter(|(_, c)| c.name != c.slug.as_str());
+        Self {
+            by_slug: indexed().map(|(i, c)| (c.slug.clone(), i)).collect(),
+            by_address: addressed.collect(),
+            by_name: renamed.map(|(i, c)| (c.name.clone(), i)).collect(),
+            by_id: OnceLock::new(),
+        }
+    }
+}
+
+impl Character {
+    /// The slug by which people find the character.
+    pub fn address(&self) -> &Slug {
+        self.address.as_ref().unwrap_or(&self.slug)
+    }
+
+    /// True if `account` may see and talk with the character when they know its id. `None` stands
+    /// for somebody without an account.
+    pub fn is_for(&self, account: Option<Uuid>) -> bool {
+        self.visibility != Visibility::Private || (self.owner.is_some() && self.owner == account)
+    }
+
+    /// True if other characters may have the same name and address: in a chat world, non-public characters are
+    /// distinguished only by their owner.
+    pub fn is_apart(&self) -> bool {
+        self.address.is_some() && self.owner.is_some() && !self.is_public()
+    }
+}
+
+impl World {
+    /// True if people can talk with the characters.
+    pub fn has_chat(&self) -> bool {
+        self.routing.answers.is_some()
+    }
+
+    /// The character with this id ([`character_id`]).
+    pub fn character_of_id(&self, id: Uuid) -> Option<&Arc<Character>> {
+        let ids = || {
+            let cast = self.cast.iter().enumerate();
+            cast.map(|(index, who)| (character_id(&self.name, &who.slug), index))
+                .collect()
+        };
+        let by_id = self.index.by_id.get_or_init(ids);
+        by_id.get(&id).and_then(|i| self.cast.get(*i))
+    }
+
+    pub fn character(&self, slug: &Slug) -> Option<&Arc<Character>> {
+        let index = self.index.by_slug.get(slug)?;
+        self.cast.get(*index)
+    }
+
+    /// A character's name for `account`'s lists. If it is their own, and they can list an older character of the same name,
+    /// it gets a number, as in "Luna (2)".
+    pub fn label_of(&self, character: &Character, account: Option<Uuid>) -> String {
+        if account.is_none() || character.owner != account {
+            return character.name.to_string();
+        }
+
+        let older = self
+            .cast
+            .iter()
+            .filter(|other| {
+                other.name == character.name && (other.is_public() || other.owner == account)
+            })
+            .filter(|other| {
+                (other.owner == account, other.since, &other.slug)
+                    < (true, character.since, &character.slug)
+            });
+        match older.count() {
+            0 => character.name.to_string(),
+            count => format!("{} ({})", character.name, count + 1),
+        }
+    }
+
+    /// The character with this display name.
+    pub fn named(&self, name: &str) -> Option<&Arc<Character>> {
+        let renamed = self.index.by_name.get(name);
+        if let Some(found) = renamed.and_then(|i| self.cast.get(*i)) {
+            return Some(found);
+        }
+        let index = self.index.by_slug.get(name)?;
+        let found = self.cast.get(*index);
+        found.filter(|found| found.name == name && !found.is_apart())
+    }
+
+    /// The character with this public address.
+    pub fn addressed(&self, slug: &Slug) -> Option<&Arc<Character>> {
+        let index = self.index.by_address.get(slug);
+        let found = index.and_then(|index| self.cast.get(*index));
+        found.or_else(|| self.character(slug).filter(|found| found.address.is_none()))
+    }
+
+    /// Finds a character by public slug, or by display name ignoring case.
+    pub fn find(&self, text: &str) -> Option<&Arc<Character>> {
+        let by_slug = |slug: Slug| {
+            let own = || self.character(&slug).filter(|found| !found.is_apart());
+            self.addressed(&slug).or_else(own)
+        };
+        let slug = Slug::new(text).ok();
+        slug.and_then(by_slug)
+            .or_else(|| self.named(text))
+            .or_else(|| {
+                let name = text.to_lowercase();
+                let mut known = self.cast.iter().filter(|c| !c.is_apart());
+                known.find(|c| c.name.to_lowercase() == name)
+            })
+    }
+
+    /// The character at this address for `account`: its own character first, then the public one.
+    pub fn addressed_for(&self, account: Option<Uuid>, slug: &Slug) -> Option<&Arc<Character>> {
+        let is_own = |who: &&Arc<Character>| {
+            who.owner.is_some() && who.owner == account && who.address() == slug
+        };
+        let own = account.and_then(|_| self.cast.iter().find(is_own));
+        own.or_else(|| self.addressed(slug))
+    }
+}

@@ -1,0 +1,130 @@
+//! Adds the characters of the catalogue to the cast of a world's file.
+
+use super::index::CastIndex;
+use super::taken_names::{NAMESAKES_MAX, Objection, TakenNames, numbered_name};
+use super::{Character, DialectKind, Origin, World};
+use crate::file::DEFAULT_DIALECT;
+use parlor_model::card::Card;
+use parlor_model::conversation::Message;
+use parlor_model::name::Slug;
+use std::sync::Arc;
+
+impl World {
+    /// The character that a card becomes in this world, found at `address`. It speaks the card's dialect if the
+    /// world has it; otherwise the one that the world names for everybody, or its language model, or the dialect of the
+    /// first character in the cast.
+    pub fn newcomer(&self, slug: Slug, address: Slug, card: &Arc<Card>) -> Character {
+        let own = card.own();
+        let named = own.dialect.filter(|name| self.dialects.contains_key(name));
+        Character {
+            address: self.has_chat().then_some(address),
+            dialect: named.unwrap_or_else(|| self.default_dialect()),
+            traits: own.traits,
+            likes: own.likes,
+            catchphrases: own.catchphrases,
+            ..Character::of_card(&card, slug)
+        }
+    }
+
+    /// The dialect for a character that names none.
+    fn default_dialect(&self) -> String {
+        let mut dialects = self.dialects.iter();
+        let model = dialects.find(|(_, spec)| spec.kind == DialectKind::Llm);
+        let own_cast = self.cast.iter().find(|c| c.origin == Origin::World);
+        (self.dialect.as_ref())
+            .or(model.map(|(name, _)| name))
+            .or_else(|| own_cast.map(|character| &character.dialect))
+            .map_or_else(|| DEFAULT_DIALECT.to_owned(), Clone::clone)
+    }
+
+    /// The names used by the world file's cast, which newcomers may not take.
+    pub fn taken_names(&self) -> TakenNames {
+        let mut taken = TakenNames::default();
+        for character in self.cast.iter().filter(|c| c.origin == Origin::World) {
+            taken.add(self, character);
+        }
+        taken
+    }
+
+    /// True if a character may remember a line. It may not if it is apart, or if it or anybody
+    /// named in the line joined after the line was said: the line then belongs to somebody else of
+    /// the same name.
+    pub fn may_remember(&self, me: &Character, line: &Message) -> bool {
+        let was_there = |who: &Character| who.since.max(who.named_at) <= Some(line.created_at);
+        let names = std::iter::once(&line.from).chain(&line.to);
+        let mut others = names.filter_map(|name| self.named(name));
+        !me.is_apart() && was_there(me) && others.all(|who| was_there(who))
+    }
+
+    /// Returns this world with its file's cast plus `newcomers`, and the rejected newcomers with the reason for
+    /// each. If two clash, the first one joins. A character of the catalogue whose name or address is taken joins with a
+    /// number, because the file may have changed since it was made.
+    pub fn with_newcomers(
+        &self,
+        newcomers: impl IntoIterator<Item = Arc<Character>>,
+    ) -> (Self, Vec<(Slug, Objection)>) {
+        let own = self.cast.iter().filter(|c| c.origin == Origin::World);
+        let mut cast: Vec<_> = own.cloned().collect();
+        let mut taken = self.taken_names();
+        let mut clashing = Vec::new();
+
+        for newcomer in newcomers {
+            // The directory hands out each name once, so bots can clash only with other kinds of character.
+            let cannot_clash = taken.is_empty() && self.routing.has_distinct_inboxes();
+            if newcomer.origin == Origin::Registered && cannot_clash {
+                cast.push(newcomer);
+                continue;
+            }
+            match taken.objection(self, &newcomer) {
+                Some(why) => clashing.push((newcomer, why)),
+                None => {
+                    taken.add(self, &newcomer);
+                    cast.push(newcomer);
+                }
+            }
+        }
+
+        let mut refused = Vec::new();
+        for (newcomer, why) in clashing {
+            match self.numbered_namesake(&taken, &newcomer) {
+                Some(namesake) => {
+                    taken.add(self, &namesake);
+                    cast.push(Arc::new(namesake));
+                }
+                None => refused.push((newcomer.slug.clone(), why)),
+            }
+        }
+
+        let mut world = self.clone();
+        cast.shrink_to_fit();
+        world.index = CastIndex::of(&cast);
+        world.cast = cast;
+        (world, refused)
+    }
+
+    /// A character of the catalogue under a free name and address. Returns `None` if its slug is taken, because its data
+    /// is stored under that.
+    fn numbered_namesake(&self, taken: &TakenNames, newcomer: &Character) -> Option<Character> {
+        if newcomer.origin != Origin::Catalogue {
+            return None;
+        }
+
+        let mut candidates = (1..=NAMESAKES_MAX).flat_map(|number| {
+            let name = numbered_name(&newcomer.name, number);
+            let addresses = newcomer.address.clone().into_iter();
+            let addresses = addresses.chain(Slug::candidates(&name).take(2));
+            addresses.map(move |address| Character {
+                address: newcomer.address.is_some().then_some(address),
+                origin: Origin::Catalogue,
+                ..Character::new(newcomer.slug.clone(), name.as_str())
+            })
+        });
+        let free = candidates.find(|candidate| taken.objection(self, candidate).is_none())?;
+        Some(Character {
+            card: (newcomer.card.as_ref()).map(|card| Arc::new(card.called(&free.name))),
+            name: free.name,
+            address: free.address,
+            ..newcomer.clone()
+        })
+    }
+}

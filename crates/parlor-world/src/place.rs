@@ -1,0 +1,125 @@
+//! Places: where characters of a world can be.
+
+use super::{Character, InboxKind, Template, World};
+use parlor_model::name::Slug;
+use parlor_model::travel::NameAndSlug;
+use serde::Serialize;
+use std::sync::Arc;
+
+/// A validated place of a world.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Place {
+    /// For URLs, rows and queue names.
+    pub slug: Slug,
+    pub name: String,
+    pub about: String,
+    /// Name of its queue or topic, if it overrides the world's routing.
+    pub queue: Option<String>,
+    /// How many characters it holds; `None`: any number.
+    pub capacity: Option<u32>,
+    /// TCP port of its own listener.
+    pub port: Option<u16>,
+    /// What there is to do: characters who like it are drawn here.
+    pub draws: Vec<String>,
+    /// A dialect for what happens here; `None`: the world's.
+    pub dialect: Option<String>,
+    /// The slug of the place passed on the way here and back; `None`: the route is direct.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub via: Option<Slug>,
+    /// True if routes to other places pass through here ([`Place::via`]).
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_passage: bool,
+}
+
+impl Place {
+    pub fn new(slug: Slug, name: impl Into<String>) -> Self {
+        Self {
+            slug,
+            name: name.into(),
+            about: String::new(),
+            queue: None,
+            capacity: None,
+            port: None,
+            draws: Vec::new(),
+            dialect: None,
+            via: None,
+            is_passage: false,
+        }
+    }
+
+    pub fn named(&self) -> NameAndSlug {
+        NameAndSlug::new(self.slug.clone(), self.name.clone())
+    }
+}
+
+impl Character {
+    pub fn named(&self) -> NameAndSlug {
+        NameAndSlug::new(self.slug.clone(), self.name.clone())
+    }
+}
+
+impl World {
+    /// True when its characters go from place to place.
+    pub fn travels(&self) -> bool {
+        self.mechanics.contains_key("travel")
+    }
+
+    pub fn place(&self, slug: &Slug) -> Option<&Arc<Place>> {
+        self.places.iter().find(|place| place.slug == *slug)
+    }
+
+    /// The first stop on the way from `from` to `to`: the destination itself, or a place in between
+    /// ([`Place::via`]).
+    pub fn next_stop<'a>(&'a self, from: &'a Place, to: &'a Arc<Place>) -> &'a Arc<Place> {
+        // Walk back from `to` to the start of its route; a validated world has no cycles.
+        let mut gate = to;
+        for _ in &self.places {
+            if gate.via.as_ref() == Some(&from.slug) {
+                return gate;
+            }
+            match gate.via.as_ref().and_then(|via| self.place(via)) {
+                Some(before) => gate = before,
+                None => break,
+            }
+        }
+        let out = from.via.as_ref().and_then(|via| self.place(via));
+        out.unwrap_or(gate)
+    }
+
+    /// Finds a place by slug, or by display name ignoring case.
+    pub fn find_place(&self, text: &str) -> Option<&Arc<Place>> {
+        let lower = text.to_lowercase();
+        let mut places = self.places.iter();
+        places.find(|place| place.slug.as_str() == text || place.name.to_lowercase() == lower)
+    }
+
+    /// Where a character is at home: their place, else the world's first; `None` in a world without
+    /// places.
+    pub fn home_of(&self, character: &Character) -> Option<&Arc<Place>> {
+        let own = character.place.as_ref().and_then(|slug| self.place(slug));
+        own.or_else(|| self.places.first())
+    }
+
+    pub fn inbox_of_place(&self, place: &Place) -> String {
+        match &place.queue {
+            Some(own) => format!("{}{own}", self.routing.prefix),
+            None => self.routing.of_place(&self.name, place).0,
+        }
+    }
+}
+
+impl super::Routing {
+    /// The inbox and key of a place that does not name its own queue.
+    pub fn of_place(&self, world: &Slug, place: &Place) -> (String, String) {
+        let fill = |template: &Template| {
+            template.fill(&[("place", place.slug.as_str()), ("world", world.as_str())])
+        };
+        if self.inbox == InboxKind::Place {
+            (fill(&self.queue), fill(&self.key))
+        } else {
+            let own = format!("{world}.at.{}", place.slug);
+            (format!("{}{own}", self.prefix), own)
+        }
+    }
+}

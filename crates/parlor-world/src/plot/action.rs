@@ -1,0 +1,61 @@
+//! Actions: what a character can do besides speaking. Parlor only reports them, and another program
+//! carries them out.
+
+use super::PersonCondition;
+use parlor_model::json_schema::{Validator, ViolationDetail};
+use parlor_model::past_talks::TermRun;
+use parlor_model::plot::CastCircle;
+use serde_json::Value;
+
+/// The maximum size of one action's arguments, as JSON.
+const ARGUMENT_BYTES_MAX: usize = 4_096;
+
+#[derive(Debug, Clone)]
+pub struct WorldAction {
+    pub name: String,
+    pub description: String,
+    /// A JSON Schema of an object.
+    pub parameters: Value,
+    pub by: CastCircle,
+    pub only_if: PersonCondition,
+    pub rules: Vec<ActionRule>,
+}
+
+/// A rule that says when a scripted character takes an action.
+#[derive(Debug, Clone)]
+pub struct ActionRule {
+    pub when: Vec<TermRun>,
+    /// True if it is enough that a line mentions one of the phrases, without requesting it.
+    pub on_mention: bool,
+    /// True if it applies to the events that the character reacts to, and to no line.
+    pub on_event: bool,
+    pub arguments: Value,
+    pub says: Option<String>,
+}
+
+impl WorldAction {
+    /// # Errors
+    /// Returns what is wrong with the arguments, worded for their author or for a model.
+    pub fn check(&self, arguments: &Value) -> Result<(), String> {
+        let written = arguments.to_string();
+        // PostgreSQL stores no NUL in JSON.
+        if written.len() > ARGUMENT_BYTES_MAX || written.contains("\\u0000") {
+            return Err(format!(
+                "the arguments must be at most {ARGUMENT_BYTES_MAX} bytes, without a NUL"
+            ));
+        }
+
+        let schema = Validator::new(&self.parameters).map_err(|error| error.to_string())?;
+        let Some(wrong) = schema.violations(arguments).into_iter().next() else {
+            return Ok(());
+        };
+        Err(match wrong.detail {
+            ViolationDetail::Missing(key) => format!("the argument '{key}' is missing"),
+            ViolationDetail::Unknown(key) => format!("there is no argument '{key}'"),
+            _ => format!(
+                "arguments{} must fit {} = {}",
+                wrong.pointer, wrong.keyword, wrong.rule[wrong.keyword]
+            ),
+        })
+    }
+}

@@ -1,0 +1,144 @@
+//! Indexes facts by their id, their witnesses and their words.
+
+use super::Fact;
+use crate::Character;
+use foldhash::HashMap;
+use parlor_model::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
+use parlor_model::plot::{CircleMember, Playthrough};
+use parlor_model::room::RoomLine;
+use parlor_model::{ConversationId, CrisisHelp, FactId, MessageId};
+use std::sync::Arc;
+
+#[derive(Debug, Clone, Default)]
+pub struct FactBook {
+    /// Oldest first.
+    facts: Vec<Arc<Fact>>,
+    by_id: HashMap<FactId, usize>,
+    by_witness: HashMap<CircleMember, Vec<usize>>,
+    /// Holds each fact as a talk of one line, whose order is the fact's position in `facts`.
+    index: LineIndex,
+}
+
+impl FactBook {
+    /// The facts that are new in this playthrough, or that differ from those in the world's `books`.
+    pub fn of_playthrough(
+        playthrough: &Playthrough,
+        phrases: &CrisisHelp,
+        books: &[&Self],
+    ) -> Self {
+        let facts = playthrough.facts.iter().filter_map(|own| {
+            let in_world = books.iter().find_map(|book| book.get(own.id));
+            Fact::of_playthrough(own, in_world.map(Arc::as_ref)).map(Arc::new)
+        });
+        let mut book = Self::default();
+        book.extend(phrases, facts);
+        book
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.by_id.is_empty()
+    }
+
+    pub fn extend(&mut self, phrases: &CrisisHelp, facts: impl IntoIterator<Item = Arc<Fact>>) {
+        let mut lines = Vec::new();
+        for fact in facts {
+            let position = self.facts.len();
+            self.by_id.insert(fact.id, position);
+            for witness in &fact.known_by.0 {
+                self.by_witness
+                    .entry(witness.clone())
+                    .or_default()
+                    .push(position);
+            }
+
+            let talk = ConversationId(fact.id.0);
+            self.index.add_talk(talk, &[]);
+            let line = RoomLine::narration(
+                MessageId(fact.id.0),
+                fact.text.clone(),
+                fact.at.unwrap_or_default(),
+            );
+            lines.push((
+                talk,
+                RoomLine {
+                    order: position as u32,
+                    ..line
+                },
+            ));
+
+            self.facts.push(fact);
+        }
+
+        self.index.append(phrases, lines);
+    }
+
+    /// Removes a fact. Its slot stays in use until more than half of the facts are withdrawn, and
+    /// then the book is rebuilt.
+    pub fn withdraw(&mut self, phrases: &CrisisHelp, id: FactId) {
+        self.by_id.remove(&id);
+        if self.by_id.len() * 2 < self.facts.len() {
+            let before = std::mem::take(self);
+            self.extend(phrases, before.all().cloned());
+        }
+    }
+
+    pub fn get(&self, id: FactId) -> Option<&Arc<Fact>> {
+        self.by_id.get(&id).map(|position| &self.facts[*position])
+    }
+
+    fn at(&self, position: usize) -> Option<&Arc<Fact>> {
+        let fact = &self.facts[position];
+        (self.by_id.len() == self.facts.len() || self.by_id.contains_key(&fact.id)).then_some(fact)
+    }
+
+    /// Oldest first.
+    pub fn all(&self) -> impl Iterator<Item = &Arc<Fact>> {
+        (0..self.facts.len()).filter_map(|position| self.at(position))
+    }
+
+    /// The facts of which the character is a first witness, oldest first.
+    pub fn witnessed_by(&self, me: &Character) -> Vec<&Arc<Fact>> {
+        let lists = me
+            .memberships()
+            .filter_map(|member| self.by_witness.get(&member));
+        let mut positions: Vec<_> = lists.flatten().copied().collect();
+        positions.sort();
+        positions.dedup();
+        let facts = positions
+            .into_iter()
+            .filter_map(|position| self.at(position));
+        facts.filter(|fact| fact.is_witnessed_by(me)).collect()
+    }
+
+    /// The facts in these books that are relevant to a line, best first.
+    pub fn relevant<'a>(
+        books: &[&'a Self],
+        cue: &RecallCue,
+        may_recall: &dyn Fn(&Fact) -> bool,
+    ) -> Vec<&'a Arc<Fact>> {
+        let indexes: Vec<_> = books.iter().map(|book| &book.index).collect();
+        let scope = FactScope { books, may_recall };
+        let found = Past::new(&indexes, &scope).relevant(cue);
+        found
+            .into_iter()
+            .filter_map(|found| scope.fact(found))
+            .collect()
+    }
+}
+
+struct FactScope<'a, 'b> {
+    books: &'b [&'a FactBook],
+    may_recall: &'b dyn Fn(&Fact) -> bool,
+}
+
+impl<'a> FactScope<'a, '_> {
+    fn fact(&self, found: FoundLine<'_>) -> Option<&'a Arc<Fact>> {
+        self.books[found.source].at(found.indexed.line.order as usize)
+    }
+}
+
+impl RecallScope for FactScope<'_, '_> {
+    fn may_recall(&self, found: FoundLine<'_>) -> bool {
+        self.fact(found).is_some_and(|fact| (self.may_recall)(fact))
+    }
+}

@@ -1,0 +1,134 @@
+//! A world's facts, who knows them, and the actions that characters can take.
+//!
+//! A [`Fact`] has first witnesses. Anybody else learns it by hearing a line that tells it. That is
+//! recorded with the line ([`LinePlot`]), as actions are, so it is stored, copied and deleted
+//! together with the line.
+
+mod accusation;
+mod action;
+mod book;
+mod circle;
+mod fact;
+mod question;
+mod reaction;
+pub mod tables;
+
+pub use self::accusation::AccusationRefusal;
+pub use self::action::{ActionRule, WorldAction};
+pub use self::book::FactBook;
+pub use self::circle::CircleNames;
+pub use self::fact::{Fact, FactQuestion, FactSecrecy, PersonCondition};
+pub use self::question::derived_question;
+pub use self::reaction::ReactionKind;
+pub use parlor_model::quotations::Quotations;
+
+use crate::Character;
+use parlor_model::plot::{CastCircle, LinePlot};
+use parlor_model::story_date::StoryDate;
+use parlor_model::{FactId, Slug};
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// The facts, actions, mystery and date of a world file.
+#[derive(Debug, Default)]
+pub struct WorldPlot {
+    pub facts: FactBook,
+    pub actions: Vec<Arc<WorldAction>>,
+    pub mystery: Option<Mystery>,
+    pub date: StoryDate,
+    /// False if the world's file says nothing about the date.
+    pub is_date_chosen: bool,
+    /// True if only a game's backend may write and load the `data` of a save.
+    pub reserves_save_data: bool,
+}
+
+/// The id of a fact without a `uid` that has this name in a world. A fact without an `id` in its file is named by its
+/// text.
+pub fn id_of_fact(world: &str, name: &str) -> FactId {
+    FactId::derive(
+        Uuid::NAMESPACE_URL,
+        &format!("/worlds/{world}/facts/{name}"),
+    )
+}
+
+impl WorldPlot {
+    /// True if this character can be accused in the world's mystery.
+    pub fn is_suspect(&self, character: &Character) -> bool {
+        self.mystery
+            .as_ref()
+            .is_some_and(|mystery| !character.is_in(&mystery.not_suspects))
+    }
+
+    /// True for a mystery whose owner doesn't want to see the solution.
+    pub fn hides_solution(&self) -> bool {
+        (self.mystery.as_ref()).is_some_and(|mystery| mystery.hides_solution)
+    }
+
+    /// The plot of a line whose answers may take only these actions. `None` allows all.
+    ///
+    /// # Errors
+    /// Returns the remedy if the world has no action of one of these names.
+    pub fn allowing(&self, mut actions: Option<Vec<String>>) -> Result<LinePlot, &'static str> {
+        let is_known = |name: &String| self.actions.iter().any(|action| action.name == *name);
+        if let Some(names) = &mut actions {
+            if !names.iter().all(is_known) {
+                return Err(
+                    "'actions' has an unknown name: use those under [[actions]] in the world file",
+                );
+            }
+            names.sort();
+            names.dedup();
+        }
+        Ok(LinePlot::allowing(actions))
+    }
+
+    /// The id of the fact that a program means: by its name in the file, by the UUID that it was posted under, or by a
+    /// name of the program's own.
+    pub fn fact_id(&self, world: &Slug, name: &str) -> FactId {
+        let is_named = |fact: &&Arc<Fact>| fact.name.as_ref().unwrap_or(&fact.text) == name;
+        if let Some(fact) = self.facts.all().find(is_named) {
+            return fact.id;
+        }
+
+        let named = id_of_fact(world.as_str(), name);
+        match self.facts.get(named) {
+            Some(_) => named,
+            None => name.parse().unwrap_or(named),
+        }
+    }
+}
+
+/// A question that each player answers once, by accusing a character.
+#[derive(Debug, Clone)]
+pub struct Mystery {
+    pub briefing: String,
+    pub questions: Vec<String>,
+    pub culprit: Slug,
+    /// Those who can be questioned but not accused.
+    pub not_suspects: CastCircle,
+    pub truth: String,
+    pub facts_min: usize,
+    pub evidence: Vec<EvidenceQuestion>,
+    /// True if the file's owner wants to play it, and must not be shown the solution by accident.
+    pub hides_solution: bool,
+}
+
+impl Mystery {
+    /// True if a player with this many notes may accuse somebody.
+    pub fn has_enough(&self, notes: usize) -> bool {
+        notes >= self.facts_min
+    }
+}
+
+/// A question that an accusation must answer with one of these notes.
+#[derive(Debug, Clone)]
+pub struct EvidenceQuestion {
+    pub question: String,
+    pub notes: Vec<FactId>,
+}
+
+impl EvidenceQuestion {
+    pub fn is_answered_by(&self, note: FactId) -> bool {
+        self.notes.contains(&note)
+    }
+}

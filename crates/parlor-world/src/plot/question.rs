@@ -1,0 +1,95 @@
+//! Derives a question for a fact whose author has written none.
+
+use parlor_model::words::{self, Word, is_filler};
+
+const QUESTION_WORDS: [&str; 7] = ["who", "whom", "whose", "what", "where", "why", "how"];
+/// A phrase that begins with a question word is a whole question if it ends with one of these.
+const QUESTION_ENDS: [&str; 6] = ["happened", "you", "it", "him", "from", "die"];
+/// After one of these words, a phrase is a thing that "the" can stand before.
+const DETERMINERS: [&str; 6] = ["the", "a", "an", "his", "her", "their"];
+/// After one of these words, a phrase is a thing or a name that needs no article.
+const PREPOSITIONS: [&str; 9] = [
+    "about", "at", "in", "of", "on", "with", "from", "outside", "until",
+];
+
+/// A question made from one of the phrases that ask for a fact. Returns `None` if no phrase is sure to make a sentence.
+pub fn derived_question(text: &str, asked_by: &[String]) -> Option<String> {
+    let whole = asked_by.iter().find_map(|phrase| as_question(phrase));
+    whole.or_else(|| {
+        let text_words = words::words(text);
+        let mut subjects = asked_by.iter();
+        let subject = subjects.find_map(|phrase| as_subject(phrase, text, &text_words))?;
+        Some(format!("What about {subject}?"))
+    })
+}
+
+fn as_question(phrase: &str) -> Option<String> {
+    let words = words::words(phrase);
+    let [first, .., last] = &words[..] else {
+        return None;
+    };
+    let is_whole = phrase.ends_with('?')
+        || (QUESTION_WORDS.contains(&&*first.text) && QUESTION_ENDS.contains(&&*last.text));
+    // "What did you" is only the start of a question.
+    let lacks_verb = last.text == "you" && !words.iter().any(|word| word.text == "were");
+    if !is_whole || (lacks_verb && !phrase.ends_with('?')) {
+        return None;
+    }
+
+    let mut letters = phrase.trim().trim_end_matches('?').chars();
+    let capital = letters.next()?.to_uppercase();
+    Some(format!("{capital}{}?", letters.as_str()))
+}
+
+/// The phrase as the fact's text has it, if the text uses it for a thing or a name.
+fn as_subject(phrase: &str, text: &str, text_words: &[Word]) -> Option<String> {
+    let mut wanted = words::words(phrase);
+    let has_article = wanted.len() > 1 && wanted[0].text == "the";
+    wanted.drain(..usize::from(has_article));
+    if is_filler(&wanted.last()?.text) && !has_article {
+        return None;
+    }
+
+    let is_same = |run: &[Word]| run.iter().zip(&wanted).all(|(a, b)| a.text == b.text);
+    let Some(start) = text_words.windows(wanted.len()).position(is_same) else {
+        return has_article.then(|| phrase.trim().to_owned());
+    };
+    let written = text.get(text_words[start].start..text_words[start + wanted.len() - 1].end)?;
+    let written = written.trim_end_matches("'s").trim_end_matches("’s");
+    let before = text_words[..start].last();
+    let follows = |list: &[&str]| before.is_some_and(|word| list.contains(&&*word.text));
+    let leading = text[..text_words[start].start].trim_end();
+    let is_owned = leading.ends_with("'s") || leading.ends_with("’s");
+
+    if has_article || follows(&DETERMINERS) || is_owned {
+        return Some(format!("the {written}"));
+    }
+    let is_name = phrase.starts_with(char::is_uppercase);
+    (is_name || follows(&PREPOSITIONS)).then(|| written.to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_question_is_derived_only_from_a_phrase_that_makes_a_sentence() {
+        let text = "Miss Vane's coat lay in room four, under the Bible, and was wet.";
+        for (phrase, question) in [
+            ("what happened", Some("What happened?")),
+            ("where were you", Some("Where were you?")),
+            ("coat", Some("What about the coat?")),
+            ("bible", Some("What about the Bible?")),
+            ("room four", Some("What about room four?")),
+            ("Vane", Some("What about Vane?")),
+            ("the will", Some("What about the will?")),
+            ("what did you", None),
+            ("how did he", None),
+            ("wet", None),
+            ("odd", None),
+        ] {
+            let derived = derived_question(text, &[phrase.to_owned()]);
+            assert_eq!(derived.as_deref(), question, "{phrase}");
+        }
+    }
+}
