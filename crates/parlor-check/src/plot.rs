@@ -6,11 +6,11 @@ mod mystery;
 
 use super::cast::CheckedCast;
 use super::context::CheckContext;
-use parlor_model::past_talks::TermRun;
 use parlor_model::plot::{CastCircle, CircleMember};
 use parlor_model::spelling::{shorten, suggest};
 use parlor_model::story_date::StoryDate;
 use parlor_model::{CrisisHelp, FactId};
+use parlor_ranking::TermRun;
 use parlor_world::Place;
 use parlor_world::file::WorldFile;
 use parlor_world::plot::tables::PersonConditionTable;

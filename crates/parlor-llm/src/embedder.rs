@@ -3,8 +3,8 @@
 use super::model::{CallRank, Model, ModelError, ModelFault, ModelRequest, PromptTurn, TurnRole};
 use async_trait::async_trait;
 use parlor_model::AnswerState;
-use parlor_model::past_talks::Embedding;
 use parlor_ports::{PortError, PortResult};
+use parlor_ranking::Embedding;
 use parlor_services::dialect::Embedder;
 use std::sync::Arc;
 use uuid::Uuid;

@@ -13,8 +13,8 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use parlor_model::client::{ReplyForm, ToolCall, ToolUse};
-use parlor_model::past_talks::Embedding;
 use parlor_model::{ReasoningEffort, Sampling, TokenCount, TokenPrice};
+use parlor_ranking::Embedding;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 

@@ -29,7 +29,7 @@ use genai::ServiceTarget;
 use parking_lot::Mutex;
 use parlor_model::TokenCount;
 use parlor_model::client::ToolCall;
-use parlor_model::past_talks::Embedding;
+use parlor_ranking::Embedding;
 use tracing::Dispatch;
 use tracing::instrument::WithSubscriber;
 use tracing::subscriber::NoSubscriber;

@@ -3,8 +3,8 @@
 
 use chrono::{DateTime, Utc};
 use parlor_model::ConversationId;
-use parlor_model::past_talks::{IndexedTalk, LineIndex};
 use parlor_model::room::Room;
+use parlor_ranking::{IndexedTalk, LineIndex};
 use std::collections::HashSet;
 use std::sync::Arc;
 

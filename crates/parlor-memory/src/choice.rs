@@ -4,8 +4,8 @@
 use super::reach::MemoryReach;
 use foldhash::{HashMap, HashSet};
 use parlor_model::memory_source::MemorySource;
-use parlor_model::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
 use parlor_model::{ConversationId, MessageId, Name};
+use parlor_ranking::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
 use parlor_services::dialect::MemoryRoom;
 use parlor_world::prompt::{PromptMemories, RecalledLine};
 use std::cell::RefCell;

@@ -3,8 +3,8 @@
 
 use parking_lot::Mutex;
 use parlor_model::AnswerState;
-use parlor_model::past_talks::Embedding;
 use parlor_ports::{PortError, PortResult};
+use parlor_ranking::Embedding;
 use parlor_services::dialect::Embedder;
 use std::collections::HashMap;
 

@@ -7,7 +7,7 @@
 //!                         forgetting, branches └────▶ notebook, summary, story
 //! ```
 //!
-//! Everything is found by account and seat, never by name. The ranking is [`parlor_model::past_talks`].
+//! Everything is found by account and seat, never by name. The ranking is [`parlor_ranking`].
 
 mod branches;
 mod choice;
@@ -48,13 +48,13 @@ use self::summary::{DueSummary, Summaries};
 use crate::past_cache::{PastSource, off_thread};
 use crate::turn::{TalkHistory, TurnContext};
 use metrics::histogram;
-use parlor_model::past_talks::{Embedding, RecallCue};
-use parlor_model::recallable::is_recallable;
 use parlor_model::room::{Privacy, RoomLine};
 use parlor_model::{ChatTask, Name};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
+use parlor_ranking::recallable::is_recallable;
+use parlor_ranking::{Embedding, RecallCue};
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::{ChatModel, Embedder, MemoryRoom};
 use parlor_telemetry::metric;

@@ -2,9 +2,9 @@
 //! wait at all if the embedding model has just failed.
 
 use parking_lot::Mutex;
-use parlor_model::past_talks::{Embedding, passages, text_to_embed};
 use parlor_model::{AnswerState, Name};
 use parlor_ports::PortError;
+use parlor_ranking::{Embedding, passages, text_to_embed};
 use parlor_services::dialect::Embedder;
 use std::time::{Duration, Instant};
 use uuid::Uuid;

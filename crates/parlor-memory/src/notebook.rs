@@ -3,8 +3,8 @@
 use super::choice::LATEST_LINES;
 use super::reach::MemoryReach;
 use parlor_model::memory_source::MemorySource;
-use parlor_model::past_talks::{FoundLine, Past, RecallCue};
 use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
+use parlor_ranking::{FoundLine, Past, RecallCue};
 use std::collections::HashSet;
 use uuid::Uuid;
 

@@ -4,10 +4,10 @@ use super::branches::RelatedTalks;
 use super::forgetting::Forgetting;
 use super::search::MemorySearch;
 use chrono::{DateTime, Utc};
-use parlor_model::past_talks::LineIndex;
 use parlor_model::room::RoomLine;
 use parlor_model::{ConversationId, LineChanges, LineKey, SessionLine, SpeakerRole};
 use parlor_ports::memories::PersonMemory;
+use parlor_ranking::LineIndex;
 use uuid::Uuid;
 
 /// Indexes each entry as a talk of its own, so that entries don't count as neighbours. A correction

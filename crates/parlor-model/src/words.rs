@@ -17,7 +17,7 @@ mod marks;
 mod snippet;
 mod tokens;
 
-pub(crate) use self::common::common_words;
+pub use self::common::common_words;
 pub use self::common::{Commonness, is_common, is_filler};
 pub use self::folding::plain_spelling;
 pub use self::function_words::{is_foreign, remove_function_words};

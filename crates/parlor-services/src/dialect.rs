@@ -2,9 +2,9 @@
 
 use async_trait::async_trait;
 pub use parlor_model::Utterance;
-use parlor_model::past_talks::Embedding;
 use parlor_model::{LineKey, Mood, Name, Roll, SpeechAct, TokenCount};
 use parlor_ports::error::PortResult;
+use parlor_ranking::Embedding;
 use parlor_world::prompt::PromptOutline;
 use parlor_world::{Character, Prompt, PromptLine};
 use std::sync::Arc;

@@ -8,9 +8,8 @@ use crate::phrasebook::{DraftPhrases, placeholders};
 use crate::story::whole_sentences;
 use parlor_model::Slug;
 use parlor_model::name::is_hidden;
-use parlor_model::past_talks::TermSet;
-use parlor_model::words::ends_sentence;
-use parlor_model::words::{self, is_dense};
+use parlor_model::words::{self, ends_sentence, is_dense};
+use parlor_ranking::TermSet;
 
 /// A world allows longer names, but from a model anything longer is a description.
 const DRAFTED_NAME_CHARS_MAX: usize = 40;

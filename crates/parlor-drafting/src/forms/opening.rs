@@ -6,8 +6,8 @@ use crate::form::PartForm;
 use crate::language;
 use crate::phrasebook::capitalised;
 use parlor_llm::tokens::head;
-use parlor_model::past_talks::TermSet;
 use parlor_model::words;
+use parlor_ranking::TermSet;
 
 /// An idea up to this long fits into the premise with all its details.
 const WHOLE_IDEA_CHARS_MAX: usize = 300;

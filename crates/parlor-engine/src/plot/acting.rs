@@ -2,7 +2,7 @@
 
 use super::FactMind;
 use super::request::{is_mentioned, is_requested};
-use parlor_model::past_talks::TermRun;
+use parlor_ranking::TermRun;
 use parlor_world::plot::{ActionRule, WorldAction};
 use std::cmp::Reverse;
 use std::sync::Arc;

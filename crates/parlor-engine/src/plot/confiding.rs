@@ -4,8 +4,8 @@
 //! wet boots" and "I have some questions about last night" are part of the game.
 
 use super::names::{TITLES, name_terms};
-use parlor_model::past_talks::TermSet;
 use parlor_model::words::is_foreign;
+use parlor_ranking::TermSet;
 use parlor_world::World;
 use parlor_world::plot::Fact;
 

@@ -10,8 +10,8 @@
 
 use super::PlayerCase;
 use parlor_model::FactId;
-use parlor_model::past_talks::RecallCue;
 use parlor_model::plot::Playthrough;
+use parlor_ranking::RecallCue;
 use parlor_world::plot::{Fact, FactBook, FactSecrecy, PersonCondition};
 use parlor_world::prompt::{PromptFact, PromptFactKind, PromptPlot};
 use parlor_world::{Character, Prompt, World};

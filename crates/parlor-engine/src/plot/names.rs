@@ -1,7 +1,7 @@
 //! The ways in which players and notes name a suspect: "Felix", "Dr Quill", "the doctor".
 
-use parlor_model::past_talks::{TermRun, TermSet};
 use parlor_model::words::{self, is_filler};
+use parlor_ranking::{TermRun, TermSet};
 use parlor_world::{Character, World};
 
 #[rustfmt::skip] // one word a line would be half a page

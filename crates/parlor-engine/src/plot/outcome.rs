@@ -2,10 +2,10 @@
 //! which facts it may have told, and the caller has the model confirm each.
 
 use super::mind::{KnownFact, PlotListener};
-use parlor_model::past_talks::TermSet;
 use parlor_model::plot::{LinePlot, PlotMark, TakenAction, Telling};
 use parlor_model::room::{Privacy, SeatNumber};
 use parlor_model::{ActionId, ConversationId, Dice, FactId, MessageId, Utterance};
+use parlor_ranking::TermSet;
 use parlor_world::plot::Fact;
 use parlor_world::prompt::PromptFactKind;
 use parlor_world::{Character, World};

@@ -4,8 +4,8 @@
 //! for. A request that is missed costs no more than saying it again.
 
 use super::asking::{Phrases, phrases};
-use parlor_model::past_talks::TermRun;
 use parlor_model::words::ends_sentence_or_row;
+use parlor_ranking::TermRun;
 use std::sync::LazyLock;
 
 /// Maximum number of words in the object of a command: "open | the big door".

@@ -7,7 +7,7 @@ use crate::model::{ModelError, ModelFault, ModelRequest};
 use crate::spec::{NamedModel, Provider};
 use chrono::{DateTime, Utc};
 use parlor_model::TokenCount;
-use parlor_model::past_talks::Embedding;
+use parlor_ranking::Embedding;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::time::Duration;

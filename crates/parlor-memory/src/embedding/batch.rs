@@ -2,12 +2,12 @@
 
 use crate::parts::MemoryParts;
 use crate::turn::chat_model;
-use parlor_model::past_talks::{Embedding, passages, text_to_embed};
-use parlor_model::recallable::is_recallable;
 use parlor_model::room::RoomLine;
 use parlor_model::{AccountId, ConversationId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineEmbeddings, LineRange, TalkTablesKind};
+use parlor_ranking::recallable::is_recallable;
+use parlor_ranking::{Embedding, passages, text_to_embed};
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::Embedder;
 use std::sync::Arc;

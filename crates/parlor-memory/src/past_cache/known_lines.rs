@@ -4,11 +4,11 @@ use super::reading::{PAGE_LINES, PAST_LINES_MAX, READ_BYTES_MAX, latest_lines, p
 use metrics::counter;
 use parlor_model::ConversationId;
 use parlor_model::crisis::CrisisHelp;
-use parlor_model::past_talks::{Embedding, LineIndex};
 use parlor_model::room::{Room, RoomLine};
 use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange, TalkTablesKind};
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
+use parlor_ranking::{Embedding, LineIndex};
 use parlor_telemetry::metric;
 use std::collections::{HashMap, HashSet};
 use std::num::NonZeroUsize;

@@ -3,11 +3,11 @@
 use metrics::counter;
 use parlor_model::ConversationId;
 use parlor_model::cached::Cached;
-use parlor_model::past_talks::LineIndex;
 use parlor_model::room::RoomLine;
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineRange, TalkTablesKind};
 use parlor_ports::store::PersonMemoryStore;
+use parlor_ranking::LineIndex;
 use parlor_telemetry::metric;
 use std::sync::Arc;
 use tokio::sync::{Semaphore, SemaphorePermit};

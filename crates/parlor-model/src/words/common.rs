@@ -22,7 +22,7 @@ static COMMON_WORDS: LazyLock<HashMap<&str, Commonness>> =
     LazyLock::new(|| common_words().collect());
 
 /// Every listed word.
-pub(crate) fn common_words() -> impl Iterator<Item = (&'static str, Commonness)> {
+pub fn common_words() -> impl Iterator<Item = (&'static str, Commonness)> {
     let mut section = Commonness::Filler;
     include_str!("common_words.txt")
         .lines()

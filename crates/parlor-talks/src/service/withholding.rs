@@ -3,10 +3,10 @@
 
 use crate::{StoredTalk, Talks};
 use parlor_model::ConversationId;
-use parlor_model::past_talks::{TakenBack, TakenBackLine};
 use parlor_model::persona::Persona;
 use parlor_model::room::Room;
 use parlor_ports::memories::Acquaintance;
+use parlor_ranking::{TakenBack, TakenBackLine};
 use parlor_services::talk::error::TalkResult;
 use std::collections::{HashMap, HashSet};
 use uuid::Uuid;

@@ -3,9 +3,9 @@
 
 use super::{description_of, file_cast, outlined_fact};
 use crate::references::numbered_slug;
-use parlor_model::past_talks::TermSet;
 use parlor_model::{FactId, Slug};
 use parlor_ports::world_records::{OutlinedCharacter, OutlinedFact, WorldOutline};
+use parlor_ranking::TermSet;
 use parlor_runtime::ids::random_id;
 use parlor_world::{Character, World};
 use serde_json::Value;

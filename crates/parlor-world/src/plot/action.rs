@@ -3,8 +3,8 @@
 
 use super::PersonCondition;
 use parlor_model::json_schema::{Validator, ViolationDetail};
-use parlor_model::past_talks::TermRun;
 use parlor_model::plot::CastCircle;
+use parlor_ranking::TermRun;
 use serde_json::Value;
 
 /// The maximum size of one action's arguments, as JSON.

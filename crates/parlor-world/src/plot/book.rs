@@ -3,10 +3,10 @@
 use super::Fact;
 use crate::Character;
 use foldhash::HashMap;
-use parlor_model::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
 use parlor_model::plot::{CircleMember, Playthrough};
 use parlor_model::room::RoomLine;
 use parlor_model::{ConversationId, CrisisHelp, FactId, MessageId};
+use parlor_ranking::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
 use std::sync::Arc;
 
 #[derive(Debug, Clone, Default)]

@@ -9,7 +9,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ("model", ""),
     ("os", ""),
     ("macros", ""),
-    ("engine", "world"),
+    ("engine", "world ranking"),
     ("ports", "macros"),
     ("telemetry", "ports"),
     ("import", "world"),
@@ -20,7 +20,10 @@ const ALLOWED: &[(&str, &str)] = &[
     ("store-sqlite", "ports store-sql store-memory"),
     ("store-postgres", "ports store-sql"),
     ("dialect", "ports telemetry import llm services world"),
-    ("drafting", "engine dialect llm check services world"),
+    (
+        "drafting",
+        "engine dialect llm check services world ranking",
+    ),
     ("experiments", "engine import check"),
     ("testkit", "ports check characters world"),
     (
@@ -29,20 +32,23 @@ const ALLOWED: &[(&str, &str)] = &[
     ),
     (
         "talks",
-        "engine ports telemetry runtime memory workers macros services world",
+        "engine ports telemetry runtime memory workers macros services world ranking",
     ),
     (
         "gateway",
-        "engine ports telemetry import talks runtime macros accounts services characters world",
+        "engine ports telemetry import talks runtime macros accounts services characters world ranking",
     ),
-    ("llm", "ports telemetry services world"),
+    ("llm", "ports telemetry services world ranking"),
     ("fake-provider", "llm"),
     ("runtime", "engine ports telemetry services world"),
-    ("memory", "engine ports telemetry runtime services world"),
-    ("check", "world"),
+    (
+        "memory",
+        "engine ports telemetry runtime services world ranking",
+    ),
+    ("check", "world ranking"),
     (
         "world-files",
-        "engine ports check dialect import runtime console services characters world",
+        "engine ports check dialect import runtime console services characters world ranking",
     ),
     ("console", "ports"),
     (
@@ -59,9 +65,10 @@ const ALLOWED: &[(&str, &str)] = &[
         "console server engine dialect experiments import llm runtime check world-files",
     ),
     ("accounts", "ports"),
-    ("services", "ports world"),
+    ("services", "ports world ranking"),
     ("characters", "ports import services world"),
-    ("world", ""),
+    ("world", "ranking"),
+    ("ranking", ""),
 ];
 
 /// What the tests of any crate may use.

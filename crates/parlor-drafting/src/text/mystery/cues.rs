@@ -3,8 +3,8 @@
 use crate::device::NoteTopic;
 use crate::part::DraftPart;
 use crate::text::wording::DraftWording;
-use parlor_model::past_talks::TermSet;
 use parlor_model::words::{self, is_filler};
+use parlor_ranking::TermSet;
 
 /// Shorter words are mostly articles and prepositions.
 const CUE_BYTES_MIN: usize = 4;

@@ -4,7 +4,7 @@ use super::{ALLUDING_WORDS_MIN, Interview, SuspectAnswer};
 use crate::plot::asking::Inquiry;
 use crate::plot::mind::KnownFact;
 use parlor_model::FactId;
-use parlor_model::past_talks::TermSet;
+use parlor_ranking::TermSet;
 use parlor_world::plot::{Fact, FactSecrecy, Quotations, ReactionKind};
 use parlor_world::prompt::PromptFactKind;
 use std::sync::Arc;

@@ -5,7 +5,7 @@ use crate::mood;
 use crate::plot::asking::Inquiry;
 use crate::plot::mind::{FactMind, KnownFact};
 use crate::treatment::Treatment;
-use parlor_model::past_talks::{RecallCue, TermRun};
+use parlor_ranking::{RecallCue, TermRun};
 use parlor_world::World;
 use parlor_world::plot::{Fact, Quotations};
 use std::sync::Arc;

@@ -5,10 +5,10 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use chrono::{DateTime, Utc};
 use parlor_model::memory_source::MemorySource;
-use parlor_model::past_talks::TakenBackLine;
 use parlor_model::{ConversationId, LineKey};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
+use parlor_ranking::TakenBackLine;
 use serde::Serialize;
 use uuid::Uuid;
 

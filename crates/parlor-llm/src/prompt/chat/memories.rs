@@ -12,7 +12,7 @@ use crate::tokens::{estimate, head};
 use parlor_model::LineKey;
 use parlor_model::memory_source::MemorySource;
 use parlor_model::nameless::NAMELESS;
-use parlor_model::past_talks::asks_something;
+use parlor_ranking::asks_something;
 use parlor_services::dialect::MemoryRoom;
 use parlor_world::prompt::{PromptPartKind, RecalledLine};
 use std::collections::{BTreeMap, HashSet};

@@ -1,4 +1,4 @@
-//! Selects what a character recalls from its talks with people. This module does no I/O: the caller
+//! Selects what a character recalls from its talks with people. This crate does no I/O: the caller
 //! reads the lines and decides which of them may be recalled.
 //!
 //! ```text
@@ -14,6 +14,7 @@ mod later_lines;
 mod passages;
 mod past;
 mod ranking;
+pub mod recallable;
 mod respelling;
 mod story;
 mod subjects;

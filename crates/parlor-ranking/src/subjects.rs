@@ -2,10 +2,8 @@
 //! live in Bristol", but this module recognises that both are about somebody's home.
 
 use super::terms::folded_words;
-use crate::words::QUESTION_MARKS;
-use crate::words::TextTokenKind;
-use crate::words::{self, is_dense};
 use aho_corasick::AhoCorasick;
+use parlor_model::words::{self, QUESTION_MARKS, TextTokenKind, is_dense};
 use std::sync::LazyLock;
 
 /// The subjects. Each one's position is its bit in [`LineTraits`].

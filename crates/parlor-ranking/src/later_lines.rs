@@ -6,8 +6,8 @@ use std::cmp::Reverse;
 use super::index::Slot;
 use super::past::{FoundLine, Past};
 use super::ranking::closest;
-use crate::conversation::SpeakerRole;
 use foldhash::{HashMap, HashSet};
+use parlor_model::conversation::SpeakerRole;
 
 /// For this many top-ranked lines, every kind of link is followed. For the rest, the later line
 /// must contain a word that signals a change, such as "moved".

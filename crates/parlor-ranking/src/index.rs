@@ -4,14 +4,14 @@ use super::passages::passages;
 use super::subjects::{LineTraits, SUBJECTS};
 use super::terms::{Term, TermCache, folded_words};
 use super::vector::Embedding;
-use crate::conversation::SpeakerRole;
-use crate::crisis::CrisisHelp;
-use crate::id::{ConversationId, MessageId};
 use crate::recallable::{self, PainfulQuotes, TalkSoFar, tells_of_crisis};
-use crate::room::RoomLine;
-use crate::{LineKey, LineOrigin};
 use chrono::{DateTime, TimeDelta, Utc};
 use foldhash::HashMap;
+use parlor_model::conversation::SpeakerRole;
+use parlor_model::crisis::CrisisHelp;
+use parlor_model::id::{ConversationId, MessageId};
+use parlor_model::room::RoomLine;
+use parlor_model::{LineKey, LineOrigin};
 use std::sync::{Arc, OnceLock};
 
 /// A sitting is a run of lines in one talk. It ends at a pause of this length, or after this many

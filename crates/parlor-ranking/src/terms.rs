@@ -3,9 +3,9 @@
 //! "allergic", "wohnt" and "wohnen".
 
 use super::passages::passages;
-use crate::words::{self, is_filler};
 use foldhash::HashMap;
 use foldhash::quality::FixedState;
+use parlor_model::words::{self, is_filler};
 use rust_stemmers::{Algorithm, Stemmer};
 use std::hash::BuildHasher;
 

@@ -3,14 +3,14 @@
 use super::passages::passages;
 use super::respelling::respelt_words;
 use super::terms::{Term, distinct_terms};
-use crate::LineKey;
-use crate::card::with_names;
-use crate::id::ConversationId;
-use crate::persona::Persona;
-use crate::room::RoomLine;
-use crate::words::{self, Word, ends_sentence, ends_sentence_or_row, is_dense, is_filler};
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};
+use parlor_model::LineKey;
+use parlor_model::card::with_names;
+use parlor_model::id::ConversationId;
+use parlor_model::persona::Persona;
+use parlor_model::room::RoomLine;
+use parlor_model::words::{self, Word, ends_sentence, ends_sentence_or_row, is_dense, is_filler};
 use std::sync::LazyLock;
 use uuid::Uuid;
 

@@ -1,9 +1,9 @@
 use super::*;
-use crate::conversation::SpeakerRole::{self, Ai, User};
-use crate::crisis::CrisisHelp;
-use crate::room::RoomLine;
-use crate::{ConversationId, LineChanges, MessageId, SessionLine};
 use chrono::{DateTime, TimeDelta};
+use parlor_model::conversation::SpeakerRole::{self, Ai, User};
+use parlor_model::crisis::CrisisHelp;
+use parlor_model::room::RoomLine;
+use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine};
 use uuid::Uuid;
 
 struct Everything;

@@ -2,13 +2,13 @@
 //! follow it for a while, so that nobody is reminded of it without asking. This applies to every kind of talk, even in
 //! worlds that show no help.
 
-use crate::conversation::SpeakerRole;
-use crate::crisis::{CrisisHelp, GENTLE_LINES};
-use crate::id::MessageId;
-use crate::room::RoomLine;
-use crate::{LineOrigin, words};
 use foldhash::HashSet;
 use foldhash::quality::FixedState;
+use parlor_model::conversation::SpeakerRole;
+use parlor_model::crisis::{CrisisHelp, GENTLE_LINES};
+use parlor_model::id::MessageId;
+use parlor_model::room::RoomLine;
+use parlor_model::{LineOrigin, words};
 use std::hash::BuildHasher;
 use std::sync::OnceLock;
 use uuid::Uuid;

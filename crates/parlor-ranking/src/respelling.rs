@@ -1,8 +1,8 @@
 //! Finds the words that an edit has only spelt differently.
 
 use super::terms::folded_words;
-use crate::words::{Commonness, is_common, is_dense};
 use foldhash::{HashMap, HashSet};
+use parlor_model::words::{Commonness, is_common, is_dense};
 
 /// A word of this many letters may have two slips, and a shorter word one.
 const LONG_WORD_CHARS: usize = 7;

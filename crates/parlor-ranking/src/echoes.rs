@@ -7,12 +7,12 @@
 use super::index::{IndexedLine, LineIndex};
 use super::taken_back::{LostWord, TakenBack, TakenBackLine, WordRarity};
 use super::terms::{Term, TermCache, folded_words};
-use crate::LineKey;
-use crate::conversation::SpeakerRole;
-use crate::id::ConversationId;
-use crate::room::RoomLine;
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};
+use parlor_model::LineKey;
+use parlor_model::conversation::SpeakerRole;
+use parlor_model::id::ConversationId;
+use parlor_model::room::RoomLine;
 
 /// If no more uncommon words than this are taken back, repeating any one of them counts. Among more, some would be
 /// repeated by chance.

@@ -2,9 +2,9 @@
 
 use super::index::{IndexedLine, IndexedTalk, LineIndex, Slot};
 use super::passages::excerpt;
-use crate::LineKey;
-use crate::conversation::SpeakerRole;
 use chrono::{DateTime, Utc};
+use parlor_model::LineKey;
+use parlor_model::conversation::SpeakerRole;
 use std::collections::{BinaryHeap, HashSet};
 use uuid::Uuid;
 
