@@ -1,8 +1,8 @@
 //! Exercises a hostile card. The fuzz target calls this, and so does `cargo test` with a few thousand inputs.
 
+use parlor_cards::lore::Lore;
+use parlor_cards::{Card, into_png, plain_picture};
 use parlor_import::card::read_card;
-use parlor_model::card::lore::Lore;
-use parlor_model::card::{Card, into_png, plain_picture};
 use parlor_model::dice::Dice;
 use parlor_model::{ConversationId, MessageKind};
 use parlor_world::{Character, Prompt, PromptLine, Purpose};

@@ -1,9 +1,9 @@
 //! Exercises the readers of uploads. The fuzz targets call this, and so does `cargo test` with damaged seeds.
 
+use parlor_cards::limits::LORE_ENTRIES_MAX;
 use parlor_drafting::DraftBrief;
 use parlor_import::card::read_uploaded_lorebook;
 use parlor_import::transcript::{PiecePlace, TranscriptFile, read_transcript};
-use parlor_model::card::limits::LORE_ENTRIES_MAX;
 use parlor_model::json_extent::JsonExtent;
 use parlor_ports::playthroughs::SaveContent;
 use parlor_services::world_drafter::DraftWish;

@@ -3,9 +3,9 @@
 use crate::edit::stored;
 use crate::pictures::png_of;
 use crate::{CardOwner, CharacterError, Characters, SavedCharacter};
+use parlor_cards::{Card, Picture, Visibility};
 use parlor_import::card::CardFile;
 use parlor_model::Slug;
-use parlor_model::card::{Card, Picture, Visibility};
 use parlor_world::{Character, Llm, World};
 use std::sync::Arc;
 use uuid::Uuid;

@@ -1,7 +1,7 @@
 //! Validates what a person writes about their own character, and applies it to a card.
 
 use crate::CharacterError;
-use parlor_model::card::{Card, CardError, CardText, Picture, Style, Visibility};
+use parlor_cards::{Card, CardError, CardText, Picture, Style, Visibility};
 use serde_json::{Map, Value, json};
 use std::sync::Arc;
 

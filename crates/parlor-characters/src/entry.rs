@@ -1,7 +1,7 @@
 //! Turns a card into what the catalogue stores.
 
+use parlor_cards::{Card, Visibility, limits};
 use parlor_model::Slug;
-use parlor_model::card::{Card, Visibility, limits};
 use parlor_ports::catalogue::CatalogueEntry;
 use parlor_world::World;
 use uuid::Uuid;

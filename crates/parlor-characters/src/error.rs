@@ -1,8 +1,8 @@
 //! Why a request about a character is refused.
 
 use crate::importer::CardImportError;
+use parlor_cards::CardError;
 use parlor_model::Slug;
-use parlor_model::card::CardError;
 use parlor_ports::PortError;
 use parlor_ports::catalogue::EARLIER_CARDS_MAX;
 

@@ -1,7 +1,7 @@
 //! Whether a card leaves room for a talk in the context of a world's model.
 
 use crate::{CharacterError, Characters};
-use parlor_model::card::Card;
+use parlor_cards::Card;
 use parlor_services::dialect::PersonaOverflow;
 use parlor_world::World;
 use std::sync::Arc;

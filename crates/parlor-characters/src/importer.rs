@@ -3,8 +3,8 @@
 use crate::Requester;
 use crate::entry::{entry_of, is_apart};
 use chrono::{DateTime, Utc};
+use parlor_cards::Card;
 use parlor_model::Slug;
-use parlor_model::card::Card;
 use parlor_ports::PortError;
 use parlor_ports::catalogue::{
     CATALOGUE_MAX, Catalogue, CatalogueListing, KeptCard, PutResult, ReplacePolicy,

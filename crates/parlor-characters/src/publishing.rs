@@ -2,8 +2,8 @@
 
 use crate::importer::CardImporter;
 use crate::{CharacterError, Characters};
+use parlor_cards::{Card, Visibility};
 use parlor_model::Slug;
-use parlor_model::card::{Card, Visibility};
 use parlor_model::likeness::NameLook;
 use parlor_world::World;
 

@@ -7,8 +7,8 @@ use crate::importer::{
 };
 use crate::publishing::check_likeness;
 use crate::{CharacterEdit, CharacterError, Characters, PictureChange, Requester};
+use parlor_cards::{Card, Visibility};
 use parlor_model::Slug;
-use parlor_model::card::{Card, Visibility};
 use parlor_ports::PortResult;
 use parlor_ports::catalogue::{CatalogueEntry, EarlierCard, PutResult, ReplacePolicy};
 use parlor_world::{Character, World};

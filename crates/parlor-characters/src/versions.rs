@@ -4,8 +4,8 @@
 use crate::edit::stored;
 use crate::{CharacterError, Characters};
 use chrono::{DateTime, Utc};
+use parlor_cards::Card;
 use parlor_model::Slug;
-use parlor_model::card::Card;
 use parlor_ports::catalogue::{EarlierCard, KeptCard};
 use parlor_world::World;
 

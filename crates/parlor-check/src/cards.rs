@@ -1,7 +1,7 @@
 //! Reads the cards that characters of a world file name.
 
 use super::context::CheckContext;
-use parlor_model::card::CardError;
+use parlor_cards::CardError;
 use parlor_model::spelling::shorten;
 
 /// Maximum total size of a world's cards, in bytes.

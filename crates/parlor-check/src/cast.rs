@@ -3,7 +3,7 @@
 use super::context::CheckContext;
 use super::findings::Diagnosis;
 use super::slugs;
-use parlor_model::card::Card;
+use parlor_cards::Card;
 use parlor_model::name::{NAME_CHARS_MAX, Slug};
 use parlor_model::spelling::{list, shorten};
 use parlor_world::file::{CharacterTable, DEFAULT_DIALECT};

@@ -13,7 +13,7 @@ use axum::extract::Request;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use parking_lot::Mutex;
-use parlor_model::card::limits;
+use parlor_cards::limits;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;

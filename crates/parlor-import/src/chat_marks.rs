@@ -1,6 +1,6 @@
 //! Recognises the file of one chat by its first JSON object. The reader of cards does so too, to say what it was given.
 
-use parlor_model::card::Members;
+use parlor_cards::Members;
 
 pub(crate) fn is_of_silly_tavern(first: &Members) -> bool {
     let names_both = first.has("user_name") && first.has("character_name");

@@ -7,7 +7,6 @@
 pub mod account;
 pub mod branch;
 pub mod cached;
-pub mod card;
 pub mod care;
 mod chat_task;
 pub mod check_in;

@@ -5,9 +5,9 @@
 //! limit, and only the entries listed here are read.
 
 use anyhow::{Context, bail};
+use parlor_cards::limits::{JSON_BYTES_MAX, PICTURE_BYTES_MAX};
 use parlor_import::archives::{has_more_files_than, read_declared, unpacked_upload_bytes_max};
 use parlor_model::Slug;
-use parlor_model::card::limits::{JSON_BYTES_MAX, PICTURE_BYTES_MAX};
 use parlor_model::text::byte_size;
 use parlor_ports::catalogue::CATALOGUE_MAX;
 use parlor_services::world_editor::PACKED_WORLD_BYTES_MAX;

@@ -3,12 +3,12 @@
 use super::bundle::{BundledCharacter, WorldBundle, is_plain};
 use super::{WorldLocation, load_with_files_at};
 use anyhow::{Context, bail};
+use parlor_cards::{Card, Picture};
 use parlor_characters::Requester;
 use parlor_characters::importer::{
     CardImportError, CardImporter, ImportOptions, ImportedCharacter, SlugChoice, tell_apart,
 };
 use parlor_import::card::from_json;
-use parlor_model::card::{Card, Picture};
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::catalogue::{Catalogue, CatalogueListing};
 use parlor_runtime::ids::random_id;

@@ -2,8 +2,8 @@
 
 use super::greeting::{fill_greeting, named_macros};
 use super::{Character, GreetingMoment, Origin};
-use parlor_model::card::limits::TEXT_BYTES_MAX;
-use parlor_model::card::{Card, MacroAllowance, MacroValues, Members};
+use parlor_cards::limits::TEXT_BYTES_MAX;
+use parlor_cards::{Card, MacroAllowance, MacroValues, Members};
 use parlor_model::dice::Dice;
 use parlor_model::name::{Name, Slug};
 use parlor_model::text::shorten;

@@ -3,7 +3,7 @@
 use crate::{Character, World};
 use foldhash::HashMap;
 use indexmap::IndexMap;
-use parlor_model::card::{SearchWord, search_key};
+use parlor_cards::{SearchWord, search_key};
 use serde::Deserialize;
 use std::cmp::Reverse;
 

@@ -12,8 +12,8 @@
 use super::answers::AnswersTable;
 use super::{Access, DialectKind, InboxKind, Llm, TriggerStart, WhenWatched, WorldStage};
 use crate::plot::tables::{FactTable, MysteryTable, WorldActionTable};
+use parlor_cards::Style;
 use parlor_model::Sampling;
-use parlor_model::card::Style;
 use parlor_model::name::NAME_CHARS_MAX;
 use parlor_model::plot::FACTS_MAX;
 use parlor_model::topic::Topic;

@@ -2,8 +2,8 @@
 
 use super::{Character, World};
 use chrono::{DateTime, FixedOffset, Utc};
+use parlor_cards::{MacroAllowance, MacroValues, SharedMacros, with_names};
 use parlor_model::branch::TalkLineage;
-use parlor_model::card::{MacroAllowance, MacroValues, SharedMacros, with_names};
 use parlor_model::dice::Dice;
 use parlor_model::name::Name;
 use parlor_model::nameless::{NAMELESS, said_to};

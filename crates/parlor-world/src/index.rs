@@ -2,7 +2,7 @@
 
 use super::{Character, World};
 use foldhash::HashMap;
-use parlor_model::card::Visibility;
+use parlor_cards::Visibility;
 use parlor_model::name::{Name, Slug};
 use parlor_model::session::character_id;
 use std::sync::{Arc, OnceLock};

@@ -28,7 +28,7 @@ pub use file::{Memory, PeopleMemory, Trigger};
 pub use greeting::{GreetingMoment, greeting_without_world};
 pub use index::CastIndex;
 pub use llm::{Llm, ModelTask, ModelUser, OnFailure};
-pub use parlor_model::card::Style;
+pub use parlor_cards::Style;
 pub use place::Place;
 pub use prompt::{ChatPrompt, Prompt, PromptLine, Purpose, Quote, Recollection};
 pub use route::{InboxKind, Routing, Template, TemplateError};
@@ -38,8 +38,8 @@ pub use visiting::{Face, Visiting, WhenWatched, WorldStage};
 
 use crate::plot::WorldPlot;
 use chrono::{DateTime, Utc};
+use parlor_cards::{Card, Visibility};
 use parlor_model::Sampling;
-use parlor_model::card::{Card, Visibility};
 use parlor_model::crisis::{CrisisHelp, Pain};
 use parlor_model::injected_fault::InjectedFault;
 use parlor_model::name::{Name, Slug};

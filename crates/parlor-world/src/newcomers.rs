@@ -4,7 +4,7 @@ use super::index::CastIndex;
 use super::taken_names::{NAMESAKES_MAX, Objection, TakenNames, numbered_name};
 use super::{Character, DialectKind, Origin, World};
 use crate::file::DEFAULT_DIALECT;
-use parlor_model::card::Card;
+use parlor_cards::Card;
 use parlor_model::conversation::Message;
 use parlor_model::name::Slug;
 use std::sync::Arc;

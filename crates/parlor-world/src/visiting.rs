@@ -1,7 +1,7 @@
 //! A world's settings for visitors: its stage, its faces, its answers, and what they may do without an account.
 
 use super::answers::ScriptedAnswers;
-use parlor_model::card::Media;
+use parlor_cards::Media;
 use parlor_model::name::Slug;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -1,7 +1,7 @@
 //! How the engine, the dialects and the readers of cards describe their parts of a world file to its checker.
 
 use super::{DialectKind, DialectSpec, World};
-use parlor_model::card::{Card, CardError, Lorebook};
+use parlor_cards::{Card, CardError, Lorebook};
 
 /// The parts of the file format that other crates define: the engine's mechanics, the kinds of
 /// dialect that this program has, and the readers of cards. The binary puts them together.

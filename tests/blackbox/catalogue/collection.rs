@@ -6,7 +6,7 @@ use crate::with_model::text;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use parlor_blackbox::{Answer, Api, Server, Setting, command};
-use parlor_model::card::plain_picture;
+use parlor_cards::plain_picture;
 use reqwest::Method;
 use serde_json::{Value, json};
 

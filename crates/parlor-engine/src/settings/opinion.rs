@@ -24,7 +24,7 @@
 //! topics belongs to which interest is ours.
 
 use super::MechanicSettings;
-pub use parlor_model::card::TRAITS;
+pub use parlor_cards::TRAITS;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

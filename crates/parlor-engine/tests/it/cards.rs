@@ -1,8 +1,8 @@
 //! Characters with cards: the player's greetings are not used, and lore comes up.
 
 use crate::stage::{Stage, world_of};
+use parlor_cards::Card;
 use parlor_model::Slug;
-use parlor_model::card::Card;
 use parlor_world::Character;
 use serde_json::json;
 use std::sync::Arc;

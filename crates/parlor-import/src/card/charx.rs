@@ -7,8 +7,8 @@
 //! The archive may be appended to a JPEG picture, which is how Risu writes cards that look like pictures.
 
 use crate::archives::{has_more_files_than, read_declared};
-use parlor_model::card::limits::{self, ARCHIVE_FILES_MAX, JSON_BYTES_MAX, PICTURE_BYTES_MAX};
-use parlor_model::card::{Card, CardError, Media};
+use parlor_cards::limits::{self, ARCHIVE_FILES_MAX, JSON_BYTES_MAX, PICTURE_BYTES_MAX};
+use parlor_cards::{Card, CardError, Media};
 use std::io::Cursor;
 use zip::ZipArchive;
 

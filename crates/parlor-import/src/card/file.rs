@@ -1,7 +1,7 @@
 //! Writes a card to a file that [`super::read_card`] can read back without loss.
 
 use super::charx::CARD_FILE;
-use parlor_model::card::{Card, CardError, Media, Picture, into_png};
+use parlor_cards::{Card, CardError, Media, Picture, into_png};
 use serde_json::{Value, json};
 use std::io::{Cursor, Write};
 use zip::result::ZipResult;

@@ -4,7 +4,7 @@
 //! program's name.
 
 use crate::chat_marks::{is_of_parlor, is_of_silly_tavern};
-use parlor_model::card::{Card, CardError, Members, TEXTS_V1};
+use parlor_cards::{Card, CardError, Members, TEXTS_V1};
 use serde_json::json;
 
 /// Maximum number of texts read from a list.

@@ -1,7 +1,7 @@
 //! Reads and recognises lorebooks in files of their own.
 
 use super::text;
-use parlor_model::card::{Card, CardError, Lorebook, Members, limits};
+use parlor_cards::{Card, CardError, Lorebook, Members, limits};
 
 /// Reads a lorebook from SillyTavern, Chub, Risu, Agnai or NovelAI, a standalone one in version 3 of the card
 /// format, or the one embedded in a card.

@@ -15,7 +15,7 @@ pub use file::CardFile;
 pub use lorebook::{read_lorebook, read_uploaded_lorebook};
 
 use crate::archives::unpacked_upload_bytes_max;
-use parlor_model::card::{Card, CardError, Media, Members, limits};
+use parlor_cards::{Card, CardError, Media, Members, limits};
 use parlor_world::vocabulary::CardReaders;
 use std::borrow::Cow;
 

@@ -5,9 +5,9 @@
 
 use base64::Engine as _;
 use flate2::read::ZlibDecoder;
-use parlor_model::card::limits::{self, JSON_BYTES_MAX};
-use parlor_model::card::png::{self, CARD_KEYWORDS, Chunk};
-use parlor_model::card::{BASE64, Card, CardError};
+use parlor_cards::limits::{self, JSON_BYTES_MAX};
+use parlor_cards::png::{self, CARD_KEYWORDS, Chunk};
+use parlor_cards::{BASE64, Card, CardError};
 use std::io::Read;
 
 /// The size of the largest JSON in base64, plus some whitespace.

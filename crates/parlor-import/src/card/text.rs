@@ -1,6 +1,6 @@
 //! Decodes a file saved by any program: UTF-8 or UTF-16, with or without a byte order mark.
 
-use parlor_model::card::CardError;
+use parlor_cards::CardError;
 use std::borrow::Cow;
 
 pub(super) fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, CardError> {

@@ -1,6 +1,6 @@
 //! Characters in YAML, as text-generation-webui saves them: one mapping of strings.
 
-use parlor_model::card::{CardError, limits};
+use parlor_cards::{CardError, limits};
 use parlor_model::encoding;
 use parlor_model::text::grouped;
 use serde_json::{Map, Value};

@@ -8,7 +8,7 @@ mod silly_tavern;
 mod speakers;
 
 use crate::chat_marks::{is_of_parlor, is_of_silly_tavern};
-use parlor_model::card::{CardError, Members};
+use parlor_cards::{CardError, Members};
 use parlor_model::encoding::{UnreadableText, decode};
 use parlor_model::json_extent::{JsonExcess, JsonExtent};
 use parlor_model::session::VERSIONS_MAX;

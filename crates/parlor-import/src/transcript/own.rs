@@ -1,7 +1,7 @@
 //! Parlor's file of one chat: a JSON object whose fields are named as in the export of an account.
 
 use super::{CollectedLines, PiecePlace, ReadTranscript, TranscriptError, line_of, name_in};
-use parlor_model::card::Members;
+use parlor_cards::Members;
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use serde_json::{Value, json};
 

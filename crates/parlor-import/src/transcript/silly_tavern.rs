@@ -7,7 +7,7 @@ use super::{
 };
 use crate::chat::silly_tavern::{UNUSED, sent};
 use chrono::{DateTime, SecondsFormat, Utc};
-use parlor_model::card::{Members, with_names};
+use parlor_cards::{Members, with_names};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use serde_json::{Value, json};

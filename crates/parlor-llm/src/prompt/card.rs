@@ -5,8 +5,8 @@
 
 use super::authored;
 use crate::tokens::head;
-use parlor_model::card::lore::{Lore, LorePlace};
-use parlor_model::card::{Card, MacroValues};
+use parlor_cards::lore::{Lore, LorePlace};
+use parlor_cards::{Card, MacroValues};
 use parlor_world::{Character, Prompt};
 
 /// Token limit for each of the author's instructions and the scenario, among characters.

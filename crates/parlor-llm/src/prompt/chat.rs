@@ -29,8 +29,8 @@ use super::{
 };
 use crate::model::{CacheMark, PromptTurn, TurnRole};
 use crate::tokens::{estimate, head};
+use parlor_cards::lore::{Lore, LoreBudget, LorePlace};
 use parlor_model::Crisis;
-use parlor_model::card::lore::{Lore, LoreBudget, LorePlace};
 use parlor_model::likeness::COLONS;
 use parlor_model::nameless::NAMELESS;
 use parlor_services::dialect::PersonaOverflow;

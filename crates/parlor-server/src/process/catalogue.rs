@@ -3,7 +3,7 @@
 use anyhow::Context;
 use chrono::{DateTime, Utc};
 use futures::future::try_join_all;
-use parlor_model::card::Card;
+use parlor_cards::Card;
 use parlor_model::{ConversationStatus, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::catalogue::{CatalogueListing, KeptCard};

@@ -1,8 +1,8 @@
 //! The answer for a program that supplies its own talk: who gives it, how it ended, and how many tokens it took.
 
 use crate::talk::answer::PreparedAnswer;
+use parlor_cards::lore::tokens;
 use parlor_model::TokenCount;
-use parlor_model::card::lore::tokens;
 use parlor_model::client::ReplyForm;
 use parlor_model::nameless::said_to;
 use parlor_services::completion::{AnswerEnding, CharacterAnswer, CompletionError};

@@ -1,7 +1,7 @@
 //! What becomes of the words that a person types, in a new line or in an edit.
 
+use parlor_cards::with_names;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::card::with_names;
 use parlor_model::room::{Room, SeatNumber};
 use parlor_services::talk::error::TalkError;
 

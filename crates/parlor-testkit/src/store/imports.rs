@@ -2,13 +2,13 @@
 
 use super::accounts::made;
 use chrono::{DateTime, Utc};
+use parlor_cards::{Card, Visibility};
 use parlor_characters::importer::{
     CardImportError, CardImporter, ImportOptions, ImportedCharacter, SlugChoice,
 };
 use parlor_characters::{Requester, entry_of};
 use parlor_check::load;
 use parlor_model::Slug;
-use parlor_model::card::{Card, Visibility};
 use parlor_ports::catalogue::{PutResult, ReplacePolicy};
 use parlor_ports::store::Store;
 use parlor_world::World;

@@ -1,8 +1,8 @@
 use super::*;
 use crate::references::apply_with_consequences;
 use crate::{load_from, located, text_changes};
+use parlor_cards::Card;
 use parlor_model::FactId;
-use parlor_model::card::Card;
 use parlor_services::world_editor::FormChange;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};

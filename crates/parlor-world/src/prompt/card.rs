@@ -1,11 +1,9 @@
 //! What the speaker's card adds to a prompt.
 
 use super::{Prompt, Purpose};
+use parlor_cards::lore::{ActiveEntry, Book, Lore, LoreContext, LorePlace, LoreTrigger, active};
+use parlor_cards::{CardFields, MacroValues};
 use parlor_model::ChatTask;
-use parlor_model::card::lore::{
-    ActiveEntry, Book, Lore, LoreContext, LorePlace, LoreTrigger, active,
-};
-use parlor_model::card::{CardFields, MacroValues};
 use parlor_model::text::trimmed;
 
 impl Prompt {

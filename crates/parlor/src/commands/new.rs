@@ -3,10 +3,10 @@
 use super::draft::DraftArgs;
 use super::slug_of;
 use super::world::unpack;
+use parlor_cards::limits;
 use parlor_console::ExitStatus;
 use parlor_console::output::{create, say};
 use parlor_model::Slug;
-use parlor_model::card::limits;
 use parlor_world_files::WorldLocation;
 use parlor_world_files::starters::{self, StartedWorld};
 use std::io::Write;

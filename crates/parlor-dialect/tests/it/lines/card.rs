@@ -2,10 +2,10 @@
 
 use super::prompt::{line, reply, shown};
 use insta::assert_snapshot;
+use parlor_cards::Card;
+use parlor_cards::lore::{Lore, LorePlace, LoreRole};
 use parlor_llm::prompt::{PromptLimits, build};
 use parlor_model::Slug;
-use parlor_model::card::Card;
-use parlor_model::card::lore::{Lore, LorePlace, LoreRole};
 use parlor_world::prompt::PromptPersona;
 use parlor_world::{Character, ChatPrompt, Prompt};
 use serde_json::json;

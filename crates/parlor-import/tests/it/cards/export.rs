@@ -3,9 +3,9 @@
 use super::{base64, card, png, text_chunk, v2, v3};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use parlor_cards::{Version, into_png, plain_picture};
 use parlor_import::card::read_card;
 use parlor_model::Slug;
-use parlor_model::card::{Version, into_png, plain_picture};
 use parlor_world::Character;
 use serde_json::{Value, json};
 use std::sync::Arc;

@@ -2,8 +2,8 @@
 //! are.
 
 use super::{card, charx, png, text_chunk, v3};
+use parlor_cards::{CardError, Media};
 use parlor_import::card::{read_card, read_cards, read_lorebook};
-use parlor_model::card::{CardError, Media};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::{Value, json};
@@ -192,8 +192,8 @@ proptest! {
                 prop_assert_eq!(read.enabled, written.enabled, "{}", program);
                 prop_assert!((read.order - f64::from(written.order)).abs() < 0.5, "{}", program);
                 for key in &written.keys {
-                    let talk = parlor_model::card::lore::LoreContext { lines: &[key], ..Default::default() };
-                    let told = parlor_model::card::lore::active(&book, &talk);
+                    let talk = parlor_cards::lore::LoreContext { lines: &[key], ..Default::default() };
+                    let told = parlor_cards::lore::active(&book, &talk);
                     let is_told = told.iter().any(|told| told.entry.content == written.content);
                     prop_assert!(is_told || !written.enabled, "{}: {}", program, key);
                 }

@@ -1,8 +1,8 @@
 //! Hostile cards: each is harmless or gives a clear error, and none takes long.
 
 use super::{base64, card, charx, chunk, deflated, png, png_of_size, text_chunk, v2, v3};
+use parlor_cards::{CardError, limits};
 use parlor_import::card::read_card;
-use parlor_model::card::{CardError, limits};
 use proptest::prelude::*;
 use serde_json::json;
 use std::io::{Cursor, Write};

@@ -1,8 +1,8 @@
 //! What a lorebook does where its file leaves a choice open, and how entries behave over several turns.
 
 use super::lorebook::{by_rank, found, lore_for, prompt, sillytavern, with_book};
+use parlor_cards::Card;
 use parlor_model::ChatTask;
-use parlor_model::card::Card;
 use parlor_world::ChatPrompt;
 use serde_json::{Value, json};
 

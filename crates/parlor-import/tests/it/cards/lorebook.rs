@@ -1,8 +1,8 @@
 //! Which lore is active, and where it goes.
 
 use super::{card, v3};
-use parlor_model::card::Card;
-use parlor_model::card::lore::{Lore, LoreContext, LorePlace, LoreRole, active};
+use parlor_cards::Card;
+use parlor_cards::lore::{Lore, LoreContext, LorePlace, LoreRole, active};
 use parlor_model::{ConversationId, Dice, MessageKind, Slug};
 use parlor_world::{Character, Prompt, PromptLine, Purpose};
 use proptest::prelude::*;

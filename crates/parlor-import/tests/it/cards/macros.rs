@@ -2,8 +2,8 @@
 
 use super::card;
 use super::lorebook::prompt;
+use parlor_cards::{MacroAllowance, MacroValues};
 use parlor_model::Dice;
-use parlor_model::card::{MacroAllowance, MacroValues};
 use proptest::prelude::*;
 use serde_json::json;
 use uuid::Uuid;

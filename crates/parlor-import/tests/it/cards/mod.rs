@@ -14,8 +14,8 @@ mod world;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use parlor_cards::Card;
 use parlor_import::card::read_card;
-use parlor_model::card::Card;
 use serde_json::{Value, json};
 use std::io::{Cursor, Write};
 use zip::write::SimpleFileOptions;

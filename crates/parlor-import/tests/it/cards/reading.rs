@@ -1,8 +1,8 @@
 //! Versions 1, 2 and 3 in every container format.
 
 use super::{base64, card, charx, chunk, deflated, png, text_chunk, v2, v3};
+use parlor_cards::{Media, Version};
 use parlor_import::card::read_card;
-use parlor_model::card::{Media, Version};
 use serde_json::json;
 
 #[test]

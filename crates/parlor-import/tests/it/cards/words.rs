@@ -1,7 +1,7 @@
 //! Greetings, instructions and examples.
 
 use super::{card, v3};
-use parlor_model::card::MacroValues;
+use parlor_cards::MacroValues;
 use parlor_model::{Dice, Slug};
 use parlor_world::Character;
 use serde_json::json;

@@ -4,7 +4,7 @@ use super::ChatLayout;
 use crate::model::{PromptTurn, TurnRole};
 use crate::prompt::{PromptLimits, authored};
 use crate::tokens::estimate;
-use parlor_model::card::lore::LorePlace;
+use parlor_cards::lore::LorePlace;
 use parlor_world::Prompt;
 use parlor_world::prompt::{PromptOutline, PromptPart, PromptPartKind};
 use std::collections::BTreeMap;

@@ -21,7 +21,7 @@ pub(super) fn store(
     kind: &WorldAttachment,
     bytes: Vec<u8>,
 ) -> EditorResult<AttachedFile> {
-    let unusable = |error: parlor_model::card::CardError| EditorError::Unusable(error.to_string());
+    let unusable = |error: parlor_cards::CardError| EditorError::Unusable(error.to_string());
     let (stem, name) = match kind {
         WorldAttachment::Card => {
             let card = read_uploaded_card(&bytes).map_err(unusable)?;

@@ -1,8 +1,8 @@
 //! Reads the personas of the people who will hear an answer.
 
 use super::Answerer;
+use parlor_cards::with_names;
 use parlor_memory::turn::TurnContext;
-use parlor_model::card::with_names;
 use parlor_ports::PortResult;
 use parlor_world::prompt::PromptPersona;
 

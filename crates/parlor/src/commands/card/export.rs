@@ -3,9 +3,9 @@
 use super::{CardExportArgs, catalogue, read_file, read_with};
 use crate::commands::read_store;
 use anyhow::Context;
+use parlor_cards::{Card, Media, Picture, into_png, plain_picture};
 use parlor_console::ExitStatus;
 use parlor_console::output::{say, unreadable, unwritable};
-use parlor_model::card::{Card, Media, Picture, into_png, plain_picture};
 use parlor_server::config::Config;
 use parlor_world::World;
 use std::io::{ErrorKind, Write};

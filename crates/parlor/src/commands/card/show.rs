@@ -1,11 +1,11 @@
 //! `parlor card show`: prints a summary of card files.
 
 use super::{read_cards, read_with};
+use parlor_cards::{Card, Lorebook};
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::steers;
 use parlor_import::card::read_lorebook;
-use parlor_model::card::{Card, Lorebook};
 use parlor_world::Llm;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};

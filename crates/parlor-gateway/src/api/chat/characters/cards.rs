@@ -17,10 +17,10 @@ use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use parlor_cards::{Card, CardError, Members};
 use parlor_characters::{CardExport, card_warnings};
 use parlor_import::card;
 use parlor_macros::operation;
-use parlor_model::card::{Card, CardError, Members};
 use parlor_world::World;
 use serde::{Deserialize, Serialize};
 

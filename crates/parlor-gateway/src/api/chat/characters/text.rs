@@ -1,7 +1,7 @@
 //! A card's own text as JSON, for editors.
 
 use crate::described::ToSchema;
-use parlor_model::card::{CardText, LoreEntryOptions, LoreEntryText};
+use parlor_cards::{CardText, LoreEntryOptions, LoreEntryText};
 use serde::{Deserialize, Serialize};
 
 /// The texts of a card as its author wrote them, with macros such as `{{user}}`.

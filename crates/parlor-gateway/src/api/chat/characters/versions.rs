@@ -10,8 +10,8 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
+use parlor_cards::Visibility;
 use parlor_macros::operation;
-use parlor_model::card::Visibility;
 use serde::{Deserialize, Serialize};
 
 /// All that an editor shows of a character, from one version.

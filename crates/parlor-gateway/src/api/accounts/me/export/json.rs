@@ -13,7 +13,7 @@ use crate::person_usage::PersonDayUsage;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use chrono::{DateTime, Utc};
-use parlor_model::card::Media;
+use parlor_cards::Media;
 use parlor_model::companion::{Companion, Tie};
 use parlor_model::persona::Persona;
 use parlor_model::session::character_id;

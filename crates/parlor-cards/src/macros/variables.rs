@@ -4,7 +4,7 @@
 //! a part starts with the values that the parts before it have left. It can also read a variable that only a later part
 //! sets, since authors can't know the order.
 
-use crate::card::members::number;
+use crate::members::number;
 use std::collections::BTreeMap;
 
 /// A longer value is not read as a number. The longest that arithmetic can give has 326 bytes.

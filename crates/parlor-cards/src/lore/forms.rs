@@ -1,6 +1,6 @@
 //! Converts entries of other programs' lorebooks to the card format.
 
-use crate::card::members::Members;
+use crate::members::Members;
 use serde_json::json;
 
 /// SillyTavern's entry settings: the name in its own files, and the name in the `extensions` of an entry in its
@@ -40,7 +40,7 @@ pub(super) const SILLYTAVERN: [(&str, &str); 31] = [
 ];
 
 /// The entries of a book in the card format, built one at a time.
-pub(in crate::card) fn entries(book: &Members) -> impl Iterator<Item = Members> {
+pub(crate) fn entries(book: &Members) -> impl Iterator<Item = Members> {
     book.objects("entries").map(in_card_form)
 }
 

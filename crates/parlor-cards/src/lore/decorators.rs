@@ -3,7 +3,7 @@
 //! (`@@@` on the next line), or ignored.
 
 use super::{LorePlace, LoreRole};
-use crate::card::limits::LORE_WRITTEN_KEYS_MAX;
+use crate::limits::LORE_WRITTEN_KEYS_MAX;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Decorators {

@@ -38,8 +38,8 @@ pub use png::{BASE64, into_png, plain_picture};
 pub use search::{SearchWord, search_key};
 pub use text::CardText;
 
-use crate::json_extent::JsonExtent;
-use crate::name::{NAME_CHARS_MAX, Slug};
+use parlor_model::json_extent::JsonExtent;
+use parlor_model::name::{NAME_CHARS_MAX, Slug};
 use parsed::ParsedParts;
 use std::sync::Arc;
 
@@ -308,7 +308,7 @@ fn complete_from_outside(data: &mut Members, outer: &Members) {
 }
 
 fn display_name(name: &str) -> String {
-    let clean: String = crate::text::without_invisible(name)
+    let clean: String = parlor_model::text::without_invisible(name)
         .chars()
         .map(|c| match c {
             '{' => '(',

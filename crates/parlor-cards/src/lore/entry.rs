@@ -4,8 +4,8 @@ use super::decorators::{Decorators, comma_separated};
 use super::forms::{SILLYTAVERN, is_of_sillytavern};
 use super::keys::{KeyId, KeyStyle, KeysBuilder, Patterns, WholeWords};
 use super::{LorePlace, LoreRole};
-use crate::card::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
-use crate::card::members::{Members, count, number, truth};
+use crate::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
+use crate::members::{Members, count, number, truth};
 
 /// SillyTavern's default depth for an entry that specifies none.
 pub(super) const DEPTH: u32 = 4;
@@ -330,7 +330,7 @@ impl LoreEntry {
     }
 
     /// A title for display: the name, or the start of the content.
-    pub(in crate::card) fn title(&self) -> String {
+    pub(crate) fn title(&self) -> String {
         if self.name.trim().is_empty() {
             let words: Vec<&str> = self.content.split_whitespace().take(TITLE_WORDS).collect();
             words.join(" ")

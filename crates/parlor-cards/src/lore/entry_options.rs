@@ -3,7 +3,7 @@
 use super::Decorators;
 use super::entry::{DEPTH, EntrySettings, texts};
 use super::keys::{Patterns, WholeWords};
-use crate::card::Members;
+use crate::Members;
 use serde_json::{Value, json};
 
 #[derive(Debug, Clone, PartialEq)]

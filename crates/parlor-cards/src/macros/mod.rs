@@ -15,9 +15,9 @@ pub use allowance::MacroAllowance;
 pub(super) use ignored::IgnoredMacros;
 
 use super::limits::TEXT_BYTES_MAX;
-use crate::dice::Dice;
 use chrono::{DateTime, FixedOffset};
 use expansion::MacroExpansion;
+use parlor_model::dice::Dice;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use syntax::{MacroText, ends};

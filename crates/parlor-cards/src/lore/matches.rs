@@ -3,8 +3,8 @@
 use super::entry::{LoreEntry, SOURCES};
 use super::keys::{KeyId, NamedKey};
 use super::{Book, LoreContext};
-use crate::card::limits::{PATTERN_SCAN_BYTES_MAX, RECURSION_BYTES_MAX, SCAN_BYTES_MAX};
-use crate::card::macros::{cut, searchable};
+use crate::limits::{PATTERN_SCAN_BYTES_MAX, RECURSION_BYTES_MAX, SCAN_BYTES_MAX};
+use crate::macros::{cut, searchable};
 use regex_automata::meta::Cache;
 use std::cell::RefCell;
 use std::collections::BTreeMap;

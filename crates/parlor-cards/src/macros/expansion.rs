@@ -4,8 +4,8 @@ use super::MacroValues;
 use super::meaning::{Macro, VariableUse, dice};
 use super::syntax::{MacroSpan, MacroTag, MacroText};
 use super::variables::{PartVariables, is_true};
-use crate::dice::Roll;
 use chrono::FixedOffset;
+use parlor_model::dice::Roll;
 use unicode_segmentation::UnicodeSegmentation;
 
 /// Maximum nesting depth of macros that are expanded.

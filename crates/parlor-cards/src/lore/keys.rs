@@ -2,8 +2,8 @@
 //! expression. Duplicate keys are searched for only once.
 
 use super::named_entries;
-use crate::card::MacroValues;
-use crate::card::limits::{
+use crate::MacroValues;
+use crate::limits::{
     LORE_KEY_BYTES_MAX, LORE_KEYS_BYTES_MAX, LORE_KEYS_MAX, LORE_NAMED_KEYS_MAX,
     LORE_PATTERN_BYTES_MAX, LORE_PATTERNS_MAX,
 };

@@ -1,8 +1,8 @@
 //! A card's lines for its character and its instructions for a model, with macros expanded.
 
 use super::{Card, CardFields, MacroValues};
-use crate::dice::Dice;
-use crate::text::trimmed;
+use parlor_model::dice::Dice;
+use parlor_model::text::trimmed;
 
 /// What separates example dialogues, in lower case.
 const EXAMPLE_START: &str = "<start>";

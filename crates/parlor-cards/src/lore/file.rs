@@ -2,10 +2,10 @@
 
 use super::entry_text::LoreEntryText;
 use super::forms;
-use crate::card::limits::LORE_ENTRIES_MAX;
-use crate::card::macros::IgnoredMacros;
-use crate::card::members::Members;
-use crate::card::{Card, CardError};
+use crate::limits::LORE_ENTRIES_MAX;
+use crate::macros::IgnoredMacros;
+use crate::members::Members;
+use crate::{Card, CardError};
 use serde_json::json;
 
 /// A lorebook that is not yet part of a card.

@@ -2,7 +2,7 @@
 
 use super::entry::texts;
 use super::entry_options::LoreEntryOptions;
-use crate::card::{CardError, Members};
+use crate::{CardError, Members};
 use serde_json::json;
 
 /// The place of a new entry in a prompt, which is also SillyTavern's default.
@@ -24,7 +24,7 @@ pub struct LoreEntryText {
 }
 
 impl LoreEntryText {
-    pub(in crate::card) fn of(mut entry: Members) -> Self {
+    pub(crate) fn of(mut entry: Members) -> Self {
         let content = entry.text("content");
         entry.put("content", &"");
         let keys = texts(&entry, "keys");
@@ -40,7 +40,7 @@ impl LoreEntryText {
     }
 
     /// The entry in the card format.
-    pub(in crate::card) fn written(&self) -> Result<Members, CardError> {
+    pub(crate) fn written(&self) -> Result<Members, CardError> {
         let stored = Members::parse_all(&self.settings)?.last();
         let mut entry = stored.unwrap_or_else(new_entry);
         let before = Self::of(entry.clone());
@@ -67,7 +67,7 @@ impl LoreEntryText {
         Ok(entry)
     }
 
-    pub(in crate::card) fn leaves_unchanged(&self, old: &Self) -> bool {
+    pub(crate) fn leaves_unchanged(&self, old: &Self) -> bool {
         let options = self.options.clone().or_else(|| old.options.clone());
         *old == Self {
             options,

@@ -2,10 +2,10 @@
 
 use super::limits::{PICTURE_BYTES_MAX, PNG_CHUNKS_MAX};
 use super::{Card, CardError};
-use crate::text::grouped;
 use base64::Engine as _;
 use base64::engine::DecodePaddingMode;
 use base64::engine::general_purpose::{GeneralPurpose, GeneralPurposeConfig};
+use parlor_model::text::grouped;
 use std::io::Read;
 
 const SIGNATURE: &[u8; 8] = b"\x89PNG\r\n\x1a\n";

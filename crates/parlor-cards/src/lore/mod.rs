@@ -11,10 +11,10 @@ mod budget;
 mod context;
 mod decorators;
 mod entry;
-pub(in crate::card) mod entry_options;
-pub(in crate::card) mod entry_text;
-pub(in crate::card) mod file;
-pub(in crate::card) mod forms;
+pub(crate) mod entry_options;
+pub(crate) mod entry_text;
+pub(crate) mod file;
+pub(crate) mod forms;
 mod keys;
 mod matches;
 mod search;
@@ -26,13 +26,12 @@ pub use context::LoreContext;
 pub use decorators::{Decorators, without_decorators};
 pub use entry::{Logic, LoreEntry, LoreTrigger};
 
-use super::CardError;
-use super::MacroValues;
 use super::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
 use super::members::Members;
-use crate::text::trimmed;
+use super::{CardError, MacroValues};
 use entry::EntrySettings;
 use keys::{KeysBuilder, LoreKeys};
+use parlor_model::text::trimmed;
 use unused::UnusedSettings;
 
 /// Where the content of an entry goes in a prompt.

@@ -1,7 +1,7 @@
 //! Finds the macros in a text, with their names, arguments and closing tags.
 
 use super::cut;
-use crate::card::limits::TEXT_BYTES_MAX;
+use crate::limits::TEXT_BYTES_MAX;
 use std::collections::BTreeMap;
 use std::ops::Range;
 

@@ -4,8 +4,8 @@ use super::limits::{GREETINGS_MAX, TEXT_BYTES_MAX};
 use super::lore::{Book, LoreBudget, tokens};
 use super::macros::IgnoredMacros;
 use super::{Card, CardFields};
-use crate::name::NAME_CHARS_MAX;
-use crate::text::shorten;
+use parlor_model::name::NAME_CHARS_MAX;
+use parlor_model::text::shorten;
 
 /// The extensions that Parlor uses, and those that don't affect how a card plays.
 const HARMLESS_EXTENSIONS: [&str; 6] = [

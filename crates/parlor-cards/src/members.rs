@@ -3,8 +3,8 @@
 
 use super::CardError;
 use super::limits::{self, TEXT_BYTES_MAX};
-use crate::json_extent::JsonExtent;
 use indexmap::IndexMap;
+use parlor_model::json_extent::JsonExtent;
 use serde::Serialize;
 use serde::de::{DeserializeOwned, Deserializer, Error, MapAccess, Visitor};
 use serde_json::value::RawValue;

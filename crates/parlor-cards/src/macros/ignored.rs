@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 const NAMES_MAX: usize = 200;
 
 #[derive(Default)]
-pub(in crate::card) struct IgnoredMacros {
+pub(crate) struct IgnoredMacros {
     unknown: BTreeSet<String>,
     unknown_in_conditions: BTreeSet<String>,
     unsupported: BTreeSet<String>,
@@ -17,7 +17,7 @@ pub(in crate::card) struct IgnoredMacros {
 
 impl IgnoredMacros {
     /// One sentence for each kind of such macros in these texts.
-    pub(in crate::card) fn warnings<'a>(texts: impl Iterator<Item = &'a str>) -> Vec<String> {
+    pub(crate) fn warnings<'a>(texts: impl Iterator<Item = &'a str>) -> Vec<String> {
         let mut ignored = Self::default();
         for text in texts.filter(|text| text.contains("{{")) {
             ignored.look_at(&MacroText::of(text));

@@ -1,7 +1,7 @@
 //! What the search in a lorebook knows about a conversation.
 
 use super::entry::{LoreEntry, LoreTrigger, SOURCES};
-use crate::card::MacroValues;
+use crate::MacroValues;
 
 /// How many of the latest lines are searched by default: a line and the answer before it.
 pub(super) const SCAN_DEPTH: u32 = 2;

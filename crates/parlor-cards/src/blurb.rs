@@ -1,8 +1,8 @@
 //! Turns the creator's notes, which are often a whole web page, into a few plain words.
 
 use super::macros::{cut, with_names};
-use crate::text::shorten;
-use crate::words::ends_sentence;
+use parlor_model::text::shorten;
+use parlor_model::words::ends_sentence;
 use regex::{Captures, Regex};
 use std::sync::LazyLock;
 

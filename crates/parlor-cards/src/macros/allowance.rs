@@ -20,7 +20,7 @@ impl MacroAllowance {
         Self(Arc::new(AtomicUsize::new(bytes.min(BYTES_MAX))))
     }
 
-    pub(in crate::card) fn bytes_left(&self) -> usize {
+    pub(crate) fn bytes_left(&self) -> usize {
         self.0.load(Ordering::Relaxed)
     }
 

@@ -1,7 +1,7 @@
 //! Why a file is not a card.
 
-use crate::json_extent::JsonExcess;
-use crate::text::{byte_size, grouped};
+use parlor_model::json_extent::JsonExcess;
+use parlor_model::text::{byte_size, grouped};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CardError {
