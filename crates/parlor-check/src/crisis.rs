@@ -1,7 +1,7 @@
 //! Reads the files of `[crisis]`.
 
 use super::context::CheckContext;
-use parlor_model::crisis::CrisisHelp;
+use parlor_crisis::CrisisHelp;
 use parlor_model::spelling::shorten;
 use parlor_world::file::WorldFile;
 use parlor_world::plot::{Quotations, derived_question};

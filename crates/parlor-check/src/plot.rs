@@ -6,10 +6,11 @@ mod mystery;
 
 use super::cast::CheckedCast;
 use super::context::CheckContext;
+use parlor_crisis::CrisisHelp;
+use parlor_model::FactId;
 use parlor_model::plot::{CastCircle, CircleMember};
 use parlor_model::spelling::{shorten, suggest};
 use parlor_model::story_date::StoryDate;
-use parlor_model::{CrisisHelp, FactId};
 use parlor_ranking::TermRun;
 use parlor_world::Place;
 use parlor_world::file::WorldFile;

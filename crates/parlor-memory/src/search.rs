@@ -4,7 +4,7 @@ use crate::parts::MemoryParts;
 use crate::past_cache::PastSource;
 use crate::turn::{TalkHistory, TurnContext};
 use chrono::{DateTime, Utc};
-use parlor_model::crisis::CrisisHelp;
+use parlor_crisis::CrisisHelp;
 use parlor_model::plot::Playthrough;
 use parlor_model::room::{Room, RoomCharacter, SeatNumber};
 use parlor_model::{ConversationId, Name, Slug};

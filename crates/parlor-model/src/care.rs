@@ -5,11 +5,12 @@
 //! still there.
 
 use crate::MessageId;
-use crate::crisis::{CrisisHelp, GENTLE_LINES, Pain, SentencePain};
 use chrono::{DateTime, TimeDelta, Utc};
 use compact_str::CompactString;
 use serde::{Deserialize, Serialize};
 
+/// Answers stay gentle while a crisis line is among this many of the person's latest lines: for it and the next six.
+pub const GENTLE_LINES: usize = 7;
 /// A stretch ends this long after its latest line.
 const STRETCH_PAUSE: TimeDelta = TimeDelta::hours(12);
 
@@ -38,26 +39,6 @@ pub struct LineCare {
 }
 
 impl LineCare {
-    /// The mark for a text on its own, without regard to earlier lines.
-    pub fn of_text(phrases: &CrisisHelp, text: &str) -> Option<Self> {
-        Self::of(&phrases.pain_of_sentence(text, &[])?)
-    }
-
-    /// The mark for a line in which this was found. A hint gets none.
-    pub fn of(found: &SentencePain) -> Option<Self> {
-        let (level, language) = match &found.pain {
-            Pain::Hinted => return None,
-            Pain::Told(language) => (CareLevel::Pain, language),
-            Pain::Crisis(language) if found.is_outright => (CareLevel::Crisis, language),
-            Pain::Crisis(language) => (CareLevel::DoubtfulCrisis, language),
-        };
-        Some(Self {
-            level,
-            language: language.tag.as_str().into(),
-            parts: found.earlier_parts + 1,
-        })
-    }
-
     /// The mark of a line in which a model has noticed a danger.
     pub fn of_checked_line(language: &str) -> Self {
         Self {
@@ -147,18 +128,18 @@ impl CareStretch {
         self.lines_left > 0 && now < self.until
     }
 
-    /// The stretch after one more line, in which the pain `found` was detected. `None` if that line is not part of a
-    /// stretch.
+    /// The stretch after one more line, which has the mark `own` by its words. A mere hint `is_painful` without a mark.
+    /// `None` if that line is not part of a stretch.
     pub fn after(
         before: Option<&Self>,
         line: MessageId,
-        found: Option<&SentencePain>,
+        own: Option<LineCare>,
+        is_painful: bool,
         now: DateTime<Utc>,
     ) -> Option<Self> {
         let before = before.filter(|stretch| stretch.is_running(now));
-        let own = found.and_then(LineCare::of);
         // For a person in a crisis, even a hint means that they are still on the subject.
-        let goes_on = |stretch: &Self| found.is_some() && stretch.care.level == CareLevel::Crisis;
+        let goes_on = |stretch: &Self| is_painful && stretch.care.level == CareLevel::Crisis;
         let lines_left = match before {
             Some(stretch) if own.is_none() && !goes_on(stretch) => {
                 stretch.lines_left - usize::from(stretch.line != line)

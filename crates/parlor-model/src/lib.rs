@@ -15,7 +15,6 @@ pub mod clock;
 pub mod companion;
 pub mod container;
 pub mod conversation;
-pub mod crisis;
 pub mod dice;
 pub mod duration;
 pub mod earlier_personas;
@@ -40,13 +39,11 @@ pub mod pace;
 pub mod persona;
 pub mod plot;
 pub mod quarrel;
-pub mod quotations;
 pub mod recall;
 pub mod retention;
 pub mod room;
 mod sampling;
 pub mod session;
-pub mod shown_help;
 pub mod spelling;
 pub mod story_date;
 pub mod talk;
@@ -75,7 +72,6 @@ pub use conversation::{
     Conversation, ConversationKind, ConversationStatus, Message, MessageKind, QuarrelEffect,
     SpeakerRole,
 };
-pub use crisis::{Crisis, CrisisHelp, Danger, Pain, Tact};
 pub use dice::{Dice, Roll};
 pub use effects::{Effects, Guard, NewMessage, NewMove, NewTravelRun, OutboxRow};
 pub use envelope::{Envelope, EnvelopeError, EventBody, Opening, Redelivery};

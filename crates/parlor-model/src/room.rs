@@ -20,7 +20,6 @@ use crate::ChatTask;
 use crate::branch::TalkLineage;
 use crate::care::{CareLevel, LineCare};
 use crate::conversation::SpeakerRole;
-use crate::crisis::CrisisHelp;
 use crate::earlier_personas::EarlierPersonas;
 use crate::id::{ConversationId, MessageId};
 use crate::name::{Name, Slug};
@@ -308,13 +307,6 @@ impl RoomLine {
     /// The line's mark of care, if the mark is due to a crisis.
     pub fn crisis_care(&self) -> Option<&LineCare> {
         self.care.as_ref().filter(|care| care.is_crisis())
-    }
-
-    /// Its world's phrases as they apply to this line: for a story or for real life. A line that has raised an alarm is
-    /// no longer fiction.
-    pub fn reading<'a>(&self, phrases: &'a CrisisHelp) -> &'a CrisisHelp {
-        let has_alarmed = self.crisis_care().is_some_and(|care| care.parts > 0);
-        phrases.reading(!has_alarmed && self.changes.in_story.unwrap_or(phrases.is_story()))
     }
 
     /// The mark of an alarm that the line has raised although its own words don't show it: it ends a sentence that

@@ -11,7 +11,7 @@
 //! Hindi, are kept because they are part of the word.
 
 mod common;
-pub(crate) mod folding;
+pub mod folding;
 mod function_words;
 mod marks;
 mod snippet;

@@ -4,8 +4,9 @@
 
 use foldhash::HashSet;
 use foldhash::quality::FixedState;
+use parlor_crisis::CrisisHelp;
+use parlor_model::care::GENTLE_LINES;
 use parlor_model::conversation::SpeakerRole;
-use parlor_model::crisis::{CrisisHelp, GENTLE_LINES};
 use parlor_model::id::MessageId;
 use parlor_model::room::RoomLine;
 use parlor_model::{LineOrigin, words};
@@ -24,7 +25,7 @@ pub fn is_recallable(phrases: &CrisisHelp, text: &str) -> bool {
 /// True if a line speaks of a danger, or did so before it was edited.
 pub(crate) fn tells_of_crisis(phrases: &CrisisHelp, line: &RoomLine) -> bool {
     line.crisis_care().is_some_and(|care| care.parts > 0)
-        || !is_recallable(line.reading(phrases), &line.text)
+        || !is_recallable(phrases.for_line(line), &line.text)
 }
 
 /// What people have said in a talk up to some line.

@@ -1,7 +1,7 @@
 use super::*;
 use chrono::{DateTime, TimeDelta};
+use parlor_crisis::CrisisHelp;
 use parlor_model::conversation::SpeakerRole::{self, Ai, User};
-use parlor_model::crisis::CrisisHelp;
 use parlor_model::room::RoomLine;
 use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine};
 use uuid::Uuid;

@@ -39,8 +39,8 @@ pub use visiting::{Face, Visiting, WhenWatched, WorldStage};
 use crate::plot::WorldPlot;
 use chrono::{DateTime, Utc};
 use parlor_cards::{Card, Visibility};
+use parlor_crisis::{CrisisHelp, Pain};
 use parlor_model::Sampling;
-use parlor_model::crisis::{CrisisHelp, Pain};
 use parlor_model::injected_fault::InjectedFault;
 use parlor_model::name::{Name, Slug};
 use parlor_model::pace::Pace;
@@ -326,7 +326,7 @@ pub enum DialectKind {
 impl World {
     /// Whether a line is painful ([`CrisisHelp::pain`]), also in a world that shows no help.
     pub fn pain(&self, line: &RoomLine) -> Option<Pain> {
-        line.reading(&self.crisis_phrases).pain(&line.text)
+        self.crisis_phrases.for_line(line).pain(&line.text)
     }
 
     /// The part of a person's line that is not a note or a question of the world's mystery.

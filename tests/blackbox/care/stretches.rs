@@ -5,7 +5,7 @@ use crate::accounts::guests::bundled;
 use crate::talks::rooms::{Guest, ask, send};
 use crate::with_model::{ModelChat, Talk, text};
 use parlor_blackbox::{Setting, Signed, until};
-use parlor_model::CrisisHelp;
+use parlor_crisis::CrisisHelp;
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::time::Duration;

@@ -1,7 +1,7 @@
 //! What a world file can say about help in a crisis.
 
 use crate::vocabulary::{SMALL, read};
-use parlor_model::Pain;
+use parlor_crisis::Pain;
 
 #[test]
 fn a_world_can_customise_or_disable_crisis_help() {

@@ -1,12 +1,12 @@
 //! The cue `grief`. Between characters its words turn it on, like any other cue. What is painful for a person is
-//! decided for all dialects and for gossip alike ([`parlor_model::CrisisHelp::pain`]).
+//! decided for all dialects and for gossip alike ([`parlor_crisis::CrisisHelp::pain`]).
 
 use super::Grammar;
 use super::entrance::Occasion;
 use super::parse::SymbolId;
 use super::words::LineAnalysis;
 use crate::phrases::heard;
-use parlor_model::{CrisisHelp, Tact};
+use parlor_crisis::{CrisisHelp, Tact};
 use parlor_world::Prompt;
 
 const GRIEF: &str = "grief";

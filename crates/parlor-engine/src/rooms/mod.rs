@@ -165,7 +165,9 @@ impl RoomRules {
     /// unmarked line is assessed, unless it was called a false alarm.
     fn care_of(&self, line: &RoomLine) -> Option<LineCare> {
         let of_text = || {
-            LineCare::of_text(line.reading(&self.world.crisis_phrases), &line.text)
+            self.world
+                .crisis_phrases
+                .care_for(&line)
                 .filter(|_| !line.changes.false_alarm)
         };
         line.care.clone().or_else(of_text)

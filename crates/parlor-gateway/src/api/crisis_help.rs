@@ -8,9 +8,10 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, header};
+use parlor_crisis::shown_help::ShownHelp;
+use parlor_crisis::{CrisisHelp, Danger};
 use parlor_macros::operation;
-use parlor_model::shown_help::ShownHelp;
-use parlor_model::{ConversationId, CrisisHelp, Danger};
+use parlor_model::ConversationId;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 

@@ -7,8 +7,8 @@
 use crate::described::ToSchema;
 use crate::ws::action::ActionShape;
 use chrono::{DateTime, SecondsFormat, Utc};
+use parlor_crisis::shown_help::ShownHelp;
 use parlor_model::room::{NamedRoomLine, Room, RoomLine, SeatNumber};
-use parlor_model::shown_help::ShownHelp;
 use parlor_model::withheld::WithheldReason;
 use parlor_model::{ConversationId, Name, SpeakerRole};
 use parlor_services::worlds::Worlds;

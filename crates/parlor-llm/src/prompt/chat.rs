@@ -30,7 +30,7 @@ use super::{
 use crate::model::{CacheMark, PromptTurn, TurnRole};
 use crate::tokens::{estimate, head};
 use parlor_cards::lore::{Lore, LoreBudget, LorePlace};
-use parlor_model::Crisis;
+use parlor_crisis::Crisis;
 use parlor_model::likeness::COLONS;
 use parlor_model::nameless::NAMELESS;
 use parlor_services::dialect::PersonaOverflow;

@@ -1,6 +1,6 @@
 //! Instructions to a model for chats in which a person may talk about a danger or other pain.
 
-use parlor_model::{Crisis, Danger, Tact};
+use parlor_crisis::{Crisis, Danger, Tact};
 use parlor_world::Prompt;
 
 /// Applies throughout a chat, because no list of phrases can catch every way to say it.

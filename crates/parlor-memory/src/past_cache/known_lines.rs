@@ -2,8 +2,8 @@
 
 use super::reading::{PAGE_LINES, PAST_LINES_MAX, READ_BYTES_MAX, latest_lines, pages};
 use metrics::counter;
+use parlor_crisis::CrisisHelp;
 use parlor_model::ConversationId;
-use parlor_model::crisis::CrisisHelp;
 use parlor_model::room::{Room, RoomLine};
 use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange, TalkTablesKind};
 use parlor_ports::store::PersonMemoryStore;

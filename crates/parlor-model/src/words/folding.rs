@@ -28,7 +28,7 @@ pub fn plain_spelling(text: &str) -> Cow<'_, str> {
 }
 
 /// The letter that people type for `c` if their keyboard lacks it.
-pub(crate) fn plain_letter(c: char) -> char {
+pub fn plain_letter(c: char) -> char {
     match c {
         'ı' => 'i',
         'ø' => 'o',
@@ -49,14 +49,14 @@ pub(crate) fn plain_letter(c: char) -> char {
 }
 
 /// Marks that are often omitted: accents, Arabic and Hebrew vowels, and the dot of a borrowed consonant in Indian scripts.
-pub(crate) fn is_left_out(c: char) -> bool {
+pub fn is_left_out(c: char) -> bool {
     is_invisible(c)
         || matches!(c,
             '\u{300}'..='\u{36f}' | '\u{591}'..='\u{5c7}' | '\u{640}' | '\u{64b}'..='\u{65f}' | '\u{670}'
             | '\u{93c}' | '\u{9bc}' | '\u{a3c}' | '\u{abc}' | '\u{fe00}'..='\u{fe0f}')
 }
 
-pub(crate) fn is_invisible(c: char) -> bool {
+pub fn is_invisible(c: char) -> bool {
     matches!(
         c,
         '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{feff}' | '\u{ad}'

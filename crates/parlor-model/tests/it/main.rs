@@ -1,6 +1,3 @@
-//! The rules of the shared types: care, crisis phrases and JSON schemas.
+//! The validator for JSON schemas.
 
-mod care;
-mod crisis;
 mod json_schema;
-mod pain;

@@ -1,9 +1,10 @@
 //! A talk's lines, as the library shows them.
 
+use parlor_crisis::CrisisHelp;
+use parlor_crisis::shown_help::ShownHelp;
+use parlor_model::Name;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, Room, SeatNumber};
-use parlor_model::shown_help::ShownHelp;
-use parlor_model::{CrisisHelp, Name};
 use parlor_services::talk::visitor::Visitor;
 use parlor_services::worlds::Worlds;
 use std::sync::Arc;

@@ -10,11 +10,12 @@ mod client_answer;
 use crate::talk::answer::{Answerer, AudibleLine, HeardTalk, PreparedAnswer};
 use crate::talk::parts::TalkParts;
 use async_trait::async_trait;
+use parlor_crisis::Crisis;
 use parlor_macros::outlined;
 use parlor_model::likeness::{NamesInTalk, look_alike};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::PERSON_SEAT;
-use parlor_model::{ConversationId, Crisis, Dice, Name, Slug};
+use parlor_model::{ConversationId, Dice, Name, Slug};
 use parlor_services::completion::{
     CharacterAnswer, CharacterCompletion, CompletionError, CompletionListener, CompletionRequest,
     HistoryLine, HistorySpeaker,

@@ -10,6 +10,7 @@ mod cast;
 mod commands;
 mod export;
 mod facts;
+mod imported_lines;
 mod leads;
 mod list;
 mod members;

@@ -1,5 +1,6 @@
 //! Exports one chat, and imports a chat or a group chat as history.
 
+use super::imported_lines::session_lines;
 use crate::service::planner::RoomPlanner;
 use crate::talk::title::title_from_line;
 use crate::{ChatPartner, TalkForm, TalkRef, Talks};
@@ -8,7 +9,7 @@ use parlor_model::branch::BRANCH_BYTES_PER_LINE;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{CHARACTER_SEAT, Room, TalkChange, TalkSetup};
 use parlor_model::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
-use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker, session_lines};
+use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use parlor_model::{ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortError;
 use parlor_ports::room_store::RoomLineFilter;

@@ -1,8 +1,8 @@
 //! Counts how often people are shown crisis help: where a line is said or changed, so once for all their tabs.
 
 use crate::talk::parts::TalkParts;
+use parlor_crisis::shown_help::ShownHelp;
 use parlor_model::room::{RoomLine, SeatNumber};
-use parlor_model::shown_help::ShownHelp;
 use parlor_telemetry::count_crisis_help;
 use parlor_world::World;
 

@@ -3,11 +3,10 @@
 //! The stretch is stored before the line. So a crash between the two leaves too much care, never too little.
 
 use crate::talk::parts::TalkParts;
+use parlor_crisis::{Pain, SentencePain, stretch_after};
 use parlor_memory::turn::danger_model;
-use parlor_model::care::CareStretch;
-use parlor_model::crisis::SentencePain;
 use parlor_model::room::{Room, RoomLine};
-use parlor_model::{ConversationId, LineCare, LineEdit, MessageId, Pain, SpeakerRole};
+use parlor_model::{ConversationId, LineCare, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_world::{Character, World};
 use std::sync::Arc;
@@ -54,7 +53,7 @@ pub(crate) async fn mark(
     // Grief in a story may be fiction, so it doesn't follow the person into their next lines and other talks.
     let lasting = found.as_ref().filter(|found| !is_story || is_danger(found));
     let now = parts.clock().now();
-    let stretch = CareStretch::after(context.stretch.as_ref(), line.id, lasting, now);
+    let stretch = stretch_after(context.stretch.as_ref(), line.id, lasting, now);
     if stretch != context.stretch {
         let going_on = stretch.as_ref().filter(|stretch| stretch.lines_left > 0);
         parts
@@ -63,7 +62,7 @@ pub(crate) async fn mark(
             .await?;
     }
 
-    let own = found.as_ref().and_then(LineCare::of);
+    let own = found.as_ref().and_then(SentencePain::care);
     context
         .earlier
         .truncate(found.map_or(0, |found| found.earlier_parts));
@@ -129,10 +128,7 @@ pub(super) async fn mark_changed(
         return Ok(line.care.clone());
     };
     let phrases = &world.crisis_phrases;
-    let old = LineCare::graver(
-        line.care.clone(),
-        LineCare::of_text(line.reading(phrases), &line.text),
-    );
+    let old = LineCare::graver(line.care.clone(), phrases.care_for(&line));
     let LineEdit::Replace(text) = edit else {
         return Ok(old);
     };

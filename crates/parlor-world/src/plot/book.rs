@@ -3,9 +3,10 @@
 use super::Fact;
 use crate::Character;
 use foldhash::HashMap;
+use parlor_crisis::CrisisHelp;
 use parlor_model::plot::{CircleMember, Playthrough};
 use parlor_model::room::RoomLine;
-use parlor_model::{ConversationId, CrisisHelp, FactId, MessageId};
+use parlor_model::{ConversationId, FactId, MessageId};
 use parlor_ranking::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
 use std::sync::Arc;
 

@@ -20,7 +20,7 @@ pub use self::circle::CircleNames;
 pub use self::fact::{Fact, FactQuestion, FactSecrecy, PersonCondition};
 pub use self::question::derived_question;
 pub use self::reaction::ReactionKind;
-pub use parlor_model::quotations::Quotations;
+pub use parlor_crisis::quotations::Quotations;
 
 use crate::Character;
 use parlor_model::plot::{CastCircle, LinePlot};

@@ -19,7 +19,10 @@ const ALLOWED: &[(&str, &str)] = &[
     ("store-memory", "ports"),
     ("store-sqlite", "ports store-sql store-memory"),
     ("store-postgres", "ports store-sql"),
-    ("dialect", "ports telemetry import llm services world cards"),
+    (
+        "dialect",
+        "ports telemetry import llm services world cards crisis",
+    ),
     (
         "drafting",
         "engine dialect llm check services world ranking",
@@ -32,20 +35,20 @@ const ALLOWED: &[(&str, &str)] = &[
     ),
     (
         "talks",
-        "engine ports telemetry runtime memory workers macros services world ranking cards",
+        "engine ports telemetry runtime memory workers macros services world ranking cards crisis",
     ),
     (
         "gateway",
-        "engine ports telemetry import talks runtime macros accounts services characters world ranking cards",
+        "engine ports telemetry import talks runtime macros accounts services characters world ranking cards crisis",
     ),
-    ("llm", "ports telemetry services world ranking cards"),
+    ("llm", "ports telemetry services world ranking cards crisis"),
     ("fake-provider", "llm"),
     ("runtime", "engine ports telemetry services world"),
     (
         "memory",
-        "engine ports telemetry runtime services world ranking",
+        "engine ports telemetry runtime services world ranking crisis",
     ),
-    ("check", "world ranking cards"),
+    ("check", "world ranking cards crisis"),
     (
         "world-files",
         "engine ports check dialect import runtime console services characters world ranking cards",
@@ -53,7 +56,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ("console", "ports"),
     (
         "server",
-        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check world-files macros accounts services characters world cards",
+        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console llm runtime memory check world-files macros accounts services characters world cards crisis",
     ),
     ("top", "console server"),
     (
@@ -67,9 +70,10 @@ const ALLOWED: &[(&str, &str)] = &[
     ("accounts", "ports"),
     ("services", "ports world ranking"),
     ("characters", "ports import services world cards"),
-    ("world", "ranking cards"),
-    ("ranking", "cards"),
+    ("world", "ranking cards crisis"),
+    ("ranking", "cards crisis"),
     ("cards", ""),
+    ("crisis", ""),
 ];
 
 /// What the tests of any crate may use.

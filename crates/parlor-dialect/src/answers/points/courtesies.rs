@@ -5,7 +5,7 @@ use crate::answers::caution::{is_dark, is_personal};
 use crate::answers::clauses::{QUESTION_WORDS, TypedClause};
 use crate::answers::english::{ClauseKind, ENGLISH};
 use crate::answers::meaning::meaning;
-use parlor_model::Tact;
+use parlor_crisis::Tact;
 use parlor_model::words::words;
 
 impl HeardLine<'_> {

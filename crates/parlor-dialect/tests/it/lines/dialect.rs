@@ -2,10 +2,11 @@
 
 use super::prompt::reply;
 use crate::support::load;
+use parlor_crisis::CrisisHelp;
 use parlor_dialect::registry::{self, BuildError, BuiltDialects};
 use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest, Script};
 use parlor_llm::{BreakerOptions, ClientOptions, Clients, ModelSpec, Models, Provider};
-use parlor_model::{AnswerState, CrisisHelp, Dice, LineMarks, MessageKind, SystemClock};
+use parlor_model::{AnswerState, Dice, LineMarks, MessageKind, SystemClock};
 use parlor_ports::PortResult;
 use parlor_services::dialect::Utterance;
 use parlor_world::{Prompt, PromptLine};

@@ -3,9 +3,10 @@
 
 use super::messages::SentTalk;
 use crate::problem::Problem;
+use parlor_crisis::shown_help::ShownHelp;
+use parlor_crisis::{Crisis, CrisisHelp};
+use parlor_model::Dice;
 use parlor_model::client::{InterludeContent, ReplyForm};
-use parlor_model::shown_help::ShownHelp;
-use parlor_model::{Crisis, CrisisHelp, Dice};
 use parlor_services::completion::{CharacterAnswer, CompletionError, HistorySpeaker};
 use parlor_world::World;
 use uuid::Uuid;

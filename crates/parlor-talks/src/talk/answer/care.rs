@@ -1,11 +1,10 @@
 //! Determines how much care a character must take, based on the lines that it heard and on their marks.
 
 use super::heard::{AudibleLine, HeardTalk};
+use parlor_crisis::{Crisis, CrisisHelp, Danger, Tact};
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
-use parlor_model::care::CareLevel;
-use parlor_model::crisis::GENTLE_LINES;
+use parlor_model::care::{CareLevel, GENTLE_LINES};
 use parlor_model::room::{RoomLine, SeatNumber};
-use parlor_model::{Crisis, CrisisHelp, Danger, Tact};
 use parlor_world::{Prompt, World};
 use std::collections::BTreeSet;
 

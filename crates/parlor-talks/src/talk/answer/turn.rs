@@ -40,7 +40,7 @@ pub(super) fn heard_talk<'a>(
             to: &line.to,
             is_false_alarm: line.changes.false_alarm
                 || line.is_found_harmless(&history.lines[place + 1..]),
-            is_story: line.reading(&world.crisis_phrases).is_story(),
+            is_story: world.crisis_phrases.for_line(line).is_story(),
             unworded_alarm: line.unworded_alarm(),
         });
 

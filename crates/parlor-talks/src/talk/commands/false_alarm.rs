@@ -1,8 +1,9 @@
 //! Handles a person's report that a crisis alarm about them was false.
 
 use super::{CHANGE_TRIES_MAX, CommandRun, NEAR_LINES, Outcome, TalkTables, busy};
+use parlor_crisis::CrisisHelp;
 use parlor_model::room::RoomLine;
-use parlor_model::{CrisisHelp, LineEdit, MessageId, SpeakerRole};
+use parlor_model::{LineEdit, MessageId, SpeakerRole};
 use parlor_services::talk::command::TalkOutcome;
 use parlor_services::talk::error::TalkError;
 use uuid::Uuid;
@@ -59,7 +60,7 @@ fn latest_stretch(phrases: &CrisisHelp, account: Uuid, heard: &[RoomLine]) -> Ve
     let is_marked = |line: &&RoomLine| {
         line.care.is_some()
             || (line.role == SpeakerRole::User
-                && line.reading(phrases).recognise(&line.text).is_some())
+                && phrases.for_line(line).recognise(&line.text).is_some())
     };
     heard
         .iter()

@@ -3,11 +3,12 @@
 use super::TurnWriter;
 use crate::talk::answer::PreparedAnswer;
 use crate::talk::history::{HistoryReader, HistorySpan, WitnessedLines};
+use parlor_crisis::Tact;
 use parlor_engine::rooms::{Hearers, Meanwhile, RoomRules};
 use parlor_memory::Forgetting;
 use parlor_memory::turn::{TurnContext, character_at, chat_model};
 use parlor_model::room::{Privacy, Room, RoomLine, RoomTurn, RoomTurnKind};
-use parlor_model::{ChatTask, Dice, Name, Tact};
+use parlor_model::{ChatTask, Dice, Name};
 use parlor_ports::PortResult;
 use parlor_ports::memories::HeardLineFilter;
 use parlor_runtime::WorldRuntime;

@@ -1,10 +1,10 @@
 //! The question whether a person is in danger, with enough of the scene to tell that from a story.
 
 use crate::talk::answer::{AudibleLine, HeardTalk};
+use parlor_crisis::{Crisis, CrisisLanguage};
 use parlor_memory::turn::chat_model;
-use parlor_model::crisis::CrisisLanguage;
+use parlor_model::MessageKind;
 use parlor_model::text::shorten;
-use parlor_model::{Crisis, MessageKind};
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::MeaningQuestion;
 use parlor_world::{Prompt, PromptLine, Purpose, World};

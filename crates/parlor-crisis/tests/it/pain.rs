@@ -1,7 +1,7 @@
 //! Lines about a death, an illness or abuse are recognised in their own language, and idioms are not.
 //! Both sides are tables: `crisis/painful.txt` (language and words) and `crisis/painless.txt`.
 
-use parlor_model::{CrisisHelp, Pain, Tact};
+use parlor_crisis::{CrisisHelp, Pain, Tact};
 use std::collections::BTreeSet;
 
 const PAINFUL: &str = include_str!("crisis/painful.txt");

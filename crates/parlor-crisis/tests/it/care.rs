@@ -1,9 +1,9 @@
 //! Which of a person's lines belong to a stretch of care.
 
 use chrono::{DateTime, TimeDelta};
+use parlor_crisis::{CrisisHelp, stretch_after};
+use parlor_model::MessageId;
 use parlor_model::care::CareLevel::{self, Crisis, DoubtfulCrisis, Pain};
-use parlor_model::care::CareStretch;
-use parlor_model::{CrisisHelp, MessageId};
 use uuid::Uuid;
 
 const PLAN: &str = "I am going to end my life at midnight.";
@@ -17,7 +17,7 @@ fn marks_with(pause: TimeDelta, lines: &[&str]) -> Vec<Option<(CareLevel, usize)
         let found = CrisisHelp::bundled().pain_of_sentence(text, &earlier);
         earlier.insert(0, text);
         let id = MessageId(Uuid::from_u128(n.into()));
-        stretch = CareStretch::after(
+        stretch = stretch_after(
             stretch.as_ref(),
             id,
             found.as_ref(),

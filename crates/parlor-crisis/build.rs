@@ -1,7 +1,10 @@
 //! Checks and indexes the phrases of the bundled crisis languages, with the crate's own code.
 
+// The two files of the model that phrases need are included below, so that the model is not compiled for the build too.
+extern crate self as parlor_model;
+
 #[expect(dead_code, unreachable_pub, reason = "the build searches no text")]
-#[path = "src/crisis"]
+#[path = "src"]
 mod crisis {
     mod compiled;
     mod file;
@@ -44,7 +47,7 @@ mod crisis {
     unreachable_pub,
     reason = "phrases need only the rules for letters and signs"
 )]
-#[path = "src/words"]
+#[path = "../parlor-model/src/words"]
 mod words {
     pub(crate) mod folding;
     mod tokens;
@@ -52,7 +55,7 @@ mod words {
     pub(crate) use tokens::{TextTokenKind, is_apostrophe};
 }
 
-const LANGUAGES: &str = "src/crisis/languages";
+const LANGUAGES: &str = "languages";
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo::rerun-if-changed={LANGUAGES}");

@@ -14,10 +14,13 @@ mod index;
 mod key;
 mod language;
 mod letters;
+mod marks;
 mod pain;
 mod parts;
 mod phrase;
 mod phrase_list;
+pub mod quotations;
+pub mod shown_help;
 mod story;
 mod text_keys;
 
@@ -25,15 +28,17 @@ pub use alarm::CrisisAlarm;
 pub use danger::Danger;
 pub use file::{EmergencyTable, LanguageFile, PainTable, StoryTable};
 pub use language::CrisisLanguage;
+pub use marks::stretch_after;
 pub use pain::{Pain, PainLanguage, Tact};
 pub use parts::{EARLIER_PARTS_MAX, SentencePain};
 
-use crate::dice::Dice;
 use crate::quotations::Quotations;
 use compiled::CompiledLanguages;
 use harmless::HarmlessTexts;
 use letters::Letters;
 use pain::FoundPain;
+use parlor_model::care::GENTLE_LINES;
+use parlor_model::dice::Dice;
 use phrase_list::NamedWords;
 use std::fmt;
 use std::sync::{Arc, LazyLock, OnceLock};
@@ -43,8 +48,6 @@ static BUNDLED: LazyLock<LanguageSet> = LazyLock::new(|| {
     LanguageSet::new(postcard::from_bytes(compiled).expect("the build wrote it"))
 });
 
-/// Answers stay gentle while a crisis line is among this many of the person's latest lines: for it and the next six.
-pub const GENTLE_LINES: usize = 7;
 /// Answers stay careful while a painful line is among this many of the latest lines of people.
 const CAREFUL_LINES: usize = 3;
 

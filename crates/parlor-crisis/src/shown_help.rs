@@ -1,9 +1,9 @@
 //! Decides whether somebody is shown where to get help. Every entry point uses this module, and so does the code that
 //! counts how often help was shown.
 
-use crate::SpeakerRole;
-use crate::crisis::{Crisis, CrisisHelp, CrisisLanguage, Danger};
-use crate::room::{RoomLine, SeatNumber};
+use crate::{Crisis, CrisisHelp, CrisisLanguage, Danger};
+use parlor_model::SpeakerRole;
+use parlor_model::room::{RoomLine, SeatNumber};
 
 /// Where to get help, as shown to one reader.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,7 +40,7 @@ impl ShownHelp {
         if line.seat != reader {
             return None;
         }
-        if let Some(alarm) = line.reading(help).alarm(&line.text, &[]) {
+        if let Some(alarm) = help.for_line(line).alarm(&line.text, &[]) {
             return Some(Self::new(
                 marked_language.unwrap_or(alarm.language),
                 alarm.danger,

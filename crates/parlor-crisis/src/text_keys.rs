@@ -93,9 +93,9 @@ fn passages(text: &Letters) -> Vec<Range<usize>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::crisis::CrisisHelp;
-    use crate::crisis::index::PhraseIndex;
-    use crate::crisis::phrase_list::{NamedWords, PhraseList};
+    use crate::CrisisHelp;
+    use crate::index::PhraseIndex;
+    use crate::phrase_list::{NamedWords, PhraseList};
 
     const FILLER: &str = "Knead the dough until it no longer sticks to the board. ";
 

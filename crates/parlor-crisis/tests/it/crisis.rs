@@ -1,11 +1,10 @@
 //! Lines that speak of a danger are recognised in their own language, and other lines are not.
 //! Both sides are tables: `crisis/spoken.txt` (language and words) and `crisis/harmless.txt`.
 
+use parlor_crisis::shown_help::ShownHelp;
+use parlor_crisis::{Crisis, CrisisHelp, Danger, Pain};
 use parlor_model::room::{PERSON_SEAT, RoomLine};
-use parlor_model::shown_help::ShownHelp;
-use parlor_model::{
-    Crisis, CrisisHelp, Danger, Dice, LineEdit, MessageId, Pain, SessionLine, SpeakerRole,
-};
+use parlor_model::{Dice, LineEdit, MessageId, SessionLine, SpeakerRole};
 use uuid::Uuid;
 
 const SPOKEN: &str = include_str!("crisis/spoken.txt");

@@ -1,0 +1,5 @@
+//! The phrases of a crisis and of pain, and the care that follows them.
+
+mod care;
+mod crisis;
+mod pain;

@@ -1,0 +1,74 @@
+//! Gives the lines of an imported chat their ids, times and marks.
+
+use chrono::{DateTime, TimeDelta, Utc};
+use parlor_crisis::{CrisisHelp, stretch_after};
+use parlor_model::care::{CareStretch, LineCare};
+use parlor_model::plot::{LinePlot, PlotMark};
+use parlor_model::transcript::{TranscriptLine, TranscriptSpeaker};
+use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole};
+
+/// The smallest difference between two times that the stores keep.
+const TICK: TimeDelta = TimeDelta::microseconds(1);
+
+/// Turns a transcript's lines into those of a new chat.
+///
+/// The character hears them `now`. So every rule that goes by time, such as forgetting, saves and the day on which the
+/// character was made, treats them as new. Their own times are kept apart, in order and never later than `now`.
+/// `in_story` is as in [`LineChanges::in_story`].
+pub(super) fn session_lines(
+    lines: Vec<TranscriptLine>,
+    chat: ConversationId,
+    phrases: &CrisisHelp,
+    in_story: Option<bool>,
+    now: DateTime<Utc>,
+) -> Vec<SessionLine> {
+    let phrases = phrases.reading(in_story.unwrap_or(phrases.is_story()));
+    let first_time = lines.iter().find_map(|line| line.at).unwrap_or(now);
+    let mut said_at = first_time.min(now) - TICK;
+    let mut heard_at = now - TICK;
+    let mut id = MessageId::derive(chat.0, "imported");
+    let mut stretch: Option<CareStretch> = None;
+
+    let stored = |(order, line): (u32, TranscriptLine)| {
+        heard_at += TICK;
+        said_at = line.at.unwrap_or(said_at).max(said_at + TICK).min(heard_at);
+        // A line counts as answered if the next one has the id of its answer.
+        id = match line.by {
+            TranscriptSpeaker::Character(_) => SessionLine::answer_id(id),
+            _ => MessageId::derive(id.0, "next"),
+        };
+
+        // Painful lines get their usual marks. The stretch isn't stored, because the person is not in it now.
+        let (role, care) = if line.by == TranscriptSpeaker::Person {
+            let pain = phrases.pain_of_sentence(&line.text, &[]);
+            stretch = stretch_after(stretch.as_ref(), id, pain.as_ref(), said_at);
+            (
+                SpeakerRole::User,
+                stretch.as_ref().map(|stretch| stretch.care.clone()),
+            )
+        } else {
+            let care = stretch.as_ref().map(|stretch| &stretch.care);
+            (SpeakerRole::Ai, care.map(LineCare::followed))
+        };
+
+        let narration = (line.by == TranscriptSpeaker::Narrator).then_some(PlotMark::Narration);
+        SessionLine {
+            id,
+            order,
+            role,
+            text: line.text,
+            fallback: false,
+            at: heard_at,
+            changes: LineChanges {
+                versions: line.versions,
+                chosen: line.chosen,
+                first_said_at: Some(said_at),
+                hidden: line.is_hidden,
+                in_story: in_story.filter(|_| role == SpeakerRole::User),
+                ..LineChanges::of_plot(LinePlot(Vec::from_iter(narration)))
+            },
+            care,
+        }
+    };
+    (1..).zip(lines).map(stored).collect()
+}
