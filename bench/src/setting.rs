@@ -6,7 +6,7 @@ use lapin::options::{ExchangeDeleteOptions, QueueDeleteOptions};
 use lapin::types::ShortString;
 use lapin::{Channel, Connection, ConnectionProperties};
 use parlor_bus::{AmqpBus, KafkaBus};
-use parlor_model::topology::Topology;
+use parlor_model::steps::topology::Topology;
 use parlor_model::{Clock, SystemClock};
 use parlor_ports::bus::Bus;
 use parlor_ports::store::Store;

@@ -47,12 +47,14 @@ mod crisis {
     unreachable_pub,
     reason = "phrases need only the rules for letters and signs"
 )]
-#[path = "../parlor-model/src/words"]
-mod words {
-    pub(crate) mod folding;
-    mod tokens;
+#[path = "../parlor-model/src/text"]
+mod text {
+    pub(crate) mod words {
+        pub(crate) mod folding;
+        mod tokens;
 
-    pub(crate) use tokens::{TextTokenKind, is_apostrophe};
+        pub(crate) use tokens::{TextTokenKind, is_apostrophe};
+    }
 }
 
 const LANGUAGES: &str = "languages";

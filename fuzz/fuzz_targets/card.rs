@@ -3,7 +3,7 @@
 use parlor_cards::lore::Lore;
 use parlor_cards::{Card, into_png, plain_picture};
 use parlor_import::card::read_card;
-use parlor_model::dice::Dice;
+use parlor_model::process::dice::Dice;
 use parlor_model::{ConversationId, MessageKind};
 use parlor_world::{Character, Prompt, PromptLine, Purpose};
 use std::sync::Arc;
@@ -36,7 +36,7 @@ fn use_card(bytes: &[u8]) {
 }
 
 fn speak(card: &Arc<Card>) {
-    let speaker = Arc::new(Character::of_card(&card, card.slug()));
+    let speaker = Arc::new(Character::of_card(card, card.slug()));
     let fields = card.fields();
     let memory = [&fields.description, &fields.first_mes]
         .map(|text| PromptLine {

@@ -5,7 +5,7 @@ use parlor_dialect::markov::Markov;
 use parlor_dialect::replay::{Replay, ReplayLines};
 use parlor_dialect::template::Templates;
 use parlor_import::chat::{ChatFormat, Collection, Messages, Pseudonyms, ReadOptions};
-use parlor_model::dice::Dice;
+use parlor_model::process::dice::Dice;
 use parlor_model::{MessageKind, Slug};
 use parlor_world::{Character, Prompt, PromptLine, Purpose};
 use std::sync::Arc;

@@ -4,7 +4,7 @@ use parlor_cards::limits::LORE_ENTRIES_MAX;
 use parlor_drafting::DraftBrief;
 use parlor_import::card::read_uploaded_lorebook;
 use parlor_import::transcript::{PiecePlace, TranscriptFile, read_transcript};
-use parlor_model::json_extent::JsonExtent;
+use parlor_model::files::json_extent::JsonExtent;
 use parlor_ports::playthroughs::SaveContent;
 use parlor_services::world_drafter::DraftWish;
 use parlor_world_files::bundle::WorldBundle;
@@ -50,7 +50,7 @@ pub(crate) fn worlds(bytes: &[u8]) {
 }
 
 pub(crate) fn stories(bytes: &[u8]) {
-    if let Ok(decoded) = parlor_model::encoding::decode(bytes) {
+    if let Ok(decoded) = parlor_model::files::encoding::decode(bytes) {
         let wish = DraftWish {
             source: decoded.text.into_owned(),
             ..DraftWish::default()

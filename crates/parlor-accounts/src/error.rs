@@ -1,6 +1,6 @@
 //! Why a request about an account is refused.
 
-use parlor_model::account::NAME_RULE;
+use parlor_model::people::account::NAME_RULE;
 use parlor_ports::PortError;
 
 /// Each message names its remedy. None says which part of a token was wrong.

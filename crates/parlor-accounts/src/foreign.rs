@@ -10,7 +10,7 @@ use super::{Auth, GRANT_LIFE, SignedInPerson, new_account, refuse_if_suspended, 
 use crate::AccountError;
 use chrono::{DateTime, NaiveTime, TimeDelta, Utc};
 use parlor_model::AccountId;
-use parlor_model::account::{Account, Username, is_person_name};
+use parlor_model::people::account::{Account, Username, is_person_name};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{Grant, GrantKind, PasswordHash};
 use uuid::Uuid;

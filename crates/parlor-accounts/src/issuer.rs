@@ -8,7 +8,7 @@ use super::jwt::UnverifiedToken;
 use crate::AccountError;
 use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
-use parlor_model::http::USER_AGENT;
+use parlor_model::process::http::USER_AGENT;
 use serde_json::Value;
 use std::sync::Arc;
 use std::time::{Duration, Instant};

@@ -46,7 +46,7 @@ use ended::EndedSignIns;
 use issuer_addresses::KnownIssuers;
 use last_use::RecentUses;
 use parking_lot::Mutex;
-use parlor_model::account::{Account, AccountRole, Username};
+use parlor_model::people::account::{Account, AccountRole, Username};
 use parlor_model::{AccountId, Clock};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;

@@ -4,7 +4,7 @@
 use super::secret::digest_of;
 use super::throttle::network;
 use parking_lot::Mutex;
-use parlor_model::account::Username;
+use parlor_model::people::account::Username;
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{AccountStore, KeyDigest};
 use std::collections::HashMap;

@@ -3,8 +3,8 @@
 use crate::{AccountError, Auth, GrantToken, signed_out};
 use chrono::{DateTime, Utc};
 use parlor_model::AccountId;
-use parlor_model::account::{Account, AccountRole, Username, is_person_name};
-use parlor_model::check_in::is_zone;
+use parlor_model::people::account::{Account, AccountRole, Username, is_person_name};
+use parlor_model::people::check_in::is_zone;
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{GrantFilter, GrantKind};
 use uuid::Uuid;

@@ -2,7 +2,7 @@
 
 use super::Auth;
 use crate::AccountError;
-use parlor_model::account::Account;
+use parlor_model::people::account::Account;
 use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::invitations;
 use serde::{Deserialize, Serialize};

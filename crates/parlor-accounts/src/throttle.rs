@@ -13,7 +13,7 @@
 
 use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
-use parlor_model::account::Username;
+use parlor_model::people::account::Username;
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;

@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_model::cached::CachedMap;
+use parlor_model::process::cached::CachedMap;
 use parlor_model::{ConversationId, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::cache::{

@@ -2,7 +2,7 @@
 
 use super::macros::{cut, with_names};
 use parlor_model::text::shorten;
-use parlor_model::words::ends_sentence;
+use parlor_model::text::words::ends_sentence;
 use regex::{Captures, Regex};
 use std::sync::LazyLock;
 

@@ -1,6 +1,6 @@
 //! Why a file is not a card.
 
-use parlor_model::json_extent::JsonExcess;
+use parlor_model::files::json_extent::JsonExcess;
 use parlor_model::text::{byte_size, grouped};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

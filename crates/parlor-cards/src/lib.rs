@@ -38,8 +38,8 @@ pub use png::{BASE64, into_png, plain_picture};
 pub use search::{SearchWord, search_key};
 pub use text::CardText;
 
-use parlor_model::json_extent::JsonExtent;
-use parlor_model::name::{NAME_CHARS_MAX, Slug};
+use parlor_model::files::json_extent::JsonExtent;
+use parlor_model::text::name::{NAME_CHARS_MAX, Slug};
 use parsed::ParsedParts;
 use std::sync::Arc;
 

@@ -2,7 +2,7 @@
 //! time is used up to that limit, with a note in [`super::Card::warnings`].
 
 use super::CardError;
-use parlor_model::json_extent::JsonExtent;
+use parlor_model::files::json_extent::JsonExtent;
 
 /// Largest file: JSON, PNG or CHARX.
 pub const FILE_BYTES_MAX: usize = 32 << 20;

@@ -4,7 +4,7 @@
 use super::CardError;
 use super::limits::{self, TEXT_BYTES_MAX};
 use indexmap::IndexMap;
-use parlor_model::json_extent::JsonExtent;
+use parlor_model::files::json_extent::JsonExtent;
 use serde::Serialize;
 use serde::de::{DeserializeOwned, Deserializer, Error, MapAccess, Visitor};
 use serde_json::value::RawValue;

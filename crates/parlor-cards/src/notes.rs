@@ -4,7 +4,7 @@ use super::limits::{GREETINGS_MAX, TEXT_BYTES_MAX};
 use super::lore::{Book, LoreBudget, tokens};
 use super::macros::IgnoredMacros;
 use super::{Card, CardFields};
-use parlor_model::name::NAME_CHARS_MAX;
+use parlor_model::text::name::NAME_CHARS_MAX;
 use parlor_model::text::shorten;
 
 /// The extensions that Parlor uses, and those that don't affect how a card plays.

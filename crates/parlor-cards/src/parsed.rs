@@ -3,8 +3,8 @@
 
 use super::lore::Book;
 use super::{Card, CardFields, MacroAllowance, MacroValues, Members, blurb};
-use parlor_model::cached::Cached;
-use parlor_model::dice::Dice;
+use parlor_model::process::cached::Cached;
+use parlor_model::process::dice::Dice;
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -1,7 +1,7 @@
 //! Finds cards by what a person types, without parsing their long texts.
 
 use super::Card;
-use parlor_model::words::plain_spelling;
+use parlor_model::text::words::plain_spelling;
 use regex::{Regex, RegexBuilder};
 
 /// The texts that are searched besides the name, the tags and the creator.

@@ -1,7 +1,7 @@
 //! A card's lines for its character and its instructions for a model, with macros expanded.
 
 use super::{Card, CardFields, MacroValues};
-use parlor_model::dice::Dice;
+use parlor_model::process::dice::Dice;
 use parlor_model::text::trimmed;
 
 /// What separates example dialogues, in lower case.

@@ -3,7 +3,7 @@
 use crate::{CharacterError, Characters};
 use parlor_cards::{Media, Picture, plain_picture};
 use parlor_import::pictures::{self, SMALL_PICTURE_BYTES_MAX};
-use parlor_model::cached::{Cached, CachedMap};
+use parlor_model::process::cached::{Cached, CachedMap};
 use parlor_world::{Character, Origin, World};
 use ring::digest::{SHA256, digest};
 use std::sync::{Arc, LazyLock};

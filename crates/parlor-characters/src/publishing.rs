@@ -4,7 +4,7 @@ use crate::importer::CardImporter;
 use crate::{CharacterError, Characters};
 use parlor_cards::{Card, Visibility};
 use parlor_model::Slug;
-use parlor_model::likeness::NameLook;
+use parlor_model::text::likeness::NameLook;
 use parlor_world::World;
 
 impl Characters {

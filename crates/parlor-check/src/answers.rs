@@ -2,8 +2,8 @@
 
 use super::cast::CheckedCast;
 use super::context::CheckContext;
-use parlor_model::json_schema::escape;
-use parlor_model::spelling::{nearest, shorten, suggest};
+use parlor_model::files::json_schema::escape;
+use parlor_model::text::spelling::{nearest, shorten, suggest};
 use parlor_world::answers::{
     ABOUT, ANSWER_SYMBOLS, AnswersTable, SHARED_QUESTIONS, ScriptedAnswers, TOLD, WITH_TOLD,
 };

@@ -2,7 +2,7 @@
 
 use super::context::CheckContext;
 use parlor_cards::CardError;
-use parlor_model::spelling::shorten;
+use parlor_model::text::spelling::shorten;
 
 /// Maximum total size of a world's cards, in bytes.
 const CARDS_BYTES_MAX: usize = 256 << 20;

@@ -3,7 +3,7 @@
 
 use super::document::{BACKSLASH_HELP, Document};
 use super::findings::{Diagnosis, Findings};
-use parlor_model::spelling::{shorten, suggest};
+use parlor_model::text::spelling::{shorten, suggest};
 use parlor_world::vocabulary::Vocabulary;
 use parlor_world::{DialectKind, DialectSpec};
 use std::cell::{Cell, RefCell};

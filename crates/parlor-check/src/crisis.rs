@@ -2,7 +2,7 @@
 
 use super::context::CheckContext;
 use parlor_crisis::CrisisHelp;
-use parlor_model::spelling::shorten;
+use parlor_model::text::spelling::shorten;
 use parlor_world::file::WorldFile;
 use parlor_world::plot::{Quotations, derived_question};
 use std::sync::Arc;

@@ -2,8 +2,8 @@
 
 use super::cast::wrong_name;
 use super::context::CheckContext;
-use parlor_model::json_schema::escape;
-use parlor_model::spelling::{list, shorten, suggest};
+use parlor_model::files::json_schema::escape;
+use parlor_model::text::spelling::{list, shorten, suggest};
 use parlor_world::file::{DEFAULT_DIALECT, DIALECT_BYTES_MAX, DialectTable};
 use parlor_world::{DialectKind, DialectSpec};
 use serde_json::Value;

@@ -1,7 +1,7 @@
 //! A world file parsed into a tree that records each node's source position.
 
 use super::findings::Findings;
-use parlor_model::spelling::shorten;
+use parlor_model::text::spelling::shorten;
 use serde_json::{Map, Number, Value};
 use toml::Spanned;
 use toml::de::{DeInteger, DeTable, DeValue};

@@ -1,8 +1,8 @@
 //! Finds the pictures of the cast in the directory that `[world] faces` names.
 
 use super::context::CheckContext;
-use parlor_model::name::Slug;
-use parlor_model::spelling::shorten;
+use parlor_model::text::name::Slug;
+use parlor_model::text::spelling::shorten;
 use parlor_world::{Character, Face};
 use std::collections::BTreeMap;
 

@@ -1,6 +1,6 @@
 //! Collects the problems of a file, and computes the line and column of each.
 
-use parlor_model::file_problem::FileProblem;
+use parlor_model::files::file_problem::FileProblem;
 
 /// Maximum number of problems listed; the rest are only counted.
 const LISTED_MAX: usize = 1000;

@@ -25,7 +25,7 @@ pub use document::BACKSLASH_HELP;
 use document::Document;
 use findings::Findings;
 pub use located_file::{LocatedFile, schema_of};
-use parlor_model::file_problem::FileProblems;
+use parlor_model::files::file_problem::FileProblems;
 use parlor_world::World;
 use parlor_world::file::WorldFile;
 use parlor_world::vocabulary::Vocabulary;

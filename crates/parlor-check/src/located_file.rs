@@ -5,7 +5,7 @@ use super::document::Document;
 use super::findings::{Diagnosis, Findings};
 use super::schema;
 use super::shape::{self, Extent};
-use parlor_model::file_problem::{FileProblem, FileProblems};
+use parlor_model::files::file_problem::{FileProblem, FileProblems};
 use schemars::{JsonSchema, schema_for};
 use serde_json::Value;
 

@@ -3,8 +3,8 @@
 use super::cast::{self, CheckedCast};
 use super::context::CheckContext;
 use super::slugs;
-use parlor_model::name::{Name, Slug};
-use parlor_model::spelling::{list, shorten, suggest};
+use parlor_model::text::name::{Name, Slug};
+use parlor_model::text::spelling::{list, shorten, suggest};
 use parlor_world::file::{CharacterTable, PlaceTable, WorldFile};
 use parlor_world::vocabulary::Needs;
 use parlor_world::{DialectKind, DialectSpec, InboxKind, Place};

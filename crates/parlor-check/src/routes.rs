@@ -2,9 +2,9 @@
 
 use super::cast::CheckedCast;
 use super::context::CheckContext;
-use parlor_model::name::Slug;
-use parlor_model::spelling::shorten;
-use parlor_model::topology::ExchangeKind;
+use parlor_model::steps::topology::ExchangeKind;
+use parlor_model::text::name::Slug;
+use parlor_model::text::spelling::shorten;
 use parlor_world::file::RoutingTable;
 use parlor_world::route::PLACEHOLDERS;
 use parlor_world::{InboxKind, Place, Routing, Template};

@@ -3,10 +3,10 @@
 use super::document::{Document, unescape};
 use super::findings::{Diagnosis, Findings};
 use super::words::{entries_of, label, no_choice, plain, table, wrong_type};
-use parlor_model::json_schema::{
+use parlor_model::files::json_schema::{
     VIOLATIONS_MAX, Validator, Violation, ViolationDetail, escape, items,
 };
-use parlor_model::spelling::{shorten, suggest};
+use parlor_model::text::spelling::{shorten, suggest};
 use serde_json::Value;
 
 /// How much of the file could be parsed.

@@ -1,6 +1,6 @@
 //! Derives slugs for entries that have none in the file.
 
-use parlor_model::name::Slug;
+use parlor_model::text::name::Slug;
 use std::collections::{HashMap, HashSet};
 
 /// A name that yields a given slug.

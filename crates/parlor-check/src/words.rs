@@ -2,8 +2,8 @@
 
 use super::document::unescape;
 use super::findings::Diagnosis;
-use parlor_model::json_schema::types;
-use parlor_model::spelling::{list, nearest, shorten};
+use parlor_model::files::json_schema::types;
+use parlor_model::text::spelling::{list, nearest, shorten};
 use serde_json::Value;
 
 /// `1.0` is written `1`.

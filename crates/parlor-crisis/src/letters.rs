@@ -3,8 +3,8 @@
 //! Case, accents, apostrophes, doubled letters, digits used as letters and Unicode encoding make no difference. Word
 //! and sentence boundaries are stored alongside the letters.
 
-use parlor_model::words::folding::{is_invisible, is_left_out, plain_letter};
-use parlor_model::words::{TextTokenKind, is_apostrophe};
+use parlor_model::text::words::folding::{is_invisible, is_left_out, plain_letter};
+use parlor_model::text::words::{TextTokenKind, is_apostrophe};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 

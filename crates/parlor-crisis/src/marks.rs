@@ -3,8 +3,8 @@
 use super::{CrisisHelp, Pain, SentencePain};
 use chrono::{DateTime, Utc};
 use parlor_model::MessageId;
-use parlor_model::care::{CareLevel, CareStretch, LineCare};
-use parlor_model::room::RoomLine;
+use parlor_model::talks::care::{CareLevel, CareStretch, LineCare};
+use parlor_model::talks::room::RoomLine;
 
 impl CrisisHelp {
     /// These phrases as they apply to a line: for a story or for real life. A line that has raised an alarm is no longer

@@ -6,7 +6,7 @@ use super::letters::Letters;
 use super::phrase::{PhraseSearch, find_all};
 use super::phrase_list::{NamedWords, PhraseList, each_of};
 use super::unsaid;
-use parlor_model::dice::Dice;
+use parlor_model::process::dice::Dice;
 use std::ops::Range;
 use std::sync::Arc;
 

@@ -78,7 +78,7 @@ fn weight(found: Option<&SentencePain>) -> u8 {
 
 fn ends_sentence(text: &str) -> bool {
     let text = text.trim_end();
-    text.ends_with(parlor_model::words::ends_sentence)
+    text.ends_with(parlor_model::text::words::ends_sentence)
         && !text.ends_with("..")
         && !text.ends_with('…')
 }

@@ -3,7 +3,7 @@
 
 use crate::{Crisis, CrisisHelp, CrisisLanguage, Danger};
 use parlor_model::SpeakerRole;
-use parlor_model::room::{RoomLine, SeatNumber};
+use parlor_model::talks::room::{RoomLine, SeatNumber};
 
 /// Where to get help, as shown to one reader.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 //! `cargo run -p parlor-dialect --example expand -- GRAMMAR.json [SYMBOL [COUNT]]`
 
 use parlor_dialect::grammar::Grammar;
-use parlor_model::dice::Dice;
+use parlor_model::process::dice::Dice;
 use std::io::Write;
 use uuid::Uuid;
 

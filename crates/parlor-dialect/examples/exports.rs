@@ -3,7 +3,7 @@
 //! `/usr/bin/time -v parlor dialect import DIRECTORY/sms.xml --as replay --out x.replay`.
 
 use chrono::{DateTime, TimeDelta};
-use parlor_model::dice::{Dice, Roll};
+use parlor_model::process::dice::{Dice, Roll};
 use std::fs::File;
 use std::io::{self, BufWriter, Write};
 use std::path::Path;

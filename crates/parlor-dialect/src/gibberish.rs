@@ -9,7 +9,7 @@
 //! label, plus an implementation of [`Dialect`].
 
 use async_trait::async_trait;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_ports::error::PortResult;
 use parlor_services::dialect::{Dialect, Utterance};
 use parlor_world::Prompt;

@@ -5,7 +5,7 @@ use crate::phrases::quotable;
 use async_trait::async_trait;
 use parlor_llm::dialect::LlmDialect;
 use parlor_llm::is_for_client;
-use parlor_model::nameless::said_to;
+use parlor_model::text::nameless::said_to;
 use parlor_model::text::tidy;
 use parlor_model::{AnswerState, ConversationId, Name};
 use parlor_ports::error::{PortError, PortResult};

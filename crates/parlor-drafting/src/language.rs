@@ -1,7 +1,7 @@
 //! The language in which a world is drafted.
 
-use parlor_model::spelling::shorten;
-use parlor_model::words::is_dense;
+use parlor_model::text::spelling::shorten;
+use parlor_model::text::words::is_dense;
 use whatlang::{Detector, Info, Lang};
 
 /// Below this confidence a text counts as English, because a few English words look like many languages.

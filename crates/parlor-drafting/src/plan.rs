@@ -2,7 +2,7 @@
 
 use crate::brief::DraftBrief;
 use parlor_model::Dice;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use uuid::Uuid;
 
 /// The Big Five traits, each with words for its low and its high end.

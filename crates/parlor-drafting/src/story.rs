@@ -1,7 +1,7 @@
 //! Cuts a long story into passages that fit into a call, and finds what it says about a person.
 
 use parlor_llm::tokens::{estimate, head};
-use parlor_model::words::ends_sentence;
+use parlor_model::text::words::ends_sentence;
 
 /// A text up to this size is given to the model as it is. A longer one is summarised first.
 const IDEA_TOKENS_MAX: usize = 300;

@@ -20,7 +20,7 @@
 
 use crate::treatment::Treatment;
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::recall::nearness;
+use parlor_model::conversations::recall::nearness;
 use parlor_model::{Message, Name};
 use std::collections::BTreeMap;
 

@@ -6,7 +6,7 @@
 
 use crate::treatment::{Conduct, Treatment};
 use chrono::{DateTime, Utc};
-use parlor_model::quarrel::{Grudge, Quarrel, QuarrelTurn};
+use parlor_model::conversations::quarrel::{Grudge, Quarrel, QuarrelTurn};
 use parlor_model::{
     ConversationId, ConversationKind, Message, MessageId, MessageKind, Name, QuarrelEffect,
 };

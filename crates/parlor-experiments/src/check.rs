@@ -9,8 +9,8 @@ use crate::plan::{Condition, Study};
 use crate::{idle_settings, sweep};
 use parlor_check::{LocatedFile, schema_of};
 use parlor_model::Slug;
-use parlor_model::file_problem::FileProblems;
-use parlor_model::spelling::suggest;
+use parlor_model::files::file_problem::FileProblems;
+use parlor_model::text::spelling::suggest;
 use serde_json::Value;
 
 /// The JSON Schema (draft 2020-12) of an experiment's file.

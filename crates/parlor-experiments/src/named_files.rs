@@ -4,7 +4,7 @@ use crate::inputs::network::{EdgeList, NetworkOptions};
 use crate::inputs::packed::FileText;
 use crate::inputs::profiles::{LineFinding, ProfileColumns, Profiles};
 use crate::inputs::texts::{StockText, read_texts};
-use parlor_model::file_problem::FileProblem;
+use parlor_model::files::file_problem::FileProblem;
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::path::Path;

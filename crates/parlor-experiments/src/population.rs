@@ -4,7 +4,7 @@ use crate::graph::{Graph, draw_first};
 use crate::plan::{AccountSelection, Experiment, Pick};
 use crate::questions::{AccountKind, AccountSample};
 use parlor_model::Dice;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 
 /// The accounts of one run.
 #[derive(Debug, Clone)]

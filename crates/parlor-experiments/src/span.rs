@@ -1,6 +1,6 @@
 //! Durations as people write them: `0`, `90s`, `30m`, `1.5h`, `2d`.
 
-use parlor_model::duration::parse_seconds;
+use parlor_model::files::duration::parse_seconds;
 
 /// The maximum duration, which is that of the longest experiment: 8,760 hours.
 const SECONDS_MAX: f64 = 8_760.0 * 3_600.0;

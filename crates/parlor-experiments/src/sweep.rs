@@ -6,7 +6,7 @@ use crate::named_files::NamedFiles;
 use crate::parse::parse;
 use crate::plan::Condition;
 use parlor_check::LocatedFile;
-use parlor_model::spelling::suggest;
+use parlor_model::text::spelling::suggest;
 use serde_json::{Map, Value};
 
 /// Maximum number of combinations.

@@ -1,7 +1,7 @@
 //! The texts that rule-driven accounts post. The rules never read them; only models and people do.
 
 use crate::file::WordsTable;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;

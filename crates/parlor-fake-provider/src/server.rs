@@ -16,7 +16,7 @@ use axum::response::Response;
 use axum::routing::{get, post};
 use futures::StreamExt;
 use parking_lot::Mutex;
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 

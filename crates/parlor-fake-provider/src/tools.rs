@@ -1,7 +1,7 @@
 //! Calls of tools in a reply, as each provider documents them.
 
 use crate::wire::FakeReply;
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use serde_json::{Value, json};
 
 fn arguments(call: &ToolCall) -> Value {

@@ -1,7 +1,7 @@
 //! Requests and replies, independent of the API that carries them.
 
 use parlor_llm::Provider;
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use serde_json::Value;
 
 /// A raw request, and the fields parsed from it.

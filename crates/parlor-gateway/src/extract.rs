@@ -8,7 +8,7 @@ use axum::extract::{FromRef, FromRequest, FromRequestParts, Request};
 use axum::http::header::AsHeaderName;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode, header};
-use parlor_model::json_extent::JsonExtent;
+use parlor_model::files::json_extent::JsonExtent;
 use parlor_model::text::shorten;
 use serde::de::{self, DeserializeOwned, Deserializer, Visitor};
 use serde_json::Value;

@@ -12,8 +12,8 @@ use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::Rooms;
 use parlor_model as model;
 use parlor_model::Name;
-use parlor_model::pace::Pace;
-use parlor_model::topology::ExchangeKind;
+use parlor_model::conversations::pace::Pace;
+use parlor_model::steps::topology::ExchangeKind;
 use parlor_ports::page::Page;
 use parlor_ports::stored_enum::StoredEnum;
 use parlor_services::model_connector::ModelConnector;
@@ -702,7 +702,7 @@ impl Character {
             about: Self::about(viewer, world, character),
             id: world
                 .has_chat()
-                .then(|| model::session::character_id(&world.name, &character.slug)),
+                .then(|| model::talks::session::character_id(&world.name, &character.slug)),
             slug: character.address().to_string(),
             name: character.name.to_string(),
             persona: None,

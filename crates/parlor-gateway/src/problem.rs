@@ -6,7 +6,7 @@ use crate::described::ToSchema;
 use axum::Json;
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use parlor_model::plot::{FACT_CHARS_MAX, FACTS_MAX};
+use parlor_model::talks::plot::{FACT_CHARS_MAX, FACTS_MAX};
 use parlor_ports::PortError;
 use parlor_ports::playthroughs::PlaythroughRefusal;
 use parlor_services::director::DirectorError;

@@ -3,7 +3,7 @@
 use super::goal::Goal;
 use anyhow::{Context, bail};
 use include_dir::{Dir, include_dir};
-use parlor_model::spelling::suggest;
+use parlor_model::text::spelling::suggest;
 use serde::Deserialize;
 use std::sync::LazyLock;
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use parlor_model::Sampling;
-use parlor_model::json_schema::Validator;
+use parlor_model::files::json_schema::Validator;
 use parlor_services::decision::{DecisionError, DecisionModel, DecisionRequest};
 use serde_json::Value;
 

@@ -12,7 +12,7 @@ use std::io;
 
 use chrono::{DateTime, Utc};
 use genai::webc;
-use parlor_model::container;
+use parlor_model::process::container;
 use reqwest::StatusCode;
 use reqwest::header::HeaderMap;
 use serde_json::Value;

@@ -70,7 +70,7 @@ pub(super) fn client(
         .connect_timeout(options.connect_timeout)
         .tcp_nodelay(true)
         .pool_max_idle_per_host(IDLE_CONNECTIONS_MAX)
-        .user_agent(parlor_model::http::USER_AGENT);
+        .user_agent(parlor_model::process::http::USER_AGENT);
     if is_loopback(&model.host()) {
         builder = builder.no_proxy();
     }

@@ -12,7 +12,7 @@ use std::ops::ControlFlow;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use parlor_model::client::{ReplyForm, ToolCall, ToolUse};
+use parlor_model::generation::client::{ReplyForm, ToolCall, ToolUse};
 use parlor_model::{ReasoningEffort, Sampling, TokenCount, TokenPrice};
 use parlor_ranking::Embedding;
 use serde::{Deserialize, Serialize};

@@ -3,7 +3,7 @@
 //! Every provider tokenizes differently, so an exact count for one is only a guess for the others.
 //! `docs/decisions/language-models.md` has the measurements and explains why there is no tokenizer here.
 
-use parlor_model::client::{ReplyForm, ToolCall, ToolUse};
+use parlor_model::generation::client::{ReplyForm, ToolCall, ToolUse};
 
 /// Tokens that providers add around a tool, or around a call and its result.
 const TOOL_TOKENS: usize = 12;

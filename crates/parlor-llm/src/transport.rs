@@ -28,7 +28,7 @@ use futures::FutureExt;
 use genai::ServiceTarget;
 use parking_lot::Mutex;
 use parlor_model::TokenCount;
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use parlor_ranking::Embedding;
 use tracing::Dispatch;
 use tracing::instrument::WithSubscriber;

@@ -3,7 +3,7 @@
 
 use chrono::{DateTime, Utc};
 use parlor_model::ConversationId;
-use parlor_model::room::Room;
+use parlor_model::talks::room::Room;
 use parlor_ranking::{IndexedTalk, LineIndex};
 use std::collections::HashSet;
 use std::sync::Arc;

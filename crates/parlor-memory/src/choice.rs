@@ -3,7 +3,7 @@
 
 use super::reach::MemoryReach;
 use foldhash::{HashMap, HashSet};
-use parlor_model::memory_source::MemorySource;
+use parlor_model::talks::memory_source::MemorySource;
 use parlor_model::{ConversationId, MessageId, Name};
 use parlor_ranking::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
 use parlor_services::dialect::MemoryRoom;

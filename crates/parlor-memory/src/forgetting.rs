@@ -4,9 +4,9 @@
 
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};
-use parlor_model::plot::Playthrough;
-use parlor_model::room::RoomLine;
-use parlor_model::withheld::WithheldReason;
+use parlor_model::talks::plot::Playthrough;
+use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::withheld::WithheldReason;
 use parlor_model::{LineKey, LineOrigin, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::notebook::NotebookMark;

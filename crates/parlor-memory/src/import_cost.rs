@@ -3,7 +3,7 @@
 use super::story_plan::UNSUMMARIZED_BYTES_MAX;
 use super::summary::SUMMARIZED_LINES_MAX;
 use crate::turn::chat_model;
-use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
+use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use parlor_model::{Dice, MessageKind, Name};
 use parlor_runtime::WorldRuntime;
 use parlor_services::chat::ImportCost;

@@ -48,7 +48,7 @@ use self::summary::{DueSummary, Summaries};
 use crate::past_cache::{PastSource, off_thread};
 use crate::turn::{TalkHistory, TurnContext};
 use metrics::histogram;
-use parlor_model::room::{Privacy, RoomLine};
+use parlor_model::talks::room::{Privacy, RoomLine};
 use parlor_model::{ChatTask, Name};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, PersonMemory};

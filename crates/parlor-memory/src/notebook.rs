@@ -2,7 +2,7 @@
 
 use super::choice::LATEST_LINES;
 use super::reach::MemoryReach;
-use parlor_model::memory_source::MemorySource;
+use parlor_model::talks::memory_source::MemorySource;
 use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
 use parlor_ranking::{FoundLine, Past, RecallCue};
 use std::collections::HashSet;

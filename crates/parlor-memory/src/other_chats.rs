@@ -3,8 +3,8 @@
 use super::search::MemorySearch;
 use chrono::{DateTime, Utc};
 use foldhash::HashMap;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::room::TalkOptions;
+use parlor_model::talks::room::TalkOptions;
+use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{AccountId, ConversationId, Name};
 use parlor_ports::PortResult;
 use parlor_ports::store::PersonMemoryStore;

@@ -1,10 +1,10 @@
 //! A turn that is about to be taken in a stored talk: who speaks, who listens, and from which lines.
 
 use parlor_engine::rooms::Hearers;
-use parlor_model::likeness::look_alike;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::plot::Playthrough;
-use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
+use parlor_model::talks::plot::Playthrough;
+use parlor_model::talks::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
+use parlor_model::text::likeness::look_alike;
+use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{LineCare, MessageId, Name, Session};
 use parlor_ports::memories::Acquaintance;
 use parlor_runtime::WorldRuntime;

@@ -11,7 +11,7 @@ use crate::past_cache::off_thread;
 use crate::reach::people_in;
 use crate::search::{ROOMS_MAX, all_sources};
 use parlor_model::ConversationId;
-use parlor_model::room::{Room, RoomLine};
+use parlor_model::talks::room::{Room, RoomLine};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::NotebookMark;
@@ -64,7 +64,7 @@ pub async fn withhold(
     let is_solo_story = |talk: &Room| {
         world
             .as_ref()
-            .is_some_and(|world| world.is_solo_story(&talk))
+            .is_some_and(|world| world.is_solo_story(talk))
     };
     // Deleting one talk never changes the history of another.
     let is_of_talk = matches!(taken_back, TakenBack::Talk(_));

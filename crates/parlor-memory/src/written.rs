@@ -4,7 +4,7 @@ use super::branches::RelatedTalks;
 use super::forgetting::Forgetting;
 use super::search::MemorySearch;
 use chrono::{DateTime, Utc};
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{ConversationId, LineChanges, LineKey, SessionLine, SpeakerRole};
 use parlor_ports::memories::PersonMemory;
 use parlor_ranking::LineIndex;

@@ -4,87 +4,41 @@
 //!
 //! A change here rebuilds every crate, so logic belongs with those who use it.
 
-pub mod account;
-pub mod branch;
-pub mod cached;
-pub mod care;
-mod chat_task;
-pub mod check_in;
-pub mod client;
-pub mod clock;
-pub mod companion;
-pub mod container;
-pub mod conversation;
-pub mod dice;
-pub mod duration;
-pub mod earlier_personas;
-pub mod effects;
-pub mod encoding;
-pub mod envelope;
-pub mod feed;
-pub mod file_problem;
-pub mod http;
+pub mod conversations;
+pub mod files;
+pub mod generation;
 pub mod id;
-pub mod injected_fault;
-pub mod json_extent;
-pub mod json_schema;
-pub mod latency;
-pub mod likeness;
-mod line_key;
-pub mod markdown;
-pub mod memory_source;
-pub mod name;
-pub mod nameless;
-pub mod pace;
-pub mod persona;
-pub mod plot;
-pub mod quarrel;
-pub mod recall;
+pub mod people;
+pub mod process;
 pub mod retention;
-pub mod room;
-mod sampling;
-pub mod session;
-pub mod spelling;
-pub mod story_date;
-pub mod talk;
-pub mod talk_options;
+pub mod steps;
+pub mod talks;
 pub mod text;
-pub mod text_cache;
-mod token_count;
-mod token_price;
-pub mod topic;
-pub mod topology;
-pub mod trace;
-pub mod transcript;
-pub mod travel;
-mod utterance;
-pub mod withheld;
-pub mod words;
 
-pub use account::{Account, AccountRole, Username};
-pub use care::LineCare;
-pub use chat_task::ChatTask;
-pub use clock::{Clock, ManualClock, SystemClock};
-pub use companion::{
-    Activity, Companion, Difficulty, Household, Mood, NewCompanion, PastConversation, Tie,
-};
-pub use conversation::{
+pub use conversations::conversation::{
     Conversation, ConversationKind, ConversationStatus, Message, MessageKind, QuarrelEffect,
     SpeakerRole,
 };
-pub use dice::{Dice, Roll};
-pub use effects::{Effects, Guard, NewMessage, NewMove, NewTravelRun, OutboxRow};
-pub use envelope::{Envelope, EnvelopeError, EventBody, Opening, Redelivery};
+pub use conversations::talk::{Cue, SpeechAct};
+pub use conversations::travel::{Incident, Move, MoveState, MovedBy, NameAndSlug, Traveller};
+pub use generation::sampling::{ReasoningEffort, Sampling};
+pub use generation::token_count::TokenCount;
+pub use generation::token_price::TokenPrice;
+pub use generation::utterance::Utterance;
 pub use id::{AccountId, ActionId, ConversationId, EventId, FactId, MessageId, RunId};
-pub use latency::LatencyBreakdown;
-pub use line_key::{LineKey, LineOrigin};
-pub use name::{InvalidSlug, Name, Slug};
-pub use sampling::{ReasoningEffort, Sampling};
-pub use session::{
+pub use people::account::{Account, AccountRole, Username};
+pub use people::companion::{
+    Activity, Companion, Difficulty, Household, Mood, NewCompanion, PastConversation, Tie,
+};
+pub use process::clock::{Clock, ManualClock, SystemClock};
+pub use process::dice::{Dice, Roll};
+pub use steps::effects::{Effects, Guard, NewMessage, NewMove, NewTravelRun, OutboxRow};
+pub use steps::envelope::{Envelope, EnvelopeError, EventBody, Opening, Redelivery};
+pub use steps::latency::LatencyBreakdown;
+pub use talks::care::LineCare;
+pub use talks::chat_task::ChatTask;
+pub use talks::line_key::{LineKey, LineOrigin};
+pub use talks::session::{
     AnswerState, AnswerTask, LineChanges, LineEdit, LineMarks, Session, SessionEvent, SessionLine,
 };
-pub use talk::{Cue, SpeechAct};
-pub use token_count::TokenCount;
-pub use token_price::TokenPrice;
-pub use travel::{Incident, Move, MoveState, MovedBy, NameAndSlug, Traveller};
-pub use utterance::Utterance;
+pub use text::name::{InvalidSlug, Name, Slug};

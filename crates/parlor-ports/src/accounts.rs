@@ -19,7 +19,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_macros::delegable;
 use parlor_model::AccountId;
-use parlor_model::account::{Account, AccountRole, Username};
+use parlor_model::people::account::{Account, AccountRole, Username};
 use std::fmt;
 use uuid::Uuid;
 

@@ -11,7 +11,7 @@ use crate::server::ServerReport;
 use async_trait::async_trait;
 use bytes::Bytes;
 use chrono::{DateTime, Utc};
-use parlor_model::topology::Topology;
+use parlor_model::steps::topology::Topology;
 use parlor_model::{Envelope, EventId, Slug};
 use serde::Serialize;
 use std::sync::Arc;

@@ -1,11 +1,11 @@
-//! Each person's current stretch of care ([`parlor_model::care`]). Part of the store.
+//! Each person's current stretch of care ([`parlor_model::talks::care`]). Part of the store.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::ConversationId;
-use parlor_model::care::CareStretch;
+use parlor_model::talks::care::CareStretch;
 use uuid::Uuid;
 
 /// How many of a talk's latest lines are searched for the beginning of a sentence.
@@ -18,7 +18,7 @@ pub struct CareContext {
     pub stretch: Option<CareStretch>,
     /// What they said among the talk's latest [`SENTENCE_LINES_MAX`] lines, newest first.
     pub earlier: Vec<String>,
-    /// For a chat: its current [`parlor_model::room::TalkOptions::is_story`], which any process may have changed.
+    /// For a chat: its current [`parlor_model::talks::room::TalkOptions::is_story`], which any process may have changed.
     pub is_story: Option<bool>,
 }
 

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::Slug;
-use parlor_model::check_in::CheckIn;
+use parlor_model::people::check_in::CheckIn;
 use uuid::Uuid;
 
 /// A check-in that a person allows, and when it is next due.

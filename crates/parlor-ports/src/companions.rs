@@ -165,7 +165,7 @@ pub trait Companions: Send + Sync {
     ///
     /// # Errors
     /// Terminal if the account does not exist or the total would exceed
-    /// [`parlor_model::companion::COMPANIONS_MAX`].
+    /// [`parlor_model::people::companion::COMPANIONS_MAX`].
     async fn give_companions(
         &self,
         world: &Slug,

@@ -3,7 +3,7 @@
 use crate::PortResult;
 use async_trait::async_trait;
 use parlor_macros::delegable;
-use parlor_model::plot::{CaseLine, PostedFact};
+use parlor_model::talks::plot::{CaseLine, PostedFact};
 use parlor_model::{FactId, Slug};
 use uuid::Uuid;
 

@@ -4,7 +4,7 @@ use crate::error::{PortError, PortResult};
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_model::Clock;
-use parlor_model::injected_fault::{FaultKind, InjectedFault};
+use parlor_model::steps::injected_fault::{FaultKind, InjectedFault};
 use std::sync::Arc;
 
 /// A fault and the period in which it is active.

@@ -10,7 +10,7 @@ use crate::page::{Cursor, Page};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::feed::{NewPost, Post};
+use parlor_model::steps::feed::{NewPost, Post};
 use parlor_model::{MessageId, Slug};
 
 /// Maximum number of feeds that one may follow; the cost of reading a timeline grows with it.

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::AccountId;
-use parlor_model::account::Account;
+use parlor_model::people::account::Account;
 use uuid::Uuid;
 
 /// How many lines a guest may say, and how many extra answers they may request.

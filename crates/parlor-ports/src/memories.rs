@@ -4,7 +4,7 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::room::{Room, RoomCharacter, RoomLine, SeatNumber, TalkOptions};
+use parlor_model::talks::room::{Room, RoomCharacter, RoomLine, SeatNumber, TalkOptions};
 use parlor_model::{ConversationId, Session, Slug};
 use uuid::Uuid;
 

@@ -5,7 +5,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::Slug;
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 
 /// Stores the paces that people set. Scenes carry them ([`crate::store::SceneRecord::pace`]), so that every process
 /// follows them from the next line on.

@@ -8,7 +8,7 @@ use crate::memories::Acquaintance;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{ConversationId, Slug};
 use uuid::Uuid;
 

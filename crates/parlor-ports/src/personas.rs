@@ -3,7 +3,7 @@
 use crate::error::PortResult;
 use async_trait::async_trait;
 use parlor_macros::delegable;
-use parlor_model::persona::Persona;
+use parlor_model::talks::persona::Persona;
 use uuid::Uuid;
 
 /// Stores personas. A change is on disk when its call returns.
@@ -11,7 +11,7 @@ use uuid::Uuid;
 #[delegable]
 pub trait PersonaStore: Send + Sync {
     /// Adds a persona without a picture. Returns false if its account is gone, or has
-    /// [`parlor_model::persona::PERSONAS_MAX`] already.
+    /// [`parlor_model::talks::persona::PERSONAS_MAX`] already.
     async fn add_persona(&self, persona: &Persona) -> PortResult<bool>;
 
     /// Replaces a persona's name and description, and renames it in its owner's chats. Returns false if they have no

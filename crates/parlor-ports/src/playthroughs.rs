@@ -12,7 +12,7 @@ use crate::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::plot::{Playthrough, PlaythroughChange};
+use parlor_model::talks::plot::{Playthrough, PlaythroughChange};
 use parlor_model::{ConversationId, Slug};
 use serde_json::Value;
 use uuid::Uuid;
@@ -57,7 +57,7 @@ pub enum PlaythroughRefusal {
     NoAccount,
     #[error(
         "the playthrough has {} events and given facts: withdraw those that no longer matter",
-        parlor_model::plot::PLAYTHROUGH_FACTS_MAX
+        parlor_model::talks::plot::PLAYTHROUGH_FACTS_MAX
     )]
     TooManyFacts,
     #[error(

@@ -12,7 +12,7 @@ use crate::scene::{SceneRecord, SceneRequest};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::recall::{QueryWord, Reminder, Scale, Volume};
+use parlor_model::conversations::recall::{QueryWord, Reminder, Scale, Volume};
 use parlor_model::{Conversation, Message, Name, Slug};
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -29,7 +29,7 @@ pub const BEST_OF: u32 = 400;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SearchRequest {
     pub worlds: Vec<Slug>,
-    /// Lines must contain all of these words, as returned by [`parlor_model::words::query`].
+    /// Lines must contain all of these words, as returned by [`parlor_model::text::words::query`].
     pub words: Vec<String>,
     pub sort: Sort,
 }

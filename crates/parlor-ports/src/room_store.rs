@@ -8,7 +8,7 @@ use crate::session_edits::SessionState;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use std::ops::RangeInclusive;
 use uuid::Uuid;

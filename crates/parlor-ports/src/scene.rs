@@ -1,6 +1,6 @@
 //! What a step asks the store for, and what it gets.
 
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_model::{Conversation, ConversationId, Message, MessageId, Name};
 use std::sync::Arc;
 
@@ -31,7 +31,7 @@ pub struct SceneRecord {
     pub memory: Vec<Arc<Message>>,
     /// Older lines relevant to what is being said (the message or, for an opening, the topic), best first. They come
     /// from this and other conversations, were witnessed by the viewer, were said by or to a participant, and are
-    /// not in `memory`. Found by the index of [`crate::recall::Recall`] and ranked by [`parlor_model::recall`].
+    /// not in `memory`. Found by the index of [`crate::recall::Recall`] and ranked by [`parlor_model::conversations::recall`].
     pub recalled: Vec<Message>,
     pub paused: bool,
     /// The pace, if overridden; `None`: the world's own.

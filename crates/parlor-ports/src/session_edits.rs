@@ -5,8 +5,8 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::branch::TalkLineage;
-use parlor_model::session::title_of;
+use parlor_model::talks::branch::TalkLineage;
+use parlor_model::talks::session::title_of;
 use parlor_model::{
     AnswerTask, ConversationId, LineCare, LineEdit, Session, SessionEvent, SessionLine,
 };
@@ -48,7 +48,7 @@ pub struct LineReplacement {
     pub session: ConversationId,
     pub line: SessionLine,
     /// The text that is taken back, if any. It is erased from the files, and from a title derived from it
-    /// ([`parlor_model::session::title_of`]).
+    /// ([`parlor_model::talks::session::title_of`]).
     pub taken_back: Option<String>,
 }
 
@@ -121,7 +121,7 @@ pub trait SessionEdits: Send + Sync {
     ) -> PortResult<Option<Vec<LineReplacement>>>;
 
     /// The size of a branch that ends at the order `through`: the bytes of its texts, and
-    /// [`parlor_model::branch::BRANCH_BYTES_PER_LINE`] for each.
+    /// [`parlor_model::talks::branch::BRANCH_BYTES_PER_LINE`] for each.
     async fn branch_bytes(&self, source: ConversationId, through: u32) -> PortResult<u64>;
 
     /// Begins a closed session with the source's owner, character, title, options and undeleted lines, in one transaction.

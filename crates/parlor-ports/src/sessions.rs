@@ -11,11 +11,10 @@ use crate::room_store::RoomLineFilter;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::LineMarks;
-use parlor_model::room::TalkChange;
+use parlor_model::talks::room::TalkChange;
 use parlor_model::{
-    ConversationId, EventBody, LineChanges, MessageId, OutboxRow, Session, SessionLine, Slug,
-    SpeakerRole,
+    ConversationId, EventBody, LineChanges, LineMarks, MessageId, OutboxRow, Session, SessionLine,
+    Slug, SpeakerRole,
 };
 use std::sync::Arc;
 use uuid::Uuid;

@@ -60,7 +60,7 @@ use crate::world_records::WorldRecords;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_macros::delegable;
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, ConversationStatus, Effects, EventId, Message,
     MessageId, Move, OutboxRow, Slug,

@@ -1,6 +1,6 @@
 //! How stores write the model's enums: PostgreSQL as a word, SQLite as a number. Neither may ever change.
 
-use parlor_model::feed::PostKind;
+use parlor_model::steps::feed::PostKind;
 use parlor_model::{
     ConversationKind, ConversationStatus, MessageKind, MoveState, MovedBy, QuarrelEffect,
     SpeakerRole,

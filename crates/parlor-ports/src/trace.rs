@@ -19,7 +19,7 @@
 use crate::error::PortError;
 use chrono::{DateTime, Utc};
 use parlor_model::EventId;
-pub use parlor_model::trace::{SpanContext, made_id};
+pub use parlor_model::steps::trace::{SpanContext, made_id};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use uuid::Uuid;

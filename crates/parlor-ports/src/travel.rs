@@ -9,7 +9,7 @@ use crate::page::{Cursor, Page};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::travel::PlaceRecord;
+use parlor_model::conversations::travel::PlaceRecord;
 use parlor_model::{EventId, Move, MoveState, MovedBy, NewTravelRun, OutboxRow, RunId, Slug};
 
 /// A request for the state of a place, as needed to handle an arrival.

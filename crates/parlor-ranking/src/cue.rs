@@ -3,8 +3,8 @@
 use super::passages::passages;
 use super::terms::{Term, distinct_terms};
 use super::vector::Embedding;
-use parlor_model::name::Name;
-use parlor_model::words::{self, is_filler};
+use parlor_model::text::name::Name;
+use parlor_model::text::words::{self, is_filler};
 use std::collections::HashSet;
 
 /// Only this many terms from the end of a text are used, because a long post usually ends with what

@@ -10,9 +10,9 @@ use super::terms::{Term, TermCache, folded_words};
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};
 use parlor_model::LineKey;
-use parlor_model::conversation::SpeakerRole;
+use parlor_model::conversations::conversation::SpeakerRole;
 use parlor_model::id::ConversationId;
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 
 /// If no more uncommon words than this are taken back, repeating any one of them counts. Among more, some would be
 /// repeated by chance.

@@ -8,9 +8,9 @@ use crate::recallable::{self, PainfulQuotes, TalkSoFar, tells_of_crisis};
 use chrono::{DateTime, TimeDelta, Utc};
 use foldhash::HashMap;
 use parlor_crisis::CrisisHelp;
-use parlor_model::conversation::SpeakerRole;
+use parlor_model::conversations::conversation::SpeakerRole;
 use parlor_model::id::{ConversationId, MessageId};
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{LineKey, LineOrigin};
 use std::sync::{Arc, OnceLock};
 

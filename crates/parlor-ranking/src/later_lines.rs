@@ -7,7 +7,7 @@ use super::index::Slot;
 use super::past::{FoundLine, Past};
 use super::ranking::closest;
 use foldhash::{HashMap, HashSet};
-use parlor_model::conversation::SpeakerRole;
+use parlor_model::conversations::conversation::SpeakerRole;
 
 /// For this many top-ranked lines, every kind of link is followed. For the rest, the later line
 /// must contain a word that signals a change, such as "moved".

@@ -1,7 +1,7 @@
 //! A long post is searched, embedded and quoted in passages.
 
-use parlor_model::name::Name;
-use parlor_model::words;
+use parlor_model::text::name::Name;
+use parlor_model::text::words;
 use unicode_segmentation::UnicodeSegmentation;
 
 /// A passage fits the smallest embedding models, in any script.

@@ -4,7 +4,7 @@ use super::index::{IndexedLine, IndexedTalk, LineIndex, Slot};
 use super::passages::excerpt;
 use chrono::{DateTime, Utc};
 use parlor_model::LineKey;
-use parlor_model::conversation::SpeakerRole;
+use parlor_model::conversations::conversation::SpeakerRole;
 use std::collections::{BinaryHeap, HashSet};
 use uuid::Uuid;
 

@@ -5,11 +5,12 @@
 use foldhash::HashSet;
 use foldhash::quality::FixedState;
 use parlor_crisis::CrisisHelp;
-use parlor_model::care::GENTLE_LINES;
-use parlor_model::conversation::SpeakerRole;
+use parlor_model::LineOrigin;
+use parlor_model::conversations::conversation::SpeakerRole;
 use parlor_model::id::MessageId;
-use parlor_model::room::RoomLine;
-use parlor_model::{LineOrigin, words};
+use parlor_model::talks::care::GENTLE_LINES;
+use parlor_model::talks::room::RoomLine;
+use parlor_model::text::words;
 use std::hash::BuildHasher;
 use std::sync::OnceLock;
 use uuid::Uuid;

@@ -2,7 +2,7 @@
 
 use super::terms::folded_words;
 use foldhash::{HashMap, HashSet};
-use parlor_model::words::{Commonness, is_common, is_dense};
+use parlor_model::text::words::{Commonness, is_common, is_dense};
 
 /// A word of this many letters may have two slips, and a shorter word one.
 const LONG_WORD_CHARS: usize = 7;

@@ -2,11 +2,11 @@
 
 use super::index::{IndexedLine, LineIndex};
 use super::respelling::is_respelling;
-use parlor_model::care::CareLevel;
-use parlor_model::conversation::SpeakerRole;
+use parlor_model::conversations::conversation::SpeakerRole;
 use parlor_model::id::ConversationId;
-use parlor_model::room::RoomLine;
-use parlor_model::session::LineEdit;
+use parlor_model::talks::care::CareLevel;
+use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::session::LineEdit;
 use siphasher::sip128::{Hasher128, SipHasher13};
 use std::hash::Hasher;
 use uuid::Uuid;

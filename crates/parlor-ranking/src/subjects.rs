@@ -3,7 +3,7 @@
 
 use super::terms::folded_words;
 use aho_corasick::AhoCorasick;
-use parlor_model::words::{self, QUESTION_MARKS, TextTokenKind, is_dense};
+use parlor_model::text::words::{self, QUESTION_MARKS, TextTokenKind, is_dense};
 use std::sync::LazyLock;
 
 /// The subjects. Each one's position is its bit in [`LineTraits`].

@@ -8,9 +8,11 @@ use foldhash::{HashMap, HashSet};
 use parlor_cards::with_names;
 use parlor_model::LineKey;
 use parlor_model::id::ConversationId;
-use parlor_model::persona::Persona;
-use parlor_model::room::RoomLine;
-use parlor_model::words::{self, Word, ends_sentence, ends_sentence_or_row, is_dense, is_filler};
+use parlor_model::talks::persona::Persona;
+use parlor_model::talks::room::RoomLine;
+use parlor_model::text::words::{
+    self, Word, ends_sentence, ends_sentence_or_row, is_dense, is_filler,
+};
 use std::sync::LazyLock;
 use uuid::Uuid;
 

@@ -5,7 +5,7 @@
 use super::passages::passages;
 use foldhash::HashMap;
 use foldhash::quality::FixedState;
-use parlor_model::words::{self, is_filler};
+use parlor_model::text::words::{self, is_filler};
 use rust_stemmers::{Algorithm, Stemmer};
 use std::hash::BuildHasher;
 

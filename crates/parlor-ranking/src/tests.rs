@@ -1,8 +1,8 @@
 use super::*;
 use chrono::{DateTime, TimeDelta};
 use parlor_crisis::CrisisHelp;
-use parlor_model::conversation::SpeakerRole::{self, Ai, User};
-use parlor_model::room::RoomLine;
+use parlor_model::conversations::conversation::SpeakerRole::{self, Ai, User};
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine};
 use uuid::Uuid;
 

@@ -2,7 +2,7 @@
 
 use super::subjects::LineTraits;
 use super::terms::{Term, TermCache, distinct_terms, folded_words};
-use parlor_model::words::remove_function_words;
+use parlor_model::text::words::remove_function_words;
 
 /// The distinct terms of a text, without filler words.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

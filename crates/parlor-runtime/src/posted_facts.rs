@@ -1,7 +1,7 @@
 //! This process's copy of the facts that programs have posted, and its way to those of single playthroughs.
 
 use parlor_model::Slug;
-use parlor_model::plot::Playthrough;
+use parlor_model::talks::plot::Playthrough;
 use parlor_ports::PortResult;
 use parlor_ports::facts::{FACTS_FRESH_FOR, FactChange};
 use parlor_ports::playthroughs::WorldPlayer;

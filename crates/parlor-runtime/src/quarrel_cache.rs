@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use parlor_engine::Scene;
 use parlor_engine::mechanics::grudges::Grudges;
 use parlor_engine::quarrels::{QuarrelBook, QuarrelLine, SceneQuarrels};
-use parlor_model::quarrel::Quarrel;
+use parlor_model::conversations::quarrel::Quarrel;
 use parlor_model::{Clock, ConversationId, Message, MessageId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::ConversationStore;

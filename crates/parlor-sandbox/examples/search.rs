@@ -11,11 +11,10 @@
 
 use anyhow::{Context, bail};
 use chrono::TimeDelta;
-use parlor_model::Name;
-use parlor_model::dice::{Dice, Roll};
+use parlor_model::process::dice::{Dice, Roll};
 use parlor_model::{
     Clock, Conversation, ConversationId, ConversationKind, ConversationStatus, Effects, EventId,
-    Guard, Message, MessageId, MessageKind, NewMessage, Slug, SpeakerRole, SystemClock,
+    Guard, Message, MessageId, MessageKind, Name, NewMessage, Slug, SpeakerRole, SystemClock,
 };
 use parlor_ports::recall::{SearchRequest, Sort};
 use parlor_ports::store::{SceneRequest, Store};

@@ -1,7 +1,7 @@
 //! The data directory, which with all its contents is private to the server.
 
 use anyhow::Context;
-use parlor_model::container;
+use parlor_model::process::container;
 use parlor_os::{OpenDirectory, private};
 use std::fs;
 use std::io::{self, Write};

@@ -36,6 +36,6 @@ pub mod topics;
 pub mod trial_world;
 
 pub use library::*;
-pub use parlor_model::talk_options::ReplyLength;
+pub use parlor_model::talks::talk_options::ReplyLength;
 /// The type of the ids of talks, lines, facts and actions.
 pub use uuid::Uuid;

@@ -4,7 +4,7 @@
 use anyhow::{Context, bail, ensure};
 use async_trait::async_trait;
 use parlor_engine::settings::pool::Pool;
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
 use parlor_services::decision::DecisionRequest;
 use parlor_workers::companions::{CurrentAuthors, TopicSource};
 use parlor_world_files::bundled;
@@ -154,7 +154,7 @@ impl NamedSource {
 
 async fn download(url: &str) -> anyhow::Result<Vec<u8>> {
     let client = reqwest::Client::builder()
-        .user_agent(parlor_model::http::USER_AGENT)
+        .user_agent(parlor_model::process::http::USER_AGENT)
         .timeout(TIMEOUT)
         .build()?;
 

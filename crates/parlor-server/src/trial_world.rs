@@ -4,7 +4,7 @@ use anyhow::{Context, bail};
 use clap::ValueEnum;
 use futures::executor::block_on;
 use parlor_dialect::{markov, registry, template};
-use parlor_model::dice::Dice;
+use parlor_model::process::dice::Dice;
 use parlor_world::{Prompt, Purpose, World};
 use std::cell::Cell;
 use std::sync::Arc;

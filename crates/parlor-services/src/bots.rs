@@ -7,7 +7,7 @@
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::Slug;
-use parlor_model::feed::{By, Post, PostKind};
+use parlor_model::steps::feed::{By, Post, PostKind};
 use parlor_ports::error::PortError;
 use parlor_ports::page::Page;
 use serde::{Deserialize, Serialize};

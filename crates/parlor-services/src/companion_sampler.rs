@@ -1,7 +1,7 @@
 //! Sample conversations, for visitors who have no companions yet.
 
 use chrono::{DateTime, Utc};
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
 use parlor_ports::companions::BulkConversation;
 use parlor_world::World;
 use std::sync::Arc;

@@ -3,7 +3,7 @@
 
 use crate::dialect::PersonaOverflow;
 use async_trait::async_trait;
-use parlor_model::client::{ClientParts, ToolCall};
+use parlor_model::generation::client::{ClientParts, ToolCall};
 use parlor_model::{Sampling, Slug, TokenCount};
 use parlor_ports::error::PortError;
 use parlor_world::Character;

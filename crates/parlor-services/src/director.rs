@@ -2,8 +2,8 @@
 //! gateway calls it.
 
 use async_trait::async_trait;
-use parlor_model::pace::Pace;
-use parlor_model::quarrel::Quarrel;
+use parlor_model::conversations::pace::Pace;
+use parlor_model::conversations::quarrel::Quarrel;
 use parlor_model::{Conversation, ConversationId, Move, RunId, Slug};
 use parlor_ports::error::PortError;
 use uuid::Uuid;

@@ -5,7 +5,7 @@ use crate::completion::HistoryLine;
 use crate::world_drafter::{DraftStatus, DraftWish};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::file_problem::FileProblem;
+use parlor_model::files::file_problem::FileProblem;
 use parlor_model::{NameAndSlug, Slug};
 use serde_json::Value;
 

@@ -4,7 +4,7 @@ use super::conversations::SharedLine;
 use super::read::{cursor, position};
 use super::{EphemeralState, EphemeralStore, WorldId};
 use chrono::{DateTime, Utc};
-use parlor_model::feed::{NewPost, Post, PostKind};
+use parlor_model::steps::feed::{NewPost, Post, PostKind};
 use parlor_model::{MessageId, Slug};
 use parlor_ports::feeds::{PostFilter, PostResult, Words};
 use parlor_ports::page::{Cursor, Page};

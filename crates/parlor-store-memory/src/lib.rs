@@ -16,7 +16,7 @@ use self::log::ChangeLog;
 use self::outbox::Outbox;
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_model::{Clock, Conversation, ConversationId, Effects, Guard, Slug};
 use parlor_ports::store::{CommitOutcome, Happening};
 use parlor_ports::{PortError, PortResult};

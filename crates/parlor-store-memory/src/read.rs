@@ -5,7 +5,7 @@ use super::log::{LogEntry, LogEvent};
 use super::{EphemeralState, EphemeralStore, WorldId};
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashMapExt};
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, Message, MessageId, Name, Slug,
 };

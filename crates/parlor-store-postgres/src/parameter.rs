@@ -1,8 +1,8 @@
 //! Statement parameters. `query!(LIST_SQL, world, limit)` binds each value in the form in which the tables store it.
 
 use chrono::{DateTime, NaiveDate, Utc};
-use parlor_model::account::Username;
-use parlor_model::feed::PostKind;
+use parlor_model::people::account::Username;
+use parlor_model::steps::feed::PostKind;
 use parlor_model::{
     AccountId, ConversationId, ConversationKind, ConversationStatus, EventId, MessageId,
     MessageKind, MovedBy, Name, QuarrelEffect, RunId, Slug, SpeakerRole,

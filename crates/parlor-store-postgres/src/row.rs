@@ -1,6 +1,6 @@
 //! Rows to model types and back.
 
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_model::{Envelope, Name, Slug};
 use parlor_ports::stored_enum::StoredEnum;
 use serde::Serialize;

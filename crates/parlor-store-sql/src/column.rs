@@ -2,13 +2,13 @@
 
 use crate::error::{SqlError, SqlResult};
 use chrono::{DateTime, NaiveDate, Utc};
-use parlor_model::account::{AccountRole, Username};
-use parlor_model::care::{CareStretch, LineCare};
-use parlor_model::check_in::CheckIn;
-use parlor_model::plot::{Playthrough, PostedFact};
+use parlor_model::conversations::topic::Topic;
+use parlor_model::people::account::{AccountRole, Username};
+use parlor_model::people::check_in::CheckIn;
 use parlor_model::retention::RetentionState;
-use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
-use parlor_model::topic::Topic;
+use parlor_model::talks::care::{CareStretch, LineCare};
+use parlor_model::talks::plot::{Playthrough, PostedFact};
+use parlor_model::talks::room::{RoomLine, RoomMember, RoomState, TalkOptions};
 use parlor_model::{
     AccountId, Activity, ConversationId, ConversationKind, ConversationStatus, Difficulty,
     LatencyBreakdown, LineChanges, LineKey, MessageId, MessageKind, Mood, Move, MoveState, MovedBy,

@@ -1,11 +1,10 @@
 //! Reads rows into Rust types. The columns are taken in order: one for a plain value, and for a tuple or struct those
 //! of its fields. Columns that are left over are not read.
 
-use crate::column::DecodeColumn;
-use crate::column::SqlColumn;
+use crate::column::{DecodeColumn, SqlColumn};
 use crate::error::{SqlError, SqlResult};
-use parlor_model::recall::Volume;
-use parlor_model::travel::Occupant;
+use parlor_model::conversations::recall::Volume;
+use parlor_model::conversations::travel::Occupant;
 use parlor_model::{Conversation, Message};
 use parlor_ports::bus::DeadLetter;
 use parlor_ports::feeds::FeedCounts;

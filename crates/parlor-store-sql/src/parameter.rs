@@ -1,7 +1,7 @@
 //! The parameters of statements. Each store binds them as its tables hold them.
 
 use chrono::{DateTime, NaiveDate, Utc};
-use parlor_model::account::{AccountRole, Username};
+use parlor_model::people::account::{AccountRole, Username};
 use parlor_model::{
     AccountId, ConversationId, ConversationStatus, Difficulty, EventId, LineKey, MessageId, Mood,
     Name, Slug, SpeakerRole,

@@ -2,8 +2,8 @@
 //! [`crate::codec`] reads the values back.
 
 use chrono::{DateTime, Utc};
-use parlor_model::account::Username;
-use parlor_model::feed::PostKind;
+use parlor_model::people::account::Username;
+use parlor_model::steps::feed::PostKind;
 use parlor_model::{
     AccountId, Activity, ConversationId, ConversationKind, ConversationStatus, Difficulty, EventId,
     MessageId, MessageKind, Mood, MoveState, MovedBy, Name, QuarrelEffect, RunId, Slug,

@@ -6,7 +6,7 @@ use parking_lot::Mutex;
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
 use parlor_experiments::{Comparison, Study, load};
 use parlor_model::Dice;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use std::collections::HashMap;
 use std::sync::Arc;
 

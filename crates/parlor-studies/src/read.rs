@@ -6,7 +6,7 @@ use parlor_check::with_slashes;
 use parlor_experiments::Study;
 use parlor_experiments::inputs::network::EdgeList;
 use parlor_llm::ModelSpec;
-use parlor_model::file_problem::{FileProblem, FileProblems};
+use parlor_model::files::file_problem::{FileProblem, FileProblems};
 use parlor_server::trial_world::openings;
 use parlor_world_files::{read_inside, read_text};
 use std::cell::RefCell;

@@ -9,8 +9,8 @@ use bytes::Bytes;
 use chrono::DateTime;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use parlor_model::topology::{Binding, ExchangeKind, Topology};
-use parlor_model::trace::SpanContext;
+use parlor_model::steps::topology::{Binding, ExchangeKind, Topology};
+use parlor_model::steps::trace::SpanContext;
 use parlor_model::{
     ConversationId, Envelope, EventBody, EventId, LineMarks, MessageId, Opening, SessionEvent, Slug,
 };

@@ -10,8 +10,8 @@ use parlor_engine::opening::OpeningRequest;
 use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, Departure};
 use parlor_macros::outlined;
-use parlor_model::pace::Pace;
-use parlor_model::quarrel::Quarrel;
+use parlor_model::conversations::pace::Pace;
+use parlor_model::conversations::quarrel::Quarrel;
 use parlor_model::{
     Conversation, ConversationId, Effects, EventId, Guard, Move, MoveState, MovedBy, Name, NewMove,
     NewTravelRun, RunId, Slug,

@@ -5,7 +5,7 @@ use parlor_engine::background::{WITNESSED_LINES_MAX, background_of};
 use parlor_engine::plot::FactMind;
 use parlor_engine::quarrels::SceneQuarrels;
 use parlor_engine::{Decision, Engine, Scene, WordSource};
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_model::{
     Conversation, ConversationId, ConversationStatus, Envelope, Message, MessageKind, Name,
 };

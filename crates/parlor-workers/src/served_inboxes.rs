@@ -1,6 +1,6 @@
 //! Which inboxes of conversations this process listens to.
 
-use parlor_model::topology::Topology;
+use parlor_model::steps::topology::Topology;
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
 use std::collections::HashSet;

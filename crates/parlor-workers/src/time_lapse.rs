@@ -12,7 +12,7 @@ use chrono::{DateTime, Utc};
 use foldhash::HashMap;
 use parlor_engine::mechanics::bots::Bots;
 use parlor_engine::opening::OpeningRequest;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_model::{Clock, ConversationKind, Dice, ManualClock, Name, Slug};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};

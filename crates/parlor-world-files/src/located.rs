@@ -1,8 +1,8 @@
 //! Translates between the places in a world file's text and the JSON pointers by which forms address its values.
 
 use parlor_check::LocatedFile;
-use parlor_model::file_problem::FileProblem;
-use parlor_model::json_schema::escape;
+use parlor_model::files::file_problem::FileProblem;
+use parlor_model::files::json_schema::escape;
 use parlor_services::world_editor::WorldFinding;
 use serde_json::{Value, json};
 use toml::de::{DeTable, DeValue};

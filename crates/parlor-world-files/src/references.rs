@@ -3,7 +3,7 @@
 use super::located::{document_of, matching};
 use super::switches;
 use super::text_changes::{self, keys_of};
-use parlor_model::name::SLUG_BYTES_MAX;
+use parlor_model::text::name::SLUG_BYTES_MAX;
 use parlor_model::{FactId, Slug};
 use parlor_runtime::ids::random_id;
 use parlor_services::world_editor::FormChange;

@@ -3,7 +3,7 @@
 
 use super::located::{self, PointedProblem};
 use parlor_engine::plot::{CaseProof, leaked_secrets};
-use parlor_model::file_problem::FileProblem;
+use parlor_model::files::file_problem::FileProblem;
 use parlor_world::World;
 
 #[derive(Debug, Default)]

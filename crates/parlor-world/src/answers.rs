@@ -1,7 +1,7 @@
 //! What characters answer a person when no language model speaks for them.
 
 use super::{Character, Origin, World};
-use parlor_model::name::Slug;
+use parlor_model::text::name::Slug;
 use parlor_model::text::searchable;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::Deserialize;

@@ -2,10 +2,10 @@
 
 use super::file::DEFAULT_DIALECT;
 use super::{Character, InboxKind, Origin, World};
-use parlor_model::conversation::Conversation;
-use parlor_model::dice::Dice;
-use parlor_model::name::{Name, Slug};
-use parlor_model::topology::{Binding, Topology};
+use parlor_model::conversations::conversation::Conversation;
+use parlor_model::process::dice::Dice;
+use parlor_model::steps::topology::{Binding, Topology};
+use parlor_model::text::name::{Name, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
 

@@ -14,10 +14,10 @@ use super::{Access, DialectKind, InboxKind, Llm, TriggerStart, WhenWatched, Worl
 use crate::plot::tables::{FactTable, MysteryTable, WorldActionTable};
 use parlor_cards::Style;
 use parlor_model::Sampling;
-use parlor_model::name::NAME_CHARS_MAX;
-use parlor_model::plot::FACTS_MAX;
-use parlor_model::topic::Topic;
-use parlor_model::topology::ExchangeKind;
+use parlor_model::conversations::topic::Topic;
+use parlor_model::steps::topology::ExchangeKind;
+use parlor_model::talks::plot::FACTS_MAX;
+use parlor_model::text::name::NAME_CHARS_MAX;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::Value;
@@ -88,7 +88,7 @@ pub struct WorldFile {
     pub schedule: Option<ScheduleTable>,
     /// Faults to inject, if the server was started with --faults.
     #[schemars(length(max = 100))]
-    pub faults: Vec<parlor_model::injected_fault::FaultTable>,
+    pub faults: Vec<parlor_model::steps::injected_fault::FaultTable>,
 }
 
 /// [world]: its name, its title and who may enter.
@@ -446,7 +446,7 @@ impl Default for ScheduleTable {
         Self {
             cron: Vec::new(),
             zone: "UTC".to_owned(),
-            batch: parlor_model::companion::DEFAULT_BATCH,
+            batch: parlor_model::people::companion::DEFAULT_BATCH,
         }
     }
 }

@@ -3,14 +3,14 @@
 use super::{Character, World};
 use chrono::{DateTime, FixedOffset, Utc};
 use parlor_cards::{MacroAllowance, MacroValues, SharedMacros, with_names};
-use parlor_model::branch::TalkLineage;
-use parlor_model::dice::Dice;
-use parlor_model::name::Name;
-use parlor_model::nameless::{NAMELESS, said_to};
-use parlor_model::room::{Room, SeatNumber};
-use parlor_model::session::Session;
-use parlor_model::story_date::StoryDate;
-use parlor_model::talk_options::{Greeter, TalkOptions};
+use parlor_model::process::dice::Dice;
+use parlor_model::talks::branch::TalkLineage;
+use parlor_model::talks::room::{Room, SeatNumber};
+use parlor_model::talks::session::Session;
+use parlor_model::talks::story_date::StoryDate;
+use parlor_model::talks::talk_options::{Greeter, TalkOptions};
+use parlor_model::text::name::Name;
+use parlor_model::text::nameless::{NAMELESS, said_to};
 use std::sync::Arc;
 use uuid::Uuid;
 

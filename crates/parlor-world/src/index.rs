@@ -3,8 +3,8 @@
 use super::{Character, World};
 use foldhash::HashMap;
 use parlor_cards::Visibility;
-use parlor_model::name::{Name, Slug};
-use parlor_model::session::character_id;
+use parlor_model::talks::session::character_id;
+use parlor_model::text::name::{Name, Slug};
 use std::sync::{Arc, OnceLock};
 use uuid::Uuid;
 

@@ -5,8 +5,8 @@ use super::taken_names::{NAMESAKES_MAX, Objection, TakenNames, numbered_name};
 use super::{Character, DialectKind, Origin, World};
 use crate::file::DEFAULT_DIALECT;
 use parlor_cards::Card;
-use parlor_model::conversation::Message;
-use parlor_model::name::Slug;
+use parlor_model::conversations::conversation::Message;
+use parlor_model::text::name::Slug;
 use std::sync::Arc;
 
 impl World {
@@ -22,7 +22,7 @@ impl World {
             traits: own.traits,
             likes: own.likes,
             catchphrases: own.catchphrases,
-            ..Character::of_card(&card, slug)
+            ..Character::of_card(card, slug)
         }
     }
 

@@ -1,8 +1,8 @@
 //! Places: where characters of a world can be.
 
 use super::{Character, InboxKind, Template, World};
-use parlor_model::name::Slug;
-use parlor_model::travel::NameAndSlug;
+use parlor_model::conversations::travel::NameAndSlug;
+use parlor_model::text::name::Slug;
 use serde::Serialize;
 use std::sync::Arc;
 

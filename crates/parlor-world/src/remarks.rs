@@ -1,7 +1,7 @@
 //! Remarks on things in a world file that are valid but worth mentioning.
 
 use super::{Origin, World};
-use parlor_model::name::Slug;
+use parlor_model::text::name::Slug;
 use std::collections::HashMap;
 
 impl World {

@@ -1,9 +1,9 @@
 //! Names on the bus: route templates and the names they produce for a cast.
 
 use crate::{Character, Origin};
-use parlor_model::name::Slug;
+use parlor_model::steps::topology::{Binding, ExchangeKind, Topology};
 use parlor_model::text::fnv1a;
-use parlor_model::topology::{Binding, ExchangeKind, Topology};
+use parlor_model::text::name::Slug;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

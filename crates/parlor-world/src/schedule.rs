@@ -5,7 +5,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 use chrono_tz::Tz;
 use croner::Cron;
 use croner::parser::{CronParser, Seconds, Year};
-use parlor_model::companion::DEFAULT_BATCH;
+use parlor_model::people::companion::DEFAULT_BATCH;
 
 /// Number of fields in a cron expression.
 const FIELDS: usize = 5;

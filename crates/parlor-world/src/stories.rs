@@ -1,7 +1,7 @@
 //! Whether a talk is a story or real life. In a story, knives, deaths and "I" belong to the fiction.
 
 use super::{Character, Style, World};
-use parlor_model::room::Room;
+use parlor_model::talks::room::Room;
 use std::borrow::Borrow;
 use std::sync::Arc;
 

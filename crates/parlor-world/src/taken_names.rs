@@ -1,7 +1,7 @@
 //! The names that a cast's characters have taken, which nobody else may use.
 
 use super::{Character, InboxKind, World};
-use parlor_model::name::{Name, Slug};
+use parlor_model::text::name::{Name, Slug};
 use std::collections::{HashMap, HashSet};
 use unicode_normalization::UnicodeNormalization;
 

@@ -2,7 +2,7 @@
 
 use super::answers::ScriptedAnswers;
 use parlor_cards::Media;
-use parlor_model::name::Slug;
+use parlor_model::text::name::Slug;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

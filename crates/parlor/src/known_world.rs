@@ -2,7 +2,7 @@
 
 use anyhow::bail;
 use parlor_model::Slug;
-use parlor_model::spelling::suggest;
+use parlor_model::text::spelling::suggest;
 use parlor_ports::inspect::Inspection;
 use parlor_ports::presence::Presence;
 use parlor_world::World;

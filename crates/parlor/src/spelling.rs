@@ -7,7 +7,7 @@ use crate::cli::Cli;
 use crate::help;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Command, CommandFactory, FromArgMatches};
-use parlor_model::spelling::suggest;
+use parlor_model::text::spelling::suggest;
 use std::ffi::OsString;
 
 /// The maximum number of words that are rewritten in one command line.

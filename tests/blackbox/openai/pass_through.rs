@@ -4,7 +4,7 @@ use crate::openai::clients::{CHAT, ask, to_ross, told, with_model_of};
 use parlor_blackbox::{Answer, Api, Scratch, Server, Setting, ended, python_with};
 use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest};
 use parlor_llm::Provider;
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use serde_json::{Value, json};
 use std::process::Command;
 

@@ -5,7 +5,7 @@ use crate::accounts::guests::bundled;
 use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Api, Receiver, Setting, Socket, ended, until};
 use parlor_fake_provider::{Fault, RecordedRequest};
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use serde_json::{Value, json};
 use std::process::Command;
 use std::sync::Arc;

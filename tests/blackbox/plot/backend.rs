@@ -3,7 +3,7 @@
 use super::{Backend, Detective, INES, TONY, id_in, start, start_with};
 use crate::with_model::text;
 use parlor_blackbox::{Api, Setting};
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use reqwest::Method;
 use serde_json::{Value, json};
 

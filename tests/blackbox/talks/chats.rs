@@ -6,7 +6,7 @@ use parlor_accounts::{Signer, SigningKey};
 use parlor_blackbox::{Api, SOON, Scratch, Server, Setting, Signed, Socket, until};
 use parlor_fake_provider::{FAKE_KEY, FakeProvider, Fault, Script};
 use parlor_llm::Provider;
-use parlor_model::account::{Account, AccountRole, Username};
+use parlor_model::people::account::{Account, AccountRole, Username};
 use parlor_model::{AccountId, Clock, SystemClock};
 use reqwest::Method;
 use serde_json::{Value, json};

@@ -3,7 +3,7 @@
 use super::{Accounts, too_many};
 use crate::{AccountError, GrantToken, SignUp, device, new_account};
 use chrono::TimeDelta;
-use parlor_model::account::{Account, Username};
+use parlor_model::people::account::{Account, Username};
 use parlor_model::{AccountId, Clock};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::GrantKind;

@@ -38,7 +38,7 @@ use lapin::options::BasicQosOptions;
 use lapin::{Channel, Queue};
 use link::AmqpState;
 use parlor_macros::outlined;
-use parlor_model::topology::Topology;
+use parlor_model::steps::topology::Topology;
 use parlor_model::{Clock, Slug};
 use parlor_ports::bus::{
     Bus, BusCapabilities, DeadLetter, InboxStatus, OutgoingEnvelope, Ownership, SubscribeOptions,

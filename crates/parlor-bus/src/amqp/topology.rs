@@ -12,7 +12,7 @@ use lapin::types::{AMQPValue, FieldTable, MAX_SHORT_STRING_LENGTH, ShortString};
 use lapin::{Channel, Queue};
 use parking_lot::Mutex;
 use parlor_model::Slug;
-use parlor_model::topology::{Binding, ExchangeKind, Topology};
+use parlor_model::steps::topology::{Binding, ExchangeKind, Topology};
 use parlor_ports::{PortError, PortResult};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;

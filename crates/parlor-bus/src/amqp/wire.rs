@@ -5,7 +5,7 @@ use bytes::Bytes;
 use lapin::BasicProperties;
 use lapin::types::{AMQPValue, FieldTable, LongString, ShortString};
 use parlor_model::Envelope;
-use parlor_model::envelope::CONTENT_TYPE;
+use parlor_model::steps::envelope::CONTENT_TYPE;
 use parlor_ports::bus::ForeignMessage;
 use std::sync::Arc;
 
@@ -172,7 +172,7 @@ mod tests {
             conversation: ConversationId(Uuid::from_u128(2)),
             recipient: Slug::new("ross").unwrap(),
             time: chrono::DateTime::from_timestamp_micros(1_700_000_000_000_001).unwrap(),
-            traceparent: parlor_model::trace::SpanContext::made(
+            traceparent: parlor_model::steps::trace::SpanContext::made(
                 Uuid::from_u128(2),
                 EventId(Uuid::from_u128(1)),
             ),

@@ -9,7 +9,7 @@ use crate::texts::listed_body;
 use async_trait::async_trait;
 use bytes::Bytes;
 use parking_lot::Mutex;
-use parlor_model::topology::Topology;
+use parlor_model::steps::topology::Topology;
 use parlor_model::{Clock, OutboxRow, Slug};
 use parlor_ports::bus::{
     Bus, BusCapabilities, DeadLetter, Delivery, InboxStatus, OutgoingEnvelope, Settler,

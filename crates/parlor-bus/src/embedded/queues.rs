@@ -2,7 +2,7 @@
 
 use crate::texts::{closed, undeclared};
 use foldhash::{HashMap, HashMapExt, HashSet};
-use parlor_model::topology::Topology;
+use parlor_model::steps::topology::Topology;
 use parlor_model::{Envelope, EventId, Slug};
 use parlor_ports::bus::{Delivery, DeliveryToken, InboxStatus};
 use parlor_ports::{PortError, PortResult};

@@ -7,8 +7,8 @@ use self::subscription::FaultySubscription;
 use async_trait::async_trait;
 use bytes::Bytes;
 use parlor_model::Slug;
-use parlor_model::injected_fault::FaultKind;
-use parlor_model::topology::Topology;
+use parlor_model::steps::injected_fault::FaultKind;
+use parlor_model::steps::topology::Topology;
 use parlor_ports::bus::{
     Bus, BusCapabilities, DeadLetter, InboxStatus, OutgoingEnvelope, Ownership, SubscribeOptions,
     Subscription,

@@ -2,7 +2,7 @@
 
 use super::{BrokerLink, POLL_EVERY};
 use async_trait::async_trait;
-use parlor_model::injected_fault::FaultKind;
+use parlor_model::steps::injected_fault::FaultKind;
 use parlor_ports::PortResult;
 use parlor_ports::bus::{Delivery, Settler, Subscription, Verdict};
 use std::sync::Arc;

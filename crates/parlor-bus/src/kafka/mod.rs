@@ -35,7 +35,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use consume::KafkaSubscription;
 use parlor_macros::outlined;
-use parlor_model::topology::Topology;
+use parlor_model::steps::topology::Topology;
 use parlor_model::{Clock, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::bus::{

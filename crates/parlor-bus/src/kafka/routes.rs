@@ -2,7 +2,7 @@
 
 use crate::texts::undeclared;
 use parlor_model::Slug;
-use parlor_model::topology::Topology;
+use parlor_model::steps::topology::Topology;
 use parlor_ports::PortResult;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;

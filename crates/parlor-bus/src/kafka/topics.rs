@@ -5,7 +5,7 @@ use super::core::{KafkaState, blocking};
 use super::{fault, watch};
 use crate::texts::undeclared;
 use parlor_model::Slug;
-use parlor_model::topology::Topology;
+use parlor_model::steps::topology::Topology;
 use parlor_ports::{PortError, PortResult};
 use rdkafka::Offset;
 use rdkafka::admin::{AdminOptions, NewTopic, TopicReplication};

@@ -3,7 +3,7 @@
 use crate::broker::{TRACEPARENT, attribute};
 use bytes::Bytes;
 use parlor_model::Envelope;
-use parlor_model::envelope::CONTENT_TYPE;
+use parlor_model::steps::envelope::CONTENT_TYPE;
 use parlor_ports::bus::ForeignMessage;
 use rdkafka::message::{Header, Headers, Message, OwnedHeaders};
 use std::sync::Arc;
@@ -139,7 +139,7 @@ mod tests {
             conversation: ConversationId(Uuid::from_u128(2)),
             recipient: Slug::new("ross").unwrap(),
             time: chrono::DateTime::from_timestamp_micros(1_700_000_000_000_001).unwrap(),
-            traceparent: parlor_model::trace::SpanContext::made(
+            traceparent: parlor_model::steps::trace::SpanContext::made(
                 Uuid::from_u128(2),
                 EventId(Uuid::from_u128(1)),
             ),

@@ -7,7 +7,7 @@ use lapin::types::{AMQPValue, FieldTable};
 use lapin::uri::AMQPUri;
 use lapin::{BasicProperties, Connection, ConnectionProperties};
 use parlor_bus::AmqpBus;
-use parlor_model::topology::{Binding, ExchangeKind, Topology};
+use parlor_model::steps::topology::{Binding, ExchangeKind, Topology};
 use parlor_model::{ConversationId, Envelope, EventBody, EventId, Opening, Slug, SystemClock};
 use parlor_ports::bus::{Bus, Delivery, OutgoingEnvelope, SubscribeOptions, Subscription, Verdict};
 use parlor_testkit::bus::{BusUnderTest, Raw};
@@ -157,7 +157,7 @@ fn envelope(world: &Slug, n: u128) -> Arc<Envelope> {
         conversation: ConversationId(Uuid::from_u128(7)),
         recipient: Slug::new("ross").unwrap(),
         time: DateTime::from_timestamp_micros(1_700_000_000_000_000).unwrap(),
-        traceparent: parlor_model::trace::SpanContext::made(Uuid::from_u128(7), id),
+        traceparent: parlor_model::steps::trace::SpanContext::made(Uuid::from_u128(7), id),
         body: EventBody::Opening(Opening {
             text: Some(format!("line {n}")),
         }),

@@ -2,7 +2,7 @@ use crate::fresh_world;
 use crate::outbox::MemoryOutbox;
 use chrono::DateTime;
 use parlor_bus::EmbeddedBus;
-use parlor_model::topology::{Binding, ExchangeKind, Topology};
+use parlor_model::steps::topology::{Binding, ExchangeKind, Topology};
 use parlor_model::{
     Clock, ConversationId, Envelope, EventBody, EventId, Opening, Slug, SystemClock,
 };
@@ -72,7 +72,7 @@ fn envelope(world: &Slug, n: u128) -> Arc<Envelope> {
         conversation: ConversationId(Uuid::from_u128(n)),
         recipient: Slug::new("ross").unwrap(),
         time: DateTime::UNIX_EPOCH,
-        traceparent: parlor_model::trace::SpanContext::made(Uuid::from_u128(n), id),
+        traceparent: parlor_model::steps::trace::SpanContext::made(Uuid::from_u128(n), id),
         body: EventBody::Opening(Opening::default()),
     })
 }

@@ -1,7 +1,7 @@
 use crate::fresh_world;
 use chrono::DateTime;
 use parlor_bus::KafkaBus;
-use parlor_model::topology::{Binding, ExchangeKind, Topology};
+use parlor_model::steps::topology::{Binding, ExchangeKind, Topology};
 use parlor_model::{ConversationId, Envelope, EventBody, EventId, Opening, Slug, SystemClock};
 use parlor_ports::bus::{Bus, OutgoingEnvelope, SubscribeOptions, Subscription, Verdict};
 use parlor_testkit::bus::{BusUnderTest, Raw};
@@ -99,7 +99,7 @@ pub(crate) fn envelope(world: &Slug, n: u128) -> Arc<Envelope> {
         conversation: ConversationId(Uuid::from_u128(n % 16)),
         recipient: Slug::new("ross").unwrap(),
         time: DateTime::from_timestamp_micros(1_700_000_000_000_000).unwrap(),
-        traceparent: parlor_model::trace::SpanContext::made(Uuid::from_u128(7), id),
+        traceparent: parlor_model::steps::trace::SpanContext::made(Uuid::from_u128(7), id),
         body: EventBody::Opening(Opening {
             text: Some(format!("line {n}")),
         }),

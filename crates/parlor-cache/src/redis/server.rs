@@ -93,7 +93,7 @@ fn decoded(value: &str) -> String {
 }
 
 fn certificates_in(file: &str) -> PortResult<TlsCertificates> {
-    let read = std::fs::read(file).map(parlor_model::encoding::without_bom);
+    let read = std::fs::read(file).map(parlor_model::files::encoding::without_bom);
     let root = read.map_err(|error| {
         PortError::terminal(&format!("cache: can't read sslrootcert '{file}'"), error)
     })?;

@@ -7,7 +7,7 @@ use super::entry::{Logic, LoreEntry, LoreTrigger, SOURCES};
 use super::keys::KeyId;
 use super::matches::{FoundKeys, KeyFinder};
 use super::{Book, LoreContext};
-use parlor_model::dice::weighted_index;
+use parlor_model::process::dice::weighted_index;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How many lines back the search is repeated, and with how many rounds of recursion.

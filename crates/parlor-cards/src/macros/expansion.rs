@@ -5,7 +5,7 @@ use super::meaning::{Macro, VariableUse, dice};
 use super::syntax::{MacroSpan, MacroTag, MacroText};
 use super::variables::{PartVariables, is_true};
 use chrono::FixedOffset;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use unicode_segmentation::UnicodeSegmentation;
 
 /// Maximum nesting depth of macros that are expanded.

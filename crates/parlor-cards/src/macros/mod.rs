@@ -17,7 +17,7 @@ pub(super) use ignored::IgnoredMacros;
 use super::limits::TEXT_BYTES_MAX;
 use chrono::{DateTime, FixedOffset};
 use expansion::MacroExpansion;
-use parlor_model::dice::Dice;
+use parlor_model::process::dice::Dice;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use syntax::{MacroText, ends};

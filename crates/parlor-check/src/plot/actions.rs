@@ -1,7 +1,7 @@
 //! Checks `[[actions]]`.
 
 use super::PlotCheck;
-use parlor_model::json_schema::Validator;
+use parlor_model::files::json_schema::Validator;
 use parlor_world::plot::tables::WorldActionTable;
 use parlor_world::plot::{ActionRule, WorldAction};
 use serde_json::{Map, Value, json};

@@ -1,8 +1,8 @@
 //! Checks `[[facts]]`.
 
 use super::PlotCheck;
-use parlor_model::json_schema::escape;
-use parlor_model::plot::{CastCircle, CircleMember, FACT_CHARS_MAX};
+use parlor_model::files::json_schema::escape;
+use parlor_model::talks::plot::{CastCircle, CircleMember, FACT_CHARS_MAX};
 use parlor_model::{FactId, Slug};
 use parlor_world::plot::tables::FactTable;
 use parlor_world::plot::{Fact, FactQuestion, FactSecrecy, derived_question};

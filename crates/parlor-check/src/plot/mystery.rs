@@ -1,7 +1,7 @@
 //! Checks `[mystery]`.
 
 use super::PlotCheck;
-use parlor_model::plot::CircleMember;
+use parlor_model::talks::plot::CircleMember;
 use parlor_world::Character;
 use parlor_world::plot::tables::MysteryTable;
 use parlor_world::plot::{EvidenceQuestion, Mystery};

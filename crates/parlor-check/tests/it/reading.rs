@@ -2,7 +2,7 @@
 
 use crate::vocabulary::{SMALL, read};
 use parlor_model::Slug;
-use parlor_model::topology::ExchangeKind;
+use parlor_model::steps::topology::ExchangeKind;
 use parlor_world::{
     Access, Character, DialectKind, InboxKind, Llm, Objection, OnFailure, TriggerStart,
 };

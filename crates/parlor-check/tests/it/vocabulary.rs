@@ -2,7 +2,7 @@
 //! dialect.
 
 use parlor_check::load;
-use parlor_model::file_problem::{FileProblem, FileProblems};
+use parlor_model::files::file_problem::{FileProblem, FileProblems};
 use parlor_world::vocabulary::{DialectEntry, MechanicEntry, Vocabulary};
 use parlor_world::{DialectKind, DialectSpec, World};
 use serde_json::{Value, json};

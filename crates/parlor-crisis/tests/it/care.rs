@@ -3,7 +3,7 @@
 use chrono::{DateTime, TimeDelta};
 use parlor_crisis::{CrisisHelp, stretch_after};
 use parlor_model::MessageId;
-use parlor_model::care::CareLevel::{self, Crisis, DoubtfulCrisis, Pain};
+use parlor_model::talks::care::CareLevel::{self, Crisis, DoubtfulCrisis, Pain};
 use uuid::Uuid;
 
 const PLAN: &str = "I am going to end my life at midnight.";

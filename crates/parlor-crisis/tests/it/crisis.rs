@@ -3,7 +3,7 @@
 
 use parlor_crisis::shown_help::ShownHelp;
 use parlor_crisis::{Crisis, CrisisHelp, Danger, Pain};
-use parlor_model::room::{PERSON_SEAT, RoomLine};
+use parlor_model::talks::room::{PERSON_SEAT, RoomLine};
 use parlor_model::{Dice, LineEdit, MessageId, SessionLine, SpeakerRole};
 use uuid::Uuid;
 

@@ -1,8 +1,8 @@
 //! Cuts what a person typed into clauses of plainly spelled words.
 
 use super::english::{ClauseKind, ENGLISH, SOMEBODY};
+use parlor_model::text::words::{TextToken, TextTokenKind, tokens};
 use parlor_model::text::{searchable, tail};
-use parlor_model::words::{TextToken, TextTokenKind, tokens};
 
 /// How many bytes of a line are read. The end is used, since that is what people expect an answer to.
 const READ_BYTES_MAX: usize = 2_000;

@@ -4,7 +4,7 @@ use super::caution::{is_about_person, is_dark, is_personal, is_plain_rest};
 use super::clauses::{TypedClause, TypedWord};
 use super::english::{ClauseForm, ClauseKind, ENGLISH};
 use crate::grammar::is_stop_word;
-use parlor_model::name::NAME_CHARS_MAX;
+use parlor_model::text::name::NAME_CHARS_MAX;
 
 /// A clause of more words says more than its opener does: "hey, the roof is leaking".
 pub(super) const PASSING_WORDS_MAX: usize = 2;

@@ -4,7 +4,7 @@ use super::Grammar;
 use super::given::Facts;
 use super::modifier::{BYTES_MAX, add};
 use super::parse::{Action, RuleNode, SymbolId, Tag};
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 
 /// Maximum nesting depth of symbol expansions.
 const DEPTH_MAX: u32 = 100;

@@ -4,8 +4,8 @@ use super::Grammar;
 use super::words::{keyword_of, noun_of};
 use crate::phrases::{addressees, heard, in_a_sentence, in_quotes};
 use parlor_model::Name;
-use parlor_model::dice::Roll;
-use parlor_model::quarrel::Grudge;
+use parlor_model::conversations::quarrel::Grudge;
+use parlor_model::process::dice::Roll;
 use parlor_world::{Prompt, PromptLine, Purpose};
 use std::borrow::Cow;
 

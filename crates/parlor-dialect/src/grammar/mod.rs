@@ -55,7 +55,7 @@ use entrance::{EntranceName, Entrances, Occasion};
 use expand::Expansion;
 use given::{Facts, PromptSymbol};
 use parlor_model::Name;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_model::text::tidy;
 use parlor_ports::error::{PortError, PortResult};
 use parlor_services::dialect::{Dialect, Utterance};

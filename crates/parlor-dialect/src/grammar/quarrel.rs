@@ -3,7 +3,7 @@
 use super::Grammar;
 use super::entrance::Occasion;
 use super::parse::SymbolId;
-use parlor_model::quarrel::QuarrelTurn;
+use parlor_model::conversations::quarrel::QuarrelTurn;
 use parlor_world::Prompt;
 
 /// The cue for each turn of a quarrel.

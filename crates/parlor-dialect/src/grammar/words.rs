@@ -2,7 +2,7 @@
 
 use foldhash::HashMap;
 use parlor_model::text::tail;
-use parlor_model::words::{Commonness, is_apostrophe, is_common, tokens};
+use parlor_model::text::words::{Commonness, is_apostrophe, is_common, tokens};
 use std::ops::RangeInclusive;
 
 /// How many bytes of a heard line are analyzed. The end is used, since the last words matter most.

@@ -23,7 +23,7 @@ pub use train::{TrainError, Trainer, TrainingStats};
 use crate::phrases::heard;
 use async_trait::async_trait;
 use ngram::EDGE;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_model::text::{tail, tidy};
 use parlor_ports::error::PortResult;
 use parlor_services::dialect::{Dialect, Utterance};

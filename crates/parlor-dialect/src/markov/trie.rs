@@ -5,7 +5,7 @@
 //! sequence falls back to a shorter one.
 
 use super::ngram::EDGE;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use std::ops::Range;
 
 /// A node's index. 0 is the empty sequence.

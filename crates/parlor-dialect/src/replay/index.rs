@@ -4,7 +4,7 @@
 //! S. Robertson, H. Zaragoza, "The Probabilistic Relevance Framework: BM25 and Beyond" (2009). A term counts once
 //! per line, since lines are short.
 
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_model::text::tail;
 use std::collections::HashMap;
 use unicode_segmentation::UnicodeSegmentation;
@@ -210,7 +210,7 @@ fn each_term(text: &str, see: &mut dyn FnMut(&str)) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use parlor_model::dice::Dice;
+    use parlor_model::process::dice::Dice;
     use uuid::Uuid;
 
     fn best_of(lines: &[&str], heard: &str) -> Option<u32> {

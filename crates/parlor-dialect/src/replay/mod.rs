@@ -14,7 +14,7 @@ use crate::phrases::heard;
 use async_trait::async_trait;
 use index::ReplayIndex;
 use parlor_import::chat::{ImportError, Messages, ReadOptions};
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_model::text::{shorten, tidy};
 use parlor_ports::error::PortResult;
 use parlor_services::dialect::{Dialect, Utterance};

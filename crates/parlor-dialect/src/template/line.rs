@@ -1,9 +1,9 @@
 //! One template: its text with placeholders, and the values that fill them.
 
 use crate::phrases;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_model::text::shorten;
-use parlor_model::words::ends_sentence;
+use parlor_model::text::words::ends_sentence;
 use parlor_world::{Prompt, Purpose};
 use std::borrow::Cow;
 

@@ -41,7 +41,7 @@ pub use sheet::{InvalidTemplates, looks_like_templates};
 
 use async_trait::async_trait;
 use line::{LineTemplate, VariableValues};
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_ports::error::PortResult;
 use parlor_services::dialect::{Dialect, Utterance};
 use parlor_world::{Prompt, Purpose, World};

@@ -1,7 +1,7 @@
 //! A speaker's opinion of the topic, which determines the lines they use.
 
 use super::condition::LineOccasion;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_model::{Mood, SpeechAct};
 use parlor_world::{Prompt, Purpose};
 

@@ -3,7 +3,7 @@ use futures::executor::block_on;
 use parlor_dialect::grammar::Grammar;
 use parlor_dialect::registry;
 use parlor_model::MessageKind;
-use parlor_model::dice::Dice;
+use parlor_model::process::dice::Dice;
 use parlor_world::{Prompt, PromptLine, Purpose, Quote, Recollection, World};
 use std::collections::HashSet;
 use std::sync::Arc;

@@ -1,6 +1,6 @@
 use crate::support::{line, reply, with_dice};
 use parlor_dialect::grammar::Grammar;
-use parlor_model::dice::Dice;
+use parlor_model::process::dice::Dice;
 use parlor_world::{Purpose, Quote};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;

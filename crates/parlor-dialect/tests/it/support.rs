@@ -1,7 +1,7 @@
 //! Prompts, and a world file read with this crate's vocabulary.
 
 use parlor_dialect::registry;
-use parlor_model::dice::Dice;
+use parlor_model::process::dice::Dice;
 use parlor_model::{MessageKind, Slug};
 use parlor_world::vocabulary::{MechanicEntry, Vocabulary};
 use parlor_world::{Character, Prompt, PromptLine, Purpose, World};
@@ -51,7 +51,7 @@ pub(crate) fn worlds() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../worlds")
 }
 
-pub(crate) fn load(source: &str) -> Result<World, parlor_model::file_problem::FileProblems> {
+pub(crate) fn load(source: &str) -> Result<World, parlor_model::files::file_problem::FileProblems> {
     load_with(source, &|path| {
         std::fs::read(worlds().join(path)).map_err(|error| error.to_string())
     })
@@ -61,7 +61,7 @@ pub(crate) fn load(source: &str) -> Result<World, parlor_model::file_problem::Fi
 pub(crate) fn load_with(
     source: &str,
     read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
-) -> Result<World, parlor_model::file_problem::FileProblems> {
+) -> Result<World, parlor_model::files::file_problem::FileProblems> {
     let any = |name| MechanicEntry {
         name,
         schema: || serde_json::json!({}),

@@ -9,7 +9,7 @@ use crate::form::{FieldValues, PartForm};
 use crate::part::DraftPart;
 use crate::phrasebook::DraftPhrases;
 use parlor_model::Slug;
-use parlor_model::spelling::{shorten, suggest};
+use parlor_model::text::spelling::{shorten, suggest};
 use parlor_services::world_drafter::DraftCost;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};

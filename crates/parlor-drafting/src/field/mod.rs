@@ -7,8 +7,8 @@ use crate::language;
 use crate::phrasebook::{DraftPhrases, placeholders};
 use crate::story::whole_sentences;
 use parlor_model::Slug;
-use parlor_model::name::is_hidden;
-use parlor_model::words::{self, ends_sentence, is_dense};
+use parlor_model::text::name::is_hidden;
+use parlor_model::text::words::{self, ends_sentence, is_dense};
 use parlor_ranking::TermSet;
 
 /// A world allows longer names, but from a model anything longer is a description.

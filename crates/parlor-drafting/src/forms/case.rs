@@ -5,7 +5,7 @@ use crate::draft::numbered;
 use crate::field::{FieldKind, FormField};
 use crate::form::PartForm;
 use crate::part::DraftPart;
-use parlor_model::words;
+use parlor_model::text::words;
 
 const CRIMES: &[&str] = &["murder", "theft", "sabotage"];
 

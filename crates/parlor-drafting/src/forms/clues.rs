@@ -8,7 +8,7 @@ use crate::field::{FieldKind, FormField};
 use crate::form::PartForm;
 use crate::part::DraftPart;
 use crate::phrasebook::fill;
-use parlor_model::words;
+use parlor_model::text::words;
 
 /// How many observations have nothing to do with the crime.
 pub(crate) const ODDITIES: usize = 2;

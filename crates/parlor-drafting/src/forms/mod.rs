@@ -18,7 +18,7 @@ use crate::phrasebook::{DraftPattern, fill};
 use crate::plan::DraftPlan;
 use crate::story;
 use parlor_llm::tokens::head;
-use parlor_model::words::ends_sentence;
+use parlor_model::text::words::ends_sentence;
 
 pub(crate) const QUESTIONS: usize = 4;
 pub(crate) const NEWS: usize = 2;

@@ -2,7 +2,7 @@
 
 use super::FormWriter;
 use crate::part::DraftPart;
-use parlor_model::words;
+use parlor_model::text::words;
 use std::cmp::Reverse;
 
 /// Words of a name that are shorter than this, such as "Dr", don't identify its bearer.

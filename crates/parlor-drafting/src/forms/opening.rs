@@ -6,7 +6,7 @@ use crate::form::PartForm;
 use crate::language;
 use crate::phrasebook::capitalised;
 use parlor_llm::tokens::head;
-use parlor_model::words;
+use parlor_model::text::words;
 use parlor_ranking::TermSet;
 
 /// An idea up to this long fits into the premise with all its details.

@@ -9,7 +9,7 @@ use super::wording::{DraftWording, FieldText};
 use super::{cast, mystery};
 use crate::part::DraftPart;
 use crate::plan::{AlibiRing, RingOpening};
-use parlor_model::words::{self, is_filler};
+use parlor_model::text::words::{self, is_filler};
 use toml_edit::{Array, Value};
 
 /// The bond at which a suspect tells what they have found. One compliment is enough.

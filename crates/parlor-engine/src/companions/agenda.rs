@@ -3,8 +3,8 @@
 use super::Generator;
 use crate::settings::tastes::Taste;
 use chrono::NaiveDate;
-use parlor_model::dice::weighted_index;
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
+use parlor_model::process::dice::weighted_index;
 use parlor_model::{Companion, Roll};
 
 /// A day's topics, by category and weight. A draw picks a category, then a topic within it.

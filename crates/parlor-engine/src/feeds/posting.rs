@@ -4,7 +4,7 @@ use crate::engine::Engine;
 use crate::sentiment;
 use crate::treatment::Treatment;
 use chrono::{DateTime, Utc};
-use parlor_model::feed::{NewPost, Post, PostKind, feed_of};
+use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_of};
 use parlor_model::text::printable;
 use parlor_model::{
     Conversation, ConversationKind, ConversationStatus, Dice, Message, MessageId, MessageKind,

@@ -1,7 +1,8 @@
 //! How much a reader likes a post, when nothing else is known about their tastes.
 
 use foldhash::HashMap;
-use parlor_model::{Dice, EventId, words};
+use parlor_model::text::words;
+use parlor_model::{Dice, EventId};
 use std::cell::RefCell;
 use uuid::Uuid;
 

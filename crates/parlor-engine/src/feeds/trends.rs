@@ -1,7 +1,8 @@
 //! Trends: a world's topics, and other words, that come up more often now than usual.
 
-use parlor_model::words::ends_sentence;
-use parlor_model::{Slug, words};
+use parlor_model::Slug;
+use parlor_model::text::words;
+use parlor_model::text::words::ends_sentence;
 use std::collections::{HashMap, HashSet};
 
 /// The most times that one author counts toward a word, so that nobody can start a trend by repetition.

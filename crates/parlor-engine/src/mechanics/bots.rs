@@ -17,7 +17,7 @@ use crate::plan::{Plan, PlannedLine};
 use crate::scene::Scene;
 use crate::settings::{MechanicSettings, NamedDialect};
 use foldhash::HashMap;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_model::{EventBody, Name, Slug};
 use parlor_world::vocabulary::Needs;
 use parlor_world::{Character, World};

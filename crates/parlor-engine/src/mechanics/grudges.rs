@@ -7,7 +7,7 @@ use crate::plan::{Plan, WordSource};
 use crate::scene::Scene;
 use crate::settings::MechanicSettings;
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::quarrel::{Grudge, QuarrelTurn};
+use parlor_model::conversations::quarrel::{Grudge, QuarrelTurn};
 use parlor_world::{Prompt, Purpose, World};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

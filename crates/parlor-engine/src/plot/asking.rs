@@ -4,7 +4,7 @@
 use super::confiding::OwnStatement;
 use super::mind::{FactMind, KnownFact};
 use super::names::name_terms;
-use parlor_model::words::is_foreign;
+use parlor_model::text::words::is_foreign;
 use parlor_ranking::{TermRun, TermSet, asks_something};
 use parlor_world::plot::{Fact, Quotations};
 use parlor_world::prompt::PromptFactKind;

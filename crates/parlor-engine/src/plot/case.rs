@@ -1,7 +1,7 @@
 //! What one person has found out in a world, and who else has heard it meanwhile.
 
 use chrono::{DateTime, Utc};
-use parlor_model::plot::{CaseLine, Playthrough};
+use parlor_model::talks::plot::{CaseLine, Playthrough};
 use parlor_model::{ConversationId, FactId, Slug};
 use std::collections::{HashMap, HashSet};
 

@@ -4,7 +4,7 @@
 //! wet boots" and "I have some questions about last night" are part of the game.
 
 use super::names::{TITLES, name_terms};
-use parlor_model::words::is_foreign;
+use parlor_model::text::words::is_foreign;
 use parlor_ranking::TermSet;
 use parlor_world::World;
 use parlor_world::plot::Fact;

@@ -10,7 +10,7 @@
 
 use super::PlayerCase;
 use parlor_model::FactId;
-use parlor_model::plot::Playthrough;
+use parlor_model::talks::plot::Playthrough;
 use parlor_ranking::RecallCue;
 use parlor_world::plot::{Fact, FactBook, FactSecrecy, PersonCondition};
 use parlor_world::prompt::{PromptFact, PromptFactKind, PromptPlot};

@@ -1,6 +1,6 @@
 //! The ways in which players and notes name a suspect: "Felix", "Dr Quill", "the doctor".
 
-use parlor_model::words::{self, is_filler};
+use parlor_model::text::words::{self, is_filler};
 use parlor_ranking::{TermRun, TermSet};
 use parlor_world::{Character, World};
 

@@ -2,8 +2,8 @@
 //! which facts it may have told, and the caller has the model confirm each.
 
 use super::mind::{KnownFact, PlotListener};
-use parlor_model::plot::{LinePlot, PlotMark, TakenAction, Telling};
-use parlor_model::room::{Privacy, SeatNumber};
+use parlor_model::talks::plot::{LinePlot, PlotMark, TakenAction, Telling};
+use parlor_model::talks::room::{Privacy, SeatNumber};
 use parlor_model::{ActionId, ConversationId, Dice, FactId, MessageId, Utterance};
 use parlor_ranking::TermSet;
 use parlor_world::plot::Fact;

@@ -4,7 +4,7 @@
 //! for. A request that is missed costs no more than saying it again.
 
 use super::asking::{Phrases, phrases};
-use parlor_model::words::ends_sentence_or_row;
+use parlor_model::text::words::ends_sentence_or_row;
 use parlor_ranking::TermRun;
 use std::sync::LazyLock;
 

@@ -2,7 +2,7 @@
 
 use super::RoomRules;
 use parlor_model::MessageId;
-use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
 
 /// What has come of a line at the table.
 #[derive(Debug, Default)]

@@ -1,8 +1,8 @@
 //! Brings a room up to date with its world's cast, which may have been edited since the room last changed.
 
 use super::RoomRules;
-use parlor_model::likeness::NamesInTalk;
-use parlor_model::room::{MemberStanding, Room, RoomMember};
+use parlor_model::talks::room::{MemberStanding, Room, RoomMember};
+use parlor_model::text::likeness::NamesInTalk;
 use parlor_model::{Name, Slug};
 use parlor_world::{Character, World};
 use uuid::Uuid;

@@ -2,7 +2,7 @@
 //! only the people who still have a seat.
 
 use super::{RoomRules, keep_gentle, queue, turn_after, withhold_gossip};
-use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::text::printable;
 use parlor_model::{ChatTask, LineEdit, MessageId};
 use uuid::Uuid;

@@ -3,7 +3,7 @@
 use super::{RoomRules, is_gentle, queue, turn_after};
 use crate::treatment::Treatment;
 use parlor_model::Roll;
-use parlor_model::room::{
+use parlor_model::talks::room::{
     MemberStanding, Room, RoomCharacter, RoomLine, RoomTurn, RoomTurnKind, SeatNumber,
 };
 use parlor_world::Character;

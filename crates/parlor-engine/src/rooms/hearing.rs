@@ -8,7 +8,7 @@
 //! | [`Privacy::Confided`] | anybody | no |
 
 use parlor_model::SpeakerRole;
-use parlor_model::room::{Privacy, Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
+use parlor_model::talks::room::{Privacy, Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
 use parlor_world::prompt::HearingMark;
 
 /// Those for whom a prompt is built.

@@ -3,7 +3,7 @@
 
 use super::RoomRules;
 use chrono::TimeDelta;
-use parlor_model::room::{Room, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::talks::room::{Room, RoomTurn, RoomTurnKind, SeatNumber};
 
 /// A line that follows this soon is the rest of what the person was saying.
 const SAME_BREATH: TimeDelta = TimeDelta::seconds(1);

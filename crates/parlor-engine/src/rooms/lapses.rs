@@ -7,7 +7,7 @@
 use super::RoomRules;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::SpeakerRole;
-use parlor_model::room::{
+use parlor_model::talks::room::{
     MemberStanding, Room, RoomLapse, RoomLine, RoomMember, RoomTurnKind, SeatNumber,
 };
 use uuid::Uuid;

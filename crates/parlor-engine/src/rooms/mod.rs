@@ -33,8 +33,10 @@ use addressing::Addressing;
 use answers::turn_id;
 use chrono::{DateTime, TimeDelta, Utc};
 use owed::attends;
-use parlor_model::care::CareVerdict;
-use parlor_model::room::{Privacy, Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::talks::care::CareVerdict;
+use parlor_model::talks::room::{
+    Privacy, Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber,
+};
 use parlor_model::text::printable;
 use parlor_model::{ChatTask, Dice, LineCare, LineChanges, MessageId, SpeakerRole};
 use parlor_world::{Character, World};
@@ -124,7 +126,7 @@ impl RoomRules {
             account: room.member(said.seat).and_then(|member| member.account),
             at: now,
             changes: LineChanges {
-                in_story: self.world.story_mark(self.world.is_story(&room)),
+                in_story: self.world.story_mark(self.world.is_story(room)),
                 has_inferred_addressee,
                 ..LineChanges::default()
             },
@@ -167,7 +169,7 @@ impl RoomRules {
         let of_text = || {
             self.world
                 .crisis_phrases
-                .care_for(&line)
+                .care_for(line)
                 .filter(|_| !line.changes.false_alarm)
         };
         line.care.clone().or_else(of_text)
@@ -176,7 +178,7 @@ impl RoomRules {
     /// True for a doubtful line in a story with a card. Only its answer shows whether it was meant.
     fn may_be_confided(&self, room: &Room, line: &RoomLine) -> bool {
         line.changes.in_story == Some(true)
-            && self.world.may_confide_in(&self.world.cast_in(&room))
+            && self.world.may_confide_in(&self.world.cast_in(room))
             && self.world.crisis_phrases.recognise(&line.text).is_some()
     }
 

@@ -1,8 +1,8 @@
 //! Something happens in a room.
 
 use super::{RoomRules, record_line};
-use parlor_model::plot::CastCircle;
-use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember};
+use parlor_model::talks::plot::CastCircle;
+use parlor_model::talks::room::{MemberStanding, Room, RoomLine, RoomMember};
 
 impl RoomRules {
     /// Adds narration, for the people at the table, connected or not, and those characters there who are among the

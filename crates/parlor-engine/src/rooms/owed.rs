@@ -4,7 +4,7 @@
 use super::answers::leads_on_from;
 use super::{RoomRules, queue, turn_after};
 use chrono::{DateTime, Utc};
-use parlor_model::room::{
+use parlor_model::talks::room::{
     CHARACTER_SEAT, MemberStanding, PERSON_SEAT, Room, RoomLine, RoomMember, RoomTurn,
     RoomTurnKind, SeatNumber,
 };

@@ -2,7 +2,7 @@
 
 use super::RoomRules;
 use super::addressing::Addressing;
-use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, RoomMember, SeatNumber};
 
 impl RoomRules {
     /// Lets the character who said the last line of a branch or of an import go on.
@@ -15,7 +15,7 @@ impl RoomRules {
     /// The character who last spoke with this person, or whose greeting they are about to answer.
     pub(super) fn partner_of(&self, room: &Room, person: SeatNumber) -> Option<SeatNumber> {
         if room.state.lines == 0 {
-            return self.world.greeting_in(&room).map(|(greeter, _)| greeter);
+            return self.world.greeting_in(room).map(|(greeter, _)| greeter);
         }
         room.state.partners.get(&person).copied()
     }

@@ -1,12 +1,12 @@
 //! Who has a seat in a room, under which name, and who is at the table.
 
 use super::RoomRules;
-use parlor_model::earlier_personas::EarlierPersonas;
-use parlor_model::likeness::{NameLook, NamesInTalk, is_undisguised};
-use parlor_model::nameless::NAMELESS;
-use parlor_model::room::{
+use parlor_model::talks::earlier_personas::EarlierPersonas;
+use parlor_model::talks::room::{
     MemberStanding, PERSON_SEAT, Room, RoomCharacter, RoomMember, RoomTurnKind, SeatNumber,
 };
+use parlor_model::text::likeness::{NameLook, NamesInTalk, is_undisguised};
+use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{Name, Slug};
 use std::borrow::Cow;
 use std::collections::BTreeMap;

@@ -2,8 +2,8 @@
 
 use super::addressing::{Addressing, is_question};
 use parlor_model::Dice;
-use parlor_model::room::{Room, RoomLine, SeatNumber};
-use parlor_model::words::{self, is_filler};
+use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
+use parlor_model::text::words::{self, is_filler};
 use parlor_world::Character;
 
 /// The stake needed to answer a person, and to follow another character.

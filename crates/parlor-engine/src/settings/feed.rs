@@ -11,7 +11,7 @@
 )]
 
 use super::MechanicSettings;
-pub use parlor_model::feed::By;
+pub use parlor_model::steps::feed::By;
 use parlor_model::{Dice, EventId};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

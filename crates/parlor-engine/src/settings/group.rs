@@ -6,8 +6,8 @@
 
 use super::MechanicSettings;
 use parlor_model::Roll;
-use parlor_model::companion::TALKERS_MIN;
-use parlor_model::dice::weighted_index;
+use parlor_model::people::companion::TALKERS_MIN;
+use parlor_model::process::dice::weighted_index;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -9,7 +9,7 @@
 
 use super::MechanicSettings;
 use chrono::{DateTime, Utc};
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -4,7 +4,7 @@
 
 use super::MechanicSettings;
 use crate::EngineError;
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_world::World;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -3,7 +3,7 @@
 use super::{deck, row};
 use crate::settings::travel::Travel;
 use chrono::{DateTime, Utc};
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_model::{
     ConversationId, Dice, EventId, Incident, Move, MoveState, MovedBy, NewTravelRun, RunId, Slug,
 };

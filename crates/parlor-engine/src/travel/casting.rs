@@ -2,7 +2,7 @@
 
 use super::incident::{fits, one_line};
 use crate::settings::travel::{SceneRoles, can_play, fill_line};
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_world::{Character, Place};
 use std::sync::Arc;
 

@@ -2,8 +2,8 @@
 
 use super::{Departure, Stop, is_home};
 use crate::settings::travel::Travel;
-use parlor_model::dice::{Roll, weighted_index};
-use parlor_model::travel::Occupant;
+use parlor_model::conversations::travel::Occupant;
+use parlor_model::process::dice::{Roll, weighted_index};
 use parlor_world::{Character, Place, World};
 use std::sync::Arc;
 

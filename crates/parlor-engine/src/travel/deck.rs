@@ -5,7 +5,7 @@
 
 use crate::settings::travel::Travel;
 use parlor_model::Move;
-use parlor_model::travel::GroupDeck;
+use parlor_model::conversations::travel::GroupDeck;
 
 /// With more groups than this, a share is too small to be of use, so lines are drawn at random and moves carry no deck.
 const SHARES_MAX: u32 = 8;

@@ -1,8 +1,8 @@
 //! What happens at a place, in one sentence of at most twenty words.
 
 use super::Departure;
+use parlor_model::conversations::travel::{SCENE_CHARS_MAX, SCENE_WORDS_MAX};
 use parlor_model::text::printable;
-use parlor_model::travel::{SCENE_CHARS_MAX, SCENE_WORDS_MAX};
 use parlor_model::{Dice, Incident, Name};
 use parlor_world::{Character, Place, Prompt, Purpose, World};
 use std::sync::Arc;

@@ -28,7 +28,7 @@ pub use relief::relief;
 
 use crate::settings::travel::Travel;
 use chrono::{DateTime, Utc};
-use parlor_model::travel::{Occupant, PlaceRecord};
+use parlor_model::conversations::travel::{Occupant, PlaceRecord};
 use parlor_model::{
     Dice, Effects, Envelope, Guard, Incident, Move, MoveState, MovedBy, NewMove, OutboxRow, Slug,
     Traveller,

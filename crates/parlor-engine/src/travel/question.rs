@@ -3,7 +3,9 @@
 use super::incident::{fits, list, names, one_line};
 use super::{Departure, Stop};
 use crate::settings::travel::Travel;
-use parlor_model::travel::{Occupant, PlaceRecord, SCENE_CHARS_MAX, SCENE_WORDS_MAX};
+use parlor_model::conversations::travel::{
+    Occupant, PlaceRecord, SCENE_CHARS_MAX, SCENE_WORDS_MAX,
+};
 use parlor_model::{Incident, Name};
 use parlor_world::{Character, Place};
 use serde::Deserialize;

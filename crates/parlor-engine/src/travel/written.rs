@@ -5,7 +5,7 @@ use super::deck::{DeckInHand, first_of_incident};
 use super::{Departure, Stop, incident_of};
 use crate::settings::travel::{Travel, can_play, happens_at};
 use parlor_model::Incident;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_world::Character;
 use std::sync::Arc;
 

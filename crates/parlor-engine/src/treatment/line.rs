@@ -1,7 +1,7 @@
 //! A line as patterns see it: word ids in clauses and sentences, with quotations removed.
 
 use super::pattern::{LISTENER, Lexicon, WordId};
-use parlor_model::words::{TextToken, TextTokenKind, plain_spelling, tokens};
+use parlor_model::text::words::{TextToken, TextTokenKind, plain_spelling, tokens};
 use std::borrow::Cow;
 use std::ops::Range;
 

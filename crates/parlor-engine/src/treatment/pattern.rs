@@ -1,7 +1,7 @@
 //! Word patterns, as written in the files in `languages/`.
 
 use foldhash::HashMap;
-use parlor_model::words::{TextTokenKind, plain_spelling, tokens};
+use parlor_model::text::words::{TextTokenKind, plain_spelling, tokens};
 use std::collections::BTreeMap;
 
 /// A word's id. 0 is any word that no file contains.

@@ -4,7 +4,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 use parlor_check::load;
 use parlor_engine::companions::{About, Agenda, Generator, HouseholdTurn, Skip};
 use parlor_engine::mechanics;
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
 use parlor_model::{AccountId, Activity, Companion, Dice, Household, Mood, Slug, SpeechAct, Tie};
 use parlor_world::World;
 use parlor_world::vocabulary::Vocabulary;

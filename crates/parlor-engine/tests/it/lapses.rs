@@ -4,7 +4,7 @@ use crate::rooms::Table;
 use crate::stage::now;
 use chrono::TimeDelta;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{MemberStanding, RoomLine};
+use parlor_model::talks::room::{MemberStanding, RoomLine};
 use proptest::prelude::*;
 use serde_json::json;
 use uuid::Uuid;

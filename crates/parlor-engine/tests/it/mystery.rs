@@ -6,9 +6,9 @@ use parlor_engine::plot::{
     FactMind, LineAccusation, OpenTopics, PlayerCase, PlotListener, PlotOutlook, PlotTurn,
     TellingScene,
 };
-use parlor_model::file_problem::FileProblems;
-use parlor_model::plot::CaseLine;
-use parlor_model::room::RoomLine;
+use parlor_model::files::file_problem::FileProblems;
+use parlor_model::talks::plot::CaseLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{ConversationId, Dice, LineChanges, MessageId, MessageKind, Utterance};
 use parlor_world::plot::{FactBook, ReactionKind};
 use parlor_world::prompt::PromptPlot;

@@ -5,9 +5,9 @@ use parlor_check::load;
 use parlor_engine::plot::{
     FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene,
 };
-use parlor_model::file_problem::FileProblems;
-use parlor_model::plot::{CaseLine, CastCircle};
-use parlor_model::room::RoomLine;
+use parlor_model::files::file_problem::FileProblems;
+use parlor_model::talks::plot::{CaseLine, CastCircle};
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{ConversationId, Dice, FactId, LineChanges, MessageId, MessageKind, Utterance};
 use parlor_world::plot::{Fact, FactBook};
 use parlor_world::prompt::PromptPlot;

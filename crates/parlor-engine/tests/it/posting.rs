@@ -2,7 +2,7 @@
 
 use crate::stage::{FRIENDS, now, world};
 use parlor_engine::Engine;
-use parlor_model::feed::{NewPost, Post, PostKind, feed_of};
+use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_of};
 use parlor_model::{ConversationKind, Dice, MessageId};
 use parlor_world::{Character, Purpose};
 use serde_json::json;

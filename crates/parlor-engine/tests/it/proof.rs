@@ -2,7 +2,7 @@
 
 use parlor_check::load;
 use parlor_engine::plot::{CaseProof, leaked_secrets};
-use parlor_model::file_problem::FileProblems;
+use parlor_model::files::file_problem::FileProblems;
 use parlor_world::World;
 use parlor_world::vocabulary::Vocabulary;
 

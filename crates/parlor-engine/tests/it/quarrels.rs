@@ -4,7 +4,7 @@ use crate::stage::{FRIENDS, Stage, now, world};
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::quarrels::{QuarrelBook, QuarrelLine};
 use parlor_engine::{Decision, WordSource};
-use parlor_model::quarrel::QuarrelTurn;
+use parlor_model::conversations::quarrel::QuarrelTurn;
 use parlor_model::{
     ConversationId, ConversationKind, Message, MessageId, MessageKind, QuarrelEffect, SpeakerRole,
 };

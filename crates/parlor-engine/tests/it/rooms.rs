@@ -3,7 +3,7 @@
 use crate::stage::{now, world_of};
 use parlor_engine::Engine;
 use parlor_engine::rooms::{GOSSIP_LINES_MAX, PersonLine, RoomRules};
-use parlor_model::room::{MemberStanding, Room, RoomCharacter, RoomLine, RoomState};
+use parlor_model::talks::room::{MemberStanding, Room, RoomCharacter, RoomLine, RoomState};
 use parlor_model::{ConversationId, MessageId, Slug};
 use parlor_world::Character;
 use proptest::prelude::*;

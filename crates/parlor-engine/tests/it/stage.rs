@@ -4,7 +4,7 @@
 use chrono::{DateTime, Utc};
 use parlor_engine::opening::OpeningRequest;
 use parlor_engine::{Decision, Engine, Scene, WordSource};
-use parlor_model::topology::ExchangeKind;
+use parlor_model::steps::topology::ExchangeKind;
 use parlor_model::{
     Conversation, ConversationId, ConversationStatus, Effects, Envelope, EventBody, Guard, Message,
     MessageKind, NewMessage, Slug, Utterance,

@@ -6,7 +6,7 @@ use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{
     ArrivalOutcome, Departure, Stop, TravelChoice, begin, incident_of, past, question_of, relief,
 };
-use parlor_model::travel::{Occupant, PlaceRecord, SCENE_WORDS_MAX};
+use parlor_model::conversations::travel::{Occupant, PlaceRecord, SCENE_WORDS_MAX};
 use parlor_model::{Dice, Effects, Guard, Move, MoveState, MovedBy, RunId, Slug};
 use parlor_world::{Character, Place, World};
 use proptest::prelude::*;

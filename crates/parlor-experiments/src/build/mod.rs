@@ -14,7 +14,7 @@ use crate::plan::{AccountSelection, Experiment, InterventionAction, Pick, Tracke
 use crate::questions::Thinking;
 use crate::span::millis;
 use crate::words::CrowdWords;
-use parlor_model::spelling::suggest;
+use parlor_model::text::spelling::suggest;
 use people::is_same_name;
 use std::collections::BTreeSet;
 use std::sync::Arc;

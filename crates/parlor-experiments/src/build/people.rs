@@ -5,7 +5,7 @@ use crate::file::GroupTable;
 use crate::inputs::profiles::{LineFinding, ProfileColumns, plain_name};
 use crate::named_files::ProfilesKey;
 use crate::plan::{Experiment, PopulationGroup, Roster};
-use parlor_model::spelling::suggest;
+use parlor_model::text::spelling::suggest;
 use std::collections::BTreeSet;
 
 /// Whether two group or topic names differ only in case and word separators.

@@ -7,7 +7,7 @@ mod small_world;
 use crate::file::GraphKind;
 use crate::plan::GraphPlan;
 use parlor_model::Dice;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 
 /// A pair of connected accounts. In a scale-free graph the first is the newer one.
 pub(super) type AccountPair = (u32, u32);

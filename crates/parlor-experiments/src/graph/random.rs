@@ -2,7 +2,7 @@
 //! Gilbert's form G(n, p).
 
 use super::AccountPair;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 
 /// Generates the ties of a graph with mean degree `degree`.
 ///

@@ -2,7 +2,7 @@
 //! "Emergence of scaling in random networks" (1999).
 
 use super::AccountPair;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 
 /// Generates ties by adding one account at a time, each tied to `each` others. The graph starts as a star of `each`
 /// + 1 accounts, like networkx's `barabasi_albert_graph`.

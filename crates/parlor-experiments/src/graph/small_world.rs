@@ -2,7 +2,7 @@
 //! 'small-world' networks" (1998).
 
 use super::AccountPair;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use std::collections::HashSet;
 
 /// Ties each account to its `degree` nearest neighbours on a ring, then rewires each tie to a random account with

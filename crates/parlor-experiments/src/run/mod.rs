@@ -12,7 +12,7 @@ use crate::questions::{AccountKind, Respondents};
 use agenda::{AgendaItem, RunAgenda};
 use deciding::Deliberation;
 use parlor_model::Dice;
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use uuid::Uuid;
 
 /// In a crowd too large for the CPU cache, data for the next `LOOK_AHEAD` accounts is prefetched together.

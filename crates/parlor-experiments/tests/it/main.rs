@@ -12,7 +12,7 @@ mod thinking;
 use parlor_experiments::questions::NoRespondents;
 use parlor_experiments::tables::{Cell, Table};
 use parlor_experiments::{CrowdEventKind, FinishedRun, RunOutcome, Study, load, schema};
-use parlor_model::file_problem::FileProblems;
+use parlor_model::files::file_problem::FileProblems;
 
 fn read(file: &str) -> Result<Vec<u8>, String> {
     match file {

@@ -17,7 +17,7 @@ use parlor_characters::importer::{CardImportError, SlugChoice};
 use parlor_import::card::read_uploaded_card;
 use parlor_macros::operation;
 use parlor_model::Slug;
-use parlor_model::session::character_id;
+use parlor_model::talks::session::character_id;
 use parlor_ports::catalogue::CatalogueListing;
 use parlor_world::{Objection, Origin, World};
 use serde::{Deserialize, Serialize};

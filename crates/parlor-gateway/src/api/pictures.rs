@@ -11,7 +11,7 @@ use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use parlor_characters::PictureFile;
 use parlor_macros::operation;
-use parlor_model::session::character_id;
+use parlor_model::talks::session::character_id;
 use parlor_world::{Character, World};
 
 /// The content security policy for pictures: they can only be displayed.

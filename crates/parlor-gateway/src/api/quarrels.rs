@@ -10,7 +10,8 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
-use parlor_model::{self as model, quarrel::Quarrel};
+use parlor_model as model;
+use parlor_model::conversations::quarrel::Quarrel;
 use serde::Serialize;
 use std::sync::Arc;
 

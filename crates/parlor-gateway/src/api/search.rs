@@ -11,7 +11,8 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
-use parlor_model::{self as model, words};
+use parlor_model as model;
+use parlor_model::text::words;
 use parlor_ports::recall::{self, SearchRequest};
 use serde::{Deserialize, Serialize};
 

@@ -15,7 +15,7 @@ use axum::response::{IntoResponse, Response};
 use futures::FutureExt;
 use futures::future::ready;
 use parlor_macros::operation;
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_ports::presence::RoleReport;
 use serde::Deserialize;
 use std::sync::Arc;

@@ -6,7 +6,7 @@ use axum::extract::{FromRef, FromRequestParts, OptionalFromRequestParts};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 use parlor_accounts::{Auth, GrantToken, SignedInPerson, is_same, signed_out};
-use parlor_model::account::AccountRole;
+use parlor_model::people::account::AccountRole;
 use parlor_ports::keys::KEY_SIGN;
 use parlor_services::talk::error::TalkError;
 use parlor_talks::CastView;

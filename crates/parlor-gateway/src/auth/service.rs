@@ -5,7 +5,7 @@ use crate::extract::header_text;
 use axum::extract::FromRef;
 use axum::http::{HeaderMap, header};
 use parlor_accounts::{Accounts, Auth, GrantToken};
-use parlor_model::account::Account;
+use parlor_model::people::account::Account;
 use parlor_ports::PortResult;
 use std::ops::Deref;
 

@@ -4,7 +4,7 @@
 use axum::body::Bytes;
 use futures::{Stream, stream};
 use parking_lot::Mutex;
-use parlor_model::cached::Cached;
+use parlor_model::process::cached::Cached;
 use ring::digest::{SHA256, digest};
 use std::collections::BTreeMap;
 use std::io;

@@ -7,7 +7,7 @@ use crate::json;
 use crate::middleware::request_span::scheme;
 use crate::state::AppState;
 use axum::http::HeaderMap;
-use parlor_model::session::character_id;
+use parlor_model::talks::session::character_id;
 use parlor_model::text::shorten;
 use parlor_world::{Character, World};
 

@@ -3,7 +3,7 @@
 use parlor_engine::mood;
 use parlor_engine::treatment::Treatment;
 use parlor_model::SpeakerRole;
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use serde_json::{Value, json};
 
 /// Labels for the range -1 to 1, in the same steps that a language model is given.

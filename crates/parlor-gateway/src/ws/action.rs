@@ -1,7 +1,7 @@
 //! An action as JSON: in a frame, a line or a webhook's event.
 
 use crate::described::ToSchema;
-use parlor_model::plot::{LinePlot, TakenAction};
+use parlor_model::talks::plot::{LinePlot, TakenAction};
 use serde::Serialize;
 use serde_json::Value;
 use uuid::Uuid;

@@ -2,7 +2,7 @@
 
 use super::frame::ServerFrame;
 use crate::problem::Problem;
-use parlor_model::talk_options::{INSTRUCTION_CHARS_MAX, is_unprintable};
+use parlor_model::talks::talk_options::{INSTRUCTION_CHARS_MAX, is_unprintable};
 use parlor_model::{LineEdit, MessageId};
 use parlor_services::talk::command::TalkCommand;
 use parlor_services::talk::line::SentRoomLine;

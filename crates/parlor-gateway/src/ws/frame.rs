@@ -4,7 +4,7 @@ use crate::problem::{DISK_FULL, Problem};
 use crate::ws::action::ActionShape;
 use crate::ws::line::LineFrame;
 use axum::extract::ws::Utf8Bytes;
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{ActionId, AnswerState, ConversationId, MessageId, SpeakerRole};
 use parlor_services::talk::error::TalkError;
 use serde::Serialize;

@@ -10,7 +10,7 @@ use futures::future::join_all;
 use http_body_util::BodyExt;
 use parlor_accounts::{Auth, GrantToken, Signer, SigningKey};
 use parlor_gateway::{Admin, Person};
-use parlor_model::account::{Account, AccountRole, Username};
+use parlor_model::people::account::{Account, AccountRole, Username};
 use parlor_model::{AccountId, ManualClock};
 use parlor_ports::accounts::{AccountStore, Grant, GrantKind, PasswordHash};
 use parlor_store_sqlite::SqliteOptions;

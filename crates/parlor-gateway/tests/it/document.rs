@@ -7,9 +7,10 @@ use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
 use jsonschema::Validator;
-use parlor_model::LineMarks;
-use parlor_model::room::TalkOptions;
-use parlor_model::{AccountId, ConversationStatus, Message, MessageId, Session, SpeakerRole};
+use parlor_model::talks::room::TalkOptions;
+use parlor_model::{
+    AccountId, ConversationStatus, LineMarks, Message, MessageId, Session, SpeakerRole,
+};
 use parlor_ports::accounts::AccountStore;
 use parlor_ports::sessions::{NewLine, SessionAppends, Sessions};
 use serde_json::{Value, json};

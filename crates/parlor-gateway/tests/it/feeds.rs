@@ -2,7 +2,7 @@
 
 use crate::directory::app;
 use crate::house::{get, noon, post};
-use parlor_model::feed::PostKind;
+use parlor_model::steps::feed::PostKind;
 use parlor_services::bots::{BotError, BotProfile, BotReply, BotRequest, ListedPost, ListedTrend};
 use serde_json::json;
 use uuid::Uuid;

@@ -16,9 +16,9 @@ use parlor_gateway::auth::Proxies;
 use parlor_gateway::{
     AuthMode, AuthService, Gateway, GatewayOptions, Ops, RequestLimits, Upstreams,
 };
+use parlor_model::conversations::pace::Pace;
 use parlor_model::id::Ids;
-use parlor_model::pace::Pace;
-use parlor_model::topology::{ExchangeKind, Topology};
+use parlor_model::steps::topology::{ExchangeKind, Topology};
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, ConversationStatus, EventId, Incident,
     ManualClock, Message, MessageId, MessageKind, Move, MoveState, MovedBy, NameAndSlug, RunId,

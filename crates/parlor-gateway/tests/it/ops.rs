@@ -10,7 +10,7 @@ use axum::body::Body;
 use axum::http::{Request, StatusCode};
 use chrono::TimeDelta;
 use parlor_gateway::{Gateway, Ops};
-use parlor_model::trace::SpanContext;
+use parlor_model::steps::trace::SpanContext;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, Effects, Envelope, EventBody, EventId,
     LatencyBreakdown, Message, NewMessage, OutboxRow,

@@ -9,9 +9,9 @@ use parlor_accounts::{Auth, Signer, SigningKey};
 use parlor_gateway::{
     ChatEndpoint, ChatLimits, Gateway, GatewayOptions, RoleListener, Router, role_router, serve,
 };
-use parlor_model::account::{Account, AccountRole, Username};
-use parlor_model::plot::CastCircle;
-use parlor_model::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine, TalkOptions};
+use parlor_model::people::account::{Account, AccountRole, Username};
+use parlor_model::talks::plot::CastCircle;
+use parlor_model::talks::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine, TalkOptions};
 use parlor_model::{
     AccountId, ConversationId, ConversationStatus, ManualClock, MessageId, Session, SessionLine,
     SpeakerRole,

@@ -1,7 +1,7 @@
 //! Characters in YAML, as text-generation-webui saves them: one mapping of strings.
 
 use parlor_cards::{CardError, limits};
-use parlor_model::encoding;
+use parlor_model::files::encoding;
 use parlor_model::text::grouped;
 use serde_json::{Map, Value};
 use yaml_rust2::parser::{Event, Parser};

@@ -1,7 +1,7 @@
 //! Detects a file's format from its beginning.
 
 use super::{ChatFormat, ImportError, own, plain, whatsapp};
-use parlor_model::encoding;
+use parlor_model::files::encoding;
 
 /// How many lines are searched for a message's date.
 const LINES_LOOKED_AT: usize = 50;

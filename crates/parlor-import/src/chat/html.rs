@@ -4,7 +4,7 @@ use super::input::{BoundedReader, markup_reader};
 use super::{ChatPeople, ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
 use crate::markup::{entity, unescaped};
 use chrono::NaiveDateTime;
-use parlor_model::encoding::Utf8Reader;
+use parlor_model::files::encoding::Utf8Reader;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 use std::io::{BufRead, Read};

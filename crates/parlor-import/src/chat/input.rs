@@ -1,8 +1,8 @@
 //! Readers for lines of bounded length, and for bytes with their line number.
 
 use super::{ImportError, Skips};
-use parlor_model::encoding::Utf8Reader;
-use parlor_model::words::ends_sentence;
+use parlor_model::files::encoding::Utf8Reader;
+use parlor_model::text::words::ends_sentence;
 use quick_xml::Reader;
 use std::io::{self, BufRead, Read};
 

@@ -1,7 +1,7 @@
 //! Finds the messages in a JSON document of any size, holding only one in memory at a time.
 
 use super::{ImportError, TRUNCATED};
-use parlor_model::encoding::Utf8Reader;
+use parlor_model::files::encoding::Utf8Reader;
 use std::io::{self, Read};
 
 const BUFFER_BYTES: usize = 64 << 10;

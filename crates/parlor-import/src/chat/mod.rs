@@ -20,7 +20,7 @@
 //!
 //! # Guarantees
 //!
-//! - Text may be in any encoding that [`parlor_model::encoding`] can detect.
+//! - Text may be in any encoding that [`parlor_model::files::encoding`] can detect.
 //! - An export is written by a program, but it may come from anybody. Lines, elements, texts and names have a
 //!   maximum length; anything longer is truncated or skipped, and counted ([`Skips`]).
 //! - Malformed parts are skipped and counted as long as the rest can still be parsed. A file that is truncated or
@@ -59,7 +59,7 @@ pub use slack::slack_users;
 
 use chrono::NaiveDateTime;
 use objects::json_reader;
-use parlor_model::encoding::{UnreadableText, Utf8Reader};
+use parlor_model::files::encoding::{UnreadableText, Utf8Reader};
 use std::collections::HashMap;
 use std::fmt;
 use std::io::{self, Read};

@@ -3,7 +3,7 @@
 use super::json::{MessageLocation, Scanner};
 use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
 use chrono::{DateTime, NaiveDateTime};
-use parlor_model::encoding::Utf8Reader;
+use parlor_model::files::encoding::Utf8Reader;
 use serde::de::{Deserialize, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use std::collections::HashMap;
 use std::fmt;

@@ -4,7 +4,7 @@ use super::input::LineReader;
 use super::json::MessageLocation;
 use super::objects::{JsonFormat, ObjectContent, RichText, Threads, moment};
 use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
-use parlor_model::encoding::Utf8Reader;
+use parlor_model::files::encoding::Utf8Reader;
 use std::io::Read;
 
 /// Parlor's own JSON. Asides form a separate conversation, because nobody answers them.

@@ -6,7 +6,7 @@ use super::{
     ExportMessage, FormatReader, ImportError, NAME_CHARS_MAX, Skips, TEXT_BYTES_MAX, clean_name,
     in_one_line,
 };
-use parlor_model::encoding::Utf8Reader;
+use parlor_model::files::encoding::Utf8Reader;
 use std::collections::{HashMap, HashSet};
 use std::io::Read;
 

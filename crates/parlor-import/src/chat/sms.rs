@@ -5,7 +5,7 @@ use super::input::{BoundedReader, markup_reader};
 use super::objects::{NOBODY, from_milliseconds};
 use super::{ExportMessage, FormatReader, ImportError, Skips, TRUNCATED, clean_name, in_one_line};
 use crate::markup::unescaped;
-use parlor_model::encoding::Utf8Reader;
+use parlor_model::files::encoding::Utf8Reader;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 use std::collections::HashMap;

@@ -9,7 +9,7 @@ use super::{
     ExportMessage, FormatReader, ImportError, NAME_CHARS_MAX, Skips, TEXT_BYTES_MAX, clean_name,
     in_one_line, is_space_or_mark,
 };
-use parlor_model::encoding::Utf8Reader;
+use parlor_model::files::encoding::Utf8Reader;
 use std::collections::{HashMap, VecDeque};
 use std::io::Read;
 

@@ -9,12 +9,12 @@ mod speakers;
 
 use crate::chat_marks::{is_of_parlor, is_of_silly_tavern};
 use parlor_cards::{CardError, Members};
-use parlor_model::encoding::{UnreadableText, decode};
-use parlor_model::json_extent::{JsonExcess, JsonExtent};
-use parlor_model::session::VERSIONS_MAX;
-use parlor_model::talk_options::NOTE_CHARS_MAX;
+use parlor_model::files::encoding::{UnreadableText, decode};
+use parlor_model::files::json_extent::{JsonExcess, JsonExtent};
+use parlor_model::talks::session::VERSIONS_MAX;
+use parlor_model::talks::talk_options::NOTE_CHARS_MAX;
+use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use parlor_model::text::{grouped, shorten};
-use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use serde_json::value::RawValue;
 
 pub const FILE_BYTES_MAX: usize = 32 << 20;

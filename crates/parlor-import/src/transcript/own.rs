@@ -2,7 +2,7 @@
 
 use super::{CollectedLines, PiecePlace, ReadTranscript, TranscriptError, line_of, name_in};
 use parlor_cards::Members;
-use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
+use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use serde_json::{Value, json};
 
 const VERSION: u32 = 1;

@@ -8,8 +8,8 @@ use super::{
 use crate::chat::silly_tavern::{UNUSED, sent};
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_cards::{Members, with_names};
-use parlor_model::nameless::NAMELESS;
-use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
+use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
+use parlor_model::text::nameless::NAMELESS;
 use serde_json::{Value, json};
 
 /// The `type` in the `extra` of a message that nobody has said.

@@ -1,7 +1,7 @@
 //! The file of one chat is read whole, or refused with its cause.
 
 use parlor_import::transcript::{PiecePlace, ReadTranscript, TranscriptFile, read_transcript};
-use parlor_model::transcript::{ChatTranscript, TranscriptSpeaker};
+use parlor_model::talks::transcript::{ChatTranscript, TranscriptSpeaker};
 use serde_json::{Value, json};
 
 fn tavern(messages: &[Value]) -> String {

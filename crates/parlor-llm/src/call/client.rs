@@ -12,7 +12,7 @@ use crate::prompt::PromptLimits;
 use crate::prompt::chat::ChatLayout;
 use crate::repeats::SaidBefore;
 use parlor_model::Utterance;
-use parlor_model::client::{ClientParts, ReplyForm};
+use parlor_model::generation::client::{ClientParts, ReplyForm};
 use serde::de::IgnoredAny;
 use std::ops::ControlFlow;
 use tokio::sync::mpsc;

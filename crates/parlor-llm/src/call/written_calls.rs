@@ -2,7 +2,7 @@
 //! be spoken.
 
 use crate::clean::without_reasoning;
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use parlor_world::Prompt;
 use regex::Regex;
 use serde_json::{Map, Value};

@@ -5,8 +5,8 @@ use super::labels::Speakers;
 use super::shape::{CUT, is_hidden, is_shaped, is_word_sign};
 use super::surroundings::{INDENT_MIN, Surroundings};
 use super::turns::{Beginning, Start, is_further_voice};
-use parlor_model::markdown::is_block_row;
-use parlor_model::words::is_dense;
+use parlor_model::text::markdown::is_block_row;
+use parlor_model::text::words::is_dense;
 
 /// At most this many bytes are held back while it is unclear whether they begin somebody's turn.
 const HELD_BYTES_MAX: usize = 240;

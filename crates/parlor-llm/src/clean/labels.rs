@@ -2,8 +2,8 @@
 
 use super::markers::sections_in;
 use super::shape::is_colon;
-use parlor_model::markdown::CodeTracker;
-use parlor_model::words::ends_sentence;
+use parlor_model::text::markdown::CodeTracker;
+use parlor_model::text::words::ends_sentence;
 use std::collections::BTreeSet;
 use std::ops::Bound;
 use std::sync::Arc;

@@ -1,7 +1,7 @@
 //! Markup around words: stage directions, emphasis, quotation marks.
 
 use super::shape::{QUOTES, has_words, is_quote};
-use parlor_model::words::ends_sentence;
+use parlor_model::text::words::ends_sentence;
 use std::borrow::Cow;
 
 /// Maximum length of a stage direction, in bytes. Longer bracketed text counts as speech.

@@ -3,7 +3,7 @@
 
 use super::markers::Marker;
 use super::surroundings::Surroundings;
-use parlor_model::markdown::CodeTracker;
+use parlor_model::text::markdown::CodeTracker;
 
 /// The number of characters after a marker that are needed to tell whether the sentence continues.
 const AFTER_CHARS: usize = 2;

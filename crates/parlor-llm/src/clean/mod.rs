@@ -33,7 +33,7 @@ pub(crate) use thoughts::Thoughts;
 pub(crate) use turns::{NOTE_BEGINS, begins_with_figure, sounds_spoken};
 
 use super::model::ThinksAloud;
-use parlor_model::words::ends_sentence;
+use parlor_model::text::words::ends_sentence;
 
 /// Returns what the speaker says in a reply, in at most `chars_max` characters, or `None` if they say nothing.
 pub fn clean(reply: &str, speakers: &Speakers, chars_max: usize) -> Option<String> {

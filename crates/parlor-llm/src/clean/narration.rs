@@ -3,7 +3,7 @@
 use super::Speakers;
 use super::marks::emphasis;
 use super::shape::{has_words, is_quote};
-use parlor_model::words::ends_sentence;
+use parlor_model::text::words::ends_sentence;
 
 /// Maximum length of a dialogue tag ("she says softly"), in characters.
 const REMARK_CHARS_MAX: usize = 120;

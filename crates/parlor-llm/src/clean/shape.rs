@@ -1,7 +1,7 @@
 //! The shape of a line: visible characters only, no line breaks, bounded length.
 
 use parlor_model::text::is_invisible;
-use parlor_model::words::ends_sentence;
+use parlor_model::text::words::ends_sentence;
 use unicode_segmentation::UnicodeSegmentation;
 
 /// Replaces the part that was cut off.

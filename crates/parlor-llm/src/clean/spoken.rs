@@ -7,7 +7,7 @@ use super::doubt::may_be_thought;
 use super::labels::{self, Speakers};
 use super::turns::NOTE_BEGINS;
 use super::{marks, narration, shape, thoughts};
-use parlor_model::words::ends_sentence;
+use parlor_model::text::words::ends_sentence;
 
 /// How many bytes of the answer are processed. A line is far shorter.
 const REPLY_BYTES_MAX: usize = 64 << 10;

@@ -1,9 +1,8 @@
 //! Tracks the position within a row of text: in code, in a quotation, or in the middle of a sentence.
 
 use super::shape::is_quote;
-use parlor_model::markdown::CodeTracker;
-use parlor_model::words::ends_sentence;
-use parlor_model::words::is_dense;
+use parlor_model::text::markdown::CodeTracker;
+use parlor_model::text::words::{ends_sentence, is_dense};
 
 /// A row that is indented by this many spaces belongs to code or to a list item.
 pub(crate) const INDENT_MIN: usize = 2;

@@ -3,8 +3,8 @@
 
 use super::labels::{Speakers, Whose};
 use super::shape::{is_colon, is_quote};
-use parlor_model::markdown::is_block_row;
-use parlor_model::words::ends_sentence;
+use parlor_model::text::markdown::is_block_row;
+use parlor_model::text::words::ends_sentence;
 
 /// The prefix of the note after the history. No speaker's text starts with it.
 pub(crate) const NOTE_BEGINS: &str = "[Note:";

@@ -1,6 +1,6 @@
 //! Removes from a provider's error message any text that it repeats from the request, because people wrote that text.
 
-use parlor_model::words::ends_sentence;
+use parlor_model::text::words::ends_sentence;
 use std::ops::Range;
 
 use crate::keys::ProviderKey;

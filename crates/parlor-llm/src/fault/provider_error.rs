@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use chrono::{DateTime, Utc};
-use parlor_model::http;
+use parlor_model::process::http;
 use reqwest::header::HeaderMap;
 use serde_json::{Map, Value};
 

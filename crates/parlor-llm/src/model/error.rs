@@ -2,7 +2,7 @@
 
 use super::{ReasoningRoom, SentSettings};
 use parlor_model::TokenCount;
-use parlor_model::words::ends_sentence;
+use parlor_model::text::words::ends_sentence;
 use parlor_ports::PortError;
 use serde::{Deserialize, Serialize};
 use std::fmt;

@@ -7,7 +7,7 @@ use super::{TURN_TOKENS, append, data, shaped, system};
 use crate::clean::NOTE_BEGINS;
 use crate::model::{PromptTurn, TurnRole};
 use crate::tokens::{estimate, offer_tokens, use_tokens};
-use parlor_model::client::{Interlude, InterludeContent, ToolChoice, WantedJson};
+use parlor_model::generation::client::{Interlude, InterludeContent, ToolChoice, WantedJson};
 use parlor_world::{Prompt, PromptLine};
 use std::ops::RangeBounds;
 

@@ -9,9 +9,9 @@ pub(super) use super::forgery::SpeakerNames;
 use super::forgery::without_whispers;
 use super::tags::{is_harmless_tag, without_bracket_markers};
 use parlor_model::Name;
-use parlor_model::likeness::label;
-use parlor_model::nameless::NAMELESS;
 use parlor_model::text::is_invisible;
+use parlor_model::text::likeness::label;
+use parlor_model::text::nameless::NAMELESS;
 use parlor_world::Prompt;
 
 /// Folds `text` into one line. Whitespace, control and invisible characters become single spaces, and anything that
@@ -109,7 +109,7 @@ fn disarm(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use parlor_model::likeness::LABEL_CHARS_MAX;
+    use parlor_model::text::likeness::LABEL_CHARS_MAX;
 
     #[test]
     fn a_line_stays_one_line_and_opens_no_tag() {

@@ -2,8 +2,8 @@
 
 use crate::clean::begins_with_figure;
 use parlor_model::Name;
-use parlor_model::likeness::{self, COLONS, NameLook, tells_apart};
-use parlor_model::memory_source::MemorySource;
+use parlor_model::talks::memory_source::MemorySource;
+use parlor_model::text::likeness::{self, COLONS, NameLook, tells_apart};
 use parlor_world::{Prompt, Purpose};
 use std::collections::BTreeSet;
 use std::sync::{LazyLock, OnceLock};

@@ -3,7 +3,7 @@
 use super::data::{self, SpeakerNames};
 use super::words;
 use crate::tokens::head;
-use parlor_model::quarrel::{Grudge, QuarrelTurn};
+use parlor_model::conversations::quarrel::{Grudge, QuarrelTurn};
 use parlor_world::Prompt;
 
 /// How many grudges are described, and how much is quoted of the line that began each.

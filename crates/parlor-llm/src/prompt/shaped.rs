@@ -5,8 +5,8 @@ use super::forgery::{RowKind, SpeakerNames, without_notes, without_whispers};
 use super::labelled;
 use super::tags::{SECTIONS, without_certain_markers, without_markers};
 use crate::clean::{INDENT_MIN, THINK, is_colon, is_hidden, is_shaped, sounds_spoken};
-use parlor_model::likeness::{COLONS, LABEL_CHARS_MAX};
-use parlor_model::markdown::{CodeTracker, is_block_row};
+use parlor_model::text::likeness::{COLONS, LABEL_CHARS_MAX};
+use parlor_model::text::markdown::{CodeTracker, is_block_row};
 use parlor_world::PromptLine;
 
 /// Sanitizes what somebody else said.

@@ -5,7 +5,7 @@ use super::summary_frame::FRAME_RULE;
 use super::{NOTES_TOKENS, PromptLimits};
 use crate::model::{CallKind, ModelRequest, PromptTurn, TurnRole};
 use crate::tokens::{estimate, head};
-use parlor_model::nameless::NAMELESS;
+use parlor_model::text::nameless::NAMELESS;
 use parlor_world::{Prompt, PromptLine};
 
 /// What the 80 words that are asked for take in most languages, and in those with the longest words.

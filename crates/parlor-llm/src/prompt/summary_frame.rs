@@ -2,7 +2,7 @@
 
 use crate::clean;
 use crate::tokens::{estimate, head};
-use parlor_model::words::ends_sentence;
+use parlor_model::text::words::ends_sentence;
 
 /// A small model follows this wording more often than an example of the frame.
 pub(super) const FRAME_RULE: &str = "Begin your reply with <summary> and end it with </summary>.";

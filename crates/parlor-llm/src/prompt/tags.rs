@@ -1,7 +1,7 @@
 //! Tells the markers of chat templates and the sections of a prompt from ordinary tags, and neutralizes them.
 
 use super::forgery::{RowKind, TURNS};
-use parlor_model::markdown::CodeTracker;
+use parlor_model::text::markdown::CodeTracker;
 
 /// Chat template markers that start with a square bracket.
 const BRACKET_MARKERS: [&str; 8] = [

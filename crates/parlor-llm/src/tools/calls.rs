@@ -4,7 +4,7 @@
 //! `index`, repeats it, or starts counting at 1.
 
 use super::reasoning::CallReasoning;
-use parlor_model::client::{ReplyForm, ToolCall};
+use parlor_model::generation::client::{ReplyForm, ToolCall};
 use serde_json::{Map, Value};
 
 /// Every frame that concerns a call or its reasoning contains one of these strings.

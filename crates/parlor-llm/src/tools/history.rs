@@ -4,7 +4,7 @@ use super::reasoning::CallReasoning;
 use crate::model::{ModelError, ModelRequest, PromptTurn, TurnRole};
 use crate::spec::Provider;
 use genai::chat::{ChatMessage, ContentPart, MessageContent, ToolResponse};
-use parlor_model::client::{ToolCall, ToolUse};
+use parlor_model::generation::client::{ToolCall, ToolUse};
 use serde_json::{Value, json};
 
 /// Converts a turn with tool calls, and their results, to the library's types.

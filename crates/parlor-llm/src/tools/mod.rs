@@ -18,7 +18,7 @@ pub(super) use offer::add_form;
 
 use super::fault::{Clue, RequestFailure};
 use super::model::{ModelError, ModelFault, ModelRequest};
-use parlor_model::client::{ClientParts, InterludeContent, ReplyForm};
+use parlor_model::generation::client::{ClientParts, InterludeContent, ReplyForm};
 use parlor_model::{TokenCount, Utterance};
 use parlor_ports::PortError;
 use parlor_ports::error::ModelObjection;

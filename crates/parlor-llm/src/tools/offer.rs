@@ -5,7 +5,7 @@
 
 use crate::spec::Provider;
 use genai::chat::{ChatResponseFormat, JsonSchemaDialect, JsonSpec, sanitize_json_schema};
-use parlor_model::client::{OfferedTool, ReplyForm, ToolChoice, WantedJson};
+use parlor_model::generation::client::{OfferedTool, ReplyForm, ToolChoice, WantedJson};
 use serde_json::{Value, json};
 
 /// Adds `form` to a request's `body`. Returns the format if the library is to write it.

@@ -1,7 +1,7 @@
 //! The reasoning that led to a tool call. Many providers reject the call's result unless this reasoning is sent back
 //! unchanged and in their own fields. It travels to the client and back as the call's signature.
 
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 

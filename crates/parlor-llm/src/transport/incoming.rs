@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use parlor_model::TokenCount;
-use parlor_model::client::ReplyForm;
+use parlor_model::generation::client::ReplyForm;
 
 use super::frames::StreamWatch;
 use crate::clean::is_all_thought;

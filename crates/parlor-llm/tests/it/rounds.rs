@@ -4,7 +4,7 @@ use super::support::{Watcher, client, delta, finish, options, request, streams, 
 use parlor_fake_provider::FakeProvider;
 use parlor_llm::Provider;
 use parlor_llm::model::TurnRole;
-use parlor_model::client::ToolUse;
+use parlor_model::generation::client::ToolUse;
 use serde_json::{Value, json};
 
 /// The model's own message after these events: in the request with the result, and in the one for the next line.

@@ -2,7 +2,7 @@
 
 use crate::parts::MemoryParts;
 use crate::turn::chat_model;
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{AccountId, ConversationId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineEmbeddings, LineRange, TalkTablesKind};

@@ -4,7 +4,7 @@ use super::reading::{PAGE_LINES, PAST_LINES_MAX, READ_BYTES_MAX, latest_lines, p
 use metrics::counter;
 use parlor_crisis::CrisisHelp;
 use parlor_model::ConversationId;
-use parlor_model::room::{Room, RoomLine};
+use parlor_model::talks::room::{Room, RoomLine};
 use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange, TalkTablesKind};
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};

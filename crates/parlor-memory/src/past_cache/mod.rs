@@ -19,7 +19,7 @@ use self::reading::READ_BYTES_MAX;
 use self::unembedded::EmbeddingQueue;
 use parking_lot::Mutex;
 use parlor_crisis::CrisisHelp;
-use parlor_model::cached::{Cached, CachedMap};
+use parlor_model::process::cached::{Cached, CachedMap};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::past_lines::TalkTablesKind;

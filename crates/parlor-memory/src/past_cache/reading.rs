@@ -2,8 +2,8 @@
 
 use metrics::counter;
 use parlor_model::ConversationId;
-use parlor_model::cached::Cached;
-use parlor_model::room::RoomLine;
+use parlor_model::process::cached::Cached;
+use parlor_model::talks::room::RoomLine;
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineRange, TalkTablesKind};
 use parlor_ports::store::PersonMemoryStore;

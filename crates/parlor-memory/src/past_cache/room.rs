@@ -2,7 +2,7 @@
 
 use super::known_lines::{IndexUpdate, KnownLines, TalkUpdateNeeded};
 use parlor_model::ConversationId;
-use parlor_model::room::{Room, RoomMember};
+use parlor_model::talks::room::{Room, RoomMember};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineRange, TalkTablesKind};
 use parlor_ports::store::PersonMemoryStore;

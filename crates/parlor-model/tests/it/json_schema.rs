@@ -1,6 +1,6 @@
 //! Our validator beside the `jsonschema` crate.
 
-use parlor_model::json_schema::{Validator, ViolationDetail};
+use parlor_model::files::json_schema::{Validator, ViolationDetail};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::{Value, json};

@@ -5,7 +5,7 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
 use parlor_model::{
     AccountId, Activity, ConversationId, Difficulty, Household, Mood, NewCompanion,
     PastConversation, Slug, Tie,

@@ -2,8 +2,8 @@
 
 use crate::notebook::NotebookMark;
 use chrono::{DateTime, Utc};
-use parlor_model::plot::Playthrough;
-use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
+use parlor_model::talks::plot::Playthrough;
+use parlor_model::talks::room::{RoomLine, RoomMember, RoomState, TalkOptions};
 use parlor_model::{ConversationId, MessageId, SessionLine, Slug};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

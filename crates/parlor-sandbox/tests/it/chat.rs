@@ -3,8 +3,8 @@
 use chrono::TimeDelta;
 use parlor_bus::EmbeddedBus;
 use parlor_cache::{MemoryCache, RedisCache};
-use parlor_model::account::{Account, AccountRole};
-use parlor_model::room::TalkSetup;
+use parlor_model::people::account::{Account, AccountRole};
+use parlor_model::talks::room::TalkSetup;
 use parlor_model::{
     AccountId, Clock, ConversationId, ConversationStatus, MessageId, SessionLine, Slug,
     SpeakerRole, SystemClock,

@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 use parlor_engine::travel::{self, Stop};
-use parlor_model::travel::{Occupant, PlaceRecord};
+use parlor_model::conversations::travel::{Occupant, PlaceRecord};
 use parlor_model::{Dice, ManualClock, Move, MoveState, RunId, Slug};
 use parlor_ports::store::{Change, Happening, Store};
 use parlor_sandbox::Scenario;

@@ -4,7 +4,7 @@
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_dialect::registry;
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
 use parlor_model::{Clock, ManualClock};
 use parlor_ports::companions::TopicStore;
 use parlor_ports::store::StoreAdmin;

@@ -1,7 +1,7 @@
 //! Reads `.env` in the working directory.
 
 use anyhow::Context;
-use parlor_model::encoding;
+use parlor_model::files::encoding;
 use std::path::Path;
 
 const FILE: &str = ".env";

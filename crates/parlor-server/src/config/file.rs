@@ -8,8 +8,8 @@ use figment::providers::{Format, Serialized};
 use figment::value::{Dict, Map};
 use figment::{Figment, Metadata, Profile, Provider};
 use parlor_check::{LocatedFile, schema_of};
-use parlor_model::encoding;
-use parlor_model::file_problem::{FileProblem, FileProblems};
+use parlor_model::files::encoding;
+use parlor_model::files::file_problem::{FileProblem, FileProblems};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 

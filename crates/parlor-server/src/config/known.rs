@@ -2,7 +2,7 @@
 
 use super::people::IssuerSettings;
 use super::{Environment, NOT_SETTINGS, PASSWORDS, Settings};
-use parlor_model::spelling::nearest;
+use parlor_model::text::spelling::nearest;
 use serde_json::Value;
 
 const PREFIX: &str = "PARLOR_";

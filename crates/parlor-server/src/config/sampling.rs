@@ -3,7 +3,7 @@
 use super::Settings;
 use parlor_llm::parameters::FurtherParameters;
 use parlor_model::Sampling;
-use parlor_model::json_schema::Validator;
+use parlor_model::files::json_schema::Validator;
 use parlor_world::Llm;
 
 impl Settings {

@@ -14,7 +14,7 @@ pub(super) fn password(env: &Environment, variable: &str) -> anyhow::Result<Opti
         return Ok(None);
     };
     let text = std::fs::File::open(&file)
-        .and_then(parlor_model::encoding::read_secret)
+        .and_then(parlor_model::files::encoding::read_secret)
         .with_context(|| format!("{named}: '{file}' can't be read"))?;
     let password = text.trim_end_matches(['\r', '\n']);
     if password.is_empty() {

@@ -2,7 +2,7 @@
 
 use super::lines::{ParlorLine, SeatView};
 use futures::Stream;
-use parlor_model::room::NamedRoomLine;
+use parlor_model::talks::room::NamedRoomLine;
 use parlor_model::{AnswerState, Name};
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_services::talk::error::TalkResult;

@@ -3,8 +3,8 @@
 use parlor_crisis::CrisisHelp;
 use parlor_crisis::shown_help::ShownHelp;
 use parlor_model::Name;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, Room, SeatNumber};
+use parlor_model::talks::room::{CHARACTER_SEAT, NamedRoomLine, Room, SeatNumber};
+use parlor_model::text::nameless::NAMELESS;
 use parlor_services::talk::visitor::Visitor;
 use parlor_services::worlds::Worlds;
 use std::sync::Arc;

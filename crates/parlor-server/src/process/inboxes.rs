@@ -4,7 +4,7 @@
 //! hosts the bot creates it, and deletes it when the bot leaves. The other processes learn of both events late, so
 //! they would bring back a deleted inbox if they declared it too.
 
-use parlor_model::topology::Topology;
+use parlor_model::steps::topology::Topology;
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
 use parlor_world::{Character, InboxKind, Origin, World};

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, bail};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use parlor_model::encoding::{Utf8Reader, has_bom};
+use parlor_model::files::encoding::{Utf8Reader, has_bom};
 use parlor_runtime::WorldRuntime;
 use parlor_workers::replay::file::{ANGER_IS_AIMED, MODELS_HAVE_A_LIMIT, VERSION};
 use parlor_workers::replay::{PromptNotes, Recorder, Recording, RecordingHeader};

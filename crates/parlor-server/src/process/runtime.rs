@@ -6,7 +6,7 @@ use parlor_dialect::registry;
 use parlor_engine::Engine;
 use parlor_llm::Models;
 use parlor_model::Slug;
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_runtime::WorldRuntime;
 use parlor_runtime::ids::random_seed;
 use parlor_services::decision::DecisionModel;

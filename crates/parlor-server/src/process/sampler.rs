@@ -4,7 +4,7 @@ use super::admission;
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_model::Slug;
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
 use parlor_ports::companions::BulkConversation;
 use parlor_services::companion_sampler::CompanionSampler;
 use parlor_workers::companions::Producer;

@@ -14,7 +14,7 @@ use parlor_accounts::issuer_addresses::describe_change;
 use parlor_bus::faulty::FaultyBus;
 use parlor_dialect::registry::BuiltDialects;
 use parlor_llm::UsageMeter;
-use parlor_model::cached::set_cache_budget;
+use parlor_model::process::cached::set_cache_budget;
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_os::private;
 use parlor_ports::bus::Bus;

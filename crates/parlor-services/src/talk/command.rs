@@ -1,6 +1,6 @@
 //! What a person does in a talk besides saying a line.
 
-use parlor_model::room::{NamedRoomLine, RoomLine};
+use parlor_model::talks::room::{NamedRoomLine, RoomLine};
 use parlor_model::{ConversationId, LineEdit, MessageId};
 
 /// A person may change their own lines, and a character's that was said because of them or in a talk that they own.

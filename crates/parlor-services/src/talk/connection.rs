@@ -1,6 +1,6 @@
 //! A connection to a talk, and the updates that it receives.
 
-use parlor_model::room::{NamedRoomLine, Room, SeatNumber};
+use parlor_model::talks::room::{NamedRoomLine, Room, SeatNumber};
 use parlor_model::{AnswerState, ConversationId, MessageId, Name};
 use parlor_ports::room_store::RoomLineFilter;
 use std::sync::Arc;

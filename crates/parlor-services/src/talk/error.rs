@@ -1,8 +1,8 @@
 //! Why a request about a talk is refused. Each message names its remedy.
 
-use parlor_model::persona::PERSONAS_MAX;
-use parlor_model::plot::{FACT_CHARS_MAX, FACTS_MAX};
-use parlor_model::talk_options::InvalidTalkOption;
+use parlor_model::talks::persona::PERSONAS_MAX;
+use parlor_model::talks::plot::{FACT_CHARS_MAX, FACTS_MAX};
+use parlor_model::talks::talk_options::InvalidTalkOption;
 use parlor_model::{ConversationId, MessageId, Slug};
 use parlor_ports::error::PortError;
 use parlor_ports::playthroughs::{PlaythroughRefusal, SAVE_DATA_BYTES_MAX, SAVE_NAME_CHARS_MAX};

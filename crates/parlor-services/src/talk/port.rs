@@ -7,8 +7,8 @@ use super::line::SentRoomLine;
 use super::visitor::Visitor;
 use async_trait::async_trait;
 use parlor_model::ConversationId;
-use parlor_model::plot::CastCircle;
-use parlor_model::room::{NamedRoomLine, RoomLine};
+use parlor_model::talks::plot::CastCircle;
+use parlor_model::talks::room::{NamedRoomLine, RoomLine};
 use uuid::Uuid;
 
 /// Chats and rooms both implement it. Every change is on disk when its call returns, and everybody who may know of it is

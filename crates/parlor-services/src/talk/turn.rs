@@ -1,9 +1,8 @@
 //! What the writer of a room's turn reports to the process that holds the room, which may be the same process.
 
-use parlor_model::AnswerState;
-use parlor_model::LineMarks;
-use parlor_model::care::CareVerdict;
-use parlor_model::room::Privacy;
+use parlor_model::talks::care::CareVerdict;
+use parlor_model::talks::room::Privacy;
+use parlor_model::{AnswerState, LineMarks};
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

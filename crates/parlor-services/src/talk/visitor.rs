@@ -16,6 +16,6 @@ pub struct Visitor {
 impl Visitor {
     /// True if they were a guest when they joined; they may have signed up since.
     pub fn is_guest(&self) -> bool {
-        parlor_model::account::is_guest(&self.username)
+        parlor_model::people::account::is_guest(&self.username)
     }
 }

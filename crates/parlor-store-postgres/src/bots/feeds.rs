@@ -7,7 +7,7 @@ use crate::row::{count, first, message_columns, slug, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::feed::{NewPost, Post, PostKind, feed_of};
+use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_of};
 use parlor_model::{ConversationStatus, Message, MessageId, Slug};
 use parlor_ports::feeds::{FeedCounts, Feeds, PostFilter, PostResult, Words};
 use parlor_ports::page::{Cursor, Page};

@@ -8,7 +8,7 @@ use crate::row::{envelope_data, first, message_columns, strange};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, SecondsFormat, Utc};
-use parlor_model::envelope::SPEC_VERSION;
+use parlor_model::steps::envelope::SPEC_VERSION;
 use parlor_model::{Envelope, EventId, Message, MessageId, OutboxRow, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::bus::DeadLetter;

@@ -7,7 +7,7 @@ use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::Slug;
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_ports::PortResult;
 use parlor_ports::pacing::PaceStore;
 

@@ -8,10 +8,10 @@ use crate::row::{conversation_columns, first, message_columns};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::recall::{
+use parlor_model::conversations::recall::{
     CANDIDATES_MAX, COMMON_LINES, QueryWord, Reminder, Scale, Volume, distinctive_words,
 };
-use parlor_model::words::world_mark;
+use parlor_model::text::words::world_mark;
 use parlor_model::{Conversation, Message, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};

@@ -14,7 +14,7 @@ use crate::row::{
 };
 use crate::store::PostgresStore;
 use async_trait::async_trait;
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_model::{Conversation, ConversationId, Effects, EventId, Guard, Message, MessageId};
 use parlor_ports::store::{CommitOutcome, SceneRecord, SceneRequest, StepStore};
 use parlor_ports::{PortError, PortResult};

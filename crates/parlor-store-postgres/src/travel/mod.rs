@@ -9,7 +9,7 @@ use crate::parameter::{array, query};
 use crate::row::{first, json_text, ordinal, pace_from_micros, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
-use parlor_model::travel::{HERE_MAX, PlaceRecord};
+use parlor_model::conversations::travel::{HERE_MAX, PlaceRecord};
 use parlor_model::{Effects, EventId, Move, NewTravelRun, OutboxRow, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::travel::{PastRequest, PlaceRequest, TravelStore};

@@ -52,7 +52,7 @@ fn tell(talk: &Conversation, order: u32) -> Effects {
             conversation: talk.id,
             recipient: Slug::new("rachel").unwrap(),
             time: message.created_at,
-            traceparent: parlor_model::trace::SpanContext::made(talk.id.0, id),
+            traceparent: parlor_model::steps::trace::SpanContext::made(talk.id.0, id),
             body: EventBody::Said(message),
         }),
         due_at: now(),

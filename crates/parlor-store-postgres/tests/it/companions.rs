@@ -2,7 +2,7 @@
 
 use crate::place::Place;
 use chrono::{DateTime, Utc};
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
 use parlor_model::{AccountId, Mood, Slug};
 use parlor_ports::companions::{CompanionRunStore, NewCompanion, TopicStore};
 use parlor_ports::store::StoreAdmin;

@@ -1,7 +1,7 @@
 //! Builds the conversations, lines and outbox rows that the tests use.
 
 use chrono::{DateTime, Utc};
-use parlor_model::trace::SpanContext;
+use parlor_model::steps::trace::SpanContext;
 use parlor_model::{
     Clock, Conversation, ConversationId, ConversationKind, ConversationStatus, Effects, Envelope,
     EventBody, EventId, Guard, Message, MessageId, MessageKind, NewMessage, Opening, OutboxRow,

@@ -3,9 +3,9 @@
 use crate::fixture::{START, apply, conversation, message_id, now, open, row, say, world};
 use crate::place::Place;
 use chrono::TimeDelta;
+use parlor_model::text::words;
 use parlor_model::{
     AccountId, Conversation, ConversationId, ConversationStatus, Effects, EventId, SystemClock,
-    words,
 };
 use parlor_ports::inspect::Inspection;
 use parlor_ports::page::Cursor;

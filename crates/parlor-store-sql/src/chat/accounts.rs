@@ -8,7 +8,7 @@ use crate::statement::statements;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::AccountId;
-use parlor_model::account::{Account, AccountRole, Username};
+use parlor_model::people::account::{Account, AccountRole, Username};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{
     AccountStore, CreateResult, ENDED_FOR, EndedGrants, GRANTS_MAX, Grant, GrantFilter,

@@ -6,7 +6,7 @@ use crate::query::query;
 use crate::statement::statements;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::care::CareStretch;
+use parlor_model::talks::care::CareStretch;
 use parlor_model::{ConversationId, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::care::{CareContext, CareStore, SENTENCE_LINES_MAX};

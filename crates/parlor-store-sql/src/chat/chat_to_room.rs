@@ -8,7 +8,7 @@ use crate::error::SqlResult;
 use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
-use parlor_model::room::{Room, RoomLine};
+use parlor_model::talks::room::{Room, RoomLine};
 use parlor_ports::session_edits::SessionState;
 use parlor_ports::sessions::LINES_SINCE_MAX;
 

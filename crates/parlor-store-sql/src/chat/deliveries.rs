@@ -4,7 +4,7 @@ use crate::parameter::each;
 use crate::query::{Query, query};
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
-use parlor_model::room::{Room, RoomLine};
+use parlor_model::talks::room::{Room, RoomLine};
 use parlor_model::{ConversationId, LineChanges, SessionLine};
 use uuid::Uuid;
 

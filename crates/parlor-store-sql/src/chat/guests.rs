@@ -10,7 +10,7 @@ use crate::statement::{Statement, statements};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::AccountId;
-use parlor_model::account::Account;
+use parlor_model::people::account::Account;
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::guests::{GUEST_LINES_MAX, GuestSpending, Guests};

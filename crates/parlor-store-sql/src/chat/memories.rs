@@ -9,7 +9,7 @@ use crate::query::query;
 use crate::statement::statements;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::room::{RoomCharacter, RoomLine, TalkOptions};
+use parlor_model::talks::room::{RoomCharacter, RoomLine, TalkOptions};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory};

@@ -10,7 +10,7 @@ use crate::query::{Query, query};
 use crate::statement::{Statement, statements};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;

@@ -8,7 +8,7 @@ use crate::query::{Query, query};
 use crate::statement::{SKIP, statements};
 use crate::transaction::SqlTransaction;
 use parlor_model::ConversationId;
-use parlor_model::room::{Room, RoomLine, RoomMember};
+use parlor_model::talks::room::{Room, RoomLine, RoomMember};
 
 /// What members and lines hold to name the room $1.
 const ROOM_KEY: &str = "{$1|(SELECT seq FROM rooms WHERE id = $1)}";

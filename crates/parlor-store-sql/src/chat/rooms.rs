@@ -14,7 +14,7 @@ use crate::transaction::SqlTransaction;
 use crate::translate::DatabaseKind;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter, RoomStore};

@@ -8,7 +8,7 @@ use crate::query::{Query, query};
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use chrono::{DateTime, Utc};
-use parlor_model::companion::COMPANIONS_MAX;
+use parlor_model::people::companion::COMPANIONS_MAX;
 use parlor_model::{AccountId, Companion, Household, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{NewCompanion, companion_id};

@@ -10,9 +10,8 @@ use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use async_trait::async_trait;
-use chrono::TimeDelta;
-use chrono::{DateTime, Utc};
-use parlor_model::companion::TALKERS_MIN;
+use chrono::{DateTime, TimeDelta, Utc};
+use parlor_model::people::companion::TALKERS_MIN;
 use parlor_model::{AccountId, Companion, ConversationId, Household, Slug};
 use parlor_ports::companions::{
     Attempt, AttemptOutcome, Companions, ConversationRecord, MoodPoint, NewCompanion, Notice,

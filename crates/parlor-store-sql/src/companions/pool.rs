@@ -8,7 +8,7 @@ use crate::statement::{SKIP, statements};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::Slug;
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
 use parlor_ports::PortResult;
 use parlor_ports::companions::{PoolState, TopicStore};
 use std::collections::BTreeMap;

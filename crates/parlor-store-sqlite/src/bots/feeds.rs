@@ -11,7 +11,7 @@ use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::feed::{NewPost, Post, PostKind, feed_of};
+use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_of};
 use parlor_model::{MessageId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::feeds::{

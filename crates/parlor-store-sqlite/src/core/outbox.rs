@@ -9,7 +9,7 @@ use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::trace::SpanContext;
+use parlor_model::steps::trace::SpanContext;
 use parlor_model::{Envelope, EventId, OutboxRow, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::bus::DeadLetter;

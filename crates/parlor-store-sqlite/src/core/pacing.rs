@@ -10,7 +10,7 @@ use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::Slug;
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_ports::PortResult;
 use parlor_ports::pacing::PaceStore;
 use rusqlite::Row;

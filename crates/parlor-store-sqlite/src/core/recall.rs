@@ -11,10 +11,10 @@ use crate::transfer::POSITIONS_PER_MOVE;
 use crate::writer::find_world;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::recall::{
+use parlor_model::conversations::recall::{
     CANDIDATES_MAX, COMMON_LINES, QueryWord, Reminder, Scale, Volume, distinctive_words,
 };
-use parlor_model::words::world_mark;
+use parlor_model::text::words::world_mark;
 use parlor_model::{Message, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};

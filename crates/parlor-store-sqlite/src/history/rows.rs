@@ -7,7 +7,7 @@ use crate::fault::{Fault, Result};
 use crate::parameter::params;
 use crate::statements::Statements;
 use parlor_model::Slug;
-use parlor_model::feed::feed_of;
+use parlor_model::steps::feed::feed_of;
 use rusqlite::types::{Value as Stored, ValueRef};
 use rusqlite::{Connection, Row, params_from_iter};
 use serde_json::{Map, Value};

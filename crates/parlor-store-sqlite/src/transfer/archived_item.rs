@@ -6,7 +6,7 @@
 use super::{POSITIONS_PER_MOVE, copy_text, functions};
 use crate::writer::FIRST_BULK;
 use parlor_model::Slug;
-use parlor_model::feed::feed_of;
+use parlor_model::steps::feed::feed_of;
 use parlor_ports::archive::{HistoryItem, HistoryKind};
 use parlor_ports::{PortError, PortResult};
 use serde_json::{Map, Value, json};

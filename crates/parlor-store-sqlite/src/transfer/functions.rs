@@ -1,8 +1,9 @@
 //! SQL functions for the views, which convert values between the two stores. Each returns null for null.
 
 use crate::transfer::copy_text;
-use parlor_model::session::character_id;
-use parlor_model::{Slug, envelope};
+use parlor_model::Slug;
+use parlor_model::steps::envelope;
+use parlor_model::talks::session::character_id;
 use rusqlite::functions::FunctionFlags;
 use rusqlite::types::{Value, ValueRef};
 use rusqlite::{Connection, Error};

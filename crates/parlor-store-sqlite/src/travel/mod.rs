@@ -14,7 +14,7 @@ use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
-use parlor_model::travel::{HERE_MAX, Occupant, PlaceRecord};
+use parlor_model::conversations::travel::{HERE_MAX, Occupant, PlaceRecord};
 use parlor_model::{EventId, Move, MoveState, NewTravelRun, OutboxRow, RunId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::travel::{PastRequest, PlaceRequest, TravelStore};

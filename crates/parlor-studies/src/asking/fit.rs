@@ -4,7 +4,7 @@ use super::prompt::CrowdPrompt;
 use super::wording::tokens_of;
 use parlor_check::LocatedFile;
 use parlor_experiments::{Experiment, Study};
-use parlor_model::file_problem::FileProblems;
+use parlor_model::files::file_problem::FileProblems;
 
 const SETTING: &str = "thinking.prompt_tokens_max";
 

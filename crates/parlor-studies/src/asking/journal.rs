@@ -10,7 +10,7 @@ use parlor_console::output::{unreadable, unwritable};
 use parlor_experiments::report::ReplyOrigin;
 use parlor_llm::is_known_to_ignore_temperature;
 use parlor_llm::model::ReasoningRoom;
-use parlor_model::encoding::{UTF_8_BOM, UnreadableText, has_bom};
+use parlor_model::files::encoding::{UTF_8_BOM, UnreadableText, has_bom};
 use parlor_model::{ReasoningEffort, TokenCount};
 use parlor_os::files;
 use serde::{Deserialize, Serialize};

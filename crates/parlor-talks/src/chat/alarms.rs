@@ -4,8 +4,8 @@ use super::parts::ChatParts;
 use crate::talk::answer::ChatMarks;
 use async_trait::async_trait;
 use parlor_macros::outlined;
-use parlor_model::room::TalkChange;
-use parlor_model::session::title_of;
+use parlor_model::talks::room::TalkChange;
+use parlor_model::talks::session::title_of;
 use parlor_model::{ConversationId, LineEdit, SessionLine};
 use parlor_ports::PortResult;
 

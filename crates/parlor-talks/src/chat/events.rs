@@ -3,8 +3,8 @@
 
 use super::parts::ChatParts;
 use chrono::{DateTime, Utc};
-use parlor_model::session::character_id;
-use parlor_model::trace::SpanContext;
+use parlor_model::steps::trace::SpanContext;
+use parlor_model::talks::session::character_id;
 use parlor_model::{
     AnswerState, AnswerTask, ConversationId, Effects, Envelope, EventBody, EventId, LineEdit,
     LineMarks, MessageId, OutboxRow, SessionEvent, SessionLine,

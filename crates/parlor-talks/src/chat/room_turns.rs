@@ -7,7 +7,7 @@
 
 use super::events::AnswerRequest;
 use super::parts::ChatParts;
-use parlor_model::room::{Room, RoomTurn};
+use parlor_model::talks::room::{Room, RoomTurn};
 use parlor_model::{AnswerTask, ConversationId, EventId};
 use parlor_ports::PortResult;
 use parlor_services::chat::SessionPush;

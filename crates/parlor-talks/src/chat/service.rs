@@ -16,8 +16,8 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::has_talks;
 use parlor_macros::outlined;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::room::{Room, TalkSetup};
+use parlor_model::talks::room::{Room, TalkSetup};
+use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{
     ConversationId, ConversationStatus, MessageId, Session, SessionLine, Slug, SpeakerRole,
 };

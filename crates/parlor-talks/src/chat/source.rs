@@ -5,7 +5,7 @@ use super::awaited_turns::AwaitedTurns;
 use crate::talk::hub::{ConnectionPermit, NewListener, OpenTalk, TalkHub};
 use async_trait::async_trait;
 use parlor_macros::outlined;
-use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, PERSON_SEAT, Room, RoomLine};
+use parlor_model::talks::room::{CHARACTER_SEAT, NamedRoomLine, PERSON_SEAT, Room, RoomLine};
 use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::cache::SessionHolder;

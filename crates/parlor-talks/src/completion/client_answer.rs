@@ -3,8 +3,8 @@
 use crate::talk::answer::PreparedAnswer;
 use parlor_cards::lore::tokens;
 use parlor_model::TokenCount;
-use parlor_model::client::ReplyForm;
-use parlor_model::nameless::said_to;
+use parlor_model::generation::client::ReplyForm;
+use parlor_model::text::nameless::said_to;
 use parlor_services::completion::{AnswerEnding, CharacterAnswer, CompletionError};
 use parlor_services::dialect::Utterance;
 use parlor_world::{Prompt, Purpose};

@@ -4,8 +4,10 @@ use super::local::LocalRoom;
 use super::{RoomHost, rules};
 use crate::talk::quota::BRANCH_BYTES_MAX;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::branch::BRANCH_BYTES_PER_LINE;
-use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState, SeatNumber};
+use parlor_model::talks::branch::BRANCH_BYTES_PER_LINE;
+use parlor_model::talks::room::{
+    MemberStanding, Room, RoomLine, RoomMember, RoomState, SeatNumber,
+};
 use parlor_model::{ConversationId, LineChanges, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};

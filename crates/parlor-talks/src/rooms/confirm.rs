@@ -5,7 +5,7 @@ use super::RoomHost;
 use super::local::{LocalRoom, LockedRoom};
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{Room, SeatNumber};
+use parlor_model::talks::room::{Room, SeatNumber};
 use parlor_services::talk::connection::TalkSlot;
 use parlor_services::talk::error::TalkError;
 use std::sync::Arc;

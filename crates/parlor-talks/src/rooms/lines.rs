@@ -8,7 +8,7 @@ use crate::talk::commands::{CommandRun, FurtherLine, NEAR_LINES, TalkTables, cau
 use async_trait::async_trait;
 use parlor_engine::rooms::{RoomRules, TurnRequest};
 use parlor_macros::outlined;
-use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;

@@ -5,7 +5,7 @@ use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
 use crate::talk::hub::NewListener;
 use crate::talk::parts::TalkParts;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{RoomLineFilter, RoomStore};

@@ -3,11 +3,11 @@
 use super::{RoomHost, full, impossible, rules};
 use crate::talk::guests;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{
+use parlor_model::talks::room::{
     MemberStanding, NARRATOR_SEAT, Privacy, Room, RoomLine, RoomState, SeatNumber,
 };
-use parlor_model::session::title_of;
-use parlor_model::transcript::TranscriptSpeaker;
+use parlor_model::talks::session::title_of;
+use parlor_model::talks::transcript::TranscriptSpeaker;
 use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole};
 use parlor_services::rooms::{JoinedTalk, NewRoom};
 use parlor_services::talk::error::TalkError;

@@ -10,8 +10,8 @@ use crate::talk::commands::busy;
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{MemberStanding, Room, RoomCharacter, RoomMember, SeatNumber};
-use parlor_model::transcript::TranscriptSpeaker;
+use parlor_model::talks::room::{MemberStanding, Room, RoomCharacter, RoomMember, SeatNumber};
+use parlor_model::talks::transcript::TranscriptSpeaker;
 use parlor_model::{ConversationId, Name, SessionLine};
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
 use parlor_services::rooms::{

@@ -3,7 +3,7 @@
 use crate::talk::hub::{SLOW_AFTER, TalkHub, TalkListeners};
 use chrono::{DateTime, Utc};
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurnKind, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, RoomMember, RoomTurnKind, SeatNumber};
 use parlor_services::talk::connection::TalkUpdate;
 use std::sync::Arc;
 use std::time::Instant;

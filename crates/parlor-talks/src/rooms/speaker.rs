@@ -8,7 +8,7 @@ use super::progress::TurnProgress;
 use super::{RoomHost, rules};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parlor_engine::rooms::{Interruption, Rewording, RoomRules};
-use parlor_model::room::{Privacy, Room, RoomLine, RoomTurn};
+use parlor_model::talks::room::{Privacy, Room, RoomLine, RoomTurn};
 use parlor_model::{AnswerState, EventId, LineMarks, MessageId};
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_services::talk::error::TalkError;

@@ -4,7 +4,7 @@
 use super::RoomHost;
 use super::local::{LocalRoom, LockedRoom};
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
-use parlor_model::room::{PERSON_SEAT, Room};
+use parlor_model::talks::room::{PERSON_SEAT, Room};
 use parlor_ranking::{FoundLine, Past, RecallScope};
 use parlor_services::talk::error::TalkError;
 

@@ -2,7 +2,7 @@
 
 use super::RoomHost;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ConversationId, LineCare, LineEdit, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};

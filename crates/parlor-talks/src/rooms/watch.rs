@@ -5,7 +5,7 @@ use super::local::LocalRoom;
 use chrono::{DateTime, Utc};
 use futures::StreamExt;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{Room, RoomMember};
+use parlor_model::talks::room::{Room, RoomMember};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_runtime::lease::LeaseRenewal;

@@ -1,7 +1,7 @@
 //! Picks out the answer that a request is waiting for among all that happens in a talk.
 
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{NamedRoomLine, Room, RoomLine};
+use parlor_model::talks::room::{NamedRoomLine, Room, RoomLine};
 use parlor_model::{AnswerState, ConversationId, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;

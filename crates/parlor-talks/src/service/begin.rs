@@ -3,8 +3,8 @@
 use crate::error::unknown_character;
 use crate::service::planner::RoomPlanner;
 use crate::{CastView, JoinedChat, RoomCast, Talks};
-use parlor_model::room::{Room, TalkSetup};
-use parlor_model::talk_options::TalkChoices;
+use parlor_model::talks::room::{Room, TalkSetup};
+use parlor_model::talks::talk_options::TalkChoices;
 use parlor_model::{ConversationId, Session};
 use parlor_ports::PortError;
 use parlor_services::chat::{JoinRequest, SessionChoice};

@@ -3,8 +3,8 @@
 use crate::talk::answer::Answerer;
 use crate::talk::prompt_view::PromptViewer;
 use crate::{StoredTalk, TalkForm, TalkRef, Talks};
-use parlor_model::room::{Room, TalkChange};
-use parlor_model::talk_options::is_unprintable;
+use parlor_model::talks::room::{Room, TalkChange};
+use parlor_model::talks::talk_options::is_unprintable;
 use parlor_model::{AccountId, ConversationId, MessageId};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};

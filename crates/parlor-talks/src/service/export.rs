@@ -2,7 +2,7 @@
 
 use crate::{StoredTalk, TalkForm, Talks};
 use parlor_model::ConversationId;
-use parlor_model::room::{NamedRoomLine, Room};
+use parlor_model::talks::room::{NamedRoomLine, Room};
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
 use parlor_ports::room_store::RoomLineFilter;

@@ -1,8 +1,8 @@
 //! Makes something happen in a world, or in one talk.
 
 use crate::{StoredTalk, TalkRef, Talks};
-use parlor_model::plot::{CastCircle, FACT_CHARS_MAX, FACTS_MAX, FactPoster, PostedFact};
-use parlor_model::room::RoomLine;
+use parlor_model::talks::plot::{CastCircle, FACT_CHARS_MAX, FACTS_MAX, FactPoster, PostedFact};
+use parlor_model::talks::room::RoomLine;
 use parlor_model::text::printable;
 use parlor_model::{FactId, LineEdit, MessageId};
 use parlor_ports::facts::{FACTS_FRESH_FOR, FactPosting};

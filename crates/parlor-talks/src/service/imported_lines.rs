@@ -2,9 +2,9 @@
 
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_crisis::{CrisisHelp, stretch_after};
-use parlor_model::care::{CareStretch, LineCare};
-use parlor_model::plot::{LinePlot, PlotMark};
-use parlor_model::transcript::{TranscriptLine, TranscriptSpeaker};
+use parlor_model::talks::care::{CareStretch, LineCare};
+use parlor_model::talks::plot::{LinePlot, PlotMark};
+use parlor_model::talks::transcript::{TranscriptLine, TranscriptSpeaker};
 use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole};
 
 /// The smallest difference between two times that the stores keep.

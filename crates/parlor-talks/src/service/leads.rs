@@ -4,8 +4,8 @@ use crate::{StoredTalk, TalkTopics, Talks};
 use parlor_engine::mood::TREATED_LINES_MAX;
 use parlor_engine::plot::{FactMind, LineAccusation, OpenTopics, PlayerCase, PlotListener};
 use parlor_engine::treatment::Treatment;
-use parlor_model::plot::Playthrough;
-use parlor_model::room::{MemberStanding, RoomLine, SeatNumber};
+use parlor_model::talks::plot::Playthrough;
+use parlor_model::talks::room::{MemberStanding, RoomLine, SeatNumber};
 use parlor_model::{ConversationId, MessageId, Slug};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_services::talk::error::TalkResult;
@@ -51,7 +51,7 @@ impl Talks {
             trust: None,
             playthrough: playthrough.clone().into(),
             facts: FactBook::of_playthrough(
-                &playthrough,
+                playthrough,
                 &world.crisis_phrases,
                 &[&world.plot.facts],
             ),

@@ -2,8 +2,8 @@
 
 use crate::{StoredTalk, Talks};
 use parlor_model::Slug;
-use parlor_model::room::{NamedRoomLine, RoomCharacter, RoomLine};
-use parlor_model::talk_options::KeptGreeting;
+use parlor_model::talks::room::{NamedRoomLine, RoomCharacter, RoomLine};
+use parlor_model::talks::talk_options::KeptGreeting;
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::page::{Cursor, Page};

@@ -3,7 +3,7 @@
 use crate::error::unknown_character;
 use crate::service::planner::RoomPlanner;
 use crate::{TalkForm, TalkRef, Talks};
-use parlor_model::room::{Room, RoomCharacter};
+use parlor_model::talks::room::{Room, RoomCharacter};
 use parlor_model::{ConversationId, Name, Slug};
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::error::TalkResult;

@@ -2,11 +2,11 @@
 
 use crate::{StoredTalk, Talks};
 use parlor_model::Session;
-use parlor_model::earlier_personas::EarlierPersonas;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::persona::Persona;
-use parlor_model::room::{PERSON_SEAT, Room, TalkChange, TalkSetup};
-use parlor_model::talk_options::PersonaChoice;
+use parlor_model::talks::earlier_personas::EarlierPersonas;
+use parlor_model::talks::persona::Persona;
+use parlor_model::talks::room::{PERSON_SEAT, Room, TalkChange, TalkSetup};
+use parlor_model::talks::talk_options::PersonaChoice;
+use parlor_model::text::nameless::NAMELESS;
 use parlor_ports::sessions::SessionFilter;
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::visitor::Visitor;

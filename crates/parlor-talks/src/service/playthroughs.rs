@@ -4,7 +4,7 @@ use crate::Talks;
 use chrono::{DateTime, Utc};
 use parlor_engine::plot::PlayerCase;
 use parlor_model::FactId;
-use parlor_model::plot::{CastCircle, Playthrough, PlaythroughChange, PlaythroughFact};
+use parlor_model::talks::plot::{CastCircle, Playthrough, PlaythroughChange, PlaythroughFact};
 use parlor_model::text::without_invisible;
 use parlor_ports::facts::FACTS_FRESH_FOR;
 use parlor_ports::playthroughs::{

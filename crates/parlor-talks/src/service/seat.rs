@@ -3,8 +3,8 @@
 use crate::service::awaited::{AskedLine, AwaitedAnswer};
 use crate::{CastView, TalkForm, TalkRef, Talks};
 use chrono::{DateTime, Utc};
-use parlor_model::plot::CastCircle;
-use parlor_model::room::{NamedRoomLine, Room, RoomLine};
+use parlor_model::talks::plot::CastCircle;
+use parlor_model::talks::room::{NamedRoomLine, Room, RoomLine};
 use parlor_model::{MessageId, Session, SessionLine};
 use parlor_ports::PortError;
 use parlor_services::rooms::RoomCommand;

@@ -2,9 +2,9 @@
 
 use crate::Talks;
 use parlor_engine::rooms::{GOSSIP_LINES_MAX, RoomRules};
-use parlor_model::nameless::NAMELESS;
-use parlor_model::room::{NamedRoomLine, Room, RoomLine};
-use parlor_model::withheld::WithheldReason;
+use parlor_model::talks::room::{NamedRoomLine, Room, RoomLine};
+use parlor_model::talks::withheld::WithheldReason;
+use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{ConversationId, MessageId, Name, Session};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;

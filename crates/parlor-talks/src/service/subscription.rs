@@ -3,7 +3,7 @@
 use crate::{AwaitedAnswer, TalkForm, TalkRef, TalkSeat, Talks};
 use parking_lot::Mutex;
 use parlor_model::Session;
-use parlor_model::room::{NamedRoomLine, Room, SeatNumber};
+use parlor_model::talks::room::{NamedRoomLine, Room, SeatNumber};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_services::chat::{JoinRequest, SessionChoice};

@@ -2,8 +2,8 @@
 
 use crate::{ChatPartner, StoredTalk, Talks};
 use parlor_memory::turn::chat_model;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
+use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{ConversationId, Dice, MessageKind, Slug};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_runtime::WorldRuntime;

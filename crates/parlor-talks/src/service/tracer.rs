@@ -2,7 +2,7 @@
 //! command can search while no server runs.
 
 use crate::TalkForm;
-use parlor_model::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine};
+use parlor_model::talks::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine};
 use parlor_model::{AccountId, ConversationId, Session};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;

@@ -5,11 +5,11 @@ use crate::service::planner::RoomPlanner;
 use crate::talk::title::title_from_line;
 use crate::{ChatPartner, TalkForm, TalkRef, Talks};
 use chrono::{DateTime, Utc};
-use parlor_model::branch::BRANCH_BYTES_PER_LINE;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::room::{CHARACTER_SEAT, Room, TalkChange, TalkSetup};
-use parlor_model::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
-use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
+use parlor_model::talks::branch::BRANCH_BYTES_PER_LINE;
+use parlor_model::talks::room::{CHARACTER_SEAT, Room, TalkChange, TalkSetup};
+use parlor_model::talks::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
+use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
+use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortError;
 use parlor_ports::room_store::RoomLineFilter;
@@ -49,8 +49,8 @@ impl Talks {
             _ if after > 0 => None,
             Some(world) => talk
                 .greeter(&world)
-                .and_then(|me| world.chat_greeting(&chat, me, own_name)),
-            None => parlor_world::greeting_without_world(&chat, own_name),
+                .and_then(|me| world.chat_greeting(chat, me, own_name)),
+            None => parlor_world::greeting_without_world(chat, own_name),
         };
         let mut lines = Vec::from_iter(greeting.map(|text| TranscriptLine {
             by: TranscriptSpeaker::Character(0),

@@ -3,8 +3,8 @@
 
 use crate::{StoredTalk, Talks};
 use parlor_model::ConversationId;
-use parlor_model::persona::Persona;
-use parlor_model::room::Room;
+use parlor_model::talks::persona::Persona;
+use parlor_model::talks::room::Room;
 use parlor_ports::memories::Acquaintance;
 use parlor_ranking::{TakenBack, TakenBackLine};
 use parlor_services::talk::error::TalkResult;

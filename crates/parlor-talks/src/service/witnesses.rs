@@ -2,7 +2,7 @@
 
 use crate::{CastView, Talks};
 use parlor_model::MoveState;
-use parlor_model::plot::{CastCircle, CircleMember};
+use parlor_model::talks::plot::{CastCircle, CircleMember};
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_world::World;
 use parlor_world::file::CHARACTERS_MAX;

@@ -5,7 +5,7 @@ use super::quota::LineQuota;
 use super::stretch::{self, IncomingLine, MarkedLine};
 use super::{guests, help, typed};
 use async_trait::async_trait;
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{LineMarks, MessageId};
 use parlor_ports::PortResult;
 use parlor_runtime::retry::Backoff;

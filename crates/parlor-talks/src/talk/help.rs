@@ -2,7 +2,7 @@
 
 use crate::talk::parts::TalkParts;
 use parlor_crisis::shown_help::ShownHelp;
-use parlor_model::room::{RoomLine, SeatNumber};
+use parlor_model::talks::room::{RoomLine, SeatNumber};
 use parlor_telemetry::count_crisis_help;
 use parlor_world::World;
 

@@ -6,7 +6,7 @@ use crate::talk::parts::TalkParts;
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
 use parlor_memory::Forgetting;
 use parlor_memory::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{LineCare, MessageId};
 use parlor_ports::PortResult;
 use parlor_runtime::WorldRuntime;

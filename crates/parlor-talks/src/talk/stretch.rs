@@ -5,7 +5,7 @@
 use crate::talk::parts::TalkParts;
 use parlor_crisis::{Pain, SentencePain, stretch_after};
 use parlor_memory::turn::danger_model;
-use parlor_model::room::{Room, RoomLine};
+use parlor_model::talks::room::{Room, RoomLine};
 use parlor_model::{ConversationId, LineCare, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_world::{Character, World};
@@ -128,7 +128,7 @@ pub(super) async fn mark_changed(
         return Ok(line.care.clone());
     };
     let phrases = &world.crisis_phrases;
-    let old = LineCare::graver(line.care.clone(), phrases.care_for(&line));
+    let old = LineCare::graver(line.care.clone(), phrases.care_for(line));
     let LineEdit::Replace(text) = edit else {
         return Ok(old);
     };
@@ -137,7 +137,7 @@ pub(super) async fn mark_changed(
         talk: talk.id,
         id: line.id,
         text,
-        cast: &world.cast_in(&talk),
+        cast: &world.cast_in(talk),
         is_story: Some(line.changes.in_story.unwrap_or(phrases.is_story())),
     };
     Ok(LineCare::graver(old, mark(parts, &world, new).await?.care))

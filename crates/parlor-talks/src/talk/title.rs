@@ -1,8 +1,7 @@
 //! A chat is called after a line unless its owner has named it, and that title is as private as the line.
 
-use parlor_model::LineCare;
-use parlor_model::session::title_of;
-use parlor_model::{Session, SessionLine, SpeakerRole};
+use parlor_model::talks::session::title_of;
+use parlor_model::{LineCare, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::sessions::Sessions;

@@ -2,7 +2,7 @@
 
 use parlor_cards::with_names;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{Room, SeatNumber};
+use parlor_model::talks::room::{Room, SeatNumber};
 use parlor_services::talk::error::TalkError;
 
 /// The doors bound the size of a line as it is typed. This bounds what names add to it.

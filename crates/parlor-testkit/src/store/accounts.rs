@@ -3,7 +3,7 @@
 use chrono::{DateTime, TimeDelta, Utc};
 use futures::future::join_all;
 use parlor_model::AccountId;
-use parlor_model::account::{Account, AccountRole, Username};
+use parlor_model::people::account::{Account, AccountRole, Username};
 use parlor_ports::accounts::{CreateResult, KeyDigest, NETWORKS_MAX, PasswordHash, PaymentResult};
 use parlor_ports::store::Store;
 use std::sync::Arc;

@@ -3,9 +3,8 @@
 use super::fixture::slug;
 use super::sessions::{ann, append, at, begun, id, told};
 use futures::future::join_all;
-use parlor_model::LineEdit;
-use parlor_model::SessionLine;
-use parlor_model::branch::BRANCH_BYTES_PER_LINE;
+use parlor_model::talks::branch::BRANCH_BYTES_PER_LINE;
+use parlor_model::{LineEdit, SessionLine};
 use parlor_ports::invitations::digest;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::session_edits::{LineReplacement, SessionBranch};

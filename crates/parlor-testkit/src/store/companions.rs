@@ -1,8 +1,8 @@
 //! Companions, and the runs in which they talk.
 
 use chrono::{DateTime, Utc};
-use parlor_model::account::{Account, AccountRole};
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
+use parlor_model::people::account::{Account, AccountRole};
 use parlor_model::{
     AccountId, Activity, ConversationId, Difficulty, Household, Mood, PastConversation, Slug, Tie,
 };

@@ -4,7 +4,7 @@ use super::fixture::slug;
 use super::sessions::at;
 use futures::future::join_all;
 use parlor_model::FactId;
-use parlor_model::plot::{CastCircle, FactPoster, PostedFact};
+use parlor_model::talks::plot::{CastCircle, FactPoster, PostedFact};
 use parlor_ports::facts::FactPosting;
 use parlor_ports::store::Store;
 use std::sync::Arc;

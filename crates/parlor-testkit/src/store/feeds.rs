@@ -1,7 +1,7 @@
 //! Rules of feeds: their posts, who sees them, and their counts.
 
 use super::fixture::{all_messages, at, conversation, log, slug, stored, talk, texts, walk};
-use parlor_model::feed::{NewPost, Post, PostKind, feed_of};
+use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_of};
 use parlor_model::{
     Conversation, ConversationKind, ConversationStatus, Message, MessageId, MessageKind, Slug,
     SpeakerRole,

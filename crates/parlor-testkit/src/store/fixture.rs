@@ -1,7 +1,7 @@
 //! Fixtures for the rules: conversations, lines and outbox rows. Ids are sequential, not random.
 
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::trace::SpanContext;
+use parlor_model::steps::trace::SpanContext;
 use parlor_model::{
     Clock, Conversation, ConversationId, ConversationKind, ConversationStatus, Effects, Envelope,
     EventBody, EventId, Guard, Message, MessageId, MessageKind, NewMessage, OutboxRow, Slug,

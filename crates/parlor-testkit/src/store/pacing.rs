@@ -1,7 +1,7 @@
 //! Rules of the pace that people set.
 
 use super::fixture::{at, conversation, log, scene, slug, talk};
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Happening, Store};
 use std::sync::Arc;

@@ -5,7 +5,7 @@ use super::fixture::slug;
 use super::room_memory::room;
 use super::rooms::line;
 use super::sessions::{ann, append, at, begun, ben, id, told};
-use parlor_model::room::Room;
+use parlor_model::talks::room::Room;
 use parlor_model::{AccountId, ConversationId, LineEdit};
 use parlor_ports::past_lines::TalkTablesKind::{self, Chats, Rooms};
 use parlor_ports::past_lines::{LineEmbeddings, LineRange};

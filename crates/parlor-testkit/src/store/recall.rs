@@ -2,9 +2,9 @@
 
 use super::fixture::{apply, at, conversation, heard_by, open, say, slug, texts, walk};
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::Name;
-use parlor_model::recall::Reminder;
-use parlor_model::{Conversation, Effects, words};
+use parlor_model::conversations::recall::Reminder;
+use parlor_model::text::words;
+use parlor_model::{Conversation, Effects, Name};
 use parlor_ports::recall::{SearchRequest, SearchResult, Sort};
 use parlor_ports::store::{SceneRecord, SceneRequest, Store};
 use std::sync::Arc;

@@ -4,7 +4,7 @@ use super::accounts::made;
 use super::fixture::slug;
 use super::rooms::{line, room_of_both};
 use super::sessions::{ann, at, ben, id};
-use parlor_model::room::{MemberStanding, Room, RoomCharacter, RoomLine, RoomMember};
+use parlor_model::talks::room::{MemberStanding, Room, RoomCharacter, RoomLine, RoomMember};
 use parlor_model::{LineEdit, MessageId};
 use parlor_ports::memories::{Acquaintance, HeardLineFilter, PersonMemory};
 use parlor_ports::store::Store;

@@ -4,8 +4,8 @@ use super::accounts::made;
 use super::fixture::slug;
 use super::sessions::{ann, at, ben, id};
 use futures::future::join_all;
-use parlor_model::earlier_personas::EarlierPersonas;
-use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState};
+use parlor_model::talks::earlier_personas::EarlierPersonas;
+use parlor_model::talks::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState};
 use parlor_model::{AccountId, LineChanges, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::room_store::{RoomCommit, RoomLineFilter};
 use parlor_ports::store::Store;
@@ -62,7 +62,7 @@ pub(super) fn line(order: u32, account: Uuid, audience: &[u32]) -> RoomLine {
         whisper: false,
         fallback: false,
         passes_on: None,
-        drawn_from: parlor_model::room::Privacy::Open,
+        drawn_from: parlor_model::talks::room::Privacy::Open,
         account: Some(account),
         at: at(order.into()),
         changes: LineChanges::default(),

@@ -3,14 +3,13 @@
 use super::accounts::made;
 use super::fixture::{in_seconds, slug};
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::LineMarks;
-use parlor_model::care::CareStretch;
-use parlor_model::room::{TalkChange, TalkOptions};
-use parlor_model::session::character_id;
-use parlor_model::trace::SpanContext;
+use parlor_model::steps::trace::SpanContext;
+use parlor_model::talks::care::CareStretch;
+use parlor_model::talks::room::{TalkChange, TalkOptions};
+use parlor_model::talks::session::character_id;
 use parlor_model::{
     AccountId, ConversationId, ConversationStatus, Envelope, EventBody, EventId, LineCare,
-    MessageId, OutboxRow, Session, SessionEvent, SessionLine, SpeakerRole,
+    LineMarks, MessageId, OutboxRow, Session, SessionEvent, SessionLine, SpeakerRole,
 };
 use parlor_ports::care::CareContext;
 use parlor_ports::sessions::{AppendResult, LINES_SINCE_MAX, NewLine, SessionFilter};

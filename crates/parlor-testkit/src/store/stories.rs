@@ -3,7 +3,7 @@
 use super::room_memory::room;
 use super::rooms::line;
 use super::sessions::{ann, append, begun, ben, id, told};
-use parlor_model::room::Room;
+use parlor_model::talks::room::Room;
 use parlor_model::{AccountId, ConversationId, LineEdit};
 use parlor_ports::session_edits::LineReplacement;
 use parlor_ports::store::Store;

@@ -3,7 +3,7 @@
 use super::fixture::{at, commit, log, row, slug};
 use futures::future::join_all;
 use parlor_characters::Requester;
-use parlor_model::travel::PlaceRecord;
+use parlor_model::conversations::travel::PlaceRecord;
 use parlor_model::{
     ConversationId, Effects, Envelope, EventId, Guard, Incident, Move, MoveState, MovedBy,
     NameAndSlug, NewMove, NewTravelRun, OutboxRow, RunId, Slug, Traveller,
@@ -47,7 +47,7 @@ pub(super) fn made(run: RunId, n: u32, from: Option<&str>, to: &str, who: &[&str
             text: format!("scene {n}"),
             took_part: who.iter().map(|who| who.to_uppercase().into()).collect(),
             consequence: "off".to_owned(),
-            storyline: Some(parlor_model::travel::StorylineProgress {
+            storyline: Some(parlor_model::conversations::travel::StorylineProgress {
                 part: 1,
                 thing: Some("hat".to_owned()),
                 ..Default::default()

@@ -20,7 +20,7 @@ use crate::worker::character::{AckMode, Concurrency, Handling, RoleFactory};
 use chrono::{DateTime, Utc};
 use futures::StreamExt;
 use parlor_engine::mechanics::bots::{Acknowledge, Bots};
-use parlor_model::dice::Roll;
+use parlor_model::process::dice::Roll;
 use parlor_model::{Dice, Name, Slug};
 use parlor_ports::bus::Bus;
 use parlor_ports::directory::Lease;

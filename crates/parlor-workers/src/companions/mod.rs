@@ -17,7 +17,7 @@ pub use work::work;
 use chrono::{DateTime, Utc};
 use parlor_engine::EngineError;
 use parlor_engine::companions::{About, Agenda, Generator, HouseholdTurn, Skip};
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
 use parlor_model::{AccountId, ConversationId, Dice, Difficulty, Household};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{

@@ -3,7 +3,7 @@
 use super::Producer;
 use chrono::{DateTime, Utc};
 use parlor_engine::companions::{CompanionRules, newcomers};
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
 use parlor_model::{AccountId, Activity, Companion, Dice, Household};
 use parlor_ports::companions::BulkConversation;
 use uuid::Uuid;

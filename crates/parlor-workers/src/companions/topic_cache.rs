@@ -3,7 +3,7 @@
 use super::Producer;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
 use parlor_ports::PortResult;
 use parlor_ports::companions::TopicStore;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -4,7 +4,7 @@ use super::{GenerationOptions, Producer};
 use chrono::{DateTime, Utc};
 use metrics::{counter, histogram};
 use parlor_engine::companions::Agenda;
-use parlor_model::companion::DEFAULT_BATCH;
+use parlor_model::people::companion::DEFAULT_BATCH;
 use parlor_model::{AccountId, Clock, Slug};
 use parlor_ports::companions::{
     BatchResult, BulkOutcome, ClaimedBatch, GenerationRun, RunStatus, RunTotals,

@@ -160,7 +160,7 @@ impl Recording {
         if !next(&mut from, &mut line, 1)? {
             return Err(RecordingError::NoHeader("it is empty".to_owned()));
         }
-        if parlor_model::encoding::has_bom(&line) {
+        if parlor_model::files::encoding::has_bom(&line) {
             return Err(RecordingError::Encoding);
         }
         let header = header(&line)?;

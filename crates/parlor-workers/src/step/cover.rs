@@ -3,7 +3,7 @@
 
 use super::StepRunner;
 use parlor_model::Slug;
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_ports::presence::{RoleReport, RoleStatus};
 use parlor_ports::store::SceneRecord;
 use parlor_world::Character;

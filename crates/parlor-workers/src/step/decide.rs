@@ -9,7 +9,7 @@ use super::{
 use parlor_engine::quarrels::SceneQuarrels;
 use parlor_engine::{Decision, Scene};
 use parlor_model::Envelope;
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_ports::store::SceneRecord;
 use parlor_world::{Character, World};
 use std::ops::ControlFlow::{self, Break, Continue};

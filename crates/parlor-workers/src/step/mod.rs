@@ -37,7 +37,7 @@ use parking_lot::{Mutex, RwLock};
 use parlor_engine::plan::WordSource;
 use parlor_engine::plot::FactMind;
 use parlor_engine::{Decision, Engine, Plan, Scene};
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_model::{Clock, Effects, Envelope, EventId, LatencyBreakdown, OutboxRow, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;

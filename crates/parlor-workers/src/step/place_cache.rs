@@ -7,7 +7,7 @@
 use super::reservations::{PlaceKey, Reservations};
 use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
-use parlor_model::travel::{HERE_MAX, Occupant, PlaceRecord};
+use parlor_model::conversations::travel::{HERE_MAX, Occupant, PlaceRecord};
 use parlor_model::{Effects, Move, MoveState, Slug};
 use parlor_world::Place;
 use std::collections::{HashMap, HashSet};

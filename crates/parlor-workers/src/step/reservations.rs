@@ -3,7 +3,7 @@
 
 use parking_lot::Mutex;
 use parlor_model::Slug;
-use parlor_model::travel::{Occupant, PlaceRecord};
+use parlor_model::conversations::travel::{Occupant, PlaceRecord};
 use std::collections::HashSet;
 use std::sync::Arc;
 

@@ -11,8 +11,8 @@ use super::{
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, ArrivalOutcome, Departure, Stop, TravelChoice, TravelQuestion};
-use parlor_model::pace::Pace;
-use parlor_model::travel::PlaceRecord;
+use parlor_model::conversations::pace::Pace;
+use parlor_model::conversations::travel::PlaceRecord;
 use parlor_model::{Dice, Effects, Envelope, EventId, Incident, Move, MovedBy};
 use parlor_ports::PortResult;
 use parlor_ports::store::CommitOutcome;

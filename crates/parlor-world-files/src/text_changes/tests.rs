@@ -26,8 +26,12 @@ fn bundled_texts() -> impl Iterator<Item = &'static str> {
 
 fn pointers(json: &Json, at: &str, all: &mut Vec<String>) {
     let of_table = json.as_object().into_iter().flatten();
-    let of_table =
-        of_table.map(|(key, value)| (parlor_model::json_schema::escape(key).to_string(), value));
+    let of_table = of_table.map(|(key, value)| {
+        (
+            parlor_model::files::json_schema::escape(key).to_string(),
+            value,
+        )
+    });
     let of_list = json.as_array().into_iter().flatten().enumerate();
     for (key, value) in of_table.chain(of_list.map(|(index, value)| (index.to_string(), value))) {
         let pointer = format!("{at}/{key}");

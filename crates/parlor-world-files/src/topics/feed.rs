@@ -2,8 +2,8 @@
 
 use anyhow::{Context, ensure};
 use parlor_import::markup::{attribute, unescaped, without_tags};
-use parlor_model::encoding;
-use parlor_model::topic::Topic;
+use parlor_model::conversations::topic::Topic;
+use parlor_model::files::encoding;
 use quick_xml::NsReader;
 use quick_xml::events::{BytesStart, Event};
 use quick_xml::name::ResolveResult;

@@ -2,8 +2,8 @@
 //! carries them out.
 
 use super::PersonCondition;
-use parlor_model::json_schema::{Validator, ViolationDetail};
-use parlor_model::plot::CastCircle;
+use parlor_model::files::json_schema::{Validator, ViolationDetail};
+use parlor_model::talks::plot::CastCircle;
 use parlor_ranking::TermRun;
 use serde_json::Value;
 

@@ -1,8 +1,8 @@
 //! Finds the characters in a circle, and the members that a world's file means by their names.
 
 use crate::{Character, Place};
-use parlor_model::plot::{CastCircle, CircleMember};
-use parlor_model::spelling::{shorten, suggest};
+use parlor_model::talks::plot::{CastCircle, CircleMember};
+use parlor_model::text::spelling::{shorten, suggest};
 use std::collections::BTreeMap;
 
 impl Character {

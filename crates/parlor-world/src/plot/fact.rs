@@ -3,8 +3,8 @@
 use crate::Character;
 use chrono::{DateTime, Utc};
 use parlor_crisis::CrisisHelp;
-use parlor_model::plot::{CastCircle, Playthrough, PlaythroughFact, PostedFact};
-use parlor_model::spelling::shorten;
+use parlor_model::talks::plot::{CastCircle, Playthrough, PlaythroughFact, PostedFact};
+use parlor_model::text::spelling::shorten;
 use parlor_model::{FactId, Slug};
 use parlor_ranking::{TermRun, TermSet};
 use std::collections::BTreeMap;

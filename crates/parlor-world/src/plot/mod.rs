@@ -23,8 +23,8 @@ pub use self::reaction::ReactionKind;
 pub use parlor_crisis::quotations::Quotations;
 
 use crate::Character;
-use parlor_model::plot::{CastCircle, LinePlot};
-use parlor_model::story_date::StoryDate;
+use parlor_model::talks::plot::{CastCircle, LinePlot};
+use parlor_model::talks::story_date::StoryDate;
 use parlor_model::{FactId, Slug};
 use std::sync::Arc;
 use uuid::Uuid;

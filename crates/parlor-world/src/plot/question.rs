@@ -1,6 +1,6 @@
 //! Derives a question for a fact whose author has written none.
 
-use parlor_model::words::{self, Word, is_filler};
+use parlor_model::text::words::{self, Word, is_filler};
 
 const QUESTION_WORDS: [&str; 7] = ["who", "whom", "whose", "what", "where", "why", "how"];
 /// A phrase that begins with a question word is a whole question if it ends with one of these.

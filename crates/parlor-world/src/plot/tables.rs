@@ -1,6 +1,6 @@
 //! Facts, actions and a mystery as they are written in a world file. Editors show these comments to authors.
 
-use parlor_model::plot::FACT_CHARS_MAX;
+use parlor_model::talks::plot::FACT_CHARS_MAX;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Map, Value};

@@ -5,9 +5,9 @@ use super::HearingMark;
 use chrono::{DateTime, NaiveDate, Utc};
 use chrono_tz::Tz;
 use parlor_model::LineKey;
-use parlor_model::memory_source::MemorySource;
-use parlor_model::name::Name;
-use parlor_model::room::Privacy;
+use parlor_model::talks::memory_source::MemorySource;
+use parlor_model::talks::room::Privacy;
+use parlor_model::text::name::Name;
 use std::collections::{BTreeSet, HashMap};
 
 #[derive(Debug, Clone, PartialEq, Eq)]

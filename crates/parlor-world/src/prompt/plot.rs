@@ -1,7 +1,7 @@
 //! The facts that a speaker knows and the actions that they can take.
 
 use crate::plot::{ReactionKind, WorldAction};
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use std::sync::Arc;
 
 /// The plot's part of a prompt. It never contains a secret that a listener may not be told yet.

@@ -5,7 +5,7 @@ use anyhow::{Context, bail};
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::plain;
-use parlor_model::injected_fault::FaultKind;
+use parlor_model::steps::injected_fault::FaultKind;
 use parlor_server::flags::ServerArgs;
 use serde::Deserialize;
 use serde_json::{Value, json};

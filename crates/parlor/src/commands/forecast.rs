@@ -15,7 +15,7 @@ use parlor_console::ExitStatus;
 use parlor_console::bar::ProgressBar;
 use parlor_console::output::say;
 use parlor_engine::companions::CompanionRules;
-use parlor_model::companion::DEFAULT_BATCH;
+use parlor_model::people::companion::DEFAULT_BATCH;
 use parlor_model::{Clock, ManualClock, SystemClock};
 use parlor_runtime::ids::random_id;
 use parlor_server::config::{Config, Settings};

@@ -9,7 +9,7 @@ use clap::Subcommand;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::{Terminal, minute, timestamp};
-use parlor_model::duration::parse_seconds;
+use parlor_model::files::duration::parse_seconds;
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::keys::{ApiKey, KEY_BYTES, KEY_NAME_CHARS_MAX, KEYS_MAX, KeyRecord};
 use parlor_ports::store::Store;

@@ -40,7 +40,7 @@ pub(crate) mod world;
 use anyhow::Context;
 use parlor_console::direct_client;
 use parlor_model::Slug;
-use parlor_model::account::{Account, Username};
+use parlor_model::people::account::{Account, Username};
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
 use std::sync::Arc;

@@ -5,7 +5,7 @@
 use crate::args::RunArgs;
 use anyhow::bail;
 use clap::ValueEnum;
-use parlor_model::spelling::suggest;
+use parlor_model::text::spelling::suggest;
 use parlor_server::process::one_role::RoleName;
 use parlor_world::World;
 

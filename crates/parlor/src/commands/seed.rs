@@ -6,7 +6,7 @@ use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_engine::companions::newcomers;
 use parlor_engine::settings::runaway::Runaway;
-use parlor_model::companion::COMPANIONS_MAX;
+use parlor_model::people::companion::COMPANIONS_MAX;
 use parlor_model::{AccountId, Clock, Dice, SystemClock};
 use parlor_runtime::ids::random_id;
 use parlor_server::config::Config;

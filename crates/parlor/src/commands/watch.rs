@@ -9,7 +9,7 @@ use parlor_console::output::say;
 use parlor_console::render::Terminal;
 use parlor_console::sse::{SseEvent, SseParser};
 use parlor_console::{ExitStatus, reader};
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
 use parlor_model::{Conversation, ConversationId};
 use parlor_ports::store::Happening;
 use parlor_server::flags::ServerArgs;
@@ -206,7 +206,7 @@ struct MoveEvent {
     scene: String,
     consequence: String,
     by: String,
-    storyline: Option<parlor_model::travel::StorylineProgress>,
+    storyline: Option<parlor_model::conversations::travel::StorylineProgress>,
     queue: String,
     state: String,
 }

@@ -3,7 +3,7 @@
 #[path = "../../../../fuzz/fuzz_targets/uploads.rs"]
 mod uploads;
 
-use parlor_model::dice::Dice;
+use parlor_model::process::dice::Dice;
 use std::path::Path;
 
 /// Passes each seed of a target to `read`: as it is, and then with parts of it copied over others.

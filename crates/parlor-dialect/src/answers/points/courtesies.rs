@@ -6,7 +6,7 @@ use crate::answers::clauses::{QUESTION_WORDS, TypedClause};
 use crate::answers::english::{ClauseKind, ENGLISH};
 use crate::answers::meaning::meaning;
 use parlor_crisis::Tact;
-use parlor_model::words::words;
+use parlor_model::text::words::words;
 
 impl HeardLine<'_> {
     /// The points of a greeting that is followed only by short, harmless questions that have no answer of their own:

@@ -6,7 +6,7 @@ use crate::support::load;
 use parlor_dialect::registry;
 use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest};
 use parlor_llm::Provider;
-use parlor_model::client::{ClientParts, OfferedTool, ToolCall};
+use parlor_model::generation::client::{ClientParts, OfferedTool, ToolCall};
 use parlor_services::dialect::Dialect;
 use parlor_world::Prompt;
 use parlor_world::prompt::PromptPlot;

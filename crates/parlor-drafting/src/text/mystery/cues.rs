@@ -3,7 +3,7 @@
 use crate::device::NoteTopic;
 use crate::part::DraftPart;
 use crate::text::wording::DraftWording;
-use parlor_model::words::{self, is_filler};
+use parlor_model::text::words::{self, is_filler};
 use parlor_ranking::TermSet;
 
 /// Shorter words are mostly articles and prepositions.

@@ -4,7 +4,7 @@
 //! sentences, and are about one of the characters whom it names. The order of the words doesn't matter, nor do filler words.
 
 use crate::plot::names::TITLES;
-use parlor_model::words::{self, ends_sentence, is_filler};
+use parlor_model::text::words::{self, ends_sentence, is_filler};
 use parlor_world::World;
 use parlor_world::plot::Fact;
 use std::collections::{BTreeSet, HashMap, HashSet};

@@ -5,7 +5,7 @@ mod index;
 use self::index::TextOwner::{Anybody, Named, Nobody};
 use self::index::{SecretIndex, TextOwner};
 use parlor_model::FactId;
-use parlor_model::plot::CastCircle;
+use parlor_model::talks::plot::CastCircle;
 use parlor_world::answers::AnswersTable;
 use parlor_world::plot::Fact;
 use parlor_world::{Character, GreetingMoment, World};

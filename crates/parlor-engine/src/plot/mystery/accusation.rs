@@ -2,7 +2,7 @@
 
 use crate::plot::asking::{Phrases, phrases};
 use crate::plot::names::{SuspectNames, TITLES};
-use parlor_model::words::{self, ends_sentence_or_row, is_filler};
+use parlor_model::text::words::{self, ends_sentence_or_row, is_filler};
 use parlor_ranking::TermRun;
 use parlor_world::{Character, World};
 use std::sync::LazyLock;

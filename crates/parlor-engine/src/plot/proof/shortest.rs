@@ -2,7 +2,7 @@
 
 use super::sleuth::{Sleuth, SleuthMove, SolutionStep};
 use parlor_model::FactId;
-use parlor_model::plot::CastCircle;
+use parlor_model::talks::plot::CastCircle;
 use parlor_world::plot::{Fact, Mystery};
 use parlor_world::{Character, World};
 use std::sync::Arc;

@@ -1,7 +1,7 @@
 //! Recognises a clause that turns to the whole table.
 
 use super::plain_words::{is_among, only_greets};
-use parlor_model::words::Word;
+use parlor_model::text::words::Word;
 
 /// These mean the table wherever they stand, folded as [`Word::text`] is.
 const EVERYONE: [&str; 13] = [

@@ -6,9 +6,10 @@ mod plain_words;
 
 use everyone::ToEveryone;
 use name_use::{NameUse, dismisses, is_request};
-use parlor_model::room::{Room, RoomMember, SeatNumber};
-use parlor_model::words::{self, TextTokenKind, Word, is_filler};
-use parlor_model::words::{QUESTION_MARKS, ends_sentence_or_row};
+use parlor_model::talks::room::{Room, RoomMember, SeatNumber};
+use parlor_model::text::words::{
+    self, QUESTION_MARKS, TextTokenKind, Word, ends_sentence_or_row, is_filler,
+};
 use plain_words::{Namesake, only_greets};
 
 /// The members that a line names, in order of appearance.

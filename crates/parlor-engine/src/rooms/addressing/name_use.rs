@@ -1,7 +1,7 @@
 //! Tells whether a clause speaks to the member that it names, or only about them.
 
 use super::plain_words::{is_among, only_greets};
-use parlor_model::words::Word;
+use parlor_model::text::words::Word;
 
 /// "I ask Bruno for bread."
 const ASKING_VERBS: &str = "ask asks asking tell tells address addresses greet greets frage frag";

@@ -3,7 +3,7 @@
 //! Capitals and the words beside it decide for any name. A list helps where they say nothing: at the start of a
 //! clause, and in a line without capitals. All lists are folded as [`Word::text`] is.
 
-use parlor_model::words::{Word, is_filler};
+use parlor_model::text::words::{Word, is_filler};
 
 /// Everyday words that are also common as names of people, pets and figures.
 const ALSO_NAMES: &str = "\

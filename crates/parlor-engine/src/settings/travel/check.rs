@@ -3,9 +3,9 @@
 use super::script::{
     IncidentTable, PartTable, SceneRoles, StorylineTable, can_play, fill_line, is_in_group,
 };
-use parlor_model::json_schema::escape;
-use parlor_model::spelling::{shorten, suggest};
-use parlor_model::travel::SCENE_WORDS_MAX;
+use parlor_model::conversations::travel::SCENE_WORDS_MAX;
+use parlor_model::files::json_schema::escape;
+use parlor_model::text::spelling::{shorten, suggest};
 use parlor_world::World;
 use parlor_world::vocabulary::SettingsProblem;
 use std::collections::BTreeSet;

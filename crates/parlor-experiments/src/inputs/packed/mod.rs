@@ -3,7 +3,7 @@
 mod xlsx;
 
 use flate2::read::MultiGzDecoder;
-use parlor_model::encoding;
+use parlor_model::files::encoding;
 use std::borrow::Cow;
 use std::io::Read;
 

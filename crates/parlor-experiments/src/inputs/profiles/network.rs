@@ -7,8 +7,8 @@ use crate::inputs::network::cells::is_nobody;
 use crate::inputs::network::tally::{Occurrences, ReadingTally};
 use crate::inputs::network::{EdgeList, TieSample};
 use indexmap::IndexSet;
-use parlor_model::spelling::suggest;
 use parlor_model::text::grouped;
+use parlor_model::text::spelling::suggest;
 
 /// How many unknown accounts get a line number and a suggested name.
 const LOOKED_UP_MAX: usize = 21;

@@ -12,7 +12,7 @@ use crate::inputs::network::cells::{entries, is_missing, is_nobody, whole_number
 use crate::inputs::network::{ACCOUNTS_MAX, NAME_BYTES_MAX, composed};
 use foldhash::HashMap;
 use indexmap::IndexMap;
-use parlor_model::spelling::suggest;
+use parlor_model::text::spelling::suggest;
 use parlor_model::text::{searchable, shorten};
 use std::sync::Arc;
 

@@ -2,7 +2,7 @@
 
 use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
-use parlor_model::account;
+use parlor_model::people::account;
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{self, GrantKind, Payment};
 use parlor_ports::guests::GUEST_LINES_MAX;

@@ -357,7 +357,7 @@ pub(crate) async fn sign_in(
 /// Responds with the signed-in account, and sets its cookie.
 pub(super) async fn signed_in_now(
     service: &AuthService,
-    account: parlor_model::account::Account,
+    account: parlor_model::people::account::Account,
     token: &GrantToken,
     headers: &HeaderMap,
 ) -> Result<Response, Problem> {

@@ -7,7 +7,7 @@ use crate::state::AppState;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::Slug;
-use parlor_model::session::character_id;
+use parlor_model::talks::session::character_id;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::retention::UsedThing;
 use parlor_services::talk::error::TalkError;

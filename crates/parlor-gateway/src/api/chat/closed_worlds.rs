@@ -10,7 +10,7 @@ use axum::extract::State;
 use parlor_cards::Visibility;
 use parlor_macros::operation;
 use parlor_model::Slug;
-use parlor_model::session::character_id;
+use parlor_model::talks::session::character_id;
 use parlor_ports::sessions::SessionFilter;
 use parlor_services::rooms::ROOMS_LISTED_MAX;
 use parlor_world::World;

@@ -19,8 +19,8 @@ use axum::http::{HeaderMap, Method};
 use axum::response::Response;
 use axum::routing::get;
 use parlor_accounts::Auth;
-use parlor_model::room::{TalkOptions, TalkSetup};
-use parlor_model::session::character_id;
+use parlor_model::talks::room::{TalkOptions, TalkSetup};
+use parlor_model::talks::session::character_id;
 use parlor_model::{Clock, ConversationId};
 use parlor_services::chat::SessionChoice;
 use parlor_services::talk::error::TalkError;
@@ -179,7 +179,7 @@ impl ChatEndpoint {
         }
         let greeting = partner
             .world
-            .chat_greeting(&session, &partner.character, name.as_deref());
+            .chat_greeting(session, &partner.character, name.as_deref());
         let first = ServerFrame::Connection {
             message: "Connected to chat",
             session_id: session.id,

@@ -4,7 +4,7 @@ use crate::described::ToSchema;
 use crate::problem::Problem;
 use crate::state::AppState;
 use chrono::{DateTime, Utc};
-use parlor_model::memory_source::MemorySource;
+use parlor_model::talks::memory_source::MemorySource;
 use parlor_model::{ConversationId, LineKey};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};

@@ -14,7 +14,7 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use parlor_cards::{Media, Picture};
 use parlor_macros::operation;
-use parlor_model::persona::Persona;
+use parlor_model::talks::persona::Persona;
 use parlor_services::talk::error::TalkError;
 use parlor_talks::PersonaWords;
 use serde::{Deserialize, Serialize};

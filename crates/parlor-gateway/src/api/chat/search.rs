@@ -14,7 +14,7 @@ use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_macros::operation;
 use parlor_model::SpeakerRole;
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::text::searchable;
 use parlor_talks::StoredTalk;
 use serde::{Deserialize, Serialize};

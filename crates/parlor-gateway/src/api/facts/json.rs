@@ -3,7 +3,9 @@
 use crate::access::Viewer;
 use crate::described::ToSchema;
 use parlor_engine::plot::PlayerCase;
-use parlor_model::plot::{CastCircle, CircleMember, Playthrough, PlaythroughFact, PostedFact};
+use parlor_model::talks::plot::{
+    CastCircle, CircleMember, Playthrough, PlaythroughFact, PostedFact,
+};
 use parlor_world::World;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -2,7 +2,7 @@
 
 use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
-use parlor_model::feed::PostKind;
+use parlor_model::steps::feed::PostKind;
 use parlor_services::bots::{self, ListedPost, ListedTrend};
 use serde::Serialize;
 use uuid::Uuid;

@@ -15,7 +15,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_macros::operation;
-use parlor_model::feed::By;
+use parlor_model::steps::feed::By;
 use parlor_services::bots::{BotReply, BotRequest};
 use serde::Deserialize;
 use uuid::Uuid;

@@ -3,8 +3,8 @@
 
 use chrono::DateTime;
 use parlor_engine::knowledge::{TalkKind, WitnessedLine};
-use parlor_model::plot::{CircleMember, LinePlot};
-use parlor_model::room::NARRATOR;
+use parlor_model::talks::plot::{CircleMember, LinePlot};
+use parlor_model::talks::room::NARRATOR;
 use parlor_model::{ConversationId, FactId, MessageId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;

@@ -4,10 +4,10 @@
 use super::facts::TracedFacts;
 use chrono::{DateTime, Utc};
 use parlor_engine::knowledge::{TalkKind, WitnessedLine, link_to_sources, put_in_order};
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
+use parlor_model::text::words;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, Message, MessageId, MessageKind, Name, Slug,
-    words,
 };
 use parlor_ports::PortResult;
 use parlor_ports::recall::{SearchRequest, Sort};

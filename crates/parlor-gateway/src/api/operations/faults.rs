@@ -10,8 +10,8 @@ use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_macros::operation;
-use parlor_model::injected_fault::{FaultKind, FaultTable};
-use parlor_model::pace::Pace;
+use parlor_model::conversations::pace::Pace;
+use parlor_model::steps::injected_fault::{FaultKind, FaultTable};
 use parlor_ports::faults::{FaultPeriod, FaultSwitches};
 use serde::{Deserialize, Serialize};
 

@@ -3,8 +3,9 @@
 use crate::described::ToSchema;
 use crate::json::{Message, same_variants};
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::envelope::{TYPE_ARRIVAL, TYPE_OPENING, TYPE_OVERHEARD, TYPE_SAID};
-use parlor_model::{self as model, Envelope, LatencyBreakdown, envelope};
+use parlor_model::steps::envelope;
+use parlor_model::steps::envelope::{TYPE_ARRIVAL, TYPE_OPENING, TYPE_OVERHEARD, TYPE_SAID};
+use parlor_model::{self as model, Envelope, LatencyBreakdown};
 use parlor_ports::bus;
 use parlor_ports::inspect::InspectionResult;
 use parlor_ports::presence::{self, DesiredState, RoleRecord};

@@ -3,7 +3,7 @@
 use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
 use parlor_model::Slug;
-use parlor_model::plot::Playthrough;
+use parlor_model::talks::plot::Playthrough;
 use parlor_ports::playthroughs::{ListedSave, LoadedSave};
 use parlor_talks::{StoredTalk, TalkForm};
 use parlor_world::World;

@@ -3,7 +3,7 @@
 use crate::ws::action::ActionShape;
 use crate::ws::frame::ServerFrame;
 use axum::extract::ws::Utf8Bytes;
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{ConversationId, MessageId};
 use std::collections::HashMap;
 

@@ -2,7 +2,7 @@
 
 use super::door::TalkDoor;
 use super::encoder::{FrameEncoder, FrameSet};
-use parlor_model::room::Room;
+use parlor_model::talks::room::Room;
 use parlor_talks::TalkSubscription;
 
 pub(crate) struct TalkClient {

@@ -9,7 +9,7 @@ use axum::extract::ws::Utf8Bytes;
 use parlor_crisis::CrisisHelp;
 use parlor_crisis::shown_help::ShownHelp;
 use parlor_model::ConversationId;
-use parlor_model::room::{NamedRoomLine, Room, RoomLine, SeatNumber};
+use parlor_model::talks::room::{NamedRoomLine, Room, RoomLine, SeatNumber};
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_talks::SeatRequest;
 use std::sync::Arc;

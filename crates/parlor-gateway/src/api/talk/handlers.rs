@@ -24,7 +24,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
-use parlor_model::room::NamedRoomLine;
+use parlor_model::talks::room::NamedRoomLine;
 use parlor_model::{LineEdit, MessageId};
 use parlor_services::rooms::LastLine;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};

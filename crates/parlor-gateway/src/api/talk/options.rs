@@ -6,8 +6,8 @@ use crate::problem::Problem;
 use crate::ws::line::ExportedLine;
 use chrono::{DateTime, Utc};
 use parlor_model::Session;
-use parlor_model::room::{Room, TalkChange, TalkOptions};
-use parlor_model::talk_options::{ReplyLength, TalkChoices};
+use parlor_model::talks::room::{Room, TalkChange, TalkOptions};
+use parlor_model::talks::talk_options::{ReplyLength, TalkChoices};
 use parlor_model::text::without_invisible;
 use parlor_services::talk::error::TalkResult;
 use parlor_talks::Talks;
@@ -254,9 +254,9 @@ impl TalkOptionsShape {
         let has_heard = is_owner || !was_chat || room.seat_of(account).is_some_and(is_told);
         let greeting = world
             .filter(|_| has_heard)
-            .and_then(|world| world.greeting_in(&room));
+            .and_then(|world| world.greeting_in(room));
         let is_story = world.map_or(room.state.options.is_story == Some(true), |world| {
-            world.is_story(&room)
+            world.is_story(room)
         });
         Self {
             share_story: (is_owner && has_story).then_some(room.state.options.shares_story),

@@ -7,7 +7,7 @@ use super::room_frames::RoomFrames;
 use crate::auth::Person;
 use crate::problem::Problem;
 use parlor_accounts::SignInWatch;
-use parlor_model::room::Room;
+use parlor_model::talks::room::Room;
 use parlor_services::rooms::LastLine;
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_talks::{AwaitedAnswer, SubscriptionEvent, TalkForm, TalkRef};

@@ -8,7 +8,7 @@ use crate::ws::client_frame::{self, FrameMistake, line_in, mistake, object};
 use crate::ws::line::RoomLineShape;
 use axum::extract::ws::Utf8Bytes;
 use chrono::{DateTime, Utc};
-use parlor_model::room::{NamedRoomLine, SeatNumber};
+use parlor_model::talks::room::{NamedRoomLine, SeatNumber};
 use parlor_model::{ConversationId, MessageId, SpeakerRole};
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::command::TalkCommand;

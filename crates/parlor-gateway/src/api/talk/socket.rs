@@ -5,7 +5,7 @@ use crate::ws::frame::ServerFrame;
 use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket, WebSocket};
 use axum::extract::ws::Utf8Bytes;
 use parlor_accounts::SignInWatch;
-use parlor_model::room::NamedRoomLine;
+use parlor_model::talks::room::NamedRoomLine;
 use parlor_ports::retention::UsedThing;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_services::talk::connection::TalkUpdate;

@@ -7,7 +7,7 @@ use axum::extract::ws::Utf8Bytes;
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use futures::{StreamExt, stream};
-use parlor_model::room::NamedRoomLine;
+use parlor_model::talks::room::NamedRoomLine;
 use parlor_model::{MessageId, SpeakerRole};
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_talks::AwaitedAnswer;

@@ -17,7 +17,7 @@ use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use futures::{FutureExt, StreamExt};
 use parlor_model::AccountId;
-use parlor_model::client::ClientParts;
+use parlor_model::generation::client::ClientParts;
 use parlor_services::completion::{
     CharacterAnswer, CharacterCompletion, CompletionListener, CompletionRequest,
 };

@@ -4,7 +4,7 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use uuid::Uuid;
 
 const SIGNATURE_SEPARATOR: &str = "__signed__";

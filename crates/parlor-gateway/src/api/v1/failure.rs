@@ -4,7 +4,7 @@ use super::form::FormFields;
 use crate::problem::Problem;
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use parlor_model::AnswerState;
-use parlor_model::client::ReplyForm;
+use parlor_model::generation::client::ReplyForm;
 use parlor_ports::PortError;
 use parlor_ports::error::ModelObjection;
 use parlor_services::completion::CompletionError;

@@ -3,7 +3,9 @@
 
 use super::invalid;
 use crate::problem::{Problem, excerpt};
-use parlor_model::client::{NamedSchema, OfferedTool, ReplyForm, ToolChoice, WantedJson};
+use parlor_model::generation::client::{
+    NamedSchema, OfferedTool, ReplyForm, ToolChoice, WantedJson,
+};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::HashSet;

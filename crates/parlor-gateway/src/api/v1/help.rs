@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use parlor_crisis::shown_help::ShownHelp;
 use parlor_crisis::{Crisis, CrisisHelp};
 use parlor_model::Dice;
-use parlor_model::client::{InterludeContent, ReplyForm};
+use parlor_model::generation::client::{InterludeContent, ReplyForm};
 use parlor_services::completion::{CharacterAnswer, CompletionError, HistorySpeaker};
 use parlor_world::World;
 use uuid::Uuid;

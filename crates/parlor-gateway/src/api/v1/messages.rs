@@ -4,7 +4,7 @@
 use super::names::name;
 use super::{call_id, invalid};
 use crate::problem::{Problem, excerpt};
-use parlor_model::client::{Interlude, InterludeContent, ToolUse};
+use parlor_model::generation::client::{Interlude, InterludeContent, ToolUse};
 use parlor_services::completion::{HistoryLine, HistorySpeaker};
 use serde::Deserialize;
 use serde_json::Value;

@@ -1,6 +1,6 @@
 //! Distinguishes people's names from the identifiers that clients send in the same fields.
 
-use parlor_model::account::is_address;
+use parlor_model::people::account::is_address;
 
 const NAME_CHARS_MAX: usize = 64;
 /// A word with a digit counts as an id from this many characters on.

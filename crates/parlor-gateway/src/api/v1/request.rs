@@ -7,7 +7,7 @@ use super::messages::{SentMessage, SentTalk};
 use super::names::name;
 use crate::extract::{describe_mismatch, parse_json};
 use crate::problem::Problem;
-use parlor_model::client::ReplyForm;
+use parlor_model::generation::client::ReplyForm;
 use parlor_model::{ReasoningEffort, Sampling};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -231,7 +231,7 @@ pub(super) fn missing(param: &str, remedy: &str) -> Problem {
 mod tests {
     use super::*;
     use crate::api::v1::messages::MESSAGES_MAX;
-    use parlor_model::client::{Interlude, InterludeContent, ToolUse};
+    use parlor_model::generation::client::{Interlude, InterludeContent, ToolUse};
     use parlor_services::completion::{HistoryLine, HistorySpeaker};
     use serde_json::json;
 

@@ -1,6 +1,6 @@
 //! Decides which of a model's tool calls are accepted and which are dropped.
 
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use parlor_telemetry::metric;
 use parlor_world::Prompt;
 use serde_json::Value;

@@ -12,7 +12,7 @@ use super::{Call, LineWanted};
 use crate::model::{ModelError, ModelRequest, PromptTurn, TurnRole};
 use crate::prompt::PromptLimits;
 use parlor_model::Utterance;
-use parlor_model::client::{OfferedTool, ReplyForm, ToolCall, ToolChoice, ToolUse};
+use parlor_model::generation::client::{OfferedTool, ReplyForm, ToolCall, ToolChoice, ToolUse};
 use parlor_world::plot::WorldAction;
 use std::sync::Arc;
 

@@ -8,7 +8,7 @@ use crate::model::{CallKind, ModelError, ModelRequest, PromptTurn, Schema, TurnR
 use crate::prompt::PromptLimits;
 use parking_lot::Mutex;
 use parlor_model::Utterance;
-use parlor_model::client::{ReplyForm, ToolCall};
+use parlor_model::generation::client::{ReplyForm, ToolCall};
 use parlor_world::plot::WorldAction;
 use serde_json::{Value, json};
 use std::sync::Arc;

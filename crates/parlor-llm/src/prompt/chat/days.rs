@@ -3,7 +3,7 @@
 use super::ChatLayout;
 use crate::prompt::{data, words};
 use chrono::{DateTime, NaiveDate, Utc};
-use parlor_model::story_date::StoryDate;
+use parlor_model::talks::story_date::StoryDate;
 use parlor_world::prompt::RecalledLine;
 
 /// The memories that share a heading.

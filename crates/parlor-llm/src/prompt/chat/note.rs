@@ -7,9 +7,9 @@ use crate::tokens::{estimate, head};
 use parlor_cards::MacroValues;
 use parlor_cards::lore::LorePlace;
 use parlor_model::ChatTask;
-use parlor_model::client::ReplyForm;
-use parlor_model::story_date::StoryDate;
-use parlor_model::talk_options::ReplyLength;
+use parlor_model::generation::client::ReplyForm;
+use parlor_model::talks::story_date::StoryDate;
+use parlor_model::talks::talk_options::ReplyLength;
 use parlor_world::PromptLine;
 use parlor_world::prompt::PromptPartKind;
 

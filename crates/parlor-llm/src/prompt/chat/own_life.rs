@@ -4,7 +4,7 @@ use super::ChatLayout;
 use crate::prompt::{data, words};
 use crate::tokens::{estimate, head};
 use chrono::{DateTime, Utc};
-use parlor_model::story_date::StoryDate;
+use parlor_model::talks::story_date::StoryDate;
 use parlor_world::PromptLine;
 use parlor_world::prompt::PromptConversation;
 

@@ -3,7 +3,7 @@
 use super::ChatLayout;
 use crate::prompt::{authored, data};
 use crate::tokens::head;
-use parlor_model::nameless::NAMELESS;
+use parlor_model::text::nameless::NAMELESS;
 
 /// Together they take at most 1/n of the context.
 const PERSONAS_SHARE: usize = 4;

@@ -8,7 +8,7 @@ mod turns;
 
 use crate::chat::{PATIENCE, Place, Server, ann, join};
 use parlor_cache::MemoryCache;
-use parlor_model::room::{RoomCharacter, RoomLine, TalkSetup};
+use parlor_model::talks::room::{RoomCharacter, RoomLine, TalkSetup};
 use parlor_model::{ConversationId, Dice, MessageId, Name, Roll, Slug, SpeakerRole};
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_services::chat::{Chat, JoinRequest, SessionChoice};

@@ -1,7 +1,7 @@
 //! A model that repeats every marker word that it is given, in its words and in an action, and can be held up.
 
 use async_trait::async_trait;
-use parlor_model::client::ToolCall;
+use parlor_model::generation::client::ToolCall;
 use parlor_model::{AnswerState, LineKey};
 use parlor_ports::{PortError, PortResult};
 use parlor_services::dialect::{

@@ -3,7 +3,7 @@
 use crate::config::LocalAddresses;
 use crate::config::keys::ANY_MODEL;
 use parlor_llm::{NamedModel, Provider};
-use parlor_model::container;
+use parlor_model::process::container;
 use parlor_services::model_connector::ConnectError;
 
 /// The endpoints to try, each with the title of its program.

@@ -7,8 +7,8 @@ use crate::process::opening::WorldOpener;
 use anyhow::Context;
 use parlor_cards::Card;
 use parlor_model::Slug;
-use parlor_model::file_problem::{FileProblem, FileProblems};
-use parlor_model::name::SLUG_BYTES_MAX;
+use parlor_model::files::file_problem::{FileProblem, FileProblems};
+use parlor_model::text::name::SLUG_BYTES_MAX;
 use parlor_services::bundled_worlds::BundledWorlds;
 use parlor_services::world_editor::{
     EditorError, EditorResult, NewWorld, SavedWorld, WorldStarter,

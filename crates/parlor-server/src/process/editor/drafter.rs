@@ -9,7 +9,7 @@ use parlor_drafting::{DraftBrief, DraftFiller, DraftedWorld};
 use parlor_llm::call::Patience;
 use parlor_macros::outlined;
 use parlor_model::Slug;
-use parlor_model::spelling::shorten;
+use parlor_model::text::spelling::shorten;
 use parlor_runtime::ids::random_seed;
 use parlor_services::world_drafter::{DraftStatus, DraftWish};
 use parlor_services::world_editor::{EditorError, EditorResult, WorldDrafter};

@@ -5,7 +5,7 @@ use super::edited_file::{EditedFile, check_size, with_plain_line_ends};
 use super::{EditorState, blocking};
 use crate::process::{admission, models};
 use parlor_model::NameAndSlug;
-use parlor_model::file_problem::FileProblem;
+use parlor_model::files::file_problem::FileProblem;
 use parlor_services::world_editor::{CheckedDraft, EditorError, EditorResult, FormChange};
 use parlor_world::World;
 use parlor_world_files::confinement::Confinement;

@@ -18,7 +18,7 @@ use drafter::RunningDrafts;
 use edited_file::{EditedFile, version_of};
 use parlor_macros::outlined;
 use parlor_model::Slug;
-use parlor_model::spelling::shorten;
+use parlor_model::text::spelling::shorten;
 use parlor_ports::PortError;
 use parlor_services::bundled_worlds::BundledWorlds;
 use parlor_services::world_editor::{

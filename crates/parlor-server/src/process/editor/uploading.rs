@@ -6,7 +6,8 @@ use super::edited_file::{check_length, check_size};
 use super::replacing::WorldReplacement;
 use super::{EditorState, blocking, store_failed, unusable};
 use anyhow::Context;
-use parlor_model::{Slug, encoding};
+use parlor_model::Slug;
+use parlor_model::files::encoding;
 use parlor_services::world_editor::{
     EditorError, EditorResult, IfNameTaken, SavedWorld, TakenWorldName, WorldUpload,
 };

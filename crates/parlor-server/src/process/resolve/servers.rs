@@ -12,7 +12,8 @@
 )]
 
 use crate::config::Settings;
-use parlor_model::{Clock, container};
+use parlor_model::Clock;
+use parlor_model::process::container;
 use parlor_ports::PortError;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::Cache;

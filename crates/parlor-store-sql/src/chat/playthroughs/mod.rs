@@ -12,8 +12,8 @@ use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use async_trait::async_trait;
-use parlor_model::plot::{Playthrough, PlaythroughChange};
-use parlor_model::room::{Room, RoomLine};
+use parlor_model::talks::plot::{Playthrough, PlaythroughChange};
+use parlor_model::talks::room::{Room, RoomLine};
 use parlor_model::{Session, Slug};
 use parlor_ports::playthroughs::{
     ListedSave, LoadedSave, NewSave, PlaythroughRefusal, Playthroughs, SaveChoice, SaveContent,

@@ -7,7 +7,7 @@ use crate::error::{SqlError, SqlResult};
 use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
-use parlor_model::room::{Room, RoomLine, RoomState};
+use parlor_model::talks::room::{Room, RoomLine, RoomState};
 use parlor_model::{LineChanges, Session, SessionLine};
 use parlor_ports::playthroughs::{
     ALL_SAVES_BYTES_MAX, ListedSave, NewSave, PlaythroughRefusal, SAVE_BYTES_MAX, SAVES_MAX,

@@ -10,9 +10,9 @@ use crate::talk::answer::Answerer;
 use crate::talk::history::HistoryReader;
 use parlor_engine::rooms::{Interruption, REPEATS_MAX, repeats_a_version};
 use parlor_memory::turn::needs_memories;
-use parlor_model::care::CareVerdict;
-use parlor_model::room::RoomLine;
-use parlor_model::trace::SpanContext;
+use parlor_model::steps::trace::SpanContext;
+use parlor_model::talks::care::CareVerdict;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{
     AnswerState, AnswerTask, Envelope, EventBody, EventId, LineMarks, OutboxRow, SessionEvent, Slug,
 };

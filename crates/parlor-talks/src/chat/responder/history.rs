@@ -2,7 +2,7 @@
 
 use crate::chat::parts::ChatParts;
 use crate::talk::history::{HistoryReader, HistorySpan, WitnessedLines};
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{
     AnswerState, AnswerTask, LineCare, MessageId, Session, SessionEvent, SessionLine, SpeakerRole,
 };

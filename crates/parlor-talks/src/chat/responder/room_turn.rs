@@ -4,7 +4,7 @@ use super::answer::Responder;
 use crate::chat::room_turns::{SILENCE_MAX, address_of};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parking_lot::Mutex;
-use parlor_model::room::{Room, RoomTurn};
+use parlor_model::talks::room::{Room, RoomTurn};
 use parlor_model::{AnswerState, AnswerTask, SessionEvent};
 use parlor_services::talk::turn::{TurnEnd, TurnNews};
 use std::time::{Duration, Instant};

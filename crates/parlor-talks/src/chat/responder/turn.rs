@@ -2,7 +2,9 @@
 
 use super::history::SessionHistory;
 use parlor_memory::turn::{TurnContext, chat_for_prompts};
-use parlor_model::room::{CHARACTER_SEAT, PERSON_SEAT, Room, RoomTurn, RoomTurnKind, TalkOptions};
+use parlor_model::talks::room::{
+    CHARACTER_SEAT, PERSON_SEAT, Room, RoomTurn, RoomTurnKind, TalkOptions,
+};
 use parlor_model::{
     AnswerTask, ChatTask, ConversationStatus, Envelope, MessageId, Session, SessionEvent,
 };

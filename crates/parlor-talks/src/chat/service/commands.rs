@@ -5,8 +5,8 @@ use crate::talk::commands::{CommandRun, FurtherLine, TalkTables};
 use crate::talk::title::is_titled_by_a_line;
 use async_trait::async_trait;
 use parlor_macros::outlined;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::room::{Room, RoomLine, SeatNumber, TalkChange};
+use parlor_model::talks::room::{Room, RoomLine, SeatNumber, TalkChange};
+use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{
     AnswerState, AnswerTask, ChatTask, ConversationId, EventId, LineEdit, MessageId, Session,
     SessionLine, SpeakerRole,

@@ -8,7 +8,7 @@ use crate::talk::title::title_from_line;
 use crate::talk::typed;
 use async_trait::async_trait;
 use parlor_macros::outlined;
-use parlor_model::room::{PERSON_SEAT, RoomLine};
+use parlor_model::talks::room::{PERSON_SEAT, RoomLine};
 use parlor_model::{EventId, Session, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::sessions::{AppendResult, NewLine};

@@ -3,8 +3,8 @@
 use super::heard::{AudibleLine, HeardTalk};
 use parlor_crisis::{Crisis, CrisisHelp, Danger, Tact};
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
-use parlor_model::care::{CareLevel, GENTLE_LINES};
-use parlor_model::room::{RoomLine, SeatNumber};
+use parlor_model::talks::care::{CareLevel, GENTLE_LINES};
+use parlor_model::talks::room::{RoomLine, SeatNumber};
 use parlor_world::{Prompt, World};
 use std::collections::BTreeSet;
 

@@ -90,7 +90,7 @@ impl Answerer {
         }
 
         let world = runtime.engine.world().clone();
-        let greeting = history.is_whole.then(|| world.greeting_in(&context.room));
+        let greeting = history.is_whole.then(|| world.greeting_in(context.room));
         let greeting = greeting.flatten();
         let talk = turn::heard_talk(context, &world, greeting.as_ref(), &history);
         let dice = Dice::new(runtime.engine.seed(), context.turn.id.0);
@@ -112,7 +112,7 @@ impl Answerer {
             .is_some_and(|line| line.changes.rejected);
         chat.is_line_rejected = is_line_rejected;
         chat.personas = self.personas(context).await?;
-        prompt.macros = world.greeting_variables(&context.room, context.turn.speaker);
+        prompt.macros = world.greeting_variables(context.room, context.turn.speaker);
         prompt.add_card();
         let danger = self
             .check_turn(&runtime, context, (&talk, &history), &mut prompt)
@@ -237,7 +237,7 @@ impl Answerer {
         };
 
         let world = runtime.engine.world();
-        let may_confide = world.may_confide_in(&world.cast_in(&context.room));
+        let may_confide = world.may_confide_in(&world.cast_in(context.room));
         let stored = CheckedLine {
             account,
             talk: talk.id,

@@ -6,8 +6,8 @@ use parlor_engine::plot::{
 };
 use parlor_memory::Forgetting;
 use parlor_memory::turn::{TalkHistory, TurnContext};
-use parlor_model::plot::{CaseLine, LinePlot};
-use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::plot::{CaseLine, LinePlot};
+use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{AccountId, FactId, MessageKind, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_runtime::WorldRuntime;

@@ -4,7 +4,7 @@
 //! A line is withheld only if the prompt is rejected with it, and accepted without it.
 
 use super::line_marker::{FoundMark, LineMarker};
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, SpeakerRole};
 use parlor_services::dialect::ChatModel;
 use parlor_world::Prompt;

@@ -1,7 +1,7 @@
 //! Caches how lines treat their listener, so that each line is analysed only once.
 
 use parlor_engine::treatment::Treatment;
-use parlor_model::text_cache::TextCache;
+use parlor_model::text::text_cache::TextCache;
 
 /// Enough for the latest lines of a few thousand talks.
 const CACHED_BYTES_MAX: usize = 8 << 20;

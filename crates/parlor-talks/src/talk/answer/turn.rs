@@ -3,8 +3,8 @@
 use super::heard::{AudibleLine, HeardTalk};
 use parlor_engine::rooms::RoomRules;
 use parlor_memory::turn::{TalkHistory, TurnContext, character_at};
-use parlor_model::room::{RoomLine, SeatNumber};
-use parlor_model::story_date::StoryCalendar;
+use parlor_model::talks::room::{RoomLine, SeatNumber};
+use parlor_model::talks::story_date::StoryCalendar;
 use parlor_model::{ChatTask, Dice, Name, SpeakerRole};
 use parlor_runtime::WorldRuntime;
 use parlor_world::prompt::PromptPersona;
@@ -81,7 +81,7 @@ pub(super) fn complete(
     chat.instruction.clone_from(&context.turn.instruction);
     chat.in_session = true;
     chat.is_whisper = context.turn.whisper;
-    chat.is_story = world.is_story(&context.room);
+    chat.is_story = world.is_story(context.room);
     chat.reply_length = state.options.reply_length;
     chat.greeting = (!state.joined_in).then_some(state.options.greeting);
     if let Some((note, _)) = context.room.note_for(&context.audience) {
@@ -120,7 +120,7 @@ pub(super) fn set_dates(
 ) {
     // A card has a time of its own, which today's date would contradict. Everybody at a table shares it.
     let has_card = world
-        .cast_in(&context.room)
+        .cast_in(context.room)
         .iter()
         .any(|one| one.is_roleplay_card());
     calendar.begins_undated = has_card && !world.plot.is_date_chosen;

@@ -5,7 +5,7 @@
 //! dies, the original line still exists and can be taken back again.
 
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{CHARACTER_SEAT, Room, RoomLine};
+use parlor_model::talks::room::{CHARACTER_SEAT, Room, RoomLine};
 use parlor_model::{LineCare, LineEdit, Session, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomCommit;

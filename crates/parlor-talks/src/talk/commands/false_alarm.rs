@@ -2,7 +2,7 @@
 
 use super::{CHANGE_TRIES_MAX, CommandRun, NEAR_LINES, Outcome, TalkTables, busy};
 use parlor_crisis::CrisisHelp;
-use parlor_model::room::RoomLine;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{LineEdit, MessageId, SpeakerRole};
 use parlor_services::talk::command::TalkOutcome;
 use parlor_services::talk::error::TalkError;

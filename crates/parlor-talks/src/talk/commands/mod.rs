@@ -15,7 +15,7 @@ use super::quota::LineQuota;
 use super::{guests, help, stretch, typed};
 use crate::talk::parts::TalkParts;
 use parlor_memory::{return_to_notebooks, withhold_for_line};
-use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, LineEdit, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::PortError;
 use parlor_ports::guests::GuestSpending;

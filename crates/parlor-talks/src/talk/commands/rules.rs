@@ -1,6 +1,6 @@
 //! Who may do what to which line, and which line a command means. Pure.
 
-use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{MessageId, SpeakerRole};
 use parlor_services::talk::error::TalkError;
 use uuid::Uuid;

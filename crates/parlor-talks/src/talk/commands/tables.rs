@@ -1,7 +1,7 @@
 //! The part of a command that differs between chats and rooms: reading and writing their tables.
 
 use async_trait::async_trait;
-use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId};
 use parlor_ports::PortResult;
 use parlor_services::talk::error::TalkError;

@@ -2,7 +2,7 @@
 
 use super::connections::ConnectionPermit;
 use super::wait::AnswerWait;
-use parlor_model::room::{NamedRoomLine, SeatNumber};
+use parlor_model::talks::room::{NamedRoomLine, SeatNumber};
 use parlor_services::talk::connection::TalkUpdate;
 use std::sync::Arc;
 use tokio::sync::mpsc;

@@ -2,7 +2,7 @@
 
 use super::listener::{Listener, NewListener};
 use parlor_model::AnswerState;
-use parlor_model::room::{NamedRoomLine, Room, SeatNumber};
+use parlor_model::talks::room::{NamedRoomLine, Room, SeatNumber};
 use parlor_services::talk::connection::{TalkSlot, TalkUpdate};
 use std::ops::RangeInclusive;
 use std::sync::Arc;

@@ -5,7 +5,9 @@ use super::*;
 use crate::chat::source::{EARLY_MAX, FoundChat};
 use crate::chat::{ChatHub, ChatOptions};
 use chrono::DateTime;
-use parlor_model::room::{NamedRoomLine, Room, RoomLine, SeatNumber, TalkOptions, TalkSetup};
+use parlor_model::talks::room::{
+    NamedRoomLine, Room, RoomLine, SeatNumber, TalkOptions, TalkSetup,
+};
 use parlor_model::{
     AnswerState, ConversationStatus, LineChanges, MessageId, Session, SessionLine, Slug,
     SpeakerRole,

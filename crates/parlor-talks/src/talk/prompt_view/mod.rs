@@ -10,7 +10,7 @@ use super::room_turn::filter_of;
 use crate::talk::parts::TalkParts;
 use parlor_engine::rooms::RoomRules;
 use parlor_memory::turn::{TalkHistory, TurnContext, character_at, chat_for_prompts, chat_model};
-use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::talks::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::{ChatTask, LineCare, SpeakerRole};
 use parlor_runtime::WorldRuntime;
 use parlor_services::talk::error::TalkError;

@@ -1,6 +1,6 @@
 //! Decides which parts of a prompt a person may read. A part is shown only if they are known to be allowed all of it.
 
-use parlor_model::room::{Room, SeatNumber};
+use parlor_model::talks::room::{Room, SeatNumber};
 use parlor_world::Prompt;
 use parlor_world::prompt::PromptPartKind;
 use uuid::Uuid;

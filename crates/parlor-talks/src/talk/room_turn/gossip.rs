@@ -3,7 +3,7 @@
 use super::TurnWriter;
 use parlor_engine::rooms::GOSSIP_LINES_MAX;
 use parlor_model::AccountId;
-use parlor_model::room::{Room, RoomTurn, RoomTurnKind};
+use parlor_model::talks::room::{Room, RoomTurn, RoomTurnKind};
 use parlor_ports::PortResult;
 
 impl TurnWriter<'_> {

@@ -7,7 +7,7 @@ pub(super) use self::prompt::filter_of;
 
 use super::answer::Answerer;
 use crate::talk::parts::TalkParts;
-use parlor_model::room::{Room, RoomTurn};
+use parlor_model::talks::room::{Room, RoomTurn};
 use parlor_ports::PortResult;
 use parlor_ports::store::TalkStore;
 use parlor_services::completion::CompletionError;

@@ -7,7 +7,7 @@ use parlor_crisis::Tact;
 use parlor_engine::rooms::{Hearers, Meanwhile, RoomRules};
 use parlor_memory::Forgetting;
 use parlor_memory::turn::{TurnContext, character_at, chat_model};
-use parlor_model::room::{Privacy, Room, RoomLine, RoomTurn, RoomTurnKind};
+use parlor_model::talks::room::{Privacy, Room, RoomLine, RoomTurn, RoomTurnKind};
 use parlor_model::{ChatTask, Dice, Name};
 use parlor_ports::PortResult;
 use parlor_ports::memories::HeardLineFilter;

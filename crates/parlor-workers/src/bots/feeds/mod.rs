@@ -14,7 +14,7 @@ use foldhash::{HashSet, HashSetExt};
 use parlor_engine::feeds::tastes::ReaderTastes;
 use parlor_engine::feeds::trends::{Trend, trends};
 use parlor_engine::settings::feed::{By, CandidatePost, Feed};
-use parlor_model::feed::{NewPost, Post, feed_of};
+use parlor_model::steps::feed::{NewPost, Post, feed_of};
 use parlor_model::{MessageId, Slug};
 use parlor_ports::feeds::{FOLLOWING_MAX, PostFilter, PostResult};
 use parlor_ports::page::{Cursor, Page};

@@ -2,7 +2,8 @@
 //! of the dump format.
 
 use anyhow::{Context, bail};
-use parlor_model::{SystemClock, container};
+use parlor_model::SystemClock;
+use parlor_model::process::container;
 use parlor_ports::store::StoreAdmin;
 use parlor_store_postgres::{PostgresOptions, PostgresStore, without_schema};
 use std::fs::File;

@@ -2,7 +2,7 @@
 
 use crate::commands::store_reader::{self, CommandStore, StoreAccess};
 use anyhow::bail;
-use parlor_model::file_problem::FileProblem;
+use parlor_model::files::file_problem::FileProblem;
 use parlor_model::text::printable;
 use parlor_model::{Clock, SystemClock};
 use parlor_ports::store::Store;

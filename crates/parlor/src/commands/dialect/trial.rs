@@ -7,7 +7,7 @@ use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_dialect::registry;
 use parlor_model::MessageKind;
-use parlor_model::dice::Dice;
+use parlor_model::process::dice::Dice;
 use parlor_runtime::ids::random_id;
 use parlor_server::trial_world::{NAME, kind_of, world};
 use parlor_world::{Prompt, PromptLine, Purpose};

@@ -4,7 +4,7 @@
 use super::Finding;
 use crate::running_worlds::ROLES_MAX;
 use chrono::{DateTime, Utc};
-use parlor_model::container;
+use parlor_model::process::container;
 use parlor_ports::presence::{Presence, RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
 use parlor_server::config::Settings;

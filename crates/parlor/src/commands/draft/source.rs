@@ -3,7 +3,7 @@
 use anyhow::{Context, bail};
 use parlor_console::output::unreadable;
 use parlor_drafting::SOURCE_BYTES_MAX;
-use parlor_model::encoding;
+use parlor_model::files::encoding;
 use std::path::Path;
 
 /// A text that ends with one of these is meant as a file, whether or not there is one.

@@ -3,7 +3,7 @@
 use anyhow::Context;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::companions::{CompanionRules, newcomers};
-use parlor_model::account::{Account, AccountRole};
+use parlor_model::people::account::{Account, AccountRole};
 use parlor_model::{AccountId, Activity, Companion, Dice, Mood, Roll, Slug};
 use parlor_ports::accounts::PasswordHash;
 use parlor_ports::companions::{Attempt, AttemptOutcome};

@@ -14,7 +14,7 @@ use axum::Json;
 use axum::extract::State;
 use parlor_cards::Visibility;
 use parlor_macros::operation;
-use parlor_model::session::character_id;
+use parlor_model::talks::session::character_id;
 use parlor_model::text::shorten;
 use parlor_world::World;
 use parlor_world::cast_search::{CastOrder, CastSearch, ListedCharacter};

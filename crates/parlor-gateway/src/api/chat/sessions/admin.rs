@@ -18,7 +18,7 @@ use axum::extract::State;
 use axum::response::Response;
 use parlor_macros::operation;
 use parlor_model::ConversationId;
-use parlor_model::account::Username;
+use parlor_model::people::account::Username;
 use parlor_talks::{TalkForm, TalkRef};
 
 /// Somebody's talks with characters

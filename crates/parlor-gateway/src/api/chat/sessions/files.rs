@@ -21,9 +21,9 @@ use parlor_import::transcript::{
     FILE_BYTES_MAX, PiecePlace, ReadTranscript, TranscriptFile, read_transcript,
 };
 use parlor_macros::operation;
-use parlor_model::likeness::look_alike;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::transcript::{ChatTranscript, TranscriptLine};
+use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine};
+use parlor_model::text::likeness::look_alike;
+use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{ConversationId, Slug};
 use parlor_services::chat::ImportCost;
 use parlor_services::talk::visitor::Visitor;

@@ -5,7 +5,7 @@ use crate::described::ToSchema;
 use crate::problem::Problem;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use parlor_model::encoding;
+use parlor_model::files::encoding;
 use parlor_services::world_drafter::{
     DraftCost, DraftPartStatus, DraftState, DraftStatus, DraftWish,
 };

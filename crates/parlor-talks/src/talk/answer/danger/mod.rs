@@ -18,7 +18,7 @@ use super::{Answerer, HeardTalk};
 use crate::talk::help;
 use parlor_crisis::{Crisis, CrisisAlarm, Tact};
 use parlor_memory::turn::danger_model;
-use parlor_model::care::{CareLevel, CareStretch, CareVerdict};
+use parlor_model::talks::care::{CareLevel, CareStretch, CareVerdict};
 use parlor_model::{LineCare, MessageId};
 use parlor_ports::PortResult;
 use parlor_runtime::WorldRuntime;

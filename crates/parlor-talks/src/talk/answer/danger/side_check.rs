@@ -9,7 +9,7 @@ use crate::talk::answer::line_marker::{FoundMark, LineMarker};
 use crate::talk::help;
 use parking_lot::Mutex;
 use parlor_crisis::CrisisLanguage;
-use parlor_model::care::CareStretch;
+use parlor_model::talks::care::CareStretch;
 use parlor_model::{ConversationId, LineCare, LineEdit, MessageId};
 use parlor_ports::PortResult;
 use std::collections::VecDeque;

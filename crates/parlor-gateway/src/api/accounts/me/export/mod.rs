@@ -24,7 +24,7 @@ use json::{
     ExportedPersona, ExportedRunaway,
 };
 use parlor_model::AccountId;
-use parlor_model::account::Account as OwnAccount;
+use parlor_model::people::account::Account as OwnAccount;
 use parlor_ports::PortResult;
 use parlor_ports::belongings::Home;
 use parlor_ports::page::{Cursor, Page};

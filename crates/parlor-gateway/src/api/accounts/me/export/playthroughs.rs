@@ -2,7 +2,7 @@
 
 use crate::described::ToSchema;
 use chrono::{DateTime, Utc};
-use parlor_model::plot::Playthrough;
+use parlor_model::talks::plot::Playthrough;
 use parlor_model::{Slug, SpeakerRole};
 use parlor_ports::playthroughs::{ListedSave, SaveContent, SavedChat, SavedRoom};
 use serde::Serialize;

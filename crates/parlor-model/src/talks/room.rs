@@ -1,0 +1,470 @@
+//! A room: several people and several characters in one conversation, where each line has its own audience.
+//!
+//! Lines and turns refer to members by seat. Only [`RoomMember`] maps a seat to a member, so a person's name is
+//! deleted with their account.
+
+mod chat;
+mod former;
+mod merge;
+mod narration;
+mod options;
+mod personas;
+
+pub use crate::id::SeatNumber;
+pub use crate::talks::talk_options::{NOTE_CHARS_MAX, TalkChange, TalkOptions, TalkSetup};
+pub use chat::{CHARACTER_SEAT, PERSON_SEAT};
+pub use merge::SeatMerge;
+pub use narration::{NARRATOR, NARRATOR_SEAT};
+
+use crate::ChatTask;
+use crate::conversations::conversation::SpeakerRole;
+use crate::id::{ConversationId, MessageId};
+use crate::talks::branch::TalkLineage;
+use crate::talks::care::{CareLevel, LineCare};
+use crate::talks::earlier_personas::EarlierPersonas;
+use crate::talks::session::{LineChanges, LineEdit};
+use crate::text::name::{Name, Slug};
+use chrono::{DateTime, Utc};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use uuid::Uuid;
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct Room {
+    pub id: ConversationId,
+    pub world: Slug,
+    /// The account that made it.
+    pub owner: Uuid,
+    /// Incremented by each change; 0 before it is stored.
+    pub revision: u32,
+    pub created_at: DateTime<Utc>,
+    /// When something was last said.
+    pub updated_at: DateTime<Utc>,
+    pub state: RoomState,
+    /// All current and former members, by seat.
+    pub members: Vec<RoomMember>,
+}
+
+/// The part of a room that is stored as one document.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RoomState {
+    /// The title shown in lists.
+    #[serde(deserialize_with = "stored_title")]
+    pub title: String,
+    /// See [`Room::title_giver`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub titled_by: Option<SeatNumber>,
+    /// The people who had left when the title was given, and must not learn it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub missed_title: Vec<SeatNumber>,
+    /// See [`TalkLineage::branched_from`].
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub branched_from: Vec<ConversationId>,
+    #[serde(skip_serializing_if = "TalkOptions::is_default")]
+    pub options: TalkOptions,
+    /// The members who had a seat when the author's note was last changed. Empty for the note that a talk began with.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub note_audience: Vec<SeatNumber>,
+    /// Who the people at these seats are here.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub personas: BTreeMap<SeatNumber, SeatPersona>,
+    /// The lines up to this order were said while the room was still a chat. They are left out of prompts while anybody
+    /// else is listening.
+    pub confided_through: u32,
+    /// The answer that was still pending when the chat became a room. It is confided too, whatever its order.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub confided_answer: Option<MessageId>,
+    /// The members with whom the owner has shared those lines.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub story_told_to: Vec<SeatNumber>,
+    /// The answers up to this order that the owner heard aloud count as open, whatever they drew on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub answers_shared_through: Option<u32>,
+    /// Name of the place at which a person joined in.
+    pub place: Option<String>,
+    /// What the characters were talking about when a person joined in.
+    pub topic: Option<String>,
+    /// True if a person joined characters who were already talking, so what people say is passed on.
+    pub joined_in: bool,
+    /// Digest of the latest invitation code; [`Room::invitation`] says whether it grants a seat.
+    pub invitation: Option<String>,
+    /// The order of the latest line.
+    pub lines: u32,
+    /// The characters who are away from the table only because their world no longer has them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub missing: Vec<SeatNumber>,
+    /// The last seat number assigned.
+    pub seats: SeatNumber,
+    /// The characters' pending turns, oldest first.
+    pub turns: Vec<RoomTurn>,
+    /// The turn that was stopped last. The process that was writing it stores the text that it had already shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stopped: Option<RoomTurn>,
+    /// The order of each character's latest line.
+    pub spoke: BTreeMap<SeatNumber, u32>,
+    /// For each person, the character who spoke with them last.
+    pub partners: BTreeMap<SeatNumber, SeatNumber>,
+    /// How each character feels about the others, -1.0 to 1.0; strangers are left out.
+    pub bonds: BTreeMap<SeatNumber, BTreeMap<SeatNumber, f64>>,
+    /// Up to the line with this order, characters only speak in answer, because somebody has said something painful.
+    pub gentle_until: u32,
+    /// The number of edits made to lines.
+    pub changes: u32,
+    /// The most recently edited lines, oldest first; other processes use them to find what to announce.
+    pub changed: Vec<MessageId>,
+    /// The connections that are presumed dead but may still be open.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub lapses: Vec<RoomLapse>,
+    /// How many times somebody has been added to the audience of earlier lines. An edit that began before such a change
+    /// starts over.
+    pub admissions: u32,
+}
+
+/// The persona that a person has chosen in a room.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SeatPersona {
+    /// The id of a persona of the account at this seat. That persona may have been deleted since.
+    pub id: Uuid,
+    /// True if it was chosen while the talk was a chat, which makes it as private as the chat's lines.
+    pub is_from_chat: bool,
+}
+
+/// What a person has missed since the process that holds their connection was presumed dead.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RoomLapse {
+    pub seat: SeatNumber,
+    pub host: Uuid,
+    pub since: DateTime<Utc>,
+    /// The orders of the lines that they would have heard.
+    pub lines: Vec<RangeInclusive<u32>>,
+    /// The pending turns that follow from those lines.
+    pub turns: Vec<MessageId>,
+}
+
+/// Removes invisible characters, because earlier releases stored titles without checking them.
+fn stored_title<'de, D: serde::Deserializer<'de>>(stored: D) -> Result<String, D::Error> {
+    String::deserialize(stored).map(|title| crate::text::without_invisible(&title))
+}
+
+/// Identifies a character in a room.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RoomCharacter {
+    pub slug: Slug,
+    /// The companion's id, if this is somebody's own copy of the character.
+    pub companion: Option<Uuid>,
+}
+
+/// A person or a character in a room.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RoomMember {
+    pub seat: SeatNumber,
+    /// Their name, which does not look like any other in the room ([`crate::text::likeness`]).
+    pub name: Name,
+    /// Set for a person.
+    pub account: Option<Uuid>,
+    /// Set for a character.
+    pub character: Option<RoomCharacter>,
+    pub standing: MemberStanding,
+    /// The processes that hold this person's connections.
+    pub hosts: Vec<Uuid>,
+    /// True if this person once gave up or lost a seat here, as opposed to somebody who is only named in a branch.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub had_seat: bool,
+    /// For each person who has left, the name that this member had at that time, if it has changed since.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub known_as: BTreeMap<SeatNumber, Name>,
+    #[serde(default, skip_serializing_if = "EarlierPersonas::is_empty")]
+    pub earlier_personas: EarlierPersonas,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MemberStanding {
+    /// At the table; a person counts as present only while connected.
+    Seated,
+    /// Has left the table for a while.
+    Away,
+    /// Has no seat: has given it up, or has only heard gossip.
+    Outside,
+    /// Was removed, and no invitation has been made since.
+    Removed,
+}
+
+/// A line that a character has yet to say.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RoomTurn {
+    /// The id that the line will have.
+    pub id: MessageId,
+    pub kind: RoomTurnKind,
+    pub speaker: SeatNumber,
+    /// To whom.
+    pub to: SeatNumber,
+    /// The line that it answers, or passes on.
+    pub cause: MessageId,
+    /// The person whose line started this chain of turns.
+    pub asker: SeatNumber,
+    /// Who may hear it: nobody who missed its cause, unless it is gossip.
+    pub audience: Vec<SeatNumber>,
+    pub whisper: bool,
+    /// True if the asker hears it even while disconnected, because they will fetch it later.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_owed: bool,
+    /// How many more lines may follow from it.
+    pub lines_left: u32,
+    /// The earliest time at which it is said.
+    pub due_at: DateTime<Utc>,
+    /// The process that generates its text.
+    pub host: Uuid,
+    /// If set, the turn adds a version to this line instead of becoming a new line.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rewrites: Option<MessageId>,
+    /// [`ChatTask::Continue`] continues the line in `rewrites`. A check-in has no cause.
+    #[serde(default, skip_serializing_if = "ChatTask::is_answer")]
+    pub task: ChatTask,
+    /// What the person wants of this version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub instruction: Option<String>,
+    /// The mark that its line gets.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub care: Option<LineCare>,
+    /// How many times the turn has restarted because a line changed. Text that was written before a restart is
+    /// discarded.
+    #[serde(default)]
+    pub restarts: u32,
+}
+
+/// The privacy of the most private thing in an answer's prompt. The answer may repeat that thing, so it is treated as
+/// equally private.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Privacy {
+    /// Said aloud at this table.
+    Open,
+    Whispered,
+    /// From another talk, a former chat, the notebook or a crisis. This is the default when nothing is known.
+    #[default]
+    Confided,
+}
+
+impl Privacy {
+    fn is_confided(&self) -> bool {
+        *self == Self::Confided
+    }
+}
+
+/// Why a character speaks.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RoomTurnKind {
+    /// A person has spoken.
+    Answer,
+    /// Another character has spoken.
+    GoOn,
+    /// They tell somebody outside what they heard.
+    Gossip,
+}
+
+/// One line said in a room, or passed on from it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RoomLine {
+    pub id: MessageId,
+    /// 1..n over all lines of the room; most members know only some.
+    pub order: u32,
+    /// Who said it.
+    pub seat: SeatNumber,
+    pub role: SpeakerRole,
+    pub text: String,
+    /// Who is addressed.
+    pub to: Vec<SeatNumber>,
+    /// Everybody who said or heard it.
+    pub audience: Vec<SeatNumber>,
+    pub whisper: bool,
+    /// True if a dialect other than the character's own spoke the line.
+    pub fallback: bool,
+    /// For gossip: the line that it passes on.
+    pub passes_on: Option<MessageId>,
+    /// The person who said it or caused it to be said. The line is deleted with their account.
+    pub account: Option<Uuid>,
+    pub at: DateTime<Utc>,
+    #[serde(default, skip_serializing_if = "LineChanges::is_empty")]
+    pub changes: LineChanges,
+    /// Set on the lines of a painful stretch. It is removed only if the person says that it was a false alarm.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub care: Option<LineCare>,
+    /// Only meaningful for a character's answer.
+    #[serde(default, skip_serializing_if = "Privacy::is_confided")]
+    pub drawn_from: Privacy,
+}
+
+impl RoomLine {
+    /// The time that people and characters are told. It differs from `at` for an imported line.
+    pub fn said_at(&self) -> DateTime<Utc> {
+        self.changes.first_said_at.unwrap_or(self.at)
+    }
+
+    /// The line's mark of care, if the mark is due to a crisis.
+    pub fn crisis_care(&self) -> Option<&LineCare> {
+        self.care.as_ref().filter(|care| care.is_crisis())
+    }
+
+    /// The mark of an alarm that the line has raised although its own words don't show it: it ends a sentence that
+    /// began in earlier lines, or a model has noticed a danger in it.
+    pub fn unworded_alarm(&self) -> Option<&LineCare> {
+        self.crisis_care().filter(|care| {
+            self.changes.noticed_danger || (care.parts > 1 && self.changes.is_none())
+        })
+    }
+
+    /// True if this is a doubtful match whose answers show whether it was harmless. A line that became doubtful by an
+    /// edit was answered before it had its mark.
+    pub fn awaits_verdict(&self) -> bool {
+        let is_doubtful = |care: &LineCare| care.level == CareLevel::DoubtfulCrisis;
+        self.role == SpeakerRole::User
+            && self.care.as_ref().is_some_and(is_doubtful)
+            && self.changes.is_none()
+    }
+
+    /// True for a doubtful match that a model has found harmless. Otherwise the answers to it, which are among the
+    /// `later` lines, would have a mark of care.
+    pub fn is_found_harmless(&self, later: &[Self]) -> bool {
+        // An answer to an earlier line may come in between, so all answers up to the person's next line must be unmarked.
+        let replies = later.iter().take_while(|next| next.seat != self.seat);
+        let mut answers = replies
+            .filter(|next| next.to.contains(&self.seat))
+            .peekable();
+        self.awaits_verdict()
+            && answers.peek().is_some()
+            && answers.all(|next| next.role == SpeakerRole::Ai && next.care.is_none())
+    }
+
+    /// The line after an edit, applied as in [`crate::SessionLine::edited`].
+    #[must_use]
+    pub fn edited(&self, edit: &LineEdit) -> Option<Self> {
+        let mut line = self.clone();
+        line.changes
+            .apply(edit, &mut line.text, &mut line.fallback)?;
+        line.care.take_if(|_| *edit == LineEdit::FalseAlarm);
+        Some(line)
+    }
+}
+
+/// A line with its seats resolved to names.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NamedRoomLine {
+    pub line: RoomLine,
+    /// Who said it.
+    pub from: Name,
+    /// Who is addressed.
+    pub to: Vec<Name>,
+    /// Everybody who said or heard it.
+    pub audience: Vec<Name>,
+}
+
+impl RoomMember {
+    /// True for a member who may come to the table.
+    pub fn has_seat(&self) -> bool {
+        matches!(self.standing, MemberStanding::Seated | MemberStanding::Away)
+    }
+
+    /// True while they hear what is said at the table.
+    pub fn is_present(&self) -> bool {
+        self.standing == MemberStanding::Seated && !(self.is_person() && self.hosts.is_empty())
+    }
+
+    pub fn is_person(&self) -> bool {
+        self.account.is_some()
+    }
+}
+
+impl Room {
+    pub fn lineage(&self) -> TalkLineage {
+        TalkLineage {
+            id: self.id,
+            created_at: self.created_at,
+            branched_from: self.state.branched_from.clone(),
+        }
+    }
+
+    /// The member in this seat; `None` once a person's account is deleted.
+    pub fn member(&self, seat: SeatNumber) -> Option<&RoomMember> {
+        self.members.iter().find(|member| member.seat == seat)
+    }
+
+    pub fn member_mut(&mut self, seat: SeatNumber) -> Option<&mut RoomMember> {
+        self.members.iter_mut().find(|member| member.seat == seat)
+    }
+
+    /// This person, whether or not they still have a seat.
+    pub fn person(&self, account: Uuid) -> Option<&RoomMember> {
+        let mut members = self.members.iter();
+        members.find(|member| member.account == Some(account))
+    }
+
+    /// The seat of a person who has one.
+    pub fn seat_of(&self, account: Uuid) -> Option<SeatNumber> {
+        let member = self.person(account).filter(|member| member.has_seat());
+        member.map(|member| member.seat)
+    }
+
+    /// True if no other person has ever had a part in this room. A person whose account is deleted leaves a gap in the
+    /// seats.
+    pub fn has_had_only(&self, account: Uuid) -> bool {
+        let mut people = self.members.iter().filter_map(|member| member.account);
+        self.members.len() == self.state.seats as usize && people.all(|one| one == account)
+    }
+
+    /// This character, whether or not they have a seat.
+    pub fn character(&self, character: &RoomCharacter) -> Option<&RoomMember> {
+        let mut members = self.members.iter();
+        members.find(|member| member.character.as_ref() == Some(character))
+    }
+
+    /// Everybody who has a seat.
+    pub fn seated(&self) -> impl Iterator<Item = &RoomMember> {
+        self.members.iter().filter(|member| member.has_seat())
+    }
+
+    /// Everybody who is at the table.
+    pub fn present(&self) -> impl Iterator<Item = &RoomMember> {
+        self.members.iter().filter(|member| member.is_present())
+    }
+
+    /// What this seat has missed at this host.
+    pub fn lapse(&self, seat: SeatNumber, host: Uuid) -> Option<&RoomLapse> {
+        let mut lapses = self.state.lapses.iter();
+        lapses.find(|lapse| lapse.seat == seat && lapse.host == host)
+    }
+
+    pub fn name_of(&self, seat: SeatNumber) -> Name {
+        let member = self.member(seat);
+        let nobody = if seat == NARRATOR_SEAT {
+            NARRATOR
+        } else {
+            "Somebody"
+        };
+        member.map_or_else(|| nobody.into(), |member| member.name.clone())
+    }
+
+    /// The names for those of `seats` that still have a member.
+    pub fn names_of(&self, seats: &[SeatNumber]) -> Vec<Name> {
+        let members = seats.iter().filter_map(|seat| self.member(*seat));
+        members.map(|member| member.name.clone()).collect()
+    }
+
+    /// Resolves a line's seats to names.
+    pub fn named(&self, line: RoomLine) -> NamedRoomLine {
+        NamedRoomLine {
+            from: self.name_at(line.seat, line.at),
+            to: line
+                .to
+                .iter()
+                .filter(|seat| self.member(**seat).is_some())
+                .map(|seat| self.name_at(*seat, line.at))
+                .collect(),
+            audience: self.names_of(&line.audience),
+            line,
+        }
+    }
+}

@@ -1,0 +1,127 @@
+//! A chat is a talk with two seats, both of which hear every line. The chat tables don't store the seats.
+
+use super::{
+    MemberStanding, NARRATOR_SEAT, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState,
+    SeatNumber, SeatPersona, TalkOptions,
+};
+use crate::conversations::conversation::SpeakerRole;
+use crate::talks::earlier_personas::EarlierPersonas;
+use crate::talks::session::{Session, SessionLine};
+use crate::text::name::Name;
+use std::collections::BTreeMap;
+use uuid::Uuid;
+
+/// The seats of a chat, numbered as in a room that is made with one character.
+pub const CHARACTER_SEAT: SeatNumber = 1;
+pub const PERSON_SEAT: SeatNumber = 2;
+
+impl Room {
+    /// True for what [`Self::of_chat`] returns, and false for a stored room.
+    pub fn is_chat(&self) -> bool {
+        self.revision == 0
+    }
+
+    /// True for a line from the time when this room was a chat.
+    pub fn is_from_chat(&self, line: &RoomLine) -> bool {
+        line.order <= self.state.confided_through || self.state.confided_answer == Some(line.id)
+    }
+
+    /// Represents a chat as a room with two seats. It has no revision, and nobody is connected to it.
+    pub fn of_chat(session: &Session, character: Name, person: Name) -> Self {
+        let member = |seat, name| RoomMember {
+            seat,
+            name,
+            account: None,
+            character: None,
+            standing: MemberStanding::Seated,
+            hosts: Vec::new(),
+            had_seat: false,
+            known_as: BTreeMap::new(),
+            earlier_personas: EarlierPersonas::default(),
+        };
+
+        let character = RoomMember {
+            character: Some(RoomCharacter {
+                slug: session.character.clone(),
+                companion: None,
+            }),
+            ..member(CHARACTER_SEAT, character)
+        };
+        let person = RoomMember {
+            account: Some(session.owner),
+            earlier_personas: session.options.earlier_personas.clone(),
+            ..member(PERSON_SEAT, person)
+        };
+        let persona = session.options.persona.iter().map(|persona| SeatPersona {
+            id: persona.id,
+            is_from_chat: true,
+        });
+
+        Self {
+            id: session.id,
+            world: session.world.clone(),
+            owner: session.owner,
+            revision: 0,
+            created_at: session.created_at,
+            updated_at: session.updated_at,
+            state: RoomState {
+                title: session.title.clone().unwrap_or_default(),
+                branched_from: session.branched_from.clone(),
+                options: TalkOptions {
+                    persona: None,
+                    earlier_personas: EarlierPersonas::default(),
+                    ..session.options.clone()
+                },
+                personas: persona.map(|persona| (PERSON_SEAT, persona)).collect(),
+                lines: session.lines,
+                seats: PERSON_SEAT,
+                ..RoomState::default()
+            },
+            members: vec![character, person],
+        }
+    }
+}
+
+impl RoomLine {
+    /// Converts a line from a chat that belongs to `owner`.
+    pub fn of_chat(line: SessionLine, owner: Uuid) -> Self {
+        let (seat, to) = match line.role {
+            _ if line.changes.plot.is_narration() => (NARRATOR_SEAT, PERSON_SEAT),
+            SpeakerRole::Ai => (CHARACTER_SEAT, PERSON_SEAT),
+            SpeakerRole::User => (PERSON_SEAT, CHARACTER_SEAT),
+        };
+        Self {
+            id: line.id,
+            order: line.order,
+            seat,
+            role: line.role,
+            text: line.text,
+            to: vec![to],
+            audience: vec![CHARACTER_SEAT, PERSON_SEAT],
+            whisper: false,
+            fallback: line.fallback,
+            passes_on: None,
+            drawn_from: Privacy::default(),
+            account: Some(owner),
+            at: line.at,
+            changes: line.changes,
+            care: line.care,
+        }
+    }
+}
+
+impl From<RoomLine> for SessionLine {
+    /// Keeps the parts of a line that the chat tables store.
+    fn from(line: RoomLine) -> Self {
+        Self {
+            id: line.id,
+            order: line.order,
+            role: line.role,
+            text: line.text,
+            fallback: line.fallback,
+            at: line.at,
+            changes: line.changes,
+            care: line.care,
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! How a room follows its owner's choices.
+
+use super::{CHARACTER_SEAT, Privacy, Room, RoomLine, RoomMember, SeatNumber};
+use crate::talks::talk_options::{TalkChange, TalkOptions};
+use uuid::Uuid;
+
+impl Room {
+    /// The options of a branch that this person makes. The note and the story are the owner's alone.
+    pub fn options_for(&self, account: Uuid) -> TalkOptions {
+        let mut options = self.state.options.clone();
+        if account != self.owner {
+            options.note.clear();
+            options.kept_greeting.0 = None;
+            options.greeting_zone = None;
+            options.shares_story = false;
+        }
+        options
+    }
+
+    /// The author's note, if a prompt for these listeners may have it, and how private that makes the answer.
+    pub fn note_for(&self, listeners: &[SeatNumber]) -> Option<(&str, Privacy)> {
+        let state = &self.state;
+        let note = Some(state.options.note.as_str()).filter(|note| !note.is_empty())?;
+        if state.options.shares_story {
+            return Some((note, Privacy::Open));
+        }
+
+        // The note is meant for the characters, except that a chat's note is as private as the chat's lines.
+        let is_from_chat = state.confided_through > 0 && state.note_audience.is_empty();
+        let may_hear = |member: &RoomMember| {
+            let is_meant = match member.account {
+                Some(account) => account == self.owner,
+                None => !is_from_chat || member.seat == CHARACTER_SEAT,
+            };
+            is_meant
+                || state.note_audience.contains(&member.seat)
+                || state.story_told_to.contains(&member.seat)
+        };
+        let all_may_hear = listeners
+            .iter()
+            .all(|seat| self.member(*seat).is_some_and(may_hear));
+        all_may_hear.then_some((note, Privacy::Whispered))
+    }
+
+    /// True if the owner has shared this answer with those who missed it.
+    pub fn has_shared(&self, answer: &RoomLine) -> bool {
+        Some(answer.order) <= self.state.answers_shared_through
+            && !answer.whisper
+            && self
+                .seat_of(self.owner)
+                .is_some_and(|owner| answer.audience.contains(&owner))
+    }
+
+    /// Makes a change that the owner has asked for.
+    pub fn apply(&mut self, change: &TalkChange) {
+        let title = change.title.as_ref();
+        if let Some(title) = title.filter(|title| **title != self.state.title) {
+            let has_left = |member: &&RoomMember| member.is_person() && !member.has_seat();
+            let former = self.members.iter().filter(has_left);
+            self.state.missed_title = former.map(|member| member.seat).collect();
+            self.state.titled_by = self.person(self.owner).map(|owner| owner.seat);
+            self.state.title.clone_from(title);
+        }
+
+        if change
+            .note
+            .as_ref()
+            .is_some_and(|note| *note != self.state.options.note)
+        {
+            self.state.note_audience = self.seated().map(|member| member.seat).collect();
+        }
+        if let Some(shares) = change.shares_answers {
+            self.state.answers_shared_through = shares.then_some(self.state.lines);
+        }
+        self.state.options.apply(change);
+        // In a room it belongs to a seat: see `Self::choose_persona`.
+        self.state.options.persona = None;
+    }
+}

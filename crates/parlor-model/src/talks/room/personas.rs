@@ -1,0 +1,92 @@
+//! Who learns a persona. Its name is its person's name at the table. Its description is like a line that they say
+//! aloud before each answer that they hear.
+
+use super::{CHARACTER_SEAT, Privacy, Room, SeatNumber, SeatPersona};
+use crate::talks::earlier_personas::EarlierPersona;
+use crate::text::likeness::look_alike;
+use crate::text::name::Name;
+use chrono::{DateTime, TimeDelta, Utc};
+use uuid::Uuid;
+
+impl Room {
+    /// The id of the persona that this person has chosen here.
+    pub fn persona_of(&self, account: Uuid) -> Option<Uuid> {
+        self.persona_in(self.person(account)?.seat)
+    }
+
+    /// The id of the persona that the person in this seat has chosen.
+    pub fn persona_in(&self, seat: SeatNumber) -> Option<Uuid> {
+        self.state.personas.get(&seat).map(|persona| persona.id)
+    }
+
+    /// When this person first chose the persona here. `None` unless they have it, or had it while something was said.
+    pub fn played_since(&self, account: Uuid, persona: Uuid) -> Option<DateTime<Utc>> {
+        let mut since = self.created_at;
+        for earlier in &self.person(account)?.earlier_personas.0 {
+            if earlier.id == Some(persona) {
+                return Some(since);
+            }
+            since = earlier.until + TimeDelta::microseconds(1);
+        }
+        (self.persona_of(account) == Some(persona)).then_some(since)
+    }
+
+    /// Who the person in this seat was at that time, if they are somebody else now.
+    pub fn earlier_persona(&self, seat: SeatNumber, at: DateTime<Utc>) -> Option<&EarlierPersona> {
+        let earlier = self.member(seat)?.earlier_personas.at(at)?;
+        (earlier.id != self.persona_in(seat)).then_some(earlier)
+    }
+
+    /// The name that a member had at that time, unless it could now pass for another member's.
+    pub fn name_at(&self, seat: SeatNumber, at: DateTime<Utc>) -> Name {
+        let mut others = self.members.iter().filter(|member| member.seat != seat);
+        self.earlier_persona(seat, at)
+            .filter(|earlier| !others.any(|other| look_alike(&other.name, &earlier.name)))
+            .map_or_else(|| self.name_of(seat), |earlier| earlier.name.clone())
+    }
+
+    /// Records that a person chooses a persona at this table, or none. Call it before they get their new name, because
+    /// their lines so far keep the one that they have.
+    pub fn choose_persona(&mut self, seat: SeatNumber, persona: Option<Uuid>) {
+        let ended = EarlierPersona {
+            until: self.updated_at,
+            id: self.persona_in(seat),
+            name: self.name_of(seat),
+        };
+        if self.state.lines > 0
+            && ended.id != persona
+            && let Some(member) = self.member_mut(seat)
+        {
+            member.earlier_personas.push(ended);
+        }
+
+        let is_from_chat = false;
+        match persona {
+            Some(id) => self
+                .state
+                .personas
+                .insert(seat, SeatPersona { id, is_from_chat }),
+            None => self.state.personas.remove(&seat),
+        };
+    }
+
+    /// The personas that a prompt for these listeners may describe, each with its seat, and with how private it makes
+    /// the answer.
+    pub fn personas_for(&self, listeners: &[SeatNumber]) -> Vec<(SeatNumber, Uuid, Privacy)> {
+        let state = &self.state;
+        let describe = |(&seat, persona): (&SeatNumber, &SeatPersona)| {
+            let knows_chat = |listener: &SeatNumber| {
+                [seat, CHARACTER_SEAT].contains(listener) || state.story_told_to.contains(listener)
+            };
+            let privacy = match persona.is_from_chat {
+                false => Privacy::Open,
+                true if listeners.iter().all(knows_chat) => Privacy::Confided,
+                true => return None,
+            };
+            listeners
+                .contains(&seat)
+                .then_some((seat, persona.id, privacy))
+        };
+        state.personas.iter().filter_map(describe).collect()
+    }
+}

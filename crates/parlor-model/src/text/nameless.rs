@@ -1,0 +1,129 @@
+//! People who have not given a name. Lines and lists need a label for them and use [`NAMELESS`], but nobody is
+//! addressed by it.
+
+use crate::text::name::Name;
+use crate::text::words::ends_sentence_or_row;
+
+/// The placeholder name for a person who has not given one.
+pub const NAMELESS: &str = "Guest";
+const COMMAS: [char; 4] = [',', '，', '،', '、'];
+/// Maximum number of words in a greeting before the name: `Welcome back`.
+const GREETING_WORDS_MAX: usize = 2;
+
+/// True for punctuation after which a sentence or quoted speech begins.
+fn precedes_speech(c: char) -> bool {
+    ends_sentence_or_row(c) || ":\"“«*¡¿".contains(c)
+}
+
+/// True for punctuation that may follow the name of the person addressed.
+fn may_follow_name(c: char) -> bool {
+    ends_sentence_or_row(c) || ",，;:)\"”»".contains(c)
+}
+
+/// Returns `text` as it should be said to `to`: a nameless person is not addressed by the placeholder.
+pub fn said_to(to: &[Name], text: String) -> String {
+    if to == [NAMELESS] {
+        unaddressed(&text)
+    } else {
+        text
+    }
+}
+
+/// Removes [`NAMELESS`] where it is used to address somebody: `Mind the step, Guest.` becomes `Mind the step.`, and
+/// `Hello Guest, come in!` becomes `Hello, come in!`. Third-person mentions are kept.
+fn unaddressed(text: &str) -> String {
+    let mut said = String::with_capacity(text.len());
+    let mut rest = text;
+    while let Some(at) = rest.find(NAMELESS) {
+        let (before, from) = rest.split_at(at);
+        let after = &from[NAMELESS.len()..];
+        said.push_str(before);
+        rest = strip_address(&mut said, after).unwrap_or_else(|| {
+            said.push_str(NAMELESS);
+            after
+        });
+        if said.trim_end().is_empty() || said.trim_end().ends_with(precedes_speech) {
+            rest = capitalise(&mut said, rest);
+        }
+    }
+    said + rest
+}
+
+/// If the name is used to address somebody, trims the lead-in from `said` and returns the remaining text; otherwise
+/// `None`.
+fn strip_address<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
+    let before = said.trim_end();
+    let is_word = said.ends_with(char::is_alphanumeric);
+    // Text between asterisks describes an action: `*smiles at Guest.*`
+    let is_action = !before.matches('*').count().is_multiple_of(2);
+    if is_word || is_action || !(after.trim_end().is_empty() || after.starts_with(may_follow_name))
+    {
+        return None;
+    }
+
+    if before.ends_with(COMMAS) {
+        said.truncate(before.trim_end_matches(COMMAS).len());
+        return Some(after);
+    }
+
+    let is_break = |c: char| precedes_speech(c) || COMMAS.contains(&c) || c == ';';
+    let clause = before.rsplit(is_break).next().unwrap_or(before);
+    match clause.split_whitespace().count() {
+        // `Guest, come in!`
+        0 => after.strip_prefix(COMMAS).map(str::trim_start),
+        1..=GREETING_WORDS_MAX => {
+            said.truncate(before.len());
+            Some(after)
+        }
+        _ => None,
+    }
+}
+
+/// Begins a sentence with a capital letter.
+fn capitalise<'a>(said: &mut String, rest: &'a str) -> &'a str {
+    let mut letters = rest.chars();
+    match letters.next().filter(|first| first.is_alphabetic()) {
+        Some(first) => {
+            said.extend(first.to_uppercase());
+            letters.as_str()
+        }
+        None => rest,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nobody_is_addressed_by_the_placeholder_name() {
+        for (text, said) in [
+            ("Mind the step, Guest.", "Mind the step."),
+            ("Is it four already, Guest?", "Is it four already?"),
+            ("Hello Guest, I am Ada.", "Hello, I am Ada."),
+            ("Ahoy, Guest! Sit, Guest, and eat.", "Ahoy! Sit, and eat."),
+            ("Welcome back Guest", "Welcome back"),
+            ("Guest, come in! Guest, sit.", "Come in! Sit."),
+            ("*waves* Hey, Guest!", "*waves* Hey!"),
+            ("¡Hola, Guest!", "¡Hola!"),
+            ("你好，Guest！", "你好！"),
+        ] {
+            assert_eq!(unaddressed(text), said);
+        }
+    }
+
+    #[test]
+    fn other_uses_of_the_placeholder_name_are_kept() {
+        for text in [
+            "",
+            "Be my guest.",
+            "She looks at Guest's hat.",
+            "*smiles at Guest.* Hello!",
+            "Guests, come in!",
+            "I was thinking about Guest.",
+            "The Guest of honour, at last.",
+        ] {
+            assert_eq!(unaddressed(text), text);
+        }
+    }
+}
