@@ -26,13 +26,15 @@ async fn a_summary_serves_after_an_edit_takes_a_correction_and_goes_with_a_delet
                 .await;
         }
 
-        // No summary can be written from here on, so only the old one can serve.
-        chat.provider
-            .fail_where(|asked| is_for_story(asked).then_some(Fault::Status(400)));
         let mut answer = Value::Null;
         for (content, is_summarized_again) in
             [("I light the lamp!", false), ("I drop the torch.", true)]
         {
+            // A summary with the new words can't be written, so only the old one can serve.
+            chat.provider.fail_where(move |asked| {
+                let is_new = is_for_story(asked) && asked.user.contains(content);
+                is_new.then_some(Fault::Status(400))
+            });
             screen
                 .change_line(&first, json!({ "content": content }))
                 .await;
@@ -71,6 +73,8 @@ async fn a_summary_serves_after_an_edit_takes_a_correction_and_goes_with_a_delet
                 .contains("Ann has the torch.")
         );
 
+        chat.provider
+            .fail_where(|asked| is_for_story(asked).then_some(Fault::Status(400)));
         screen
             .request(Method::DELETE, &path_of(&first), Value::Null, 204)
             .await;
