@@ -128,7 +128,7 @@ test('a wrong key is explained, and the right key lists, tests and connects a mo
   await page.getByLabel('API key').fill(WRONG_KEY);
   await press(page, 'List models');
   const reason = await page.getByRole('dialog').getByRole('alert').textContent();
-  assert.match(reason, /set a key that it accepts.*Incorrect API key provided: \*\*\*/);
+  assert.match(reason, /Incorrect API key provided: \*\*\*.*set a key that it accepts/);
   await checkSizes(page, 'model-refused');
 
   await page.getByLabel('API key').fill(KEY);
