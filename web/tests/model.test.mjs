@@ -32,6 +32,7 @@ const provider = createServer(async (request, response) => {
   const key = request.headers.authorization?.replace('Bearer ', '');
   if (key !== KEY || isKeyRevoked) return send(401, { error: { code: 'invalid_api_key', message: `Incorrect API key provided: ${key}.` } });
   if (request.url === '/v1/models') return send(200, { data: [{ id: 'wren' }, { id: 'heron', context_length: 200_000, supported_parameters: ['tools'], pricing: { prompt: '0.000001', completion: '0.000005' } }] });
+  if (request.method !== 'POST') return send(404, {});
   const choices = [{ delta: { content: await reply() }, finish_reason: 'stop' }];
   response.writeHead(200, { 'content-type': 'text/event-stream' }).end(`data: ${JSON.stringify({ choices })}\n\ndata: [DONE]\n\n`);
 });
