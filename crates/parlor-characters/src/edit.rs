@@ -105,6 +105,7 @@ impl CharacterEdit {
                 return Err(CharacterError::TooLong { field });
             }
         }
+
         if let Some(whole) = &self.whole_card
             && !whole.get("data").is_some_and(Value::is_object)
         {
@@ -112,6 +113,7 @@ impl CharacterEdit {
                 "'whole_card' has no 'data': send what POST /api/characters/read-card gives";
             return Err(CharacterError::InvalidEdit(detail.to_owned()));
         }
+
         // A card may say who they are in its other fields.
         if is_blank(&self.name) || is_blank(&self.system_prompt) && self.whole_card.is_none() {
             return Err(nameless());
@@ -124,6 +126,7 @@ impl CharacterEdit {
         if let Some(whole) = &self.whole_card {
             replace(card, whole);
         }
+
         let data = &mut card["data"];
         let texts = [
             ("name", &self.name),
@@ -140,6 +143,7 @@ impl CharacterEdit {
                 data[key] = value.clone();
             }
         }
+
         let own = &mut data["extensions"]["parlor"];
         if let Some(style) = self.style {
             own["style"] = json!(style);

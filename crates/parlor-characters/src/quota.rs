@@ -95,6 +95,7 @@ fn refusal_for_owner(
         picture_bytes: u64::MAX,
         ..quota.all_accounts
     };
+
     let remedy = if is_over(WORLD_MAX, catalogue.others) {
         "to remove some characters from this world"
     } else if is_over(for_cards, catalogue.counted) {
@@ -118,6 +119,7 @@ fn limit_exceeded(
     let is_over = |of: fn(CatalogueSize) -> u64| {
         of(new_size) > of(old_size) && of(others) + of(new_size) > of(limit)
     };
+
     let most = if is_over(|amount| amount.characters) {
         format!("{} characters: delete one", limit.characters)
     } else if is_over(|amount| amount.card_bytes) {
