@@ -40,8 +40,8 @@ pub fn card_warnings(world: &World, card: &Card) -> Vec<String> {
 }
 
 impl Characters {
-    /// Makes a card a private character, in the world with this name or the first one for people. Nothing is added if its
-    /// owner has one with the same texts and picture, so an import can be repeated.
+    /// Makes a card a private character. Nothing is added if its owner has one with the same texts and picture, so an
+    /// import can be repeated. See [`Self::home_for`] for `world`.
     pub async fn add_card(
         &self,
         owner: CardOwner,
@@ -50,7 +50,8 @@ impl Characters {
     ) -> Result<AddedCharacter, CharacterError> {
         // The cast must have the cards of this person's earlier uploads.
         self.refresh_casts().await;
-        let world = self.world_for_people(world)?;
+        let is_world_named = world.is_some();
+        let world = self.home_for(owner, world)?;
 
         let mut warnings = card_warnings(&world, &card);
         let copying = tokio::task::spawn_blocking(move || private_copy(card, owner.account));
@@ -62,12 +63,19 @@ impl Characters {
             ));
         }
 
-        let twin = self.find_twin(&world, &card).await?;
+        let twin = self.find_twin(&world, owner.account, &card).await?;
+        let twin = twin.filter(|twin| !is_world_named || twin.world.name == world.name);
         let is_new = twin.is_none();
         let saved = match twin {
-            Some(character) => SavedCharacter { world, character },
+            Some(twin) => twin,
             None => self.add(owner, world, &card).await?,
         };
+        if saved.dropped_versions > 0 {
+            warnings.push(format!(
+                "to make room, the oldest earlier versions of your cards were deleted: {}",
+                saved.dropped_versions
+            ));
+        }
         Ok(AddedCharacter {
             saved,
             is_new,
@@ -75,33 +83,56 @@ impl Characters {
         })
     }
 
-    /// The character of the same owner that has the same content and picture.
+    /// The character of the same owner that has the same content and picture. Those of `world` come first.
     async fn find_twin(
         &self,
         world: &World,
+        owner: Uuid,
         card: &Card,
-    ) -> Result<Option<Arc<Character>>, CharacterError> {
-        let owner = card.own().owner;
-        let name = card.name();
-        for other in &world.cast {
-            if other.name == name
-                && other.owner == owner
-                && let Some(kept) = self.store.kept_card(&world.name, &other.slug).await?
-                && stored(&kept.card)?.has_content_of(card)
+    ) -> Result<Option<SavedCharacter>, CharacterError> {
+        let mut namesakes = Vec::from_iter(world.owned.namesakes(owner, &card.name()));
+        namesakes.sort_by_key(|(home, _)| **home != world.name);
+
+        for (home, other) in namesakes {
+            if self.is_twin(home, other, card).await?
+                && let Some(world) = self.worlds.get(home)
             {
-                let picture = self.store.kept_picture(&world.name, &other.slug).await?;
-                let uploaded = card.picture().map(|picture| picture.bytes());
-                // A card that was downloaded as a PNG comes back with its picture converted.
-                if picture.as_deref() == uploaded
-                    || png_of(picture)
-                        .await
-                        .is_ok_and(|png| Some(png.bytes()) == uploaded)
-                {
-                    return Ok(Some(other.clone()));
-                }
+                return Ok(Some(SavedCharacter {
+                    world,
+                    character: other.clone(),
+                    dropped_versions: 0,
+                }));
             }
         }
         Ok(None)
+    }
+
+    async fn is_twin(
+        &self,
+        home: &Slug,
+        other: &Character,
+        card: &Card,
+    ) -> Result<bool, CharacterError> {
+        // Most namesakes differ in their description, which needs no query.
+        let is_described_alike =
+            |known: &Arc<Card>| known.fields().description == card.fields().description;
+        if !other.card.as_ref().is_some_and(is_described_alike) {
+            return Ok(false);
+        }
+        let Some(kept) = self.store.kept_card(home, &other.slug).await? else {
+            return Ok(false);
+        };
+        if !stored(&kept.card)?.has_content_of(card) {
+            return Ok(false);
+        }
+
+        let picture = self.store.kept_picture(home, &other.slug).await?;
+        let uploaded = card.picture().map(|picture| picture.bytes());
+        // A card that was downloaded as a PNG comes back with its picture converted.
+        Ok(picture.as_deref() == uploaded
+            || png_of(picture)
+                .await
+                .is_ok_and(|png| Some(png.bytes()) == uploaded))
     }
 
     /// A character's address, and its card as a file that names no owner.

@@ -10,14 +10,14 @@ use parlor_ports::catalogue::EARLIER_CARDS_MAX;
 #[derive(Debug, thiserror::Error)]
 pub enum CharacterError {
     #[error(
-        "there is no such world to make characters in: the operator can open one on the page, \
+        "no open world takes people's characters here: the operator can open one on the page, \
          or start the server with 'parlor up companions'"
     )]
     UnknownWorld,
     #[error("there is no character '{0}'")]
     UnknownCharacter(Slug),
     #[error(
-        "the character has no such earlier version: only the latest {EARLIER_CARDS_MAX} are kept"
+        "the character has no such earlier version: only the latest {EARLIER_CARDS_MAX} are kept, and fewer when room is short"
     )]
     UnknownVersion,
     #[error("there is no picture of '{0}'")]
@@ -49,6 +49,10 @@ pub enum CharacterError {
         "somebody in this world has this name: keep the character private or unlisted, or choose another name"
     )]
     NameTaken,
+    #[error(
+        "the character belongs to the world, not to a person: remove it, or import its card again as unlisted"
+    )]
+    Ownerless,
     #[error("the card can't be stored, because {0}")]
     TooLarge(String),
     /// A quota has been reached.

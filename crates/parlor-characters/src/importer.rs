@@ -50,6 +50,8 @@ pub struct ImportedCharacter {
     pub replaced: bool,
     /// True if its owner has no account here, so it was made public.
     pub was_owned: bool,
+    /// How many of its owner's earlier versions were deleted to make room.
+    pub dropped_versions: usize,
 }
 
 /// Why a card was not imported. The catalogue is unchanged.
@@ -166,9 +168,14 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         options: &ImportOptions,
         now: DateTime<Utc>,
     ) -> Result<Option<ImportedCharacter>, CardImportError> {
-        let is_ownerless = card.own().owner.is_none();
-        let mut taken = match self.taken.take() {
-            Some(taken) if is_ownerless => taken,
+        let own = card.own();
+        let is_ownerless = own.owner.is_none();
+        let is_plain_addition = options.slug == SlugChoice::FromName
+            && options.requester != Requester::Operator
+            && is_apart(self.world, own.owner, own.visibility);
+        let mut taken = match (self.taken.take(), own.owner) {
+            (Some(taken), None) => taken,
+            (_, Some(owner)) if is_plain_addition => self.own_addresses(owner, card).await?,
             _ => self.names(card, None).await?,
         };
 
@@ -202,9 +209,9 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         let put = self
             .catalogue
             .put_character(&entry, policy, Arc::new(options.requester), now);
-        let replaced = match put.await? {
-            PutResult::Added => false,
-            PutResult::Replaced => true,
+        let (replaced, dropped_versions) = match put.await? {
+            PutResult::Added { dropped } => (false, dropped),
+            PutResult::Replaced { dropped } => (true, dropped),
             PutResult::Full(why) => return Err(CardImportError::Full(why)),
             PutResult::NotTheirs => return Err(CardImportError::NotTheirs(entry.address)),
             PutResult::NoAccount if policy == ReplacePolicy::Nobody => {
@@ -225,6 +232,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             name: entry.name,
             replaced,
             was_owned: false,
+            dropped_versions,
         }))
     }
 
@@ -252,6 +260,37 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             }
         }
         Ok(taken)
+    }
+
+    /// Like [`Self::names`] for a new character that is apart, but reads only as many addresses as it takes to find a
+    /// free one.
+    async fn own_addresses(&self, owner: Uuid, card: &Card) -> Result<TakenNames, PortError> {
+        let mut taken = TakenNames::default();
+        let mut wanted = candidates(&card.name(), &SlugChoice::FromName, None);
+        let mut count = 1;
+        loop {
+            let batch: Vec<_> = wanted
+                .by_ref()
+                .take(count)
+                .map(|(address, _)| address)
+                .collect();
+            let found = self
+                .catalogue
+                .own_addresses(&self.world.name, owner, &batch)
+                .await?;
+            for (slug, address) in found {
+                taken.add_address(slug, address);
+            }
+
+            if batch.is_empty()
+                || batch
+                    .iter()
+                    .any(|address| taken.addressed(address).is_none())
+            {
+                return Ok(taken);
+            }
+            count *= 4;
+        }
     }
 
     /// The character that a card would replace: the one at the given address, or else the one with its name. A character

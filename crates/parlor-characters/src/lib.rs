@@ -20,17 +20,18 @@ pub use edit::{CharacterEdit, PictureChange};
 pub use entry::entry_of;
 pub use error::CharacterError;
 pub use pictures::PictureFile;
+pub use publishing::unlist;
 pub use quota::{CatalogueQuota, DEFAULT_ACCOUNT_QUOTA, Requester, SERVER_IS_FULL};
 pub use saving::{CardOwner, SavedCharacter};
 pub use versions::CardVersions;
 
 use parlor_model::Clock;
 use parlor_model::id::Ids;
-use parlor_ports::catalogue::Catalogue;
+use parlor_ports::catalogue::{Catalogue, QuotaRule};
 use parlor_services::completion::CharacterCompletion;
 use parlor_services::director::Director;
 use parlor_services::worlds::Worlds;
-use parlor_world::World;
+use parlor_world::{World, WorldStanding};
 use std::sync::Arc;
 
 /// Saves, publishes and removes characters, and keeps the casts up to date. Cheap to clone.
@@ -46,20 +47,36 @@ pub struct Characters {
 }
 
 impl Characters {
-    /// The world with this name in which people can make characters, or the first such world.
-    pub fn world_for_people(&self, name: Option<&str>) -> Result<Arc<World>, CharacterError> {
-        let worlds = self.worlds.all();
-        let mut open = worlds.iter().filter(|world| world.has_chat());
-        let found = open.find(|world| name.is_none_or(|name| world.name.as_str() == name));
-        found.cloned().ok_or(CharacterError::UnknownWorld)
+    /// The home of a new character: the world whose model and settings its talks use. Unless a world is `named`, that is
+    /// the first one for chats that the server was started with, or else the built-in one. A world that was opened on the
+    /// page is never chosen, since it may be gone tomorrow.
+    ///
+    /// # Errors
+    /// Fails if the named world is not open for chats. Without any such world, only operators may add characters.
+    pub fn home_for(
+        &self,
+        owner: CardOwner,
+        named: Option<&str>,
+    ) -> Result<Arc<World>, CharacterError> {
+        let open = self.worlds.all();
+        let for_chats = || open.iter().filter(|world| world.has_chat()).cloned();
+        let may_add = owner.requester.is_exempt() || for_chats().next().is_some();
+        let built_in = self.worlds.built_in().filter(|_| may_add);
+
+        let mut homes = for_chats().chain(built_in);
+        let found = match named {
+            Some(name) => homes.find(|world| world.name.as_str() == name),
+            None => homes.min_by_key(|world| world.edition.standing == WorldStanding::Opened),
+        };
+        found.ok_or(CharacterError::UnknownWorld)
     }
 
-    /// Brings the casts of those worlds up to date with the store.
+    /// Brings people's characters and the casts up to date with the store.
     pub async fn refresh_casts(&self) {
-        for world in self.worlds.all().iter() {
-            if world.has_chat() {
-                self.director.look_for_newcomers(&world.name).await;
-            }
+        let worlds = self.worlds.with_stand_ins();
+        // One check covers all worlds.
+        if let Some(world) = worlds.iter().find(|world| world.has_chat()) {
+            self.director.look_for_newcomers(&world.name).await;
         }
     }
 }

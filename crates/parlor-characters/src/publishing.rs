@@ -1,10 +1,13 @@
-//! The name and the address that a character needs in order to be public.
+//! The name and the address that a character needs in order to be public, and how an operator takes it off the lists.
 
+use crate::edit::stored;
+use crate::entry::is_apart;
 use crate::importer::CardImporter;
 use crate::{CharacterError, Characters};
 use parlor_cards::{Card, Visibility};
 use parlor_model::Slug;
 use parlor_model::text::likeness::NameLook;
+use parlor_ports::catalogue::Catalogue;
 use parlor_world::World;
 
 impl Characters {
@@ -20,7 +23,8 @@ impl Characters {
         let visibility = card.own().visibility;
         let becomes_public =
             visibility == Visibility::Public && before.own().visibility != visibility;
-        if !becomes_public && card.name() == before.name() {
+        let stays_apart = is_apart(world, card.own().owner, visibility);
+        if stays_apart || (!becomes_public && card.name() == before.name()) {
             return Ok(address);
         }
 
@@ -28,6 +32,41 @@ impl Characters {
         let importer = CardImporter::new(&*self.store, world);
         Ok(importer.address_of(slug, &address, card).await?)
     }
+
+    /// See [`unlist`].
+    pub async fn unlist(&self, world: &World, slug: &Slug) -> Result<(), CharacterError> {
+        unlist(&*self.store, &world.name, slug).await?;
+        self.director.look_for_newcomers(&world.name).await;
+        Ok(())
+    }
+}
+
+/// Makes a person's public character unlisted. Its owner keeps it, and so do those who have its link. A character that is
+/// not public stays as it is.
+pub async fn unlist<C: Catalogue + ?Sized>(
+    catalogue: &C,
+    world: &Slug,
+    slug: &Slug,
+) -> Result<(), CharacterError> {
+    let unknown = || CharacterError::UnknownCharacter(slug.clone());
+    let kept = catalogue.kept_card(world, slug).await?;
+    let kept = kept.ok_or_else(unknown)?;
+    let card = stored(&kept.card)?;
+    let own = card.own();
+    let owner = own.owner.ok_or(CharacterError::Ownerless)?;
+    if own.visibility != Visibility::Public {
+        return Ok(());
+    }
+
+    let card = card.owned_by(owner, Visibility::Unlisted).to_v3_json();
+    if !catalogue
+        .unlist_character(world, slug, kept.version, card)
+        .await?
+    {
+        let why = "the character has just been changed: try again";
+        return Err(CharacterError::Busy(why.to_owned()));
+    }
+    Ok(())
 }
 
 /// Refuses a public character whose name can pass for that of another than `own`.

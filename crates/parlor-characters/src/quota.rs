@@ -1,4 +1,4 @@
-//! How much a world's catalogue, and each account in it, may hold.
+//! How much a world's catalogue may hold, and how much each account may store in all worlds together.
 
 use parlor_ports::catalogue::{
     CATALOGUE_MAX, CatalogueGrowth, CatalogueSize, PutContext, QuotaRule,
@@ -22,9 +22,11 @@ pub const DEFAULT_ACCOUNT_QUOTA: CatalogueSize = CatalogueSize {
 };
 /// Unless they are set, the cards and pictures of all accounts together may take this many times the quota of one, or of the
 /// default.
-const QUOTAS_PER_WORLD: u64 = 32;
+const QUOTAS_PER_SERVER: u64 = 32;
+/// How many characters the accounts that have a quota may have together, unless one of them alone may have more.
+const CHARACTERS_OF_ALL_ACCOUNTS_MAX: u64 = 10_000;
 
-/// What the accounts that have a quota may store in a world's catalogue.
+/// What the accounts that have a quota may store, including the earlier versions of their cards.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CatalogueQuota {
     pub each_account: CatalogueSize,
@@ -35,12 +37,12 @@ impl CatalogueQuota {
     /// This quota for each account, with the default for all of them together.
     pub fn of(each_account: CatalogueSize) -> Self {
         let together = |of: fn(CatalogueSize) -> u64| {
-            of(each_account).max(of(DEFAULT_ACCOUNT_QUOTA)) * QUOTAS_PER_WORLD
+            of(each_account).max(of(DEFAULT_ACCOUNT_QUOTA)) * QUOTAS_PER_SERVER
         };
         Self {
             each_account,
             all_accounts: CatalogueSize {
-                characters: CATALOGUE_MAX,
+                characters: CHARACTERS_OF_ALL_ACCOUNTS_MAX.max(each_account.characters),
                 card_bytes: together(|size| size.card_bytes),
                 picture_bytes: together(|size| size.picture_bytes),
             },
@@ -74,6 +76,19 @@ impl QuotaRule for Requester {
             }
         }
     }
+
+    fn room_for_versions(
+        &self,
+        catalogue: &PutContext,
+        size: CatalogueSize,
+    ) -> Option<CatalogueSize> {
+        let Self::Owner(quota) = self else {
+            return None;
+        };
+        let own = quota.each_account.minus(catalogue.theirs);
+        let shared = quota.all_accounts.minus(catalogue.counted);
+        Some(own.at_most(shared).minus(size))
+    }
 }
 
 /// Says why a person with a quota has no room, if they haven't. Their own quota comes first, since they can act on that.
@@ -95,9 +110,13 @@ fn refusal_for_owner(
         picture_bytes: u64::MAX,
         ..quota.all_accounts
     };
+    let by_number = CatalogueSize {
+        card_bytes: u64::MAX,
+        ..for_cards
+    };
 
-    let remedy = if is_over(WORLD_MAX, catalogue.others) {
-        "to remove some characters from this world"
+    let remedy = if is_over(WORLD_MAX, catalogue.others) || is_over(by_number, catalogue.counted) {
+        "to remove some characters"
     } else if is_over(for_cards, catalogue.counted) {
         "for more room for cards (the setting card_mib_for_everybody under [limits])"
     } else if is_over(quota.all_accounts, catalogue.counted) {

@@ -32,11 +32,12 @@ pub struct CardOwner {
 pub struct SavedCharacter {
     pub world: Arc<World>,
     pub character: Arc<Character>,
+    /// How many of its owner's earlier versions were deleted to make room.
+    pub dropped_versions: usize,
 }
 
 impl Characters {
-    /// Makes a new character in the world with this name, or in the first one for people. It is private unless the edit
-    /// says otherwise.
+    /// Makes a new character, which is private unless the edit says otherwise. See [`Self::home_for`] for `world`.
     pub async fn create(
         &self,
         owner: CardOwner,
@@ -47,7 +48,7 @@ impl Characters {
         if !edit.is_complete() {
             return Err(nameless());
         }
-        let world = self.world_for_people(world)?;
+        let world = self.home_for(owner, world)?;
 
         let own = json!({ "likes": [], "owner": owner.account, "visibility": Visibility::Private });
         let data = json!({ "first_mes": "", "extensions": { "parlor": own } });
@@ -81,7 +82,9 @@ impl Characters {
         tracing::info!(world.name = %world.name, "somebody made a character");
 
         let character = world.newcomer(made.slug, made.address, card);
-        Ok(self.join_cast(world, character).await)
+        Ok(self
+            .join_cast(world, character, made.dropped_versions)
+            .await)
     }
 
     /// Imports an operator's card into any world. It replaces a character only if `replace` is set.
@@ -118,25 +121,25 @@ impl Characters {
             .take_if(|name| name.trim() == character.name && edit.restore.is_none());
 
         for _ in 0..CHANGE_TRIES_MAX {
-            if let Some(changed) = self
+            if let Some((changed, dropped)) = self
                 .try_change(owner, &world, &character.slug, &edit)
                 .await?
             {
-                return Ok(self.join_cast(world, changed).await);
+                return Ok(self.join_cast(world, changed, dropped).await);
             }
         }
         let why = "other requests keep changing the character: try again in a moment";
         Err(CharacterError::Busy(why.to_owned()))
     }
 
-    /// Returns `None` if the character has changed in the meantime.
+    /// Returns the character, and how many earlier versions were deleted; `None` if it has changed in the meantime.
     async fn try_change(
         &self,
         owner: CardOwner,
         world: &World,
         who: &Slug,
         edit: &CharacterEdit,
-    ) -> Result<Option<Character>, CharacterError> {
+    ) -> Result<Option<(Character, usize)>, CharacterError> {
         let kept = self.kept_card(world, who).await?;
         let before = stored(&kept.card)?;
         if before.own().owner != Some(owner.account) {
@@ -189,7 +192,9 @@ impl Characters {
             self.store
                 .put_character(&entry, over, Arc::new(owner.requester), self.clock.now());
         match put.await? {
-            PutResult::Added | PutResult::Replaced => Ok(Some(changed)),
+            PutResult::Added { dropped } | PutResult::Replaced { dropped } => {
+                Ok(Some((changed, dropped)))
+            }
             PutResult::NameTaken(_) | PutResult::NotTheirs => Err(CharacterError::NameTaken),
             PutResult::Full(why) => Err(CharacterError::Full(why)),
             PutResult::NoAccount | PutResult::SlugTaken => Ok(None),
@@ -197,7 +202,12 @@ impl Characters {
     }
 
     /// Lets a stored character join the cast. If the cast is behind the store, it is returned as it was stored.
-    async fn join_cast(&self, world: Arc<World>, stored: Character) -> SavedCharacter {
+    async fn join_cast(
+        &self,
+        world: Arc<World>,
+        stored: Character,
+        dropped_versions: usize,
+    ) -> SavedCharacter {
         self.director.look_for_newcomers(&world.name).await;
 
         let world = self.worlds.get(&world.name).unwrap_or(world);
@@ -209,7 +219,11 @@ impl Characters {
             // The next list needs it. If this fails, that list's request makes it.
             self.thumbnail(&world, &character).await.ok();
         }
-        SavedCharacter { world, character }
+        SavedCharacter {
+            world,
+            character,
+            dropped_versions,
+        }
     }
 
     /// Removes a character from the catalogue and the cast; if `owner` is given, only a character of theirs. Returns false

@@ -15,7 +15,8 @@ use parlor_model::text::spelling::{shorten, suggest};
 use parlor_world::file::{ScheduleTable, WorldFile};
 use parlor_world::schedule::ScheduleError;
 use parlor_world::{
-    Access, CastIndex, DialectSpec, Schedule, TriggerStart, Visiting, World, WorldEdition,
+    Access, CastIndex, DialectSpec, OwnedCast, Schedule, TriggerStart, Visiting, World,
+    WorldEdition,
 };
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -96,6 +97,7 @@ impl CheckContext<'_> {
             places: places.list.into_iter().map(Arc::new).collect(),
             topics,
             plot: Arc::new(plot),
+            owned: OwnedCast::default(),
             edition: WorldEdition::default(),
             index: CastIndex::default(),
             setting: Arc::default(),

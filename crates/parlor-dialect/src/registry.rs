@@ -190,7 +190,9 @@ fn build_one(
         }
         DialectKind::Grammar => {
             let grammar = scripted::grammar(spec).map_err(|error| error.to_string())?;
-            warn_of_unknown_slugs(world, name, &grammar);
+            if !world.is_closed() {
+                warn_of_unknown_slugs(world, name, &grammar);
+            }
             let cast = world.cast.iter().take(NAMES_MAX);
             let grammar = Arc::new(grammar.with_cast(cast.map(|one| one.name.clone()).collect()));
             cues = Some(grammar.clone());

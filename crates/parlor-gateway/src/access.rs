@@ -190,6 +190,11 @@ impl Viewer {
         self.operates.clone()
     }
 
+    /// True if they may see who owns a public character, and unlist it.
+    pub(crate) fn may_moderate(&self) -> bool {
+        self.is_admin() || self.operates.is_ok()
+    }
+
     /// True if the quota for their own characters, and for requests about those, doesn't apply to them.
     pub(crate) fn has_no_quota(&self) -> bool {
         self.is_admin() || self.operates.is_ok()
@@ -240,8 +245,7 @@ impl Viewer {
 
     /// The characters they can list in a world, in cast order.
     pub(crate) fn cast<'a>(&'a self, world: &'a World) -> impl Iterator<Item = &'a Arc<Character>> {
-        let cast = world.cast.iter();
-        cast.filter(|character| self.may_list(character))
+        world.listed_for(self.account())
     }
 
     /// See [`CastView::find`].
@@ -325,7 +329,7 @@ impl Viewer {
                  see all of it: send an administrator's access token as 'Authorization: Bearer ..' (POST /login \
                  gives one)"
             )),
-            Identity::Person { .. } => TalkError::ClosedWorld(name.clone()).into(),
+            Identity::Person { .. } => TalkError::AdminsOnly(name.clone()).into(),
         }
     }
 }

@@ -192,7 +192,11 @@ fn chat_endpoint(app: &AppState) -> Router {
     let is_served = app.chat_endpoint
         && app.chat.is_some()
         && app.store.keeps_lines()
-        && app.worlds.all().iter().any(|world| has_talks(world));
+        && app
+            .worlds
+            .with_stand_ins()
+            .iter()
+            .any(|world| has_talks(world));
     if !is_served {
         let routes = routes::chat_talk();
         return match app.upstreams.chat.clone() {

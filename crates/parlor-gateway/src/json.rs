@@ -354,6 +354,8 @@ pub struct Character {
     pub dialect: String,
     /// Where they come from.
     pub origin: Origin,
+    /// False if somebody other than an operator has published them. The world's front page leaves those out.
+    pub featured: bool,
     /// There is a picture of them, at `/api/worlds/{world}/characters/{slug}/picture`.
     pub picture: bool,
     /// True if a running role acts for them.
@@ -709,7 +711,8 @@ impl Character {
             traits: character.traits.clone(),
             likes: character.likes.clone(),
             catchphrases: character.catchphrases.clone(),
-            dialect: character.dialect.clone(),
+            dialect: world.dialect_of(character).to_owned(),
+            featured: character.is_featured,
             origin: character.origin.into(),
             picture: character.picture,
             present,

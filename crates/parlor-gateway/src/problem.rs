@@ -206,10 +206,12 @@ impl From<TalkError> for Problem {
         let detail = error.to_string();
         let refused = |code, field| Self::refused(code, &detail).with("field", field);
         match error {
-            TalkError::UnknownWorld { .. } => Self::not_found("unknown_world", detail),
+            TalkError::UnknownWorld { .. } | TalkError::WorldNotOpen { .. } => {
+                Self::not_found("unknown_world", detail)
+            }
             TalkError::UnknownTalk(_) => Self::not_found("unknown_talk", detail),
             TalkError::UnknownPlace(_) => Self::not_found("unknown_place", detail),
-            TalkError::ClosedWorld(_) => {
+            TalkError::AdminsOnly(_) => {
                 let own = "your own data there is at /characters, /me/sessions and /api/chatroom/conversations";
                 Self::forbidden("not_admin", format!("{detail}; {own}"))
             }
@@ -251,7 +253,9 @@ impl From<TalkError> for Problem {
                 | AccusationRefusal::UnknownNote => refused("invalid_evidence", "evidence"),
             },
             TalkError::NoChatsHere => Self::not_found("no_talks_here", detail),
-            TalkError::NoRoomsHere | TalkError::NoRooms(_) => {
+            TalkError::NoRoomsHere
+            | TalkError::NoRooms(_)
+            | TalkError::TalkInClosedWorld { is_room: true, .. } => {
                 Self::not_found("no_rooms_here", detail)
             }
 
@@ -264,7 +268,9 @@ impl From<TalkError> for Problem {
             TalkError::RoomFull(_) => Self::conflict("room_full", detail),
             TalkError::TooManyRooms { .. } => Self::conflict("too_many_rooms", detail),
 
-            TalkError::UnknownCharacter(_) | TalkError::CharacterLeft => {
+            TalkError::UnknownCharacter(_)
+            | TalkError::CharacterLeft
+            | TalkError::TalkInClosedWorld { is_room: false, .. } => {
                 Self::not_found("unknown_character", detail)
             }
             TalkError::UnknownSession(_) => Self::not_found("unknown_session", detail),

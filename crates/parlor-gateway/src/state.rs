@@ -134,6 +134,11 @@ impl AppState {
         Ok(self.talks.world(name)?)
     }
 
+    /// See [`parlor_talks::Talks::world_of_talks`].
+    pub(crate) fn world_of_talks(&self, name: &str) -> Result<Arc<World>, Problem> {
+        Ok(self.talks.world_of_talks(name)?)
+    }
+
     /// The world with this name, if the viewer may enter it. The request counts as watching the world.
     pub(crate) fn enter(&self, viewer: &Viewer, name: &str) -> Result<Arc<World>, Problem> {
         let world = self.world(name)?;
@@ -225,7 +230,7 @@ impl AppState {
             return Err(unknown());
         };
         // A store can hold the conversations of worlds that this server does not show.
-        let world = self.worlds.get(&conversation.world).ok_or_else(unknown)?;
+        let world = self.worlds.open(&conversation.world).ok_or_else(unknown)?;
         let may_look = match (conversation.kind, viewer.account()) {
             // Only companions talk in groups.
             (ConversationKind::Group, Some(account)) => self
@@ -249,7 +254,7 @@ impl AppState {
             Some((world, month))
                 if self
                     .worlds
-                    .get(&world)
+                    .open(&world)
                     .is_some_and(|world| may_know(&world)) =>
             {
                 Err(crate::removed::archived(id, month))
@@ -258,9 +263,9 @@ impl AppState {
         }
     }
 
-    /// The chat service, while some world has chat.
-    pub(crate) fn chat_in_use(&self) -> Option<&Arc<dyn Chat>> {
-        let has_chat = self.worlds.all().iter().any(|world| world.has_chat());
+    /// The chat service, if this world or an open one has chat.
+    pub(crate) fn chat_in_use(&self, world: &World) -> Option<&Arc<dyn Chat>> {
+        let has_chat = world.has_chat() || self.worlds.all().iter().any(|world| world.has_chat());
         self.chat.as_ref().filter(|_| has_chat)
     }
 }

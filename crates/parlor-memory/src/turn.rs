@@ -127,7 +127,7 @@ pub fn character_at(
 
 /// The language model that speaks for a character, if one does.
 pub fn chat_model<'a>(runtime: &'a WorldRuntime, me: &Character) -> Option<&'a dyn ChatModel> {
-    runtime.dialects.get(&me.dialect)?.chat_model(me)
+    runtime.dialect_of(me)?.chat_model(me)
 }
 
 /// The model that is asked about dangers in the lines to this character, if its world asks one.
@@ -139,6 +139,6 @@ pub fn danger_model<'a>(runtime: &'a WorldRuntime, me: &Character) -> Option<&'a
 
 /// True if a character's script needs memories to answer this line.
 pub fn needs_memories(runtime: &WorldRuntime, me: &Character, line: &str) -> bool {
-    let dialect = runtime.dialects.get(&me.dialect);
+    let dialect = runtime.dialect_of(me);
     dialect.is_some_and(|dialect| dialect.needs_memories(me, line))
 }

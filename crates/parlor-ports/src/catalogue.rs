@@ -1,6 +1,6 @@
 //! The catalogue port: characters that are added to a world while its server runs.
 //!
-//! A world's catalogue has a *version*, a number that grows with every change; a process that keeps a cast in memory
+//! A world's catalogue has a *version*, a number that grows by one with every change; a process that keeps a cast in memory
 //! compares it with the last one it saw and reads what has changed.
 //!
 //! A character has a *slug*, under which all of its data is stored, and an *address*, the slug by which people find
@@ -15,7 +15,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 /// Maximum number of characters in a world's catalogue.
-pub const CATALOGUE_MAX: u64 = 10_000;
+pub const CATALOGUE_MAX: u64 = 50_000;
 
 /// A character as the catalogue keeps it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,6 +37,16 @@ pub struct CatalogueEntry {
     pub picture: Option<Vec<u8>>,
 }
 
+impl CatalogueEntry {
+    pub fn size(&self) -> CatalogueSize {
+        CatalogueSize {
+            characters: 1,
+            card_bytes: self.card.len() as u64,
+            picture_bytes: self.picture.as_ref().map_or(0, Vec::len) as u64,
+        }
+    }
+}
+
 /// What is known of a character without reading its card.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CatalogueListing {
@@ -54,8 +64,9 @@ pub struct CatalogueListing {
     pub picture: bool,
     pub added_at: DateTime<Utc>,
     pub changed_at: DateTime<Utc>,
-    /// True if it counts against no quota.
-    pub is_exempt: bool,
+    /// True if an operator stored it, or if its owner is an administrator.
+    pub is_from_operator: bool,
+    pub is_owner_suspended: bool,
 }
 
 impl CatalogueListing {
@@ -114,9 +125,10 @@ pub enum ReplacePolicy {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PutResult {
-    Added,
+    /// It is new. `dropped` of its owner's earlier versions were deleted to make room for it.
+    Added { dropped: usize },
     /// It replaced the character with the same slug.
-    Replaced,
+    Replaced { dropped: usize },
     /// This other character of the catalogue has the same name. Nothing changed.
     NameTaken(Slug),
     /// Another character of the catalogue has its slug or address. Nothing happened.
@@ -143,6 +155,16 @@ pub trait Catalogue: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<PutResult>;
 
+    /// Replaces the card of a person's character by one that is not public, if it is still at `version`. This keeps no
+    /// earlier version, and needs no room. Returns false if the character has changed or is gone.
+    async fn unlist_character(
+        &self,
+        world: &Slug,
+        slug: &Slug,
+        version: u64,
+        card: String,
+    ) -> PortResult<bool>;
+
     /// Removes a character and its position in the world; if `owner` is given, only a character of theirs. Returns
     /// false if there was none.
     async fn remove_character(
@@ -161,6 +183,23 @@ pub trait Catalogue: Send + Sync {
 
     /// All characters in a world's catalogue, by slug; at most [`CATALOGUE_MAX`].
     async fn catalogue(&self, world: &Slug) -> PortResult<Vec<CatalogueListing>>;
+
+    /// The characters whose latest change has a version above `after`, up to and including `through`. If there are fewer
+    /// of them than versions, something else has happened too, such as a removal or a suspension.
+    async fn catalogue_changes(
+        &self,
+        world: &Slug,
+        after: u64,
+        through: u64,
+    ) -> PortResult<Vec<CatalogueListing>>;
+
+    /// The slugs and addresses of this person's characters in a world that have one of these addresses.
+    async fn own_addresses(
+        &self,
+        world: &Slug,
+        owner: Uuid,
+        among: &[Slug],
+    ) -> PortResult<Vec<(Slug, Slug)>>;
 
     async fn kept_card(&self, world: &Slug, slug: &Slug) -> PortResult<Option<KeptCard>>;
 
@@ -202,6 +241,32 @@ pub struct CatalogueSize {
     pub picture_bytes: u64,
 }
 
+impl CatalogueSize {
+    #[must_use]
+    pub fn plus(self, other: Self) -> Self {
+        self.combined(other, u64::saturating_add)
+    }
+
+    /// Nothing goes below zero.
+    #[must_use]
+    pub fn minus(self, other: Self) -> Self {
+        self.combined(other, u64::saturating_sub)
+    }
+
+    #[must_use]
+    pub fn at_most(self, other: Self) -> Self {
+        self.combined(other, u64::min)
+    }
+
+    fn combined(self, other: Self, combine: fn(u64, u64) -> u64) -> Self {
+        Self {
+            characters: combine(self.characters, other.characters),
+            card_bytes: combine(self.card_bytes, other.card_bytes),
+            picture_bytes: combine(self.picture_bytes, other.picture_bytes),
+        }
+    }
+}
+
 /// The existing character with the same slug as the one being stored.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SlugHolder {
@@ -226,9 +291,10 @@ pub struct PutContext {
     pub namesake: Option<Slug>,
     /// Another character with the same address that is not apart from this one.
     pub neighbour: Option<Slug>,
-    /// The total size of all other characters.
+    /// The total size of the world's other characters.
     pub others: CatalogueSize,
-    /// The total size of those among them that count against a quota.
+    /// The total size of the other characters in all worlds that count against a quota, with their earlier versions. The
+    /// owner's earlier versions are left out, because they give way. Zero if the character is exempt.
     pub counted: CatalogueSize,
     /// The owner's part of that.
     pub theirs: CatalogueSize,
@@ -237,7 +303,7 @@ pub struct PutContext {
 impl PutContext {
     /// Decides the result of storing a character. Shared by all stores.
     pub fn decide(
-        self,
+        &self,
         entry: &CatalogueEntry,
         over: ReplacePolicy,
         quota: &dyn QuotaRule,
@@ -272,16 +338,12 @@ impl PutContext {
 
         let growth = CatalogueGrowth {
             old_size: before.map(|before| before.amount).unwrap_or_default(),
-            new_size: CatalogueSize {
-                characters: 1,
-                card_bytes: entry.card.len() as u64,
-                picture_bytes: entry.picture.as_ref().map_or(0, Vec::len) as u64,
-            },
+            new_size: entry.size(),
         };
-        match (quota.refusal(&self, growth), before) {
+        match (quota.refusal(self, growth), before) {
             (Some(why), _) => PutResult::Full(why),
-            (None, Some(_)) => PutResult::Replaced,
-            (None, None) => PutResult::Added,
+            (None, Some(_)) => PutResult::Replaced { dropped: 0 },
+            (None, None) => PutResult::Added { dropped: 0 },
         }
     }
 }
@@ -301,4 +363,12 @@ pub trait QuotaRule: Send + Sync {
 
     /// Says why there is no room, if there is none.
     fn refusal(&self, catalogue: &PutContext, growth: CatalogueGrowth) -> Option<String>;
+
+    /// The room that is left for the owner's earlier versions once a character of this size is stored. `None` if there is
+    /// no limit.
+    fn room_for_versions(
+        &self,
+        catalogue: &PutContext,
+        size: CatalogueSize,
+    ) -> Option<CatalogueSize>;
 }

@@ -17,9 +17,13 @@ pub struct WorldRuntime {
 }
 
 impl WorldRuntime {
+    pub fn dialect_of(&self, character: &Character) -> Option<&Arc<dyn Dialect>> {
+        self.dialects.get(self.engine.world().dialect_of(character))
+    }
+
     /// How many of the latest lines a scene of this character holds.
     pub fn window_of(&self, character: &Character) -> u32 {
-        let dialect = self.dialects.get(&character.dialect);
+        let dialect = self.dialect_of(character);
         let looks_back = dialect.and_then(|dialect| dialect.looks_back());
         let window = self.engine.world().memory.window;
         window.min(looks_back.unwrap_or(u32::MAX))
@@ -27,7 +31,7 @@ impl WorldRuntime {
 
     /// Whether this character's words depend on its mood, its bonds, and how lines treat it.
     pub fn shows_feelings(&self, character: &Character) -> bool {
-        let dialect = self.dialects.get(&character.dialect);
+        let dialect = self.dialect_of(character);
         dialect.is_none_or(|dialect| dialect.shows_feelings())
     }
 }

@@ -2,8 +2,11 @@
 //! worlds can be opened and closed.
 
 use crate::watchers::Watchers;
+use parking_lot::RwLock;
 use parlor_model::Slug;
+use parlor_model::talks::room::Room;
 use parlor_world::World;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use tokio::sync::watch;
 
@@ -11,9 +14,15 @@ use tokio::sync::watch;
 pub type WorldList = Arc<[Arc<World>]>;
 
 /// The current worlds of a process. Clones share the same list.
+///
+/// Besides the open worlds there are [stand-ins](World::is_stand_in), which run only for people's own characters.
 #[derive(Debug, Clone)]
 pub struct Worlds {
     list: Arc<watch::Sender<WorldList>>,
+    /// Changed only while `list` is locked, so that a world is always in one of them while it is opened or closed.
+    stand_ins: Arc<RwLock<Vec<Arc<World>>>>,
+    /// The worlds that an operator could open, or has opened.
+    openable: Arc<RwLock<BTreeSet<Slug>>>,
     watchers: Arc<Watchers>,
 }
 
@@ -22,6 +31,8 @@ impl Worlds {
     pub fn new(worlds: Vec<Arc<World>>) -> Self {
         Self {
             list: Arc::new(watch::Sender::new(worlds.into())),
+            stand_ins: Arc::default(),
+            openable: Arc::default(),
             watchers: Arc::default(),
         }
     }
@@ -30,54 +41,108 @@ impl Worlds {
         &self.watchers
     }
 
-    /// All worlds, in their original order.
+    /// The open worlds, in their original order.
     pub fn all(&self) -> WorldList {
         self.list.borrow().clone()
     }
 
+    /// All worlds in which talks can take place: the open ones, and then the stand-ins.
+    pub fn with_stand_ins(&self) -> Vec<Arc<World>> {
+        let open = self.list.borrow();
+        open.iter()
+            .chain(&*self.stand_ins.read())
+            .cloned()
+            .collect()
+    }
+
+    /// The open world or the stand-in with this name.
     pub fn get(&self, name: &Slug) -> Option<Arc<World>> {
-        let worlds = self.list.borrow();
-        worlds.iter().find(|world| world.name == *name).cloned()
+        let open = self.list.borrow();
+        let is_meant = |world: &&Arc<World>| world.name == *name;
+        let found = open.iter().find(is_meant).cloned();
+        found.or_else(|| self.stand_ins.read().iter().find(is_meant).cloned())
+    }
+
+    pub fn open(&self, name: &Slug) -> Option<Arc<World>> {
+        self.get(name).filter(|world| !world.is_stand_in())
+    }
+
+    /// The world in which this talk can go on, unless it has to wait for a closed one.
+    pub fn hosting(&self, talk: &Room) -> Option<Arc<World>> {
+        self.get(&talk.world).filter(|world| world.hosts(talk))
+    }
+
+    /// The home of people's characters that have no other.
+    pub fn built_in(&self) -> Option<Arc<World>> {
+        let stand_ins = self.stand_ins.read();
+        stand_ins.iter().find(|world| !world.is_closed()).cloned()
     }
 
     /// Replaces the world with the same name. Does nothing if there is no such world.
     pub fn replace(&self, world: Arc<World>) {
         self.list.send_if_modified(|worlds| {
-            let mut next = worlds.to_vec();
-            let Some(place) = next.iter_mut().find(|known| known.name == world.name) else {
+            if world.is_stand_in() {
+                replace_in(&mut self.stand_ins.write(), world);
                 return false;
-            };
-            *place = world;
+            }
+            let mut next = worlds.to_vec();
+            let is_replaced = replace_in(&mut next, world);
             *worlds = next.into();
-            true
+            is_replaced
         });
     }
 
-    /// Adds a world after the others.
+    /// Adds a world after the others, in place of any with its name.
     pub fn add(&self, world: Arc<World>) {
-        self.list.send_modify(|worlds| {
-            let others = worlds.iter().filter(|known| known.name != world.name);
-            *worlds = others.cloned().chain([world.clone()]).collect();
-        });
+        self.change(&world.name.clone(), Some(world));
     }
 
     pub fn remove(&self, name: &Slug) {
-        self.list.send_modify(|worlds| {
-            let others = worlds.iter().filter(|known| known.name != *name);
-            *worlds = others.cloned().collect();
+        self.change(name, None);
+    }
+
+    fn change(&self, name: &Slug, next: Option<Arc<World>>) {
+        self.list.send_modify(|open| {
+            let mut stand_ins = self.stand_ins.write();
+            let all = open.iter().chain(&*stand_ins);
+            let others = all.filter(|known| known.name != *name).cloned();
+            let (hidden, shown): (Vec<_>, Vec<_>) =
+                others.chain(next).partition(|world| world.is_stand_in());
+            *stand_ins = hidden;
+            *open = shown.into();
         });
     }
 
-    /// The names of all worlds, in their order.
+    /// Records whether a world with this name exists and can be opened, so that errors can call it closed.
+    pub fn note_openable(&self, name: Slug, is_openable: bool) {
+        let mut openable = self.openable.write();
+        if is_openable {
+            openable.insert(name);
+        } else {
+            openable.remove(&name);
+        }
+    }
+
+    pub fn is_openable(&self, name: &Slug) -> bool {
+        self.openable.read().contains(name)
+    }
+
+    /// The names of the open worlds, in their order.
     pub fn names(&self) -> Vec<Slug> {
         let worlds = self.list.borrow();
         worlds.iter().map(|world| world.name.clone()).collect()
     }
 
-    /// A receiver that is notified whenever a world is replaced, added or removed.
+    /// A receiver that is notified whenever a world is added or removed, or an open one is replaced.
     pub fn changes(&self) -> watch::Receiver<WorldList> {
         self.list.subscribe()
     }
+}
+
+/// Returns false if there is no world with this one's name.
+fn replace_in(worlds: &mut [Arc<World>], world: Arc<World>) -> bool {
+    let place = worlds.iter_mut().find(|known| known.name == world.name);
+    place.map(|place| *place = world).is_some()
 }
 
 impl From<Vec<Arc<World>>> for Worlds {

@@ -60,6 +60,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0058_suspensions"),
     migration!("0059_quarrels"),
     migration!("0060_amended_lines"),
+    migration!("0061_libraries"),
 ];
 
 /// In a new database nobody has deleted anything yet.

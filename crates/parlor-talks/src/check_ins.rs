@@ -54,8 +54,8 @@ impl CheckInWatch {
         let polling = async {
             loop {
                 tokio::time::sleep(POLL_EVERY).await;
-                let worlds = self.chats.runner.worlds().all();
-                for world in worlds.iter() {
+                let worlds = self.chats.runner.worlds().with_stand_ins();
+                for world in &worlds {
                     if let Err(error) = self.poll(world).await {
                         tracing::warn!(%error, world.name = %world.name, "check-ins failed, trying again");
                     }
@@ -90,8 +90,7 @@ impl CheckInWatch {
     async fn ask(&self, world: &World, due: &KeptCheckIn) -> PortResult<bool> {
         let store = self.store();
         let of = &due.of;
-        let me = world.character(&of.character);
-        let me = me.filter(|me| me.is_for(Some(of.owner)));
+        let me = world.partner(&of.character, of.owner);
         let account = store
             .account(AccountId(of.owner))
             .await?

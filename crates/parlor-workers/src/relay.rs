@@ -12,7 +12,7 @@ pub use local::{ChatInbox, LocalInboxes};
 use crate::step::StepRunner;
 use crate::step::spans::about;
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::{Envelope, OutboxRow, Slug};
+use parlor_model::{Envelope, EventId, OutboxRow, Slug};
 use parlor_ports::bus::{Bus, OutgoingEnvelope};
 use parlor_ports::store::AbandonedFilter;
 use parlor_ports::trace::{self, Span, SpanKind, Tracer};
@@ -20,7 +20,7 @@ use parlor_ports::{PortError, PortResult};
 use parlor_telemetry::{exemplar, metric};
 use parlor_world::{InboxKind, Origin, World};
 use std::cmp::Reverse;
-use std::collections::BinaryHeap;
+use std::collections::{BinaryHeap, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
@@ -69,6 +69,8 @@ pub struct Relay {
     later: mpsc::Receiver<Vec<OutboxRow>>,
     /// The worlds of the latest sweep.
     swept: Vec<Slug>,
+    /// Rows that a sweep took for the stand-in of a closed world, and that need the world itself.
+    set_aside: HashMap<EventId, OutboxRow>,
     started: DateTime<Utc>,
     /// When the table was last searched for rows of processes that are gone.
     searched: DateTime<Utc>,
@@ -93,6 +95,7 @@ impl Relay {
             shared,
             later,
             swept: Vec::new(),
+            set_aside: HashMap::new(),
             started,
             searched: DateTime::UNIX_EPOCH,
         };
@@ -159,12 +162,16 @@ impl Relay {
     async fn sweep(&mut self) {
         let runner = self.shared.runner.clone();
         let now = runner.clock().now();
-        let worlds = runner.worlds().names();
+        let running = runner.worlds().with_stand_ins();
+        let worlds: Vec<_> = running.iter().map(|world| world.name.clone()).collect();
         if worlds != self.swept {
             // A world that was just opened may have rows from an earlier process.
             self.searched = DateTime::UNIX_EPOCH;
             self.swept = worlds;
         }
+
+        let set_aside = std::mem::take(&mut self.set_aside);
+        self.send_swept(set_aside.into_values().collect()).await;
 
         let abandoned = self.search_is_due(now).then(|| self.abandoned(now));
         let store = runner.store();
@@ -176,10 +183,7 @@ impl Relay {
                     metrics::counter!(metric::RELAYED).increment(rows.len() as u64);
                     let messages = rows.len();
                     tracing::info!(messages, "sending messages that waited in the outbox");
-                    let rows = self.shared.local.take_own(rows);
-                    if !rows.is_empty() {
-                        self.shared.publish(rows).await;
-                    }
+                    self.send_swept(rows).await;
                 }
                 Err(error) => {
                     // In an idle world, this is the only sign that the store is failing.
@@ -188,6 +192,27 @@ impl Relay {
                     return;
                 }
             }
+        }
+    }
+
+    /// Sends rows that a sweep has taken, except for those that have to wait until their world is open again.
+    async fn send_swept(&mut self, mut rows: Vec<OutboxRow>) {
+        let worlds = self.shared.runner.worlds();
+        let has_to_wait = |row: &mut OutboxRow| {
+            let event = &row.envelope;
+            worlds.get(&event.world).is_some_and(|world| {
+                let is_for_chat = event.body.in_session().is_some()
+                    && world.character(&event.recipient).is_some();
+                world.is_closed() && !is_for_chat
+            })
+        };
+        let waiting = rows.extract_if(.., has_to_wait);
+        self.set_aside
+            .extend(waiting.map(|row| (row.envelope.id, row)));
+
+        let rows = self.shared.local.take_own(rows);
+        if !rows.is_empty() {
+            self.shared.publish(rows).await;
         }
     }
 

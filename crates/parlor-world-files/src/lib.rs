@@ -125,6 +125,23 @@ pub fn load_bundled(name: &str) -> anyhow::Result<Arc<World>> {
     Ok(Arc::new(parse(&find_bundled(name)?)?))
 }
 
+/// The name of the built-in home of people's own characters.
+pub const BUILT_IN_HOME: &str = "own-characters";
+
+/// Reads the built-in home of people's own characters. It has no cast.
+pub fn load_built_in_home() -> anyhow::Result<World> {
+    let name = format!("{BUILT_IN_HOME}.toml.template");
+    let text = bundled::text(&name).context("the program lacks its built-in world")?;
+    // A world's file must have a character.
+    let text = format!("{text}\n[[characters]]\nname = \"Nobody\"\n");
+    Ok(parse(&WorldSource {
+        name,
+        text,
+        dir: None,
+    })?
+    .without_cast())
+}
+
 /// A world with the files that it is made of.
 pub struct WithFiles {
     pub world: Arc<World>,

@@ -76,6 +76,7 @@ impl MissingWorld {
         for name in names {
             let outline = outlines.get(&name);
             if bundled_names().contains(&name.as_str())
+                || name.as_str() == crate::BUILT_IN_HOME
                 || own.was_removed(&name)
                 || file_of(data_dir, &name, outline).is_some()
             {

@@ -23,6 +23,7 @@ impl Character {
             style: card.style(),
             origin: Origin::Catalogue,
             owner: own.owner,
+            is_featured: own.owner.is_none(),
             visibility: own.visibility,
             card: Some(card.clone()),
             picture: card.picture().is_some(),

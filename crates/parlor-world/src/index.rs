@@ -44,7 +44,11 @@ impl Character {
     /// True if `account` may see and talk with the character when they know its id. `None` stands
     /// for somebody without an account.
     pub fn is_for(&self, account: Option<Uuid>) -> bool {
-        self.visibility != Visibility::Private || (self.owner.is_some() && self.owner == account)
+        self.visibility != Visibility::Private || self.is_owned_by(account)
+    }
+
+    pub fn is_owned_by(&self, account: Option<Uuid>) -> bool {
+        self.owner.is_some() && self.owner == account
     }
 
     /// True if other characters may have the same name and address: in a chat world, non-public characters are
@@ -60,7 +64,7 @@ impl World {
         self.routing.answers.is_some()
     }
 
-    /// The character with this id ([`character_id`]).
+    /// The character with this id ([`character_id`]), if it is at home here.
     pub fn character_of_id(&self, id: Uuid) -> Option<&Arc<Character>> {
         let ids = || {
             let cast = self.cast.iter().enumerate();
@@ -68,10 +72,17 @@ impl World {
                 .collect()
         };
         let by_id = self.index.by_id.get_or_init(ids);
-        by_id.get(&id).and_then(|i| self.cast.get(*i))
+        let member = by_id.get(&id).and_then(|i| self.cast.get(*i));
+        member.or_else(|| self.owned.at_home(&self.name, id))
     }
 
+    /// The character that talks here know by this slug. It may be somebody's private character, or a guest.
     pub fn character(&self, slug: &Slug) -> Option<&Arc<Character>> {
+        self.cast_member(slug)
+            .or_else(|| self.owned.seated(&self.name, slug))
+    }
+
+    pub(crate) fn cast_member(&self, slug: &Slug) -> Option<&Arc<Character>> {
         let index = self.index.by_slug.get(slug)?;
         self.cast.get(*index)
     }
@@ -79,20 +90,18 @@ impl World {
     /// A character's name for `account`'s lists. If it is their own, and they can list an older character of the same name,
     /// it gets a number, as in "Luna (2)".
     pub fn label_of(&self, character: &Character, account: Option<Uuid>) -> String {
-        if account.is_none() || character.owner != account {
+        let Some(owner) = account.filter(|_| character.is_owned_by(account)) else {
             return character.name.to_string();
-        }
+        };
 
-        let older = self
-            .cast
-            .iter()
-            .filter(|other| {
-                other.name == character.name && (other.is_public() || other.owner == account)
-            })
-            .filter(|other| {
-                (other.owner == account, other.since, &other.slug)
-                    < (true, character.since, &character.slug)
-            });
+        let public = self.named(&character.name);
+        let public = public.filter(|other| other.is_public() && other.owner != account);
+        let id = character_id(&self.name, &character.slug);
+        let own = self.owned.namesakes(owner, &character.name);
+        let own = own.filter(|(home, other)| {
+            (other.since, character_id(home, &other.slug)) < (character.since, id)
+        });
+        let older = public.into_iter().chain(own.map(|(_, other)| other));
         match older.count() {
             0 => character.name.to_string(),
             count => format!("{} ({})", character.name, count + 1),
@@ -114,13 +123,16 @@ impl World {
     pub fn addressed(&self, slug: &Slug) -> Option<&Arc<Character>> {
         let index = self.index.by_address.get(slug);
         let found = index.and_then(|index| self.cast.get(*index));
-        found.or_else(|| self.character(slug).filter(|found| found.address.is_none()))
+        found.or_else(|| {
+            self.cast_member(slug)
+                .filter(|found| found.address.is_none())
+        })
     }
 
     /// Finds a character by public slug, or by display name ignoring case.
     pub fn find(&self, text: &str) -> Option<&Arc<Character>> {
         let by_slug = |slug: Slug| {
-            let own = || self.character(&slug).filter(|found| !found.is_apart());
+            let own = || self.cast_member(&slug).filter(|found| !found.is_apart());
             self.addressed(&slug).or_else(own)
         };
         let slug = Slug::new(text).ok();
@@ -135,10 +147,9 @@ impl World {
 
     /// The character at this address for `account`: its own character first, then the public one.
     pub fn addressed_for(&self, account: Option<Uuid>, slug: &Slug) -> Option<&Arc<Character>> {
-        let is_own = |who: &&Arc<Character>| {
-            who.owner.is_some() && who.owner == account && who.address() == slug
-        };
-        let own = account.and_then(|_| self.cast.iter().find(is_own));
+        let own = account.and_then(|owner| self.owned.addressed(owner, &self.name, slug));
+        // In the cast, a public character may have a number.
+        let own = own.and_then(|own| self.character(&own.slug));
         own.or_else(|| self.addressed(slug))
     }
 }

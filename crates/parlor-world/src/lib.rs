@@ -12,6 +12,7 @@ mod greeting;
 mod index;
 mod llm;
 mod newcomers;
+mod owned;
 mod place;
 pub mod plot;
 pub mod prompt;
@@ -28,6 +29,7 @@ pub use file::{Memory, PeopleMemory, Trigger};
 pub use greeting::{GreetingMoment, greeting_without_world};
 pub use index::CastIndex;
 pub use llm::{Llm, ModelTask, ModelUser, OnFailure};
+pub use owned::OwnedCast;
 pub use parlor_cards::Style;
 pub use place::Place;
 pub use prompt::{ChatPrompt, Prompt, PromptLine, Purpose, Quote, Recollection};
@@ -94,8 +96,10 @@ pub struct World {
     /// are never recalled.
     pub crisis_phrases: Arc<CrisisHelp>,
     pub danger_check: file::DangerCheck,
-    /// The cast, in the file's order.
+    /// The cast, in the file's order. In a world for chats, it has only the public ones of people's characters.
     pub cast: Vec<Arc<Character>>,
+    /// People's characters, of this world and all others. The server sets them in worlds for chats.
+    pub owned: OwnedCast,
     /// Where they can be, in the file's order.
     pub places: Vec<Arc<Place>>,
     pub topics: Vec<Topic>,
@@ -114,6 +118,21 @@ pub struct WorldEdition {
     pub number: u64,
     /// The absolute path of the file. A bundled world has none.
     pub file: Option<String>,
+    pub standing: WorldStanding,
+}
+
+/// Why a process runs a world.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum WorldStanding {
+    /// The process was started with it.
+    #[default]
+    Started,
+    /// An operator opened it later.
+    Opened,
+    /// It is the home of those characters of people that have no other.
+    BuiltIn,
+    /// It is closed or gone, but people's characters are at home in it.
+    Closed,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -144,7 +163,7 @@ pub struct Character {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub dislikes: Vec<String>,
     pub catchphrases: Vec<String>,
-    /// Key into [`World::dialects`].
+    /// Key into [`World::dialects`]. A person's character may name none: see [`World::dialect_of`].
     pub dialect: String,
     /// For a dialect of kind `llm`: which model, instead of the dialect's.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -173,6 +192,9 @@ pub struct Character {
     pub owner: Option<Uuid>,
     #[serde(skip)]
     pub visibility: Visibility,
+    /// False for a character that a person without an operator's rights has made. It is kept off the world's front page.
+    #[serde(skip)]
+    pub is_featured: bool,
     pub picture: bool,
     /// Where the character is at home: a slug of [`World::places`].
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -213,6 +235,7 @@ impl Character {
             card_version: 0,
             owner: None,
             visibility: Visibility::Public,
+            is_featured: true,
             picture: false,
             place: None,
             haunts: Vec::new(),

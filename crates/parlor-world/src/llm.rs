@@ -144,6 +144,9 @@ impl World {
                 who.model.as_deref(),
             )
         });
+        let owned = self
+            .is_stand_in()
+            .then(|| (ModelTask::Speech, self.default_dialect(), None));
         let bots = self
             .has_bots()
             .then(|| (ModelTask::Speech, self.dialect_of_bots(), None));
@@ -153,7 +156,8 @@ impl World {
             .and_then(|travel| travel["mind"].as_str());
         let mind = mind.map(|dialect| (ModelTask::Travel, dialect, None));
 
-        cast.chain(bots)
+        cast.chain(owned)
+            .chain(bots)
             .chain(mind)
             .filter_map(|(task, dialect, own)| {
                 let dialect = self

@@ -9,32 +9,54 @@ use parlor_model::conversations::conversation::Message;
 use parlor_model::text::name::Slug;
 use std::sync::Arc;
 
-impl World {
-    /// The character that a card becomes in this world, found at `address`. It speaks the card's dialect if the
-    /// world has it; otherwise the one that the world names for everybody, or its language model, or the dialect of the
-    /// first character in the cast.
-    pub fn newcomer(&self, slug: Slug, address: Slug, card: &Arc<Card>) -> Character {
+impl Character {
+    /// The character that a card becomes in a catalogue, found at `address`, before it has joined a cast.
+    pub fn of_catalogue(slug: Slug, address: Slug, card: &Arc<Card>) -> Self {
         let own = card.own();
-        let named = own.dialect.filter(|name| self.dialects.contains_key(name));
-        Character {
-            address: self.has_chat().then_some(address),
-            dialect: named.unwrap_or_else(|| self.default_dialect()),
+        Self {
+            address: Some(address),
+            dialect: own.dialect.unwrap_or_default(),
             traits: own.traits,
             likes: own.likes,
             catchphrases: own.catchphrases,
-            ..Character::of_card(card, slug)
+            ..Self::of_card(card, slug)
+        }
+    }
+}
+
+impl World {
+    /// The character that a card becomes in this world, found at `address`.
+    pub fn newcomer(&self, slug: Slug, address: Slug, card: &Arc<Card>) -> Character {
+        self.adopt(Character::of_catalogue(slug, address, card))
+    }
+
+    /// A character of the catalogue as a member of this world's cast.
+    pub fn adopt(&self, character: Character) -> Character {
+        Character {
+            dialect: self.dialect_of(&character).to_owned(),
+            address: character.address.clone().filter(|_| self.has_chat()),
+            ..character
         }
     }
 
+    /// The name of the dialect that a character speaks here: its own if the world has it; otherwise the one that the world
+    /// names for everybody, or its language model, or the dialect of the first character in the cast.
+    pub fn dialect_of<'a>(&'a self, character: &'a Character) -> &'a str {
+        if character.origin != Origin::Catalogue || self.dialects.contains_key(&character.dialect) {
+            return &character.dialect;
+        }
+        self.default_dialect()
+    }
+
     /// The dialect for a character that names none.
-    fn default_dialect(&self) -> String {
+    pub fn default_dialect(&self) -> &str {
         let mut dialects = self.dialects.iter();
         let model = dialects.find(|(_, spec)| spec.kind == DialectKind::Llm);
         let own_cast = self.cast.iter().find(|c| c.origin == Origin::World);
         (self.dialect.as_ref())
             .or(model.map(|(name, _)| name))
             .or_else(|| own_cast.map(|character| &character.dialect))
-            .map_or_else(|| DEFAULT_DIALECT.to_owned(), Clone::clone)
+            .map_or(DEFAULT_DIALECT, String::as_str)
     }
 
     /// The names used by the world file's cast, which newcomers may not take.

@@ -2,5 +2,7 @@
 
 mod card_play;
 mod collection;
+mod homes;
 mod newcomers;
+mod on_show;
 mod own_cards;

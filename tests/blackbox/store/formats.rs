@@ -29,6 +29,7 @@
 //! From format 27 on fenna has an answer to a line that the script did not understand.
 //! From format 28 on gwen has a separate chat, whose first line she has amended.
 //! From format 29 on a provider's filter has rejected hedda's first line.
+//! From format 30 on ida has a chat with a character whose home is the built-in one.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -122,6 +123,12 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     }
     if number_of(format) >= 29 {
         assert_eq!(first_chat(&api, "hedda").await[0]["withheld"], "filtered");
+    }
+    if number_of(format) >= 30 {
+        assert_eq!(first_chat(&api, "ida").await[0]["content"], "Hello, Juno.");
+        let ida = signed_in(&api, "ida").await;
+        let juno = ida.get(&api, "/api/characters/id/juno").await.expect(200);
+        assert_eq!(juno["world"], "own-characters");
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(

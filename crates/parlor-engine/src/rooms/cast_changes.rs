@@ -10,6 +10,9 @@ use uuid::Uuid;
 impl RoomRules {
     /// Gives the characters their current names. One that has left the world leaves the table until it is back.
     pub fn follow_cast(room: &mut Room, world: &World) {
+        if !world.hosts(room) {
+            return;
+        }
         follow_names(room, world);
         // Bots come and go all the time, and a room waits for them.
         if !world.has_bots() {

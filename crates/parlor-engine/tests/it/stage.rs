@@ -78,6 +78,7 @@ pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Ar
         edition: Default::default(),
         index: Default::default(),
         setting: Arc::default(),
+        owned: parlor_world::OwnedCast::default(),
     };
     Arc::new(world.indexed())
 }

@@ -50,7 +50,7 @@ pub(crate) async fn crisis_help(
     Query(query): Query<CrisisHelpQuery>,
     headers: HeaderMap,
 ) -> Result<Json<CrisisHelpShape>, Problem> {
-    let world = app.world(&name)?;
+    let world = app.world_of_talks(&name)?;
     let phrases = &world.crisis_phrases;
 
     // Help is returned even if the sign-in has expired or the store is down.

@@ -42,7 +42,7 @@ pub(crate) async fn picture(
     Path((world, slug)): Path<(String, String)>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let world = app.world(&world)?;
+    let world = app.world_of_talks(&world)?;
     let character = pictured(&viewer, &world, &slug)?;
     let file = app.characters.picture(&world, character).await?;
     Ok(respond_with(file, &headers))
@@ -69,7 +69,7 @@ pub(crate) async fn thumbnail(
     Path((world, slug)): Path<(String, String)>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let world = app.world(&world)?;
+    let world = app.world_of_talks(&world)?;
     let character = pictured(&viewer, &world, &slug)?;
     let file = app.characters.thumbnail(&world, character).await?;
     Ok(respond_with(file, &headers))

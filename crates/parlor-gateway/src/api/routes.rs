@@ -92,6 +92,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         // Only a gateway can tell that a caller is on its own machine, and therefore has no quota.
         .routes(routes!(chat::characters::cards::add_card))
         .routes(routes!(chat::characters::search::search_characters))
+        .routes(routes!(chat::characters::moderation::unlist_character))
         .routes(routes!(sessions::my_sessions))
         .routes(routes!(chat::closed_worlds::closed_worlds))
         .routes(routes!(topics::topics))

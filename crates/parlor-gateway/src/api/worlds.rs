@@ -17,26 +17,63 @@ use futures::future::ready;
 use parlor_macros::operation;
 use parlor_model::conversations::pace::Pace;
 use parlor_ports::presence::RoleReport;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use std::time::Duration;
 
 /// The longest pace that can be set while a world runs.
 const PACE_MAX: Duration = Duration::from_secs(60);
 
+/// The open worlds.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct OpenWorlds {
+    /// The items.
+    items: Vec<World>,
+    /// Always null, because there is one page.
+    #[schema(required = true)]
+    next_cursor: Option<String>,
+    /// The home of those characters of people that were not made in one of the open worlds. It has no cast of its own,
+    /// and is sent only on request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    built_in: Option<World>,
+}
+
+#[derive(Debug, Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct WorldListQuery {
+    /// True adds `builtIn` to the response.
+    built_in: Option<bool>,
+}
+
 /// The worlds of this server
-#[operation(get, path = "/api/worlds", tag = "worlds",
-    responses((status = 200, body = List<World>, description = "All of them.")))]
+#[operation(get, path = "/api/worlds", tag = "worlds", params(WorldListQuery),
+    responses((status = 200, body = OpenWorlds, description = "All of them.")))]
 pub(crate) async fn worlds(
     viewer: Viewer,
     State(app): State<AppState>,
-) -> Result<Json<List<World>>, Problem> {
+    LenientQuery(query): LenientQuery<WorldListQuery>,
+) -> Result<Json<OpenWorlds>, Problem> {
     let worlds = app.worlds.all();
     let mut items = Vec::with_capacity(worlds.len());
     for world in worlds.iter() {
         items.push(app.standing(&viewer, world).await?);
     }
-    Ok(Json(List::whole(items)))
+
+    let mut built_in = None;
+    if let Some(world) = app
+        .worlds
+        .built_in()
+        .filter(|_| query.built_in == Some(true))
+    {
+        built_in = Some(app.standing(&viewer, &world).await?);
+    }
+    Ok(Json(OpenWorlds {
+        items,
+        next_cursor: None,
+        built_in,
+    }))
 }
 
 /// A world
@@ -135,17 +172,23 @@ pub(crate) async fn characters(
     Path(name): Path<String>,
     LenientQuery(query): LenientQuery<CastQuery>,
 ) -> Result<Response, Problem> {
+    let world = app.world(&name)?;
+    let is_brief = query.brief == Some(true);
     let cast = Arc::new(CastListing {
+        characters: world
+            .listed_for(viewer.account().filter(|_| !is_brief))
+            .cloned()
+            .collect(),
         viewer,
-        world: app.world(&name)?,
+        world,
         living: app.living().await?,
-        is_brief: query.brief == Some(true),
+        is_brief,
     });
 
     let body = PartWriter::body(|mut writer| async move {
         writer.open_list(br#"{"items":["#);
         let mut start = 0;
-        while start < cast.world.cast.len() {
+        while start < cast.characters.len() {
             let cast = cast.clone();
             let write = move || ready(Ok(cast.write_from(start))).boxed();
             let (part, next) = ResponsePart::make(PartKind::List, write).await?;
@@ -162,6 +205,7 @@ pub(crate) async fn characters(
 struct CastListing {
     viewer: Viewer,
     world: Arc<parlor_world::World>,
+    characters: Vec<Arc<parlor_world::Character>>,
     living: Vec<RoleReport>,
     is_brief: bool,
 }
@@ -174,19 +218,19 @@ impl CastListing {
         let Self { viewer, world, .. } = self;
         let mut json = Vec::new();
         while json.len() < Self::PART_BYTES
-            && let Some(character) = world.cast.get(place)
+            && let Some(character) = self.characters.get(place)
         {
             place += 1;
             let present = self
                 .living
                 .iter()
                 .any(|role| role.acts_for(&world.name, &character.slug));
-            if self.is_brief && character.is_public() {
+            if self.is_brief {
                 push_json_item(
                     &mut json,
                     &Character::without_persona(viewer, world, character, present),
                 );
-            } else if !self.is_brief && viewer.may_list(character) {
+            } else {
                 push_json_item(
                     &mut json,
                     &Character::seen_by(viewer, world, character, present),

@@ -377,6 +377,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /api/bots",
             "POST /api/characters",
             "POST /api/characters/add-card",
+            "POST /api/characters/id/{id}/unlist",
             "POST /api/characters/import",
             "POST /api/characters/read-card",
             "POST /api/characters/read-lorebook",

@@ -9,7 +9,7 @@ use parlor_cards::Card;
 use parlor_gateway::Gateway;
 use parlor_ports::catalogue::{Catalogue, CatalogueListing};
 use parlor_services::worlds::Worlds;
-use parlor_world::{Access, World};
+use parlor_world::{Access, OwnedCast, World};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -35,10 +35,14 @@ fn cards(house: &House) -> Vec<(CatalogueListing, Card)> {
 /// Adds the catalogue's characters to the lounge, as every server does periodically.
 pub(crate) fn look(house: &House, worlds: &Worlds) {
     let lounge = worlds.get(&slug("lounge")).unwrap();
-    let newcomers = cards(house).into_iter().map(|(listed, card)| {
-        Arc::new(lounge.newcomer(listed.slug, listed.address, &Arc::new(card)))
-    });
-    worlds.replace(Arc::new(lounge.with_newcomers(newcomers).0));
+    let mut owned = OwnedCast::default();
+    let mut public = Vec::new();
+    for (listed, card) in cards(house) {
+        let character = Arc::new(lounge.newcomer(listed.slug, listed.address, &Arc::new(card)));
+        owned.insert(&lounge.name, character.clone());
+        public.extend((!listed.is_apart).then_some(character));
+    }
+    worlds.replace(Arc::new(lounge.with_newcomers(public).0).with_owned(&owned));
 }
 
 /// A gateway with a chat world. It only reads the catalogue when the test says so.

@@ -128,6 +128,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
         index: Default::default(),
         plot: Arc::default(),
         setting: Arc::default(),
+        owned: parlor_world::OwnedCast::default(),
     };
     Arc::new(world.indexed())
 }

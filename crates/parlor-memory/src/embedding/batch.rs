@@ -10,6 +10,7 @@ use parlor_ranking::recallable::is_recallable;
 use parlor_ranking::{Embedding, passages, text_to_embed};
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::Embedder;
+use parlor_world::Character;
 use std::sync::Arc;
 
 /// Maximum number of texts in one request. Gemini accepts 100.
@@ -36,7 +37,12 @@ impl<'a> WorldEmbedding<'a> {
     /// Returns `None` if there is no embedding model, or if no character in the world speaks through a language model.
     pub(super) fn of(parts: &'a MemoryParts, world: &Slug) -> Option<Self> {
         let runtime = parts.process.runtime(world)?;
-        let mut cast = runtime.engine.world().cast.iter();
+        let world = runtime.engine.world();
+        let owned = world.has_chat().then(|| Character {
+            dialect: world.default_dialect().to_owned(),
+            ..Character::new(world.name.clone(), "")
+        });
+        let mut cast = world.cast.iter().map(Arc::as_ref).chain(&owned);
         let embedder = cast.find_map(|me| chat_model(&runtime, me))?.embedder()?;
         Some(Self {
             parts,

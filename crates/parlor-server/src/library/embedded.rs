@@ -173,7 +173,7 @@ impl Parlor {
     pub async fn say(&self, world: &str, character: &str, line: &str) -> anyhow::Result<String> {
         let found = Slug::new(world)
             .ok()
-            .and_then(|name| self.worlds.get(&name));
+            .and_then(|name| self.worlds.open(&name));
         let world = found.ok_or_else(|| {
             ParlorError::UnknownWorld(format!(
                 "no world '{world}' is running: give the name under [world] in its file"

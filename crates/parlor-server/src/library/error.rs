@@ -86,9 +86,11 @@ impl ParlorError {
         let error = error.into();
         let text = error.to_string();
         match error {
-            TalkError::UnknownWorld { .. } => Self::UnknownWorld(text),
+            TalkError::UnknownWorld { .. }
+            | TalkError::WorldNotOpen { .. }
+            | TalkError::TalkInClosedWorld { .. } => Self::UnknownWorld(text),
             TalkError::UnknownTalk(_) => Self::UnknownTalk(text),
-            TalkError::ClosedWorld(_) | TalkError::NotTheirFact => Self::NotAllowed(text),
+            TalkError::AdminsOnly(_) | TalkError::NotTheirFact => Self::NotAllowed(text),
             TalkError::TooManyFacts | TalkError::TooManyPersonas | TalkError::Playthrough(_) => {
                 Self::LimitReached(text)
             }

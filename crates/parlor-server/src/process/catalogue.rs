@@ -1,31 +1,29 @@
 //! Adds the catalogue's characters to the casts of their worlds, at startup and while the server runs.
 
+use crate::process::stored_cards::CatalogueReader;
 use anyhow::Context;
 use chrono::{DateTime, Utc};
-use futures::future::try_join_all;
-use parlor_cards::Card;
 use parlor_model::{ConversationStatus, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::catalogue::{CatalogueListing, KeptCard};
+use parlor_ports::catalogue::CatalogueListing;
 use parlor_ports::directory::BOTS_AT_ONCE_MAX;
 use parlor_ports::store::{ConversationFilter, Store};
 use parlor_world::{Character, World};
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
 /// How many of a departed character's conversations are closed per page.
 const CLOSED_AT_ONCE: u32 = 200;
-const CARDS_READ_AT_ONCE: usize = 8;
 
 /// What a process knows of the catalogue of one world.
 pub(super) struct CatalogueState {
     /// The world as defined in its file.
     world: Arc<World>,
-    /// The version of the catalogue that has been read; 0: none yet.
-    version: u64,
-    /// The characters whose cards have been read, by slug, each with the catalogue version of its last change.
-    /// `None` for a card that can't be parsed.
-    cards: BTreeMap<Slug, (u64, Option<Arc<Character>>)>,
+    reader: CatalogueReader,
+    /// The catalogue's characters that belong to the cast, by slug.
+    cards: BTreeMap<Slug, Arc<Character>>,
+    /// True if a change has not been reported yet, or could not be applied.
+    has_changed: bool,
     /// The version of the directory that has been read; 0: none yet.
     directory: u64,
     /// Bots of the directory, by name, with the dialect that they named.
@@ -37,7 +35,7 @@ pub(super) struct CatalogueState {
 
 /// The versions of all catalogues and directories in the store.
 pub(super) struct CastVersions {
-    catalogues: HashMap<Slug, u64>,
+    pub(super) catalogues: HashMap<Slug, u64>,
     directories: HashMap<Slug, u64>,
 }
 
@@ -61,8 +59,9 @@ impl CatalogueState {
     pub(super) fn of(world: Arc<World>) -> Self {
         Self {
             world,
-            version: 0,
+            reader: CatalogueReader::default(),
             cards: BTreeMap::new(),
+            has_changed: false,
             directory: 0,
             bots: BTreeMap::new(),
             has_lapsed_bots: false,
@@ -76,7 +75,7 @@ impl CatalogueState {
 
     /// Makes the next [`Self::follow`] report a change, because the last one could not be applied.
     pub(super) fn forget_versions(&mut self) {
-        (self.version, self.directory) = (u64::MAX, 0);
+        self.has_changed = true;
     }
 
     /// Reads the changes to the catalogue and the directory. Returns the world if its cast has changed.
@@ -94,12 +93,9 @@ impl CatalogueState {
         let directory = versions.directories.get(&name).copied().unwrap_or(0);
 
         // A concurrent change creates a later version, which is read next time.
-        let cards_changed = version != self.version;
-        if cards_changed {
-            self.read(store)
-                .await
-                .with_context(|| format!("the catalogue of '{name}'"))?;
-        }
+        self.read(store, version)
+            .await
+            .with_context(|| format!("the catalogue of '{name}'"))?;
 
         let bots_changed = directory != self.directory
             || (self.has_lapsed_bots && !self.has_all_bots(store, now).await?);
@@ -110,57 +106,32 @@ impl CatalogueState {
             self.has_lapsed_bots = !self.has_all_bots(store, DateTime::UNIX_EPOCH).await?;
         }
 
-        (self.version, self.directory) = (version, directory);
+        self.directory = directory;
+        let cards_changed = std::mem::take(&mut self.has_changed);
         Ok((cards_changed || bots_changed).then(|| self.joined()))
     }
 
-    async fn read(&mut self, store: &dyn Store) -> anyhow::Result<()> {
-        let listed = store.catalogue(&self.world.name).await?;
-        let listed_slugs: HashSet<_> = listed.iter().map(|listed| &listed.slug).collect();
-        self.cards.retain(|slug, _| listed_slugs.contains(slug));
+    async fn read(&mut self, store: &dyn Store, version: u64) -> PortResult<()> {
+        // In a world for chats, people's other characters are only in `World::owned`, so that saving one leaves the cast alone.
+        let has_chat = self.world.has_chat();
+        let is_in_cast = |listed: &CatalogueListing| {
+            !(has_chat && (listed.is_apart || listed.is_owner_suspended))
+        };
 
-        let changed: Vec<_> = listed
-            .iter()
-            .filter(|listed| {
-                self.cards.get(&listed.slug).map(|(version, _)| *version) != Some(listed.version)
-            })
-            .collect();
-        for batch in changed.chunks(CARDS_READ_AT_ONCE) {
-            let readings = batch
-                .iter()
-                .map(|listed| store.kept_card(&self.world.name, &listed.slug));
-            for (listed, kept) in batch.iter().zip(try_join_all(readings).await?) {
-                // A card may have been removed in the meantime; the next check will see that.
-                if let Some(kept) = kept {
-                    self.cards.insert(
-                        listed.slug.clone(),
-                        (kept.version, self.character_of(listed, kept)),
-                    );
-                }
-            }
+        for (slug, character) in self
+            .reader
+            .changes(store, &self.world.name, version, is_in_cast)
+            .await?
+        {
+            match character {
+                Some(character) => self
+                    .cards
+                    .insert(slug, Arc::new(self.world.adopt(character))),
+                None => self.cards.remove(&slug),
+            };
+            self.has_changed = true;
         }
         Ok(())
-    }
-
-    fn character_of(&self, listed: &CatalogueListing, kept: KeptCard) -> Option<Arc<Character>> {
-        let card = Card::from_stored(&kept.card).inspect_err(|error| {
-            tracing::warn!(world.name = %self.world.name, character.slug = %listed.slug, %error,
-                "a card of the catalogue can't be read");
-        });
-        let card = Arc::new(card.ok()?);
-        let mut character = Character {
-            picture: kept.picture,
-            card_version: kept.version,
-            since: Some(listed.added_at),
-            card: None,
-            ..self
-                .world
-                .newcomer(listed.slug.clone(), kept.address, &card)
-        };
-        character.card = Some(Arc::new(
-            Arc::unwrap_or_clone(card).without_unused_members(),
-        ));
-        Some(Arc::new(character))
     }
 
     /// Whether the number of known bots equals the number whose lease lasts until `at`.
@@ -206,8 +177,7 @@ impl CatalogueState {
 
     /// The world, with all of the catalogue's characters and the bots that can join its cast.
     fn joined(&self) -> Arc<World> {
-        let newcomers = self.cards.values().filter_map(|(_, who)| who.clone());
-        let mut newcomers: Vec<_> = newcomers.collect();
+        let mut newcomers: Vec<_> = self.cards.values().cloned().collect();
         newcomers.sort_by(|a, b| (a.address(), &a.slug).cmp(&(b.address(), &b.slug)));
         let newcomers = newcomers
             .into_iter()

@@ -2,14 +2,14 @@
 
 use crate::config::Settings;
 use crate::process::catalogue::{CastVersions, CatalogueState};
-use crate::process::runtime;
-use parlor_model::{Clock, Slug, SystemClock};
+use crate::process::stored_cards::OwnedCastReader;
+use crate::process::{runtime, stand_ins};
+use parlor_model::{Clock, SystemClock};
 use parlor_ports::store::Store;
 use parlor_runtime::ProcessRuntime;
 use parlor_talks::Talks;
 use parlor_talks::talk::parts::TalkParts;
 use parlor_world::World;
-use parlor_world_files::own::OwnWorlds;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -32,29 +32,31 @@ pub async fn for_deleting(
     let names: BTreeSet<_> = rooms.into_iter().map(|room| room.world).collect();
 
     let versions = CastVersions::read(&*store, false).await?;
+    let mut owned = OwnedCastReader::default();
+    owned.follow(&*store, &versions.catalogues).await?;
+
     for name in names {
-        let running = known.iter().find(|world| world.name == name).cloned();
-        let Some(file) = running.or_else(|| world_without_server(settings, &name)) else {
-            continue;
+        let file = match known.iter().find(|world| world.name == name) {
+            Some(running) => Some(running.clone()),
+            None => stand_ins::closed_file(settings, &*store, &name)
+                .await?
+                .map(|file| file.world),
         };
+        let file = match file {
+            Some(file) => file,
+            None if owned.homes().any(|home| *home == name) => {
+                Arc::new(stand_ins::in_place_of(&name, None)?)
+            }
+            // Answers are withheld without their world, too.
+            None => continue,
+        };
+
         let grown = CatalogueState::of(file.clone())
             .follow(&*store, &versions, SystemClock.now())
             .await?;
-        process.add_world(runtime::runtime(
-            grown.unwrap_or(file),
-            0,
-            Duration::ZERO,
-            None,
-        )?);
+        let world = grown.unwrap_or(file).with_owned(&owned.cast);
+        process.add_world(runtime::runtime(world, 0, Duration::ZERO, None)?);
     }
 
     Ok(talks)
-}
-
-/// The world of this name that was made on the page or is bundled. Answers are withheld without it, too.
-fn world_without_server(settings: &Settings, name: &Slug) -> Option<Arc<World>> {
-    OwnWorlds::in_data_dir(&settings.data_dir)
-        .load(name)
-        .or_else(|_| parlor_world_files::load_bundled(name.as_str()))
-        .ok()
 }

@@ -60,6 +60,12 @@ impl WorldOpener {
         let parts = &self.0.parts;
         let mut opened = self.0.opened.lock().await;
         *opened = opened_file::read(&parts.settings.data_dir, &parts.started);
+        let bundled = parlor_world_files::bundled_names()
+            .into_iter()
+            .flat_map(Slug::new);
+        for name in bundled.chain(self.0.own.names()) {
+            parts.registry.worlds().note_openable(name, true);
+        }
         opened_file::note_start(&parts.settings.data_dir, &parts.started);
         for name in opened.iter() {
             if let Err(error) = self.0.start(name, OpenedBy::Restart).await {
@@ -89,7 +95,7 @@ impl BundledWorlds for WorldOpener {
         let bundled = bundled.iter().map(|world| (world.clone(), false));
         let all = bundled.chain(own.into_iter().map(|world| (world, true)));
         all.map(|(world, is_own)| OpenableWorld {
-            state: match running.get(&world.name) {
+            state: match running.open(&world.name) {
                 Some(_) if self.0.is_fixed(world.name.as_str()) => BundledState::Fixed,
                 Some(_) => BundledState::Open,
                 None => BundledState::Closed,
@@ -115,7 +121,7 @@ impl OpenerState {
         let running = self.parts.registry.worlds();
         let names = self.own.names().into_iter();
         names
-            .filter_map(|name| running.get(&name).or_else(|| self.own.load(&name).ok()))
+            .filter_map(|name| running.open(&name).or_else(|| self.own.load(&name).ok()))
             .collect()
     }
 
@@ -182,7 +188,7 @@ impl OpenerState {
     /// Adds a world to the process and starts its roles, unless it runs already.
     async fn start(&self, name: &str, by: OpenedBy) -> Result<Slug, BundledWorldError> {
         let (slug, location) = self.locate(name)?;
-        if self.parts.registry.worlds().get(&slug).is_some() {
+        if self.parts.registry.worlds().open(&slug).is_some() {
             return Ok(slug);
         }
 

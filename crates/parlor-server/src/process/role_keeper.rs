@@ -52,8 +52,8 @@ impl RoleKeeper {
     pub(super) async fn start(self: &Arc<Self>) -> anyhow::Result<()> {
         let worlds = self.server.parts.registry.worlds();
         let mut changes = worlds.changes();
-        for name in worlds.names() {
-            self.serve(&name).await?;
+        for world in worlds.with_stand_ins() {
+            self.serve(&world.name).await?;
         }
 
         let keeper = self.clone();
@@ -83,6 +83,11 @@ impl RoleKeeper {
 
     async fn follow(&self) {
         let mut state = self.state.lock().await;
+        let worlds = self.server.parts.registry.worlds().with_stand_ins();
+        for stand_in in worlds.iter().filter(|world| world.is_stand_in()) {
+            state.worlds.entry(stand_in.name.clone()).or_default();
+        }
+
         for name in Vec::from_iter(state.worlds.keys().cloned()) {
             if let Err(error) = self.adjust(&mut state, &name).await {
                 tracing::warn!(world.name = %name, error = format!("{error:#}"),

@@ -132,6 +132,8 @@ pub struct ProcessKind<'a> {
     pub has_opening: bool,
     /// Lets faults be switched on.
     pub has_faults: bool,
+    /// Its role never deals with people's own characters, so it doesn't read them.
+    pub ignores_people: bool,
     /// Dialects that replace the worlds' dialects of the same names.
     pub own_dialects: BuiltDialects,
 }
@@ -185,6 +187,12 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         purpose.sweeps,
     );
 
+    let follows = match purpose.record {
+        None => FollowedChanges::All,
+        // A recording holds its world's files, but neither the catalogue nor what people say to characters.
+        Some(_) if files.iter().all(|world| world.has_chat()) => FollowedChanges::Casts,
+        Some(_) => FollowedChanges::None,
+    };
     let registry = WorldRegistry::new(RegistryOptions {
         admission: resolve::waiting(wait, || WorldAdmission::new(&settings, &*store, &*bus))
             .await?,
@@ -195,12 +203,10 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         first_lines: purpose.has_opening.then(FirstLines::default),
         retention: retention.clone(),
         closes: purpose.sweeps,
-        follows: match purpose.record {
-            None => FollowedChanges::All,
-            // A recording holds its world's files, but neither the catalogue nor what people say to characters.
-            Some(_) if files.iter().all(|world| world.has_chat()) => FollowedChanges::Casts,
-            Some(_) => FollowedChanges::None,
-        },
+        follows,
+        serves_people: !purpose.ignores_people
+            && store.keeps_lines()
+            && follows != FollowedChanges::None,
     });
     registry.start_with(readings).await?;
 

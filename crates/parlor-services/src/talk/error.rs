@@ -9,12 +9,23 @@ use parlor_ports::playthroughs::{PlaythroughRefusal, SAVE_DATA_BYTES_MAX, SAVE_N
 use parlor_world::plot::AccusationRefusal;
 use std::time::Duration;
 
+const HOW_TO_OPEN: &str =
+    "its operator can open it on the page, or name it when starting the server";
+
 pub type TalkResult<T> = Result<T, TalkError>;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TalkError {
     #[error("there is no world '{name}' on this server; it has: {running}")]
     UnknownWorld { name: String, running: String },
+    /// A request names a world that exists, but is not open.
+    #[error("the world '{name}' is closed: {HOW_TO_OPEN}. This server has: {running}")]
+    WorldNotOpen { name: Slug, running: String },
+    /// The talk has to wait until its world is open again.
+    #[error(
+        "the world '{world}' is closed, so this talk can be read but not continued: {HOW_TO_OPEN}"
+    )]
+    TalkInClosedWorld { world: Slug, is_room: bool },
     /// There is no such chat or room, or the person has no part in it.
     #[error("you have no chat or room {0}")]
     UnknownTalk(ConversationId),
@@ -24,7 +35,7 @@ pub enum TalkError {
     Accusation(#[from] AccusationRefusal),
     /// Only administrators may see the places of this world.
     #[error("only administrators may see all of the world '{0}'")]
-    ClosedWorld(Slug),
+    AdminsOnly(Slug),
     #[error("nobody is there now: join in somewhere else, or make a room with 'characters'")]
     NobodyThere,
     #[error("give exactly one of 'characters' (with at least one), 'conversation' and 'place'")]

@@ -194,6 +194,7 @@ impl AccountStore for dyn Database {
             if since.is_some() {
                 tx.run(query!(END_OTHERS, id, None::<Uuid>)).await;
             }
+            super::catalogue::note_change_of_owner(&tx, id.0).await?;
             Ok(exists)
         })
         .await

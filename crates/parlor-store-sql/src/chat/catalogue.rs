@@ -1,8 +1,10 @@
 //! Characters added to a world while its server runs.
 
+use super::catalogue_room as room;
 use crate::database::Database;
 use crate::decode_fields;
 use crate::error::SqlResult;
+use crate::parameter::each;
 use crate::query::query;
 use crate::statement::{SKIP, statements};
 use crate::transaction::SqlTransaction;
@@ -20,35 +22,38 @@ use uuid::Uuid;
 /// Rows of the world $1, in a table in which SQLite has the world's number. Unlike `WorldKey`, it gives no world one.
 const IN_WORLD: &str = "world = {$1|(SELECT id FROM worlds WHERE name = $1)}";
 
-const TOTALS_OF_OTHERS: &str =
-    "SELECT count(*), coalesce(sum(card_bytes), 0)::bigint, coalesce(sum(picture_bytes), 0)::bigint
-    FROM catalogue WHERE world = $1 AND slug <> $2";
+const LISTINGS: &str = "SELECT slug, c.name, version, picture_bytes IS NOT NULL, added_at, changed_at,
+        coalesce(address, slug) AS found_by, owner, apart, exempt OR coalesce(a.admin, false), a.suspended_at IS NOT NULL
+    FROM catalogue c";
+const WITH_OWNERS: &str = "LEFT JOIN accounts a ON a.id = c.owner";
 
 decode_fields! {
-    CatalogueSize: characters, card_bytes, picture_bytes;
     SlugHolder: amount, version, owner, name, address, is_apart;
     OwnedCharacter: world, slug, name, picture, address;
-    CatalogueListing: slug, name, version, picture, added_at, changed_at, address, owner, is_apart, is_exempt;
+    CatalogueListing: slug, name, version, picture, added_at, changed_at, address, owner, is_apart, is_from_operator,
+        is_owner_suspended;
     EarlierCard: card, picture;
     KeptCard: version, card, picture, address;
 }
 
 statements! {
-    /// Comes before any other lock, as it does when an account is deleted.
-    LOCK_ACCOUNT = "SELECT 1 FROM accounts WHERE id = $1 FOR KEY SHARE";
+    /// Comes before any other lock, as it does when an account is deleted. A person's quota covers all worlds, so their
+    /// saves take turns.
+    LOCK_ACCOUNT = "SELECT 1 FROM accounts WHERE id = $1 FOR NO KEY UPDATE";
     /// Also serves as the lock for changes to a world's catalogue.
     NEXT_VERSION = "INSERT INTO catalogue_versions AS v (world, version) VALUES ($1, 1)
         ON CONFLICT (world) DO UPDATE SET version = v.version + 1 RETURNING version";
     /// The public characters whose name, and the public or own ones whose address, this character can't have.
-    CLASHES = "SELECT min(slug) FILTER (WHERE folded = $5 AND NOT (apart OR $4)),
-            min(slug) FILTER (WHERE coalesce(address, slug) = $6)
-        FROM catalogue WHERE world = $1 AND slug <> $2 AND (owner = $3 OR NOT (apart OR $4))
-            AND (folded = $5 OR coalesce(address, slug) = $6)";
+    /// The concatenation keeps the planners from walking the primary key to find the minimum.
+    CLASHES = "SELECT
+        (SELECT min(slug || '') FROM catalogue {|INDEXED BY catalogue_public_names}
+            WHERE world = $1 AND folded = $5 AND slug <> $2 AND NOT apart AND NOT $4),
+        (SELECT min(slug || '') FROM catalogue {|INDEXED BY catalogue_addresses}
+            WHERE world = $1 AND coalesce(address, slug) = $6 AND slug <> $2 AND (owner = $3 OR NOT (apart OR $4)))";
+    OWN_ADDRESSES = "SELECT slug, coalesce(address, slug) FROM catalogue {|INDEXED BY catalogue_addresses}
+        WHERE world = $1 AND owner = $2 AND coalesce(address, slug) = ANY ($3)";
     HOLDER = "SELECT 1, card_bytes, coalesce(picture_bytes, 0), version, owner, name, coalesce(address, slug), apart
         FROM catalogue WHERE world = $1 AND slug = $2";
-    OTHERS = TOTALS_OF_OTHERS;
-    /// Those that count against the quota of the owner $3, or against anybody's.
-    COUNTED = TOTALS_OF_OTHERS, "AND NOT exempt AND coalesce($3, owner) = owner";
     PUT = "INSERT INTO catalogue
             (world, slug, name, version, added_at, changed_at, card_bytes, picture_bytes, card, folded, owner, address, apart, exempt)
         VALUES ($1, $2, $3, $4, $5, $5, $6, $7, $8, $9, $10, $11, $12, $13)
@@ -56,6 +61,8 @@ statements! {
             card_bytes = $6, picture_bytes = $7, card = $8, folded = $9, owner = $10, address = $11, apart = $12, exempt = $13";
     PUT_PICTURE = "UPDATE catalogue SET picture = $3 WHERE world = $1 AND slug = $2"
         => sqlite: "INSERT INTO catalogue_pictures (world, slug, picture) SELECT $1, $2, $3 WHERE $3 IS NOT NULL";
+    UNLIST = "UPDATE catalogue SET version = $4, card = $5, card_bytes = $6, apart = true
+        WHERE world = $1 AND slug = $2 AND version = $3";
 
     REMOVE = "DELETE FROM catalogue WHERE world = $1 AND slug = $2 AND ($3 IS NULL OR owner = $3)
         RETURNING name, owner, apart";
@@ -78,12 +85,12 @@ statements! {
         WHERE", IN_WORLD, "AND owner IS NULL AND instr('\n' || participants || '\n', '\n' || $2 || '\n') > 0";
 
     SLUGS_OF_OWNER = "SELECT world, slug FROM catalogue WHERE owner = $1 ORDER BY world";
+    WORLDS_OF_OWNER = "SELECT DISTINCT world FROM catalogue WHERE owner = $1 ORDER BY world";
     OWNED = "SELECT world, slug, name, picture_bytes IS NOT NULL, coalesce(address, slug) AS found_by
         FROM catalogue WHERE owner = $1 ORDER BY world, found_by";
     VERSIONS = "SELECT world, version FROM catalogue_versions";
-    LIST = "SELECT slug, name, version, picture_bytes IS NOT NULL, added_at, changed_at,
-            coalesce(address, slug) AS found_by, owner, apart, exempt
-        FROM catalogue WHERE world = $1 ORDER BY found_by, slug";
+    LIST = LISTINGS, WITH_OWNERS, "WHERE world = $1 ORDER BY found_by, slug";
+    CHANGES = LISTINGS, "{|INDEXED BY catalogue_changes}", WITH_OWNERS, "WHERE world = $1 AND version > $2 AND version <= $3";
     CARD = "SELECT version, card, picture_bytes IS NOT NULL, coalesce(address, slug)
         FROM catalogue WHERE world = $1 AND slug = $2";
     PICTURE = "SELECT picture FROM {catalogue|catalogue_pictures} WHERE world = $1 AND slug = $2 AND picture IS NOT NULL";
@@ -120,16 +127,39 @@ impl Catalogue for dyn Database {
             }
             tx.savepoint().await;
             let version = tx.one_row(query!(NEXT_VERSION, entry.world)).await?;
-            let result = put_context(&tx, &entry)
-                .await?
-                .decide(&entry, over, &*quota);
-            match result {
-                PutResult::Added | PutResult::Replaced => {
-                    put(&tx, &entry, quota.is_exempt(), version, now).await
-                }
-                _ => tx.roll_back_to_savepoint().await,
+            let context = put_context(&tx, &entry, &*quota).await?;
+            let mut result = context.decide(&entry, over, &*quota);
+            let (PutResult::Added { dropped } | PutResult::Replaced { dropped }) = &mut result
+            else {
+                tx.roll_back_to_savepoint().await;
+                return Ok(result);
+            };
+
+            put(&tx, &entry, quota.is_exempt(), version, now).await;
+            room::keep_totals(&tx, &entry.world, context.others.plus(entry.size())).await;
+            if let Some(owner) = entry.owner
+                && let Some(left) = quota.room_for_versions(&context, entry.size())
+            {
+                *dropped = room::fit_versions(&tx, owner, left).await?;
             }
             Ok(result)
+        })
+        .await
+    }
+
+    async fn unlist_character(
+        &self,
+        world: &Slug,
+        slug: &Slug,
+        version: u64,
+        card: String,
+    ) -> PortResult<bool> {
+        let world = world.clone();
+        let slug = slug.clone();
+        self.transaction("unlist a character", move |tx| async move {
+            let next: u64 = tx.one_row(query!(NEXT_VERSION, world)).await?;
+            let unlist = query!(UNLIST, world, slug, version, next, card, card.len());
+            Ok(tx.run(unlist).await > 0)
         })
         .await
     }
@@ -166,6 +196,26 @@ impl Catalogue for dyn Database {
     async fn catalogue(&self, world: &Slug) -> PortResult<Vec<CatalogueListing>> {
         let list = query!(LIST, world);
         self.rows("list a catalogue", list).await
+    }
+
+    async fn catalogue_changes(
+        &self,
+        world: &Slug,
+        after: u64,
+        through: u64,
+    ) -> PortResult<Vec<CatalogueListing>> {
+        let list = query!(CHANGES, world, after, through);
+        self.rows("list the changes of a catalogue", list).await
+    }
+
+    async fn own_addresses(
+        &self,
+        world: &Slug,
+        owner: Uuid,
+        among: &[Slug],
+    ) -> PortResult<Vec<(Slug, Slug)>> {
+        let list = query!(OWN_ADDRESSES, world, owner, each(among));
+        self.rows("look for taken addresses", list).await
     }
 
     async fn kept_card(&self, world: &Slug, slug: &Slug) -> PortResult<Option<KeptCard>> {
@@ -221,7 +271,11 @@ impl Catalogue for dyn Database {
 }
 
 /// Loads the facts that decide whether a character can be put in the catalogue.
-async fn put_context(tx: &SqlTransaction, entry: &CatalogueEntry) -> SqlResult<PutContext> {
+async fn put_context(
+    tx: &SqlTransaction,
+    entry: &CatalogueEntry,
+    quota: &dyn QuotaRule,
+) -> SqlResult<PutContext> {
     let clashes = query!(
         CLASHES,
         entry.world,
@@ -232,23 +286,23 @@ async fn put_context(tx: &SqlTransaction, entry: &CatalogueEntry) -> SqlResult<P
         entry.address
     );
     let (namesake, neighbour) = tx.one_row(clashes).await?;
-    Ok(PutContext {
-        before: tx.row(query!(HOLDER, entry.world, entry.slug)).await?,
+    let before: Option<SlugHolder> = tx.row(query!(HOLDER, entry.world, entry.slug)).await?;
+    let old_size = before.as_ref().map(|before| before.amount);
+    let totals = room::totals(tx, &entry.world).await?;
+
+    let mut context = PutContext {
+        before,
         namesake,
         neighbour,
-        others: tx.one_row(query!(OTHERS, entry.world, entry.slug)).await?,
-        counted: tx
-            .one_row(query!(COUNTED, entry.world, entry.slug, None::<Uuid>))
-            .await?,
-        theirs: tx
-            .one_row(query!(
-                COUNTED,
-                entry.world,
-                entry.slug,
-                entry.owner.unwrap_or_default()
-            ))
-            .await?,
-    })
+        others: totals.minus(old_size.unwrap_or_default()),
+        counted: CatalogueSize::default(),
+        theirs: CatalogueSize::default(),
+    };
+    if let Some(owner) = entry.owner.filter(|_| !quota.is_exempt()) {
+        context.counted = room::counted(tx, entry, owner).await?;
+        context.theirs = room::theirs(tx, entry, owner).await?;
+    }
+    Ok(context)
 }
 
 async fn put(
@@ -320,6 +374,14 @@ async fn remove(
 pub(super) async fn remove_all_of(tx: &SqlTransaction, owner: Uuid) -> SqlResult<()> {
     for (world, slug) in tx.rows(query!(SLUGS_OF_OWNER, owner)).await? {
         remove(tx, &world, &slug, Some(owner)).await?;
+    }
+    Ok(())
+}
+
+/// Makes all processes read a person's listings again, after a change to the account that those reflect.
+pub(super) async fn note_change_of_owner(tx: &SqlTransaction, owner: Uuid) -> SqlResult<()> {
+    for world in tx.rows::<Slug>(query!(WORLDS_OF_OWNER, owner)).await? {
+        tx.run(query!(NEXT_VERSION, world)).await;
     }
     Ok(())
 }

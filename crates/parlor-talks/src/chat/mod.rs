@@ -42,4 +42,5 @@ pub use limits::ChatOptions;
 pub use parts::ChatParts;
 pub use responder::ResponderWorker;
 pub use service::ChatService;
+pub(crate) use service::partner_missing;
 pub use source::{ChatHub, ChatSource, LocalCourier};

@@ -21,7 +21,8 @@ impl TurnRoute<'_> {
         prefetch: u16,
         wait: Duration,
     ) -> PortResult<Box<dyn Subscription>> {
-        let Some(answers) = &self.world.routing.answers else {
+        let answers = self.world.routing.answers.as_ref();
+        let Some(answers) = answers.filter(|_| self.world.has_chat_inboxes()) else {
             return Ok(self.relay.local().subscribe(&self.world.name, inbox));
         };
         let (role, inboxes) = match inbox {
@@ -38,7 +39,7 @@ impl TurnRoute<'_> {
 
     /// True if an answer is safe on this route without a row in the outbox.
     pub(super) fn is_durable(&self) -> bool {
-        self.world.has_chat() && self.bus.capabilities().durable
+        self.world.has_chat_inboxes() && self.bus.capabilities().durable
     }
 }
 

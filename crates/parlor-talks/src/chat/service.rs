@@ -284,7 +284,10 @@ impl Chat for ChatService {
         let me = world
             .as_ref()
             .and_then(|world| partner(world, &join.character, account))
-            .ok_or_else(|| TalkError::UnknownCharacter(join.character.to_string()))?;
+            .ok_or_else(|| match partner_missing(&join.world, world.as_deref()) {
+                TalkError::CharacterLeft => TalkError::UnknownCharacter(join.character.to_string()),
+                closed => closed,
+            })?;
         if join.visitor.is_guest() && matches!(join.choice, SessionChoice::New(..)) {
             guests::admit(&self.parts.talks, account, &join.world, None).await?;
         }
@@ -321,10 +324,10 @@ impl Chat for ChatService {
     }
 
     async fn look_for_newcomers(&self) {
-        for world in self.parts.runner.worlds().all().iter() {
-            if has_talks(world) {
-                self.parts.runner.look_for_newcomers(&world.name).await;
-            }
+        let worlds = self.parts.runner.worlds().with_stand_ins();
+        // One check covers all worlds.
+        if let Some(world) = worlds.iter().find(|world| has_talks(world)) {
+            self.parts.runner.look_for_newcomers(&world.name).await;
         }
     }
 
@@ -357,6 +360,18 @@ fn answer_request<'a>(
 
 /// The character, if this account may talk with them.
 fn partner<'a>(world: &'a World, character: &Slug, account: Uuid) -> Option<&'a Arc<Character>> {
-    let me = world.character(character).filter(|_| has_talks(world));
-    me.filter(|me| me.is_for(Some(account)))
+    world
+        .partner(character, account)
+        .filter(|_| has_talks(world))
+}
+
+/// Why a chat whose character can't be found doesn't go on. `running` is its world, if that runs.
+pub(crate) fn partner_missing(world: &Slug, running: Option<&World>) -> TalkError {
+    match running {
+        Some(world) if !world.is_closed() => TalkError::CharacterLeft,
+        _ => TalkError::TalkInClosedWorld {
+            world: world.clone(),
+            is_room: false,
+        },
+    }
 }

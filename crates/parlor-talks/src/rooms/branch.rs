@@ -139,7 +139,7 @@ impl RoomHost {
 
         RoomRules::resume_after(&mut room, last);
         if last.seat == seat {
-            let runtime = self.runtime(&source.world)?;
+            let runtime = self.runtime_for(source)?;
             rules(&runtime)?.answer_again(&mut room, last, self.id);
         }
         Ok(room)

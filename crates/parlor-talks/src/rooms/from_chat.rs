@@ -2,6 +2,7 @@
 //! lines, unless the owner shares the story.
 
 use super::{RoomHost, full, rules};
+use crate::chat::partner_missing;
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
 use crate::talk::guests;
 use crate::talk::title::is_titled_by_a_line;
@@ -35,9 +36,9 @@ impl RoomHost {
             let (chat, seen) = self.own_chat(owner, id).await?;
             let runtime = self.runtime(&chat.world)?;
             let rules = rules(&runtime)?;
-            let me = runtime.engine.world().character(&chat.character);
-            let me = me.filter(|me| me.is_for(Some(owner.account)));
-            let me = me.ok_or(TalkError::CharacterLeft)?;
+            let world = runtime.engine.world();
+            let me = world.partner(&chat.character, owner.account);
+            let me = me.ok_or_else(|| partner_missing(&chat.world, Some(world)))?;
 
             let mut room = Room::of_chat(&chat, me.name.clone(), NAMELESS.into());
             (room.revision, room.state.lines) = (1, seen.lines);

@@ -114,7 +114,7 @@ impl TalkTables for RoomTables<'_> {
     }
 
     fn seat_called(&self, talk: &Room, who: &str) -> Result<SeatNumber, TalkError> {
-        find_seat(rules(&*self.host.runtime(&talk.world)?)?, talk, who)
+        find_seat(rules(&*self.host.runtime_for(talk)?)?, talk, who)
     }
 
     async fn is_being_answered(&self, talk: &Room, line: &RoomLine) -> PortResult<bool> {
@@ -122,7 +122,7 @@ impl TalkTables for RoomTables<'_> {
     }
 
     async fn answer(&self, line: &RoomLine) -> Result<(), TalkError> {
-        let runtime = self.host.runtime(&self.local.room()?.world)?;
+        let runtime = self.host.runtime_for(&*self.local.room()?)?;
         let rules = rules(&runtime)?;
         self.plan(|room, request| rules.answer_again(room, line, request.host))
             .await
@@ -135,7 +135,7 @@ impl TalkTables for RoomTables<'_> {
         instruction: Option<String>,
     ) -> Result<(), TalkError> {
         let room = self.local.room()?;
-        rules(&*self.host.runtime(&room.world)?)?;
+        rules(&*self.host.runtime_for(&room)?)?;
 
         let earlier;
         let cause = if task == ChatTask::Continue {
@@ -159,7 +159,7 @@ impl TalkTables for RoomTables<'_> {
     }
 
     async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), TalkError> {
-        rules(&*self.host.runtime(&self.local.room()?.world)?)?;
+        rules(&*self.host.runtime_for(&*self.local.room()?)?)?;
         let id = SessionLine::answer_id(further.asked);
         self.plan(|room, request| {
             RoomRules::go_on(room, id, further.last, further.speaker, request)

@@ -35,6 +35,7 @@ use crate::talk::quota::LineQuota;
 use local::LocalRoom;
 use parking_lot::Mutex;
 use parlor_engine::rooms::{RoomRules, SeatRefusal};
+use parlor_model::talks::room::Room;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::cache::Cache;
 use parlor_ports::store::TalkStore;
@@ -113,8 +114,21 @@ impl RoomHost {
     }
 
     fn runtime(&self, world: &Slug) -> Result<Arc<WorldRuntime>, TalkError> {
-        let runtime = self.parts.runtime(world);
-        runtime.ok_or_else(|| TalkError::NoRooms(world.clone()))
+        self.parts.runtime(world).ok_or_else(|| closed(world))
+    }
+
+    /// The runtime in which an existing room goes on.
+    fn runtime_for(&self, room: &Room) -> Result<Arc<WorldRuntime>, TalkError> {
+        let runtime = self.parts.runtime(&room.world);
+        let runtime = runtime.filter(|runtime| runtime.engine.world().hosts(room));
+        runtime.ok_or_else(|| closed(&room.world))
+    }
+}
+
+fn closed(world: &Slug) -> TalkError {
+    TalkError::TalkInClosedWorld {
+        world: world.clone(),
+        is_room: true,
     }
 }
 

@@ -12,7 +12,7 @@ use crate::talk::hub::{MISSED_MAX, NewListener};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::room::{MemberStanding, Room, RoomCharacter, RoomMember, SeatNumber};
 use parlor_model::talks::transcript::TranscriptSpeaker;
-use parlor_model::{ConversationId, Name, SessionLine};
+use parlor_model::{AccountId, ConversationId, Name, SessionLine};
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
 use parlor_services::rooms::{
     LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomCommand,
@@ -99,7 +99,13 @@ impl RoomService {
         let code = code_of(invitation);
         let room = self.0.store().room(room_of(code)?).await?;
         let room = room.filter(|room| room.invitation() == Some(digest(code).as_str()));
-        room.ok_or(TalkError::UnknownInvitation)
+        let room = room.ok_or(TalkError::UnknownInvitation)?;
+
+        let owner = self.0.store().account(AccountId(room.owner)).await?;
+        if owner.is_some_and(|owner| owner.suspended_at.is_some()) {
+            return Err(TalkError::UnknownInvitation);
+        }
+        Ok(room)
     }
 
     /// Accepts an invitation by its code or link. A person who already has a seat keeps it.
@@ -114,10 +120,11 @@ impl RoomService {
         let has_space = host.may_have_another_room(account).await;
         let id = room_of(code)?;
 
-        if visitor.is_guest()
-            && let Some(room) = host.store().room(id).await?
-            && room.invitation() == Some(digest(code).as_str())
-        {
+        let invited = match self.invited_to(code).await {
+            Err(TalkError::UnknownInvitation) => None,
+            invited => Some(invited?),
+        };
+        if let Some(room) = invited.as_ref().filter(|_| visitor.is_guest()) {
             guests::admit(&host.parts, account, &room.world, None).await?;
         }
 
@@ -125,11 +132,11 @@ impl RoomService {
             if room.seat_of(account).is_some() {
                 return Ok(());
             }
-            if room.invitation() != Some(digest(code).as_str()) {
+            if invited.is_none() || room.invitation() != Some(digest(code).as_str()) {
                 return Err(TalkError::UnknownInvitation);
             }
             has_space.clone()?;
-            let runtime = host.runtime(&room.world)?;
+            let runtime = host.runtime_for(room)?;
             // Somebody who had left comes back as themselves.
             if let Some(seat) = room.person(account).map(|member| member.seat) {
                 room.choose_persona(seat, None);
@@ -176,7 +183,7 @@ impl RoomService {
 
         let room = local.room()?;
         let seat = room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
-        let runtime = host.runtime(&room.world)?;
+        let runtime = host.runtime_for(&room)?;
         let rules = rules(&runtime)?;
 
         let chosen = room.persona_of(account);
@@ -261,7 +268,7 @@ impl RoomHost {
         command: &RoomCommand,
     ) -> Result<(), TalkError> {
         let own = room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
-        let runtime = self.runtime(&room.world);
+        let runtime = self.runtime_for(room);
 
         match command {
             RoomCommand::SetPresent(who, is_present) => {

@@ -110,7 +110,7 @@ impl RoomHost {
         let tell = |news| progress.take(news);
 
         let runtime = self.parts.runtime(&room.world);
-        let runtime = runtime.filter(|runtime| runtime.engine.world().has_chat());
+        let runtime = runtime.filter(|runtime| runtime.engine.world().has_chat_inboxes());
         let (Some(mind), Some(runtime)) = (&self.mind, runtime) else {
             let writer = TurnWriter {
                 parts: &self.parts,
@@ -168,7 +168,7 @@ impl RoomHost {
         drawn_from: Privacy,
         send: impl Fn(AnswerState, bool),
     ) -> Result<(), TalkError> {
-        let runtime = self.runtime(&local.room()?.world)?;
+        let runtime = self.runtime_for(&*local.room()?)?;
         let rules = rules(&runtime)?;
         let clock = self.parts.clock();
 

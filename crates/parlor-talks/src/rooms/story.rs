@@ -64,7 +64,7 @@ impl RoomHost {
     /// The orders of the lines to share. Lines that are never recalled are not shared either, above all those from a
     /// crisis.
     async fn orders_of_story(&self, room: &Room) -> Result<Vec<u32>, TalkError> {
-        let runtime = self.runtime(&room.world)?;
+        let runtime = self.runtime_for(room)?;
         let phrases = &runtime.engine.world().crisis_phrases;
         let source = self
             .parts

@@ -8,7 +8,7 @@ use parlor_model::talks::talk_options::TalkChoices;
 use parlor_model::{ConversationId, Session};
 use parlor_ports::PortError;
 use parlor_services::chat::{JoinRequest, SessionChoice};
-use parlor_services::talk::error::TalkResult;
+use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::visitor::Visitor;
 use parlor_world::{Character, World};
 use std::sync::Arc;
@@ -34,7 +34,10 @@ impl Talks {
             found = view.find_partner(&self.worlds, world, character);
         }
 
-        let (world, character) = found.ok_or_else(|| unknown_character(character))?;
+        let (world, character) = found.ok_or_else(|| match world.map(|name| self.world(name)) {
+            Some(Err(closed @ TalkError::WorldNotOpen { .. })) => closed,
+            _ => unknown_character(character),
+        })?;
         Ok(ChatPartner { world, character })
     }
 

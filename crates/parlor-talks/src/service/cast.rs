@@ -25,7 +25,7 @@ impl CastView {
     }
 
     pub fn owns(self, character: &Character) -> bool {
-        character.owner.is_some() && character.owner == self.account
+        character.is_owned_by(self.account)
     }
 
     /// True if they may see and talk with this character, given its id.
@@ -53,12 +53,27 @@ impl CastView {
     /// Finds a character by id or slug, preferring the caller's own. An unlisted character can only be found by id:
     /// an id has to be shared, whereas a slug can be guessed.
     pub fn find<'a>(self, world: &'a World, text: &str) -> Option<&'a Arc<Character>> {
-        if let Ok(id) = text.parse::<Uuid>() {
-            let found = world.character_of_id(id);
-            return found.filter(|character| self.may_see(character));
-        }
-        let found = world.addressed_for(self.account, &Slug::new(text).ok()?);
-        found.filter(|character| self.may_list(character))
+        let found = match text.parse::<Uuid>() {
+            Ok(id) => world
+                .character_of_id(id)
+                .filter(|character| self.may_see(character)),
+            Err(_) => world
+                .addressed_for(self.account, &Slug::new(text).ok()?)
+                .filter(|character| self.may_list(character)),
+        };
+        found.filter(|character| !world.is_closed() || self.owns(character))
+    }
+
+    /// Finds a character for a table in this world, which may be one of the caller's own from another world.
+    pub fn find_for_table<'a>(self, world: &'a World, text: &str) -> Option<&'a Arc<Character>> {
+        self.find_named(world, text).or_else(|| {
+            let slug = text
+                .parse::<Uuid>()
+                .map_or_else(|_| Slug::new(text), |id| Ok(id.into()))
+                .ok()?;
+            let mut guests = world.guests_of(self.account?);
+            guests.find(|guest| guest.slug == slug || *guest.address() == slug)
+        })
     }
 
     /// Like [`Self::find`], but also matches the display name.
@@ -77,7 +92,7 @@ impl CastView {
         world: Option<&str>,
         character: &str,
     ) -> Option<(Arc<World>, Arc<Character>)> {
-        let worlds = worlds.all();
+        let worlds = worlds.with_stand_ins();
         let meant = worlds.iter().filter(|one| {
             has_talks(one)
                 && self.may_meet_cast(one)

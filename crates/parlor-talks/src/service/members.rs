@@ -68,7 +68,7 @@ impl Talks {
         world: &Slug,
         character: &str,
     ) -> TalkResult<(RoomCharacter, Name)> {
-        let world = self.world(world.as_str())?;
+        let world = self.world_of_talks(world.as_str())?;
         let wanted = [character.to_owned()];
         let planner = RoomPlanner::new(self, owner);
         let mut found = planner.characters(&world, &wanted).await?;

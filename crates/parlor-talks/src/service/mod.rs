@@ -46,8 +46,8 @@ pub use transcripts::{ImportSummaries, ImportedTalk};
 use crate::error;
 use crate::rooms::RoomService;
 use crate::talk::parts::TalkParts;
-use parlor_model::AccountId;
 use parlor_model::id::Ids;
+use parlor_model::{AccountId, Slug};
 use parlor_ports::store::TalkStore;
 use parlor_runtime::ids::random_id;
 use parlor_services::chat::Chat;
@@ -117,17 +117,31 @@ impl Talks {
         })
     }
 
-    /// The running world with this name, whoever may enter it.
+    /// The open or built-in world with this name, whoever may enter it.
     pub fn world(&self, name: &str) -> TalkResult<Arc<World>> {
-        let worlds = self.worlds.all();
-        if let Some(world) = worlds.iter().find(|world| world.name.as_str() == name) {
-            return Ok(world.clone());
+        let world = self.world_of_talks(name)?;
+        if world.is_closed() {
+            return Err(self.missing_world(name));
         }
-        let names: Vec<_> = worlds.iter().map(|world| world.name.as_str()).collect();
-        Err(TalkError::UnknownWorld {
-            name: error::excerpt(name),
-            running: names.join(", "),
-        })
+        Ok(world)
+    }
+
+    /// Like [`Self::world`], but also finds a closed world in which people go on talking with their own characters.
+    pub fn world_of_talks(&self, name: &str) -> TalkResult<Arc<World>> {
+        let world = Slug::new(name).ok().and_then(|name| self.worlds.get(&name));
+        world.ok_or_else(|| self.missing_world(name))
+    }
+
+    fn missing_world(&self, name: &str) -> TalkError {
+        let open = self.worlds.names();
+        let running = Vec::from_iter(open.iter().map(Slug::as_str)).join(", ");
+        match Slug::new(name) {
+            Ok(name) if self.worlds.is_openable(&name) => TalkError::WorldNotOpen { name, running },
+            _ => TalkError::UnknownWorld {
+                name: error::excerpt(name),
+                running,
+            },
+        }
     }
 
     /// The one place that chooses who carries out a change to a talk.

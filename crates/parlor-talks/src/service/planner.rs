@@ -72,10 +72,13 @@ impl<'a> RoomPlanner<'a> {
     ) -> TalkResult<Vec<NamedCharacter>> {
         // Another process may have just created them.
         self.talks.chats()?.look_for_newcomers().await;
-        let world = self.talks.world(world.name.as_str())?;
+        let world = self.talks.world_of_talks(world.name.as_str())?;
         rooms_of(&world)?;
 
-        let own = world.cast.iter().filter(|me| self.viewer.owns(me));
+        let own = world
+            .listed_for(self.viewer.account)
+            .filter(|me| self.viewer.owns(me));
+        let own = own.chain(world.guests_of(self.account.0));
         let mut by_name = HashMap::new();
         for me in [partner].into_iter().chain(own).chain(world.public_cast()) {
             by_name.entry(me.name.to_lowercase()).or_insert(me);
@@ -111,41 +114,67 @@ impl<'a> RoomPlanner<'a> {
     /// The world with this name, or all worlds that have rooms.
     fn worlds(&self, name: Option<&str>) -> TalkResult<Vec<Arc<World>>> {
         if let Some(name) = name {
-            let world = self.talks.world(name)?;
+            let world = self.talks.world_of_talks(name)?;
             rooms_of(&world)?;
             return Ok(vec![world]);
         }
         let all = self.talks.worlds.all();
-        let mut worlds = all.to_vec();
+        let mut worlds = self.talks.worlds.with_stand_ins();
         worlds.retain(|world| rooms_of(world).is_ok());
         match all.first() {
-            Some(first) if worlds.is_empty() => Err(TalkError::NoRooms(first.name.clone())),
+            Some(first) if worlds.iter().all(|world| self.has_nobody_in(world)) => {
+                Err(TalkError::NoRooms(first.name.clone()))
+            }
             _ => Ok(worlds),
         }
     }
 
-    /// Plans a room in the first of these worlds that has all the wanted characters.
+    /// True for a stand-in that has no character whom the person could seat.
+    fn has_nobody_in(&self, world: &World) -> bool {
+        let mut characters = world
+            .listed_for(self.viewer.account)
+            .chain(world.guests_of(self.account.0));
+        world.is_stand_in() && characters.next().is_none()
+    }
+
+    /// Plans a room in one of these worlds that has all the wanted characters. Of several, it takes the first of those in
+    /// which most of them are at home.
     async fn with_characters(
         &self,
         worlds: &[Arc<World>],
         wanted: &[String],
     ) -> TalkResult<NewRoom> {
         let mut found_max = 0;
+        let mut best: Option<(usize, &Arc<World>, Vec<NamedCharacter>)> = None;
         for world in worlds {
-            let mut characters = self.characters(world, wanted).await?;
-            if characters.len() == wanted.len() {
-                let mut seen = HashSet::new();
-                characters.retain(|(me, _)| seen.insert((me.slug.clone(), me.companion)));
-                return Ok(NewRoom {
-                    world: world.name.clone(),
-                    setup: TalkSetup::default(),
-                    characters,
-                    joined: None,
-                });
-            }
+            let characters = self.characters(world, wanted).await?;
             found_max = found_max.max(characters.len());
+            if characters.len() < wanted.len() {
+                continue;
+            }
+
+            let seated = characters
+                .iter()
+                .filter_map(|(me, _)| world.character(&me.slug));
+            let guests = seated.filter(|me| world.is_guest(me)).count();
+            if best.as_ref().is_none_or(|(fewest, ..)| guests < *fewest) {
+                best = Some((guests, world, characters));
+            }
+            if guests == 0 {
+                break;
+            }
         }
-        Err(unknown_character(&wanted[found_max]))
+
+        let (_, world, mut characters) =
+            best.ok_or_else(|| unknown_character(&wanted[found_max]))?;
+        let mut seen = HashSet::new();
+        characters.retain(|(me, _)| seen.insert((me.slug.clone(), me.companion)));
+        Ok(NewRoom {
+            world: world.name.clone(),
+            setup: TalkSetup::default(),
+            characters,
+            joined: None,
+        })
     }
 
     /// Resolves the wanted characters, stopping at the first that isn't found.
@@ -170,7 +199,7 @@ impl<'a> RoomPlanner<'a> {
         let find = |world: &World| {
             let found = wanted
                 .iter()
-                .map_while(|text| self.viewer.find_named(world, text));
+                .map_while(|text| self.viewer.find_for_table(world, text));
             found.map(of_cast).collect::<Vec<_>>()
         };
         let found = find(world);
@@ -255,7 +284,7 @@ impl<'a> RoomPlanner<'a> {
     async fn at_place(&self, worlds: &[Arc<World>], slug: &str) -> TalkResult<NewRoom> {
         let (world, place) = find_place(worlds, slug)?;
         if world.access != Access::Open {
-            return Err(TalkError::ClosedWorld(world.name.clone()));
+            return Err(TalkError::AdminsOnly(world.name.clone()));
         }
 
         let store = &self.talks.store;

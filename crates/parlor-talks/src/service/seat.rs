@@ -87,7 +87,7 @@ impl TalkSeat {
             let why = "everybody at the table witnesses an event, and one character reacts: name at most one in 'to'";
             return Err(TalkError::Impossible(why));
         }
-        let world = self.talks.world(talk.world.as_str())?;
+        let world = self.talks.world_of_talks(talk.world.as_str())?;
         let allowed = world
             .plot
             .allowing(event.actions)

@@ -75,7 +75,7 @@ impl StoredTalk {
     /// The character whose greeting opens it.
     pub(crate) fn greeter<'w>(&self, world: &'w World) -> Option<&'w Character> {
         match &self.chat {
-            Some(chat) => partner_in(chat, world).map(Arc::as_ref),
+            Some(chat) => world.partner(&chat.character, chat.owner).map(Arc::as_ref),
             None => world.greeter_in(&self.room).map(|(_, me)| me),
         }
     }
@@ -86,12 +86,6 @@ impl StoredTalk {
             .map(|line| self.room.named(line))
             .collect()
     }
-}
-
-/// The character of a chat, if its owner may still see them.
-fn partner_in<'w>(chat: &Session, world: &'w World) -> Option<&'w Arc<Character>> {
-    let me = world.character(&chat.character);
-    me.filter(|me| me.is_for(Some(chat.owner)))
 }
 
 /// Which of a talk's lines to read. With `before` alone these are the latest before it, and otherwise the earliest.
@@ -164,7 +158,9 @@ impl Talks {
     pub(crate) async fn know_partners(&self, chats: &[Session]) {
         let has_unknown = chats.iter().any(|chat| {
             let world = self.worlds.get(&chat.world);
-            world.is_some_and(|world| world.character(&chat.character).is_none())
+            world.is_some_and(|world| {
+                !world.is_closed() && world.character(&chat.character).is_none()
+            })
         });
         if has_unknown && let Some(service) = &self.chats {
             service.look_for_newcomers().await;
@@ -181,7 +177,9 @@ impl Talks {
 
     pub(crate) fn of_chat(&self, chat: Session) -> StoredTalk {
         let world = self.worlds.get(&chat.world);
-        let me = world.as_ref().and_then(|world| partner_in(&chat, world));
+        let me = world
+            .as_ref()
+            .and_then(|world| world.partner(&chat.character, chat.owner));
         let name = me.map_or_else(|| Name::from(chat.address.as_str()), |me| me.name.clone());
         StoredTalk {
             room: Room::of_chat(&chat, name, NAMELESS.into()),

@@ -135,7 +135,7 @@ fn begins_with_small_talk(me: &Character) -> bool {
 }
 
 fn offered(runtime: &WorldRuntime, prompt: &Prompt) -> Vec<String> {
-    let dialect = runtime.dialects.get(&prompt.speaker.dialect);
+    let dialect = runtime.dialect_of(&prompt.speaker);
     dialect.map_or_else(Vec::new, |dialect| dialect.topics(prompt))
 }
 

@@ -45,7 +45,7 @@ impl Talks {
         let chat = talk.chat.as_ref().ok_or_else(|| wanted.unknown())?;
         let own_name = owner.name.as_deref();
 
-        let greeting = match self.worlds.get(&chat.world) {
+        let greeting = match self.worlds.hosting(&talk.room) {
             _ if after > 0 => None,
             Some(world) => talk
                 .greeter(&world)

@@ -29,9 +29,8 @@ impl Talks {
             )));
         }
 
-        let cast = world.cast.iter().map(Arc::as_ref);
         let names = CircleNames::new(
-            cast.filter(|character| view.may_list(character)),
+            world.listed_for(view.account).map(Arc::as_ref),
             world.places.iter().map(Arc::as_ref),
         );
         let members = written.iter().map(|name| {

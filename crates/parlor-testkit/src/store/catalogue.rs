@@ -81,7 +81,10 @@ async fn card(store: &Arc<dyn Store>, entry: &CatalogueEntry) -> Option<KeptCard
 /// Card and picture come back byte for byte, and only in their own world.
 pub async fn a_character_is_kept_as_it_came(store: Arc<dyn Store>) {
     let marla = entry("friends", "Marla");
-    assert_eq!(put(&store, &marla, 1).await, PutResult::Added);
+    assert_eq!(
+        put(&store, &marla, 1).await,
+        PutResult::Added { dropped: 0 }
+    );
     let kept = card(&store, &marla).await.expect("it is there");
     assert_eq!((kept.card, kept.picture), (marla.card.clone(), true));
     let picture = store.kept_picture(&marla.world, &marla.slug).await;
@@ -91,13 +94,19 @@ pub async fn a_character_is_kept_as_it_came(store: Arc<dyn Store>) {
         ..marla
     };
     assert_eq!(card(&store, &elsewhere).await, None);
-    assert_eq!(put(&store, &elsewhere, 1).await, PutResult::Added);
+    assert_eq!(
+        put(&store, &elsewhere, 1).await,
+        PutResult::Added { dropped: 0 }
+    );
 }
 
 /// Replacing a character also drops its picture, and requires the version that was last seen.
 pub async fn a_character_is_replaced(store: Arc<dyn Store>) {
     let first = entry("friends", "Marla");
-    assert_eq!(put(&store, &first, 1).await, PutResult::Added);
+    assert_eq!(
+        put(&store, &first, 1).await,
+        PutResult::Added { dropped: 0 }
+    );
     let second = CatalogueEntry {
         card: "{}".to_owned(),
         picture: None,
@@ -114,7 +123,7 @@ pub async fn a_character_is_replaced(store: Arc<dyn Store>) {
     let over = ReplacePolicy::Version(seen);
     assert_eq!(
         put_over(&store, &second, over, 5).await,
-        PutResult::Replaced
+        PutResult::Replaced { dropped: 0 }
     );
     let kept = card(&store, &second).await.expect("it is there");
     assert_eq!((kept.card.as_str(), kept.picture), ("{}", false));
@@ -145,7 +154,7 @@ pub async fn a_name_of_the_catalogue_is_taken_once(store: Arc<dyn Store>) {
     let done = futures::future::join_all(tries).await;
     let added = done
         .iter()
-        .filter(|done| matches!(done, Ok(PutResult::Added)));
+        .filter(|done| matches!(done, Ok(PutResult::Added { dropped: 0 })));
     assert_eq!(added.count(), 1);
     let listed = store.catalogue(&slug("friends")).await;
     let listed = listed.expect("it is listed");
@@ -194,7 +203,10 @@ pub async fn a_character_is_taken_out_once(store: Arc<dyn Store>) {
     let picture = store.kept_picture(&marla.world, &marla.slug).await;
     assert_eq!(picture, Ok(None));
     assert_eq!(store.catalogue(&marla.world).await, Ok(Vec::new()));
-    assert_eq!(put(&store, &marla, 9).await, PutResult::Added);
+    assert_eq!(
+        put(&store, &marla, 9).await,
+        PutResult::Added { dropped: 0 }
+    );
 }
 
 /// Nobody can replace another person's character, or one that has changed meanwhile.
@@ -210,7 +222,7 @@ pub async fn a_character_is_its_owners(store: Arc<dyn Store>) {
     made(&store, 2, "ben").await;
     assert_eq!(
         put_over(&store, &marla, ReplacePolicy::Nobody, 1).await,
-        PutResult::Added
+        PutResult::Added { dropped: 0 }
     );
     let taken = PutResult::NameTaken(marla.slug.clone());
     let seen = card(&store, &marla).await.expect("it is there").version;
@@ -228,7 +240,10 @@ pub async fn a_character_is_its_owners(store: Arc<dyn Store>) {
             PutResult::NotTheirs
         );
     }
-    assert_eq!(put_over(&store, &marla, over, 3).await, PutResult::Replaced);
+    assert_eq!(
+        put_over(&store, &marla, over, 3).await,
+        PutResult::Replaced { dropped: 0 }
+    );
     assert_eq!(
         put_over(&store, &marla, over, 4).await,
         PutResult::NoAccount
@@ -264,7 +279,7 @@ pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
     for luna in [&anns, &bens] {
         assert_eq!(
             put_over(&store, luna, ReplacePolicy::Nobody, 1).await,
-            PutResult::Added
+            PutResult::Added { dropped: 0 }
         );
     }
     let namesake = CatalogueEntry {
@@ -273,7 +288,7 @@ pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
     };
     assert_eq!(
         put_over(&store, &namesake, ReplacePolicy::Nobody, 2).await,
-        PutResult::Added
+        PutResult::Added { dropped: 0 }
     );
     assert_eq!(
         store
@@ -296,17 +311,23 @@ pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
         let seen = card(&store, luna).await.expect("it is there").version;
         put_over(&store, luna, ReplacePolicy::Version(seen), 3).await
     };
-    assert_eq!(change(&public(&bens)).await, PutResult::Replaced);
+    assert_eq!(
+        change(&public(&bens)).await,
+        PutResult::Replaced { dropped: 0 }
+    );
     let taken = PutResult::NameTaken(bens.slug.clone());
     assert_eq!(change(&public(&anns)).await, taken);
-    assert_eq!(change(&anns).await, PutResult::Replaced);
+    assert_eq!(change(&anns).await, PutResult::Replaced { dropped: 0 });
     let operators = CatalogueEntry {
         owner: None,
         ..public(&apart(ann, 4))
     };
     assert_eq!(put(&store, &operators, 4).await, taken);
-    assert_eq!(change(&bens).await, PutResult::Replaced);
-    assert_eq!(put(&store, &operators, 5).await, PutResult::Added);
+    assert_eq!(change(&bens).await, PutResult::Replaced { dropped: 0 });
+    assert_eq!(
+        put(&store, &operators, 5).await,
+        PutResult::Added { dropped: 0 }
+    );
     let listed = store.catalogue(&slug("friends")).await;
     let listed = listed.expect("it is listed");
     let told: Vec<_> = listed.iter().map(|one| (one.owner, one.is_apart)).collect();
@@ -363,7 +384,7 @@ pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
     let more = sized("Bo", 400);
     assert_eq!(
         put_over(&store, &large, ReplacePolicy::Nobody, 1).await,
-        PutResult::Added
+        PutResult::Added { dropped: 0 }
     );
     let full = put_over(&store, &more, ReplacePolicy::Nobody, 2).await;
     let PutResult::Full(why) = full else {
@@ -381,7 +402,7 @@ pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
         Arc::new(Requester::OperatingOwner),
         at(3),
     );
-    assert_eq!(exempt.await, Ok(PutResult::Added));
+    assert_eq!(exempt.await, Ok(PutResult::Added { dropped: 0 }));
     let mut hidden = more.clone();
     hidden.card.push_str("  ");
     for (changed, fits) in [
@@ -392,7 +413,7 @@ pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
     ] {
         let seen = card(&store, &changed).await.expect("it is there").version;
         let done = put_over(&store, &changed, ReplacePolicy::Version(seen), 4).await;
-        assert_eq!(done == PutResult::Replaced, fits, "{done:?}");
+        assert_eq!(matches!(done, PutResult::Replaced { .. }), fits, "{done:?}");
     }
 }
 
@@ -441,7 +462,7 @@ pub async fn the_latest_earlier_versions_of_a_card_are_kept(store: Arc<dyn Store
         let over = ReplacePolicy::Version(version(&store, "friends").await);
         assert_eq!(
             put_over(&store, &next, over, number.into()).await,
-            PutResult::Replaced
+            PutResult::Replaced { dropped: 0 }
         );
     }
 
@@ -463,6 +484,109 @@ pub async fn the_latest_earlier_versions_of_a_card_are_kept(store: Arc<dyn Store
     );
 
     assert_eq!(store.delete_account(AccountId(ann)).await, Ok(true));
+    assert_eq!(
+        store.earlier_card_versions(world, slug).await,
+        Ok(Vec::new())
+    );
+}
+
+/// Earlier versions count against the quota. A save drops its owner's oldest ones, in any world, unless it fails.
+pub async fn the_oldest_versions_make_room_for_a_save(store: Arc<dyn Store>) {
+    let ann = Uuid::from_u128(1);
+    let ben = Uuid::from_u128(2);
+    made(&store, 1, "ann").await;
+    made(&store, 2, "ben").await;
+    let sized = |owner, world: &str, name: &str, kib: usize| CatalogueEntry {
+        card: "x".repeat(kib << 10),
+        owner: Some(owner),
+        ..entry(world, name)
+    };
+    let save = async |entry: CatalogueEntry, minute| {
+        let before = card(&store, &entry).await;
+        let over = before.map_or(ReplacePolicy::Nobody, |it| {
+            ReplacePolicy::Version(it.version)
+        });
+        put_over(&store, &entry, over, minute).await
+    };
+    let saved_at = async |world: &str, name: &str| {
+        let versions = store.earlier_card_versions(&slug(world), &slug(name)).await;
+        Vec::from_iter(
+            versions
+                .expect("they are listed")
+                .into_iter()
+                .map(|(_, at)| at),
+        )
+    };
+    for minute in 0..3 {
+        save(sized(ben, "inn", "Cy", 200), minute).await;
+        save(sized(ann, "inn", "Marla", 200), minute).await;
+    }
+
+    let too_large = save(sized(ann, "mill", "Bo", 900), 3).await;
+    assert!(matches!(too_large, PutResult::Full(_)), "{too_large:?}");
+    assert_eq!(saved_at("inn", "marla").await, [at(1), at(0)]);
+
+    let fitting = save(sized(ann, "mill", "Bo", 400), 4).await;
+    assert_eq!(fitting, PutResult::Added { dropped: 0 });
+    let needing_room = save(sized(ann, "mill", "Bo", 200), 5).await;
+    assert_eq!(needing_room, PutResult::Replaced { dropped: 1 });
+    assert_eq!(saved_at("inn", "marla").await, [at(1)]);
+    assert_eq!(saved_at("mill", "bo").await, [at(4)]);
+    assert_eq!(saved_at("inn", "cy").await, [at(1), at(0)]);
+}
+
+/// A process can tell from the number of changed characters whether it has to list the whole catalogue.
+pub async fn only_saves_are_listed_as_changes(store: Arc<dyn Store>) {
+    let ann = Uuid::from_u128(1);
+    made(&store, 1, "ann").await;
+    let marla = own(ann, "Marla");
+    let world = &marla.world;
+    put(&store, &entry("friends", "Al"), 1).await;
+    let first = version(&store, "friends").await;
+    put_over(&store, &marla, ReplacePolicy::Nobody, 2).await;
+
+    let changes = store.catalogue_changes(world, first, first + 1).await;
+    let changes = changes.expect("they are listed");
+    assert_eq!(
+        Vec::from_iter(changes.iter().map(|one| &one.name)),
+        ["Marla"]
+    );
+    assert!(!changes[0].is_from_operator && !changes[0].is_owner_suspended);
+
+    let suspended = store.set_suspended(AccountId(ann), Some(at(3))).await;
+    assert_eq!(suspended, Ok(true));
+    assert_eq!(version(&store, "friends").await, first + 2);
+    let changes = store.catalogue_changes(world, first + 1, first + 2).await;
+    assert_eq!(changes, Ok(Vec::new()));
+    let listed = store.catalogue(world).await.expect("it is listed");
+    let states = listed
+        .iter()
+        .map(|one| (one.is_from_operator, one.is_owner_suspended));
+    assert_eq!(Vec::from_iter(states), [(true, false), (false, true)]);
+
+    let wanted = [slug("al"), slug("marla"), slug("bo")];
+    let taken = store.own_addresses(world, ann, &wanted).await;
+    assert_eq!(taken, Ok(vec![(marla.slug.clone(), marla.address.clone())]));
+}
+
+/// Unlisting frees the name, keeps no earlier version, and never overwrites a newer card.
+pub async fn an_unlisted_character_is_apart(store: Arc<dyn Store>) {
+    let ann = Uuid::from_u128(1);
+    made(&store, 1, "ann").await;
+    let marla = own(ann, "Marla");
+    let CatalogueEntry { world, slug, .. } = &marla;
+    put_over(&store, &marla, ReplacePolicy::Nobody, 1).await;
+    let seen = version(&store, "friends").await;
+
+    let unlist = |card: &str| store.unlist_character(world, slug, seen, card.to_owned());
+    assert_eq!(unlist("unlisted").await, Ok(true));
+    assert_eq!(unlist("outdated").await, Ok(false));
+
+    assert_eq!(
+        card(&store, &marla).await.expect("it is there").card,
+        "unlisted"
+    );
+    assert!(store.catalogue(world).await.expect("it is listed")[0].is_apart);
     assert_eq!(
         store.earlier_card_versions(world, slug).await,
         Ok(Vec::new())

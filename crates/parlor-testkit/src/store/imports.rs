@@ -85,7 +85,7 @@ pub async fn a_card_replaces_nobody_unasked(store: Arc<dyn Store>) {
         Arc::new(Requester::Operator),
         NOW,
     );
-    assert_eq!(put.await, Ok(PutResult::Added));
+    assert_eq!(put.await, Ok(PutResult::Added { dropped: 0 }));
     let own = || SlugChoice::FromName;
     let zoe = import(&store, "Zoë", own(), false).await;
     assert_eq!(zoe.expect("she is somebody else").slug, slug("zoe"));

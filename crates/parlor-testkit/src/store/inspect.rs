@@ -126,7 +126,7 @@ pub async fn worlds_are_listed(store: Arc<dyn Store>) {
         Arc::new(Requester::Operator),
         at(1),
     );
-    assert_eq!(put.await, Ok(PutResult::Added));
+    assert_eq!(put.await, Ok(PutResult::Added { dropped: 0 }));
     let worlds = ["coast", "elsewhere", "friends"].map(slug);
     assert_eq!(store.worlds().await, Ok(worlds.to_vec()));
 }

@@ -398,6 +398,9 @@ macro_rules! store_passing_conformance {
             an_account_has_room_for_some_characters
             a_thumbnail_is_kept_until_its_card_changes
             the_latest_earlier_versions_of_a_card_are_kept
+            the_oldest_versions_make_room_for_a_save
+            only_saves_are_listed_as_changes
+            an_unlisted_character_is_apart
             a_card_replaces_nobody_unasked
             a_namesake_is_told_apart
             who_comes_where_people_talk_is_somebody_new

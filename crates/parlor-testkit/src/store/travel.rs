@@ -245,7 +245,7 @@ pub async fn who_leaves_the_catalogue_leaves_no_journey(store: Arc<dyn Store>) {
         Arc::new(Requester::Operator),
         at(1),
     );
-    assert_eq!(put.await, Ok(PutResult::Added));
+    assert_eq!(put.await, Ok(PutResult::Added { dropped: 0 }));
     assert_eq!(journey(&store, "harry").await.len(), 1);
     let removed = store.remove_character(&world, &harry, None).await;
     assert_eq!(removed, Ok(true));

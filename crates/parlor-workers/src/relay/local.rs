@@ -61,7 +61,8 @@ impl LocalInboxes {
     /// True for an event that does not take the bus, whatever inbox its row names.
     pub(super) fn is_local(&self, envelope: &Envelope) -> bool {
         let world = || self.runner.worlds().get(&envelope.world);
-        envelope.body.in_session().is_some() && world().is_some_and(|world| !world.has_chat())
+        envelope.body.in_session().is_some()
+            && world().is_some_and(|world| !world.has_chat_inboxes())
     }
 
     /// Takes the rows that belong here, and returns those for the bus.

@@ -41,6 +41,10 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
         tries_usual_broker: role == RoleName::Bot,
         sweeps: role == RoleName::Relay,
         no_migrate: args.no_migrate,
+        ignores_people: matches!(
+            role,
+            RoleName::Character | RoleName::Place | RoleName::Bot | RoleName::Directory
+        ),
         ..ProcessKind::default()
     };
     let parts = wiring::assemble(config, kind).await?;

@@ -189,6 +189,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /api/bots", Look),
     ("POST /api/characters", SignedIn),
     ("POST /api/characters/add-card", SignedIn),
+    ("POST /api/characters/id/{id}/unlist", Operator),
     ("POST /api/characters/import", Operator),
     ("POST /api/characters/read-card", SignedIn),
     ("POST /api/characters/read-lorebook", SignedIn),

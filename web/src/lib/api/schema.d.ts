@@ -337,6 +337,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/characters/id/{id}/unlist": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Unlist somebody's public character
+         * @description The character leaves all lists. Its owner keeps it and can publish it again, unless you suspend the account.
+         */
+        post: operations["unlist_character"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/characters/import": {
         parameters: {
             query?: never;
@@ -2697,8 +2717,8 @@ export interface paths {
         };
         /**
          * Your characters and talks in closed worlds
-         * @description A world is closed if the operator closed it, or started the server without it. Nothing in it is deleted, but nobody
-         *     can talk there until it runs again.
+         * @description A world is closed if the operator closed it, or started the server without it. Nothing in it is deleted. Your own
+         *     characters go on talking with you, and all other talks there wait until it runs again.
          */
         get: operations["closed_worlds"];
         put?: never;
@@ -4658,6 +4678,8 @@ export interface components {
             catchphrases: string[];
             /** @description The text generator that speaks for them. */
             dialect: string;
+            /** @description False if somebody other than an operator has published them. The world's front page leaves those out. */
+            featured: boolean;
             /**
              * Format: uuid
              * @description The id to use with `/me/sessions`; null in a world without chats.
@@ -4744,6 +4766,8 @@ export interface components {
             name: string;
             /** @description True for a character of the caller's own. */
             own: boolean;
+            /** @description The name with which their owner signs in. Only operators get it, and only for other people's characters. */
+            owner?: string;
             /** @description Can be used in place of the id. */
             slug: string;
             /** @description The first 12 tags of their card. */
@@ -5970,6 +5994,8 @@ export interface components {
             about: string | null;
             /** @description Their catchphrases. */
             catchphrases: string[];
+            /** @description How many earlier versions of the caller's characters were deleted to make room for this save; missing if none were. */
+            dropped_versions?: number;
             /** @description What they say first, to the caller; null if they wait to be spoken to. */
             greeting: string | null;
             /** @description All that a talk with them can open with. */
@@ -6009,6 +6035,8 @@ export interface components {
             visibility: string;
             /** @description Slug of the world. */
             world: string;
+            /** @description True if their world is closed, so that only their owner can meet them, whatever their `visibility`. */
+            world_closed?: boolean;
         };
         /** @description One page of characters. */
         GalleryList: {
@@ -6623,6 +6651,8 @@ export interface components {
                 catchphrases: string[];
                 /** @description The text generator that speaks for them. */
                 dialect: string;
+                /** @description False if somebody other than an operator has published them. The world's front page leaves those out. */
+                featured: boolean;
                 /**
                  * Format: uuid
                  * @description The id to use with `/me/sessions`; null in a world without chats.
@@ -7253,60 +7283,6 @@ export interface components {
             nextCursor: string | null;
         };
         /** @description One page of a list. */
-        List_World: {
-            /** @description The items. */
-            items: {
-                /** @description One sentence about it. */
-                about: string;
-                /** @description Who may enter: anybody (`open`) or signed-in people (`session`). */
-                access: string;
-                /** @description `GET` paths that start a conversation. */
-                aliases: string[];
-                /** @description Slugs of the characters that the caller may see. */
-                characters: string[];
-                /** @description The first lines of a talk need no account: see `POST /guests`. */
-                guests: boolean;
-                /** @description The longest line that a person may say, in bytes of UTF-8. */
-                lineBytesMax: number;
-                /** @description The caller may pause it, set its pace and close its conversations. */
-                mayOperate: boolean;
-                /**
-                 * @description The caller may operate the server, for example to connect a model or open worlds, even if they may not enter
-                 *     this world.
-                 */
-                mayOperateServer: boolean;
-                /** @description Names of the mechanics that are switched on. */
-                mechanics: string[];
-                /**
-                 * @description The language models that characters speak through (`gemini:gemini-3.5-flash-lite`); null if everybody speaks
-                 *     scripted lines.
-                 */
-                model: string | null;
-                /** @description Omitted if it is no mystery. */
-                mystery?: components["schemas"]["MysteryShape"];
-                /** @description Its slug. */
-                name: string;
-                ownLife: components["schemas"]["OwnLifeState"] | null;
-                /** @description The pause between lines: `0`, `500ms`, `1s`, .. */
-                pace: string;
-                /** @description Nothing is said while it is paused. */
-                paused: boolean;
-                /** @description Signed-in people may make rooms in it, and join in. */
-                rooms: boolean;
-                /** @description Its names on the bus. */
-                routing: components["schemas"]["Routing"];
-                /** @description How the page draws it. */
-                stage: components["schemas"]["Stage"];
-                /** @description Somebody in it would speak through a model, if the server had one. */
-                takesModel: boolean;
-                talk: components["schemas"]["TalkKind"] | null;
-                /** @description Its display name. */
-                title: string;
-            }[];
-            /** @description Pass it as `cursor` to get the next page; null on the last page. */
-            nextCursor: string | null;
-        };
-        /** @description One page of a list. */
         List_WorldTrialLine: {
             /** @description The items. */
             items: {
@@ -7905,6 +7881,15 @@ export interface components {
             number: number;
             /** @description The words, to the caller. */
             text: string;
+        };
+        /** @description The open worlds. */
+        OpenWorlds: {
+            /** @description The home of those characters of people that were not made in one of the open worlds. It has no cast of its own. */
+            builtIn?: components["schemas"]["World"];
+            /** @description The items. */
+            items: components["schemas"]["World"][];
+            /** @description Always null, because there is one page. */
+            nextCursor: string | null;
         };
         /**
          * @description Where a character comes from.
@@ -8840,6 +8825,8 @@ export interface components {
             updated_at: string;
             /** @description Slug of the world. */
             world: string;
+            /** @description True if it can't go on until its world is open again. */
+            world_closed?: boolean;
             /**
              * Format: int32
              * @description Your seat.
@@ -9057,8 +9044,8 @@ export interface components {
         /** @description A talk with a character. */
         SessionShape: components["schemas"]["TalkOptionsShape"] & {
             /**
-             * @description Name of the character; null if they were deleted, or the person may no longer see them. While their world is
-             *     closed, it is null too, and `GET /me/closed-worlds` has it.
+             * @description Name of the character; null if they were deleted, or the person may no longer see them. While the chat has to
+             *     wait for its world, it is null too, and `GET /me/closed-worlds` has it.
              */
             character: string | null;
             /**
@@ -9105,6 +9092,8 @@ export interface components {
             updated_at: string;
             /** @description Slug of the world. */
             world: string;
+            /** @description True if it can't go on until its world is open again. */
+            world_closed?: boolean;
         };
         /** @description A part of a budget. What a running server has set aside for its next calls counts as spent. */
         Share: {
@@ -12158,6 +12147,81 @@ export interface operations {
             };
         };
     };
+    unlist_character: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the character. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description They are in no list. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_a_persons` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     import: {
         parameters: {
             query?: {
@@ -12485,6 +12549,10 @@ export interface operations {
                 own?: boolean;
                 /** @description Only of this world. */
                 world?: string;
+                /** @description With `world`, true also finds the caller's own characters of other worlds, who can sit at a table there. */
+                guests?: boolean;
+                /** @description True leaves out what other people have published, unless they are operators. */
+                featured?: boolean;
                 /**
                  * @description The order among equally good matches: `recent`, which is the default, or `name`.
                  * @example name
@@ -20059,7 +20127,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["List_World"];
+                    "application/json": components["schemas"]["OpenWorlds"];
                 };
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */

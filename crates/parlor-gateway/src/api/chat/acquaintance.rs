@@ -82,7 +82,7 @@ fn in_casts(app: &AppState, person: &Person, id: &str, name: Option<&str>) -> Ve
             && name.is_none_or(|name| world.name.as_str() == name)
     };
 
-    let worlds = app.worlds.all();
+    let worlds = app.worlds.with_stand_ins();
     let searched = worlds.iter().filter(|world| is_searched(world));
     let found = searched.filter_map(|world| Some((world, viewer.find(world, id)?)));
     let mut found: Vec<_> = found.collect();

@@ -4,6 +4,7 @@ mod author;
 pub(crate) mod cards;
 mod draft;
 pub(crate) mod editing;
+pub(crate) mod moderation;
 pub(crate) mod pictures;
 mod problems;
 pub(crate) mod search;
@@ -74,6 +75,14 @@ pub(crate) struct GalleryCharacter {
     /// Who they are, for a language model, as the owner wrote it; only for the owner.
     #[serde(skip_serializing_if = "Option::is_none")]
     system_prompt: Option<String>,
+    /// True if their world is closed, so that only their owner can meet them, whatever their `visibility`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    world_closed: bool,
+    /// How many earlier versions of the caller's characters were deleted to make room for this save; missing if none were.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    dropped_versions: Option<usize>,
 }
 
 /// One of the greetings of a character's card.
@@ -169,6 +178,8 @@ impl GalleryCharacter {
             picture: character.picture.then(|| picture_of(id)),
             thumbnail: thumbnail_url(world, character),
             system_prompt: None,
+            world_closed: world.is_closed(),
+            dropped_versions: None,
         }
     }
 
@@ -215,20 +226,18 @@ pub(crate) async fn gallery(
     let greeted = GreetedPerson::read(&app, Some(&person)).await?;
     let limit = limit(query.limit)? as usize;
     let skip = position_of(query.cursor.as_deref())?;
-    let worlds = app.worlds.all();
+    let worlds = app.worlds.with_stand_ins();
     let named = |world: &&Arc<World>| {
         let wanted = query.world.as_deref();
         world.has_chat() && wanted.is_none_or(|name| world.name.as_str() == name)
     };
     let all = worlds.iter().filter(named).flat_map(|world| {
-        let cast = world.cast.iter();
+        let cast = world.listed_for(Some(person.account.0));
         cast.map(move |character| (world, character))
     });
     let viewer = Viewer::from(person.clone());
     let is_wanted = |(world, character): &(&Arc<World>, &Arc<Character>)| {
-        viewer.may_meet_cast(world)
-            && viewer.may_list(character)
-            && (viewer.owns(character) || query.own != Some(true))
+        viewer.may_meet_cast(world) && (viewer.owns(character) || query.own != Some(true))
     };
     // The cursor is visible to the caller, so it counts only characters they may list.
     let mut rest = all.filter(is_wanted).skip(skip);

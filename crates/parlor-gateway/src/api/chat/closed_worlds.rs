@@ -51,8 +51,8 @@ enum ClosedTie {
 
 /// Your characters and talks in closed worlds
 ///
-/// A world is closed if the operator closed it, or started the server without it. Nothing in it is deleted, but nobody
-/// can talk there until it runs again.
+/// A world is closed if the operator closed it, or started the server without it. Nothing in it is deleted. Your own
+/// characters go on talking with you, and all other talks there wait until it runs again.
 #[operation(get, path = "/me/closed-worlds", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     responses((status = 200, body = List<ClosedWorld>, description = "All of them, by slug.")))]
 pub(crate) async fn closed_worlds(
@@ -61,7 +61,7 @@ pub(crate) async fn closed_worlds(
 ) -> Result<Json<List<ClosedWorld>>, Problem> {
     let owner = person.account.0;
     let mut ties = ties_of(&app, owner).await?;
-    ties.retain(|world, _| app.worlds.get(world).is_none());
+    ties.retain(|world, _| app.worlds.get(world).is_none_or(|world| world.is_closed()));
     let openable = match &app.bundled_worlds {
         Some(bundled) if !ties.is_empty() => bundled.list().await,
         _ => Vec::new(),

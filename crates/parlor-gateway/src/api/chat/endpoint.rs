@@ -199,7 +199,7 @@ impl ChatEndpoint {
 
 fn refusal(error: TalkError) -> CloseReason {
     match error {
-        TalkError::CharacterLeft => CloseReason::LEFT,
+        TalkError::CharacterLeft | TalkError::TalkInClosedWorld { .. } => CloseReason::LEFT,
         TalkError::NoAccount | TalkError::GuestLinesSpent | TalkError::AccountRequired => {
             CloseReason::NOBODY
         }

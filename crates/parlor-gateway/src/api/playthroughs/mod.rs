@@ -24,7 +24,7 @@ fn player_in(
     person: &Person,
     world: &str,
 ) -> Result<(Arc<World>, WorldPlayer), Problem> {
-    let world = app.world(world)?;
+    let world = app.world_of_talks(world)?;
     let player = WorldPlayer {
         owner: person.account.0,
         world: world.name.clone(),

@@ -10,7 +10,7 @@ use parlor_model::talks::session::character_id;
 use parlor_model::text::without_invisible;
 use parlor_model::{ConversationStatus, Session, SpeakerRole};
 use parlor_services::worlds::Worlds;
-use parlor_world::{Character, World};
+use parlor_world::World;
 use serde::Serialize;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -22,12 +22,16 @@ pub(crate) struct SessionShape {
     pub(crate) id: Uuid,
     /// Slug of the world.
     world: String,
+    /// True if it can't go on until its world is open again.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    world_closed: bool,
     /// Id of the character.
     pub(crate) character_id: Uuid,
     /// Slug of the character.
     character_slug: String,
-    /// Name of the character; null if they were deleted, or the person may no longer see them. While their world is
-    /// closed, it is null too, and `GET /me/closed-worlds` has it.
+    /// Name of the character; null if they were deleted, or the person may no longer see them. While the chat has to
+    /// wait for its world, it is null too, and `GET /me/closed-worlds` has it.
     #[schema(required = true)]
     character: Option<String>,
     /// That name with a number, only if the person has several characters of this name.
@@ -63,8 +67,9 @@ pub(crate) struct SessionShape {
 impl SessionShape {
     /// `person` is the name by which the session's owner is greeted.
     pub(crate) fn of(session: Session, worlds: &Worlds, person: Option<&str>) -> Self {
-        let greeting = match worlds.get(&session.world) {
-            Some(world) => partner_in(&world, &session)
+        let greeting = match world_of(&session, worlds) {
+            Some(world) => world
+                .partner(&session.character, session.owner)
                 .and_then(|me| world.chat_greeting(&session, me, person)),
             None => parlor_world::greeting_without_world(&session, person),
         };
@@ -76,8 +81,10 @@ impl SessionShape {
         worlds: &Worlds,
         greeting: Option<String>,
     ) -> Self {
-        let world = worlds.get(&session.world);
-        let me = world.as_ref().and_then(|world| partner_in(world, &session));
+        let world = world_of(&session, worlds);
+        let me = world
+            .as_ref()
+            .and_then(|world| world.partner(&session.character, session.owner));
         let chosen = session.options.is_story;
         let cast = me.map(std::slice::from_ref).unwrap_or_default();
         let is_story = world.as_ref().map_or(chosen == Some(true), |world| {
@@ -87,6 +94,7 @@ impl SessionShape {
             id: session.id.0,
             character_id: character_id(&session.world, &session.character),
             world: session.world.to_string(),
+            world_closed: world.is_none(),
             character_slug: me.map_or(&session.address, |me| me.address()).to_string(),
             character: me.map(|me| me.name.to_string()),
             character_label: world.as_ref().zip(me).and_then(|(world, me)| {
@@ -121,10 +129,11 @@ impl SessionShape {
     }
 }
 
-/// The session's character, if its owner may still see them.
-fn partner_in<'a>(world: &'a World, session: &Session) -> Option<&'a Arc<Character>> {
-    let me = world.character(&session.character)?;
-    me.is_for(Some(session.owner)).then_some(me)
+/// The world of a chat, unless the chat has to wait until that is open again.
+fn world_of(session: &Session, worlds: &Worlds) -> Option<Arc<World>> {
+    let world = worlds.get(&session.world)?;
+    (!world.is_closed() || world.partner(&session.character, session.owner).is_some())
+        .then_some(world)
 }
 
 /// One page of a person's sessions.
@@ -145,6 +154,10 @@ pub(crate) struct RoomShape {
     id: Uuid,
     /// Slug of the world.
     world: String,
+    /// True if it can't go on until its world is open again.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    world_closed: bool,
     /// The title shown in lists.
     title: String,
     /// Name of the place at which its owner joined in.
@@ -182,10 +195,11 @@ pub(crate) struct RoomShape {
 
 impl RoomShape {
     pub(crate) fn of(room: &Room, account: Uuid, worlds: &Worlds) -> Self {
-        let world = worlds.get(&room.world);
+        let world = worlds.hosting(room);
         Self {
             id: room.id.0,
             world: room.world.to_string(),
+            world_closed: world.is_none(),
             title: room.state.title.clone(),
             place: room.state.place.clone(),
             joined_in: room.state.joined_in,

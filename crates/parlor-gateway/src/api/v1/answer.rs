@@ -39,7 +39,7 @@ pub(super) async fn answer<F: AnswerFormat>(
 
     let options = &state.app.options;
     if let Some(account) = viewer.account() {
-        if let Some(chat) = state.app.chat_in_use() {
+        if let Some(chat) = state.app.chat_in_use(&world) {
             chat.count_line(account).await?;
         }
         if sent.person.is_none() {

@@ -43,7 +43,7 @@ pub(super) async fn list(
     State(state): State<OpenAiState>,
     Caller(viewer): Caller,
 ) -> Json<ModelList> {
-    let worlds = state.app.worlds.all();
+    let worlds = state.app.worlds.with_stand_ins();
     let entered = worlds.iter().filter(|world| viewer.may_talk_in(world));
     let models = entered.flat_map(|world| {
         let cast = viewer.cast(world);
@@ -71,7 +71,7 @@ pub(super) fn find(
     id: &str,
 ) -> Result<(Arc<World>, Arc<Character>), Problem> {
     let (world, character) = id.split_once('/').ok_or_else(|| unknown(id))?;
-    let world = state.app.world(world).map_err(|_| unknown(id))?;
+    let world = state.app.world_of_talks(world).map_err(|_| unknown(id))?;
     if !viewer.may_talk_in(&world) {
         return Err(match viewer.bad_token() {
             Some(problem) => problem.clone(),

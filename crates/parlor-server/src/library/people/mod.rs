@@ -286,7 +286,7 @@ fn find_character(
     world: &str,
     name: &str,
 ) -> Result<(Arc<World>, Arc<Character>), ParlorError> {
-    let world = parts.talks.world(world).map_err(ParlorError::of)?;
+    let world = parts.talks.world_of_talks(world).map_err(ParlorError::of)?;
     let view = CastView::of(visitor);
     if !view.may_talk_in(&world) {
         return Err(ParlorError::Invalid(format!(

@@ -209,7 +209,7 @@ impl TalkHandle {
             return Err(ParlorError::of(TalkError::NotOwner));
         }
 
-        let world = parts.talks.world(talk.room.world.as_str());
+        let world = parts.talks.world_of_talks(talk.room.world.as_str());
         let world = world.map_err(ParlorError::of)?;
         let fact = new_fact(&parts, CastView::of(&visitor), &world, text, &[]).await?;
         Talks::check_witnesses(&talk, &world, &fact.known_by).map_err(ParlorError::of)?;

@@ -204,7 +204,7 @@ impl EditorState {
 
     fn filler(&self, name: &Slug) -> EditorResult<DraftFiller> {
         let current = self.parts.models.current();
-        let running = self.parts.registry.worlds().get(name);
+        let running = self.parts.registry.worlds().open(name);
         let filler = drafting::filler(
             current.models.as_deref(),
             &current.config.settings,

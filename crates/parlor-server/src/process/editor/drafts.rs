@@ -48,7 +48,7 @@ impl EditorState {
 
         let checking = self.checking.clone().acquire_owned().await;
         let former = self.outlined_slugs(&file.name).await;
-        let running = self.parts.registry.worlds().get(&file.name);
+        let running = self.parts.registry.worlds().open(&file.name);
         let (state, edited, before) = (self.clone(), file.clone(), running);
         let (text, document, mut loaded, review) = blocking(move || {
             // The check goes on if its request is cancelled.

@@ -119,7 +119,7 @@ impl EditorState {
     async fn earlier_outline(&self, name: &Slug) -> EditorResult<Option<WorldOutline>> {
         let stored = self.parts.store.world_outline(name).await;
         let stored = stored.map_err(store_failed)?;
-        let running = self.parts.registry.worlds().get(name);
+        let running = self.parts.registry.worlds().open(name);
         let (own, name, now) = (self.own.clone(), name.clone(), self.parts.clock.now());
         blocking(move || {
             let saved = running.or_else(|| own.has(&name).then(|| own.load(&name).ok())?);

@@ -235,7 +235,7 @@ impl EditorState {
 
     async fn describe(&self, file: &Arc<EditedFile>) -> EditorResult<EditableWorld> {
         let (title, hides_solution, problem) =
-            match (self.parts.registry.worlds().get(&file.name), &file.running) {
+            match (self.parts.registry.worlds().open(&file.name), &file.running) {
                 (Some(world), Some(running)) => (
                     world.title.clone(),
                     world.plot.hides_solution(),
@@ -313,6 +313,11 @@ impl EditorState {
                 .await
                 .map_err(|error| refused(error.into()))?;
         }
+
+        self.parts
+            .registry
+            .worlds()
+            .note_openable(file.name.clone(), false);
 
         let own = self.own.clone();
         let now = self.parts.clock.now();

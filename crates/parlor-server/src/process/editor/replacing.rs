@@ -99,7 +99,7 @@ impl EditorState {
 
     /// A world that was made on the page can be closed for a change that a running one can't take.
     fn check_can_run(&self, file: &EditedFile, world: &World, text: &str) -> EditorResult<()> {
-        let running = self.parts.registry.worlds().get(&file.name);
+        let running = self.parts.registry.worlds().open(&file.name);
         let fixed = running.filter(|_| self.parts.started.contains(&file.name));
         let admitted = self.admit(file, world.clone(), fixed.as_deref());
         admitted.map(drop).map_err(|problem| {
@@ -181,7 +181,7 @@ impl EditorState {
         tracing::info!(world.name = %name, "the operator replaced a world with an upload");
 
         let admitted = self.parts.registry.admission().admit(world.clone(), false);
-        let running = self.parts.registry.worlds().get(&name);
+        let running = self.parts.registry.worlds().open(&name);
         if let (Ok(next), Some(running)) = (admitted, running)
             && admission::check_replaces(&next, &running).is_err()
         {

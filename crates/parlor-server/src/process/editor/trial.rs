@@ -84,7 +84,7 @@ fn with_models(
     parts: &ServerParts,
     mut world: Arc<World>,
 ) -> EditorResult<(Arc<World>, Option<Arc<Models>>)> {
-    if let Some(running) = parts.registry.worlds().get(&world.name) {
+    if let Some(running) = parts.registry.worlds().open(&world.name) {
         let llm = &mut Arc::make_mut(&mut world).llm;
         llm.calls_per_day_max = running.llm.calls_per_day_max;
         llm.own_life_calls_per_day_max = running.llm.own_life_calls_per_day_max;

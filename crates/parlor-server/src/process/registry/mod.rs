@@ -2,6 +2,7 @@
 //! reads the list that it publishes ([`Worlds`]).
 
 mod outlines;
+mod people;
 mod reloading;
 
 use crate::process::admission::{self, WorldAdmission};
@@ -21,12 +22,13 @@ use parlor_services::worlds::Worlds;
 use parlor_workers::first_lines::FirstLines;
 use parlor_workers::retention::RetentionPolicy;
 use parlor_workers::{Casting, StepRunner, bots};
-use parlor_world::{Character, Origin, World, WorldEdition};
+use parlor_world::{Character, Origin, OwnedCast, World, WorldEdition, WorldStanding};
 use parlor_world_files::WorldLocation;
 use parlor_world_files::watched::{FileStamps, WorldReading};
+use people::PeopleState;
 use std::collections::HashMap;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 use tokio::sync::Mutex;
 use tokio::time::sleep;
@@ -60,12 +62,20 @@ pub(crate) struct RegistryOptions {
     /// Whether this process closes the conversations of characters who leave; one process per store is enough.
     pub(crate) closes: bool,
     pub(crate) follows: FollowedChanges,
+    /// Whether this process holds people's own characters.
+    pub(crate) serves_people: bool,
 }
 
 pub struct WorldRegistry {
     options: RegistryOptions,
     /// Held during every change, so that no world is replaced by an older version.
     entries: Mutex<Vec<RegistryEntry>>,
+    /// Locked after the entries.
+    people: Mutex<PeopleState>,
+    /// People's characters as they were last read.
+    owned: parking_lot::Mutex<OwnedCast>,
+    /// The worlds that the process was started with, once they all run.
+    started: OnceLock<Vec<Slug>>,
     /// The seeds of worlds for which neither the settings nor the file give one.
     drawn_seeds: parking_lot::Mutex<HashMap<Slug, u64>>,
     /// The seed of a recorded run that is continued, which overrides all others.
@@ -105,6 +115,9 @@ impl WorldRegistry {
         let registry = Arc::new(Self {
             options,
             entries: Mutex::default(),
+            people: Mutex::default(),
+            owned: parking_lot::Mutex::default(),
+            started: OnceLock::new(),
             drawn_seeds: parking_lot::Mutex::default(),
             kept_seed: parking_lot::Mutex::default(),
             editions: AtomicU64::new(1),
@@ -161,6 +174,15 @@ impl WorldRegistry {
             entries
                 .push(resolve::waiting(wait, || self.enter(reading.clone(), file.clone())).await?);
         }
+        self.started.get_or_init(|| self.worlds().names());
+
+        if self.options.serves_people {
+            resolve::waiting(wait, || async {
+                self.follow_people(&CastVersions::read(self.store(), false).await?)
+                    .await
+            })
+            .await?;
+        }
         self.renew_decision_models()
     }
 
@@ -179,7 +201,7 @@ impl WorldRegistry {
         entries.push(self.enter(reading, file.clone()).await?);
         if let Err(error) = self.renew_decision_models() {
             entries.pop();
-            self.runner().process.remove_world(&file.name);
+            self.withdraw(&file.name).await;
             return Err(error);
         }
         Ok(())
@@ -198,7 +220,8 @@ impl WorldRegistry {
     pub(crate) async fn close(&self, name: &Slug) {
         let mut entries = self.entries.lock().await;
         entries.retain(|entry| entry.name() != name);
-        self.runner().process.remove_world(name);
+        self.worlds().note_openable(name.clone(), true);
+        self.withdraw(name).await;
     }
 
     /// Checks for changes periodically until shutdown.
@@ -216,9 +239,14 @@ impl WorldRegistry {
         }
     }
 
-    /// Builds a world's runtime with the current models.
+    /// Builds a world's runtime with the current models and people's current characters.
     pub(crate) fn runtime_of(&self, world: Arc<World>) -> anyhow::Result<WorldRuntime> {
+        let world = world.with_owned(&self.owned.lock());
         let seed = self.seed_of(&world);
+        if world.is_stand_in() {
+            return self.stand_in_runtime(world, seed);
+        }
+
         let pace = runtime::pace_of(&self.options.admission.settings, &world);
         let opens = !(world.has_chat() || world.has_bots() || world.travels());
         let mut runtime = runtime::runtime(world, seed, pace, self.options.models.models())?;
@@ -231,10 +259,8 @@ impl WorldRegistry {
 
     /// Rebuilds the running worlds with the current models. The caller [holds](Self::hold) them.
     pub(crate) fn rebuild(&self) -> anyhow::Result<()> {
-        for world in self.worlds().all().iter() {
-            self.runner()
-                .process
-                .recast(self.runtime_of(world.clone())?);
+        for world in self.worlds().with_stand_ins() {
+            self.runner().process.recast(self.runtime_of(world)?);
         }
         Ok(())
     }
@@ -267,10 +293,18 @@ impl WorldRegistry {
             .admission()
             .admit(reading.world.clone(), path.is_none())?;
         world.edition = WorldEdition {
-            number: self.editions.fetch_add(1, Ordering::Relaxed),
+            number: self.next_edition(),
             file: path.map(|path| path.display().to_string()),
+            standing: match self.started.get() {
+                Some(started) if !started.contains(&world.name) => WorldStanding::Opened,
+                _ => WorldStanding::Started,
+            },
         };
         Ok(Arc::new(world))
+    }
+
+    fn next_edition(&self) -> u64 {
+        self.editions.fetch_add(1, Ordering::Relaxed)
     }
 
     /// Starts running an admitted world.
@@ -355,6 +389,10 @@ impl WorldRegistry {
             Ok(versions) => versions,
             Err(error) => return report_unchecked(&error.into()),
         };
+
+        if let Err(error) = self.follow_people(&versions).await {
+            return report_unchecked(&error);
+        }
 
         let expired_before = bots::expired_before(self.runner(), self.runner().clock().now());
         let mut is_known = true;

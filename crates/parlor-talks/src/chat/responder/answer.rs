@@ -251,7 +251,7 @@ impl Responder {
                 .await
                 == Ok(true);
         let reader = HistoryReader::of(runtime, me, 1).await;
-        let dialect = runtime.dialects.get(&me.dialect);
+        let dialect = runtime.dialect_of(me);
         let is_slow = reader.is_model() || dialect.is_some_and(|dialect| dialect.is_slow());
         SpeakerKind {
             reader,

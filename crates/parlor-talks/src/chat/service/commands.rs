@@ -89,9 +89,9 @@ impl ChatTables<'_> {
         let parts = &self.service.parts;
         let session = &self.session;
         let world = parts.runner.worlds().get(&session.world);
-        let world = world.ok_or(TalkError::CharacterLeft)?;
-        let request = answer_request(&world, session, self.visitor);
-        let request = request.ok_or(TalkError::CharacterLeft)?;
+        let world = world.as_deref();
+        let request = world.and_then(|world| answer_request(world, session, self.visitor));
+        let request = request.ok_or_else(|| super::partner_missing(&session.world, world))?;
 
         let state = self.service.store().session_state(session.id).await?;
         let task = task(state.ok_or(TalkError::UnknownRoom)?.stops);

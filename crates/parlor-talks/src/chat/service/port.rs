@@ -33,8 +33,9 @@ impl TalkPort for ChatService {
             .runner
             .worlds()
             .get(&session.world)
-            .ok_or_else(unknown)?;
-        let request = answer_request(&world, &session, visitor).ok_or(TalkError::CharacterLeft)?;
+            .ok_or_else(|| super::partner_missing(&session.world, None))?;
+        let request = answer_request(&world, &session, visitor)
+            .ok_or_else(|| super::partner_missing(&session.world, Some(&world)))?;
 
         let offered = OfferedLine {
             world: &world,

@@ -29,7 +29,7 @@ impl TalkPort for RoomService {
         let host = &self.0;
         let local = host.local_room(slot.talk).await?;
         let room = local.room()?;
-        let runtime = host.runtime(&room.world)?;
+        let runtime = host.runtime_for(&room)?;
         let world = runtime.engine.world();
 
         let offered = OfferedLine {
@@ -61,7 +61,7 @@ impl TalkPort for RoomService {
         witnesses: &CastCircle,
     ) -> Result<(), TalkError> {
         let local = self.0.local_room(room).await?;
-        let runtime = self.0.runtime(&local.room()?.world)?;
+        let runtime = self.0.runtime_for(&*local.room()?)?;
         let rules = rules(&runtime)?;
         let locked = local.lock().await;
         locked

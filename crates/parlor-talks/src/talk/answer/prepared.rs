@@ -53,14 +53,14 @@ impl PreparedAnswer {
 
     /// False if a script speaks, and can't tell what the latest line of this person means.
     pub(crate) fn understands(&self, person: &Name) -> bool {
-        let dialect = self.runtime.dialects.get(&self.prompt.speaker.dialect);
+        let dialect = self.runtime.dialect_of(&self.prompt.speaker);
         self.model().is_some()
             || dialect.is_none_or(|dialect| dialect.understands(&self.prompt, person))
     }
 
     /// True if a script speaks, and its answer would be marked as unmatched.
     pub(crate) async fn is_unmatched(&self) -> bool {
-        let dialect = self.runtime.dialects.get(&self.prompt.speaker.dialect);
+        let dialect = self.runtime.dialect_of(&self.prompt.speaker);
         let Some(script) = dialect.filter(|_| self.model().is_none()) else {
             return false;
         };
@@ -134,7 +134,7 @@ impl PreparedAnswer {
         &self,
         pieces: Option<mpsc::Sender<String>>,
     ) -> Result<Utterance, CompletionError> {
-        let name = &self.prompt.speaker.dialect;
+        let name = self.runtime.engine.world().dialect_of(&self.prompt.speaker);
         let may_add_words = self.prompt.plot.as_ref().is_some_and(|plot| plot.owes_fact);
         let later_pieces = pieces.clone().filter(|_| may_add_words);
         let speaking = async {

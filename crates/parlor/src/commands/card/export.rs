@@ -1,19 +1,20 @@
 //! `parlor card export`: writes a character as a card for other programs.
 
-use super::{CardExportArgs, catalogue, read_file, read_with};
+use super::stored::{StoredCard, StoredCards};
+use super::{CardExportArgs, read_file, read_with};
 use crate::commands::read_store;
-use anyhow::Context;
+use crate::running_worlds::DEFAULT_WORLD;
+use anyhow::{Context, bail};
 use parlor_cards::{Card, Media, Picture, into_png, plain_picture};
 use parlor_console::ExitStatus;
 use parlor_console::output::{say, unreadable, unwritable};
 use parlor_server::config::Config;
-use parlor_world::World;
 use std::io::{ErrorKind, Write};
 use std::path::Path;
 use std::sync::Arc;
 
 pub(super) async fn run(config: &Config, args: &CardExportArgs) -> anyhow::Result<ExitStatus> {
-    let card = find(config, &args.who, &args.world).await?;
+    let card = find(config, &args.who, args.world.as_deref()).await?;
     match &args.form.png {
         Some(picture) => {
             let png = with_picture(&card, picture)?;
@@ -28,37 +29,47 @@ pub(super) async fn run(config: &Config, args: &CardExportArgs) -> anyhow::Resul
 }
 
 /// Finds the card in a file, in the cast, or in the catalogue.
-async fn find(config: &Config, who: &str, world: &str) -> anyhow::Result<Arc<Card>> {
+async fn find(config: &Config, who: &str, world: Option<&str>) -> anyhow::Result<Arc<Card>> {
     let path = Path::new(who);
     if path.extension().is_some() && path.is_file() {
         return read_with(path, parlor_import::card::read_card).map(Arc::new);
     }
-    let world = parlor_world_files::load(world)?;
-    if let Some(character) = world.find(who) {
+    // The file of a world may be gone, and the built-in home has none.
+    let file = parlor_world_files::load(world.unwrap_or(DEFAULT_WORLD));
+    if let Some(character) = file.as_ref().ok().and_then(|file| file.find(who)) {
         return Ok(character.to_card());
     }
-    from_catalogue(config, who, &world).await?.with_context(|| {
-        let name = &world.name;
-        let cast = parlor_world_files::cast_list(&world);
-        format!("there is no '{who}' in the world '{name}'; its cast: {cast}")
-    })
+    if let Some(card) = from_catalogue(config, who, world).await? {
+        return Ok(card);
+    }
+
+    let file = file.with_context(|| format!("there is no '{who}' in the catalogue"))?;
+    let cast = parlor_world_files::cast_list(&file);
+    bail!(
+        "there is no '{who}' in the world '{}'; its cast: {cast}",
+        file.name
+    )
 }
 
-/// The card of a character in the world's catalogue, with its picture.
+/// The card of a stored character, with its picture.
 async fn from_catalogue(
     config: &Config,
     who: &str,
-    world: &World,
+    world: Option<&str>,
 ) -> anyhow::Result<Option<Arc<Card>>> {
     let store = read_store(config).await?;
-    let listed = store.catalogue(&world.name).await?;
-    let Some(found) = catalogue::pick(&world.name, &listed, who)? else {
+    let stored = StoredCards::read(&*store, world).await?;
+    let Some(StoredCard {
+        world,
+        listed: found,
+    }) = stored.pick(who)?
+    else {
         store.close().await;
         return Ok(None);
     };
 
-    let kept = store.kept_card(&world.name, &found.slug).await?;
-    let picture = store.kept_picture(&world.name, &found.slug).await?;
+    let kept = store.kept_card(world, &found.slug).await?;
+    let picture = store.kept_picture(world, &found.slug).await?;
     store.close().await;
     let Some(kept) = kept else { return Ok(None) };
 

@@ -4,6 +4,7 @@ mod catalogue;
 mod export;
 mod folders;
 mod show;
+mod stored;
 
 pub(crate) use catalogue::for_everybody;
 pub(crate) use show::printable_note;
@@ -30,11 +31,14 @@ pub(crate) enum CardCommand {
         after_help = "Examples:\n  parlor card import marla.png\n  parlor card import characters/\n  parlor card import *.charx --world coast.toml\n  parlor card import marla-again.png --replace\n  parlor card import another-marla.png --as marla-of-the-hills\n  parlor card import marla.png --lorebook harbour.json"
     )]
     Import(CardImportArgs),
-    /// Show who is in a world's catalogue
+    /// Show who is in a world's catalogue, and who owns them
     List(ListArgs),
+    /// Take somebody's public character off all lists
+    #[command(after_help = "Example:\n  parlor card unlist marla-quince")]
+    Unlist(ChosenCardArgs),
     /// Remove a character from a world's catalogue
     #[command(after_help = "Example:\n  parlor card remove marla-quince")]
-    Remove(RemoveArgs),
+    Remove(ChosenCardArgs),
     /// Write a character as a card
     #[command(
         after_help = "Examples:\n  parlor card export marla-quince --json > marla.json\n  parlor card export ross --png picture.png\n  parlor card export marla.charx --png picture.png --out marla.png\n\nThe card is embedded in the picture, replacing any card in it. If the picture does not exist, the\ncharacter's own picture is written there."
@@ -74,22 +78,22 @@ pub(crate) struct CardImportArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
-    /// The world: a world file, or a world's name
-    #[arg(long, default_value = DEFAULT_WORLD)]
-    world: String,
+    /// The world: a world file, or a world's name [default: friends, and people's characters in all worlds]
+    #[arg(long)]
+    world: Option<String>,
     /// Print as JSON Lines
     #[arg(long)]
     json: bool,
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct RemoveArgs {
-    /// The character's slug or name, as the list shows them
+pub(crate) struct ChosenCardArgs {
+    /// The character's slug, name or id, as the list shows them
     #[arg(value_name = "SLUG")]
     who: String,
-    /// The world: a world file, or a world's name
-    #[arg(long, default_value = DEFAULT_WORLD)]
-    world: String,
+    /// The world: a world file, or a world's name [default: friends, and people's characters in all worlds]
+    #[arg(long)]
+    world: Option<String>,
 }
 
 #[derive(Debug, Args)]
@@ -97,9 +101,9 @@ pub(crate) struct CardExportArgs {
     /// The slug or name of a character in the cast or the catalogue, or a card file
     #[arg(value_name = "SLUG")]
     who: String,
-    /// The character's world: a world file, or the name of a bundled world
-    #[arg(long, default_value = DEFAULT_WORLD)]
-    world: String,
+    /// The character's world: a world file, or a world's name [default: friends, and people's characters in all worlds]
+    #[arg(long)]
+    world: Option<String>,
     #[command(flatten)]
     form: CardFormat,
     /// Write here [default: standard output for JSON, the picture itself for PNG]
@@ -122,8 +126,9 @@ pub(crate) async fn run(config: &Config, command: CardCommand) -> anyhow::Result
     match command {
         CardCommand::Show(args) => show::run(&args.files, args.json),
         CardCommand::Import(args) => catalogue::import(config, &args).await,
-        CardCommand::List(args) => catalogue::list(config, &args).await,
-        CardCommand::Remove(args) => catalogue::remove(config, &args).await,
+        CardCommand::List(args) => stored::list(config, &args).await,
+        CardCommand::Unlist(args) => stored::unlist(config, &args).await,
+        CardCommand::Remove(args) => stored::remove(config, &args).await,
         CardCommand::Export(args) => export::run(config, &args).await,
     }
 }

@@ -10,7 +10,7 @@ use parlor_server::addresses;
 use parlor_server::config::{Settings, USUAL_BUS, USUAL_STORE, redact};
 use parlor_server::process::wiring::ServerParts;
 use parlor_server::process::workers::Starts;
-use parlor_server::process::{models, own_life, strangers};
+use parlor_server::process::{left_closed, models, own_life, strangers};
 use parlor_workers::retention::describe_in_force;
 use parlor_world::{Access, TriggerStart, World};
 use std::net::SocketAddr;
@@ -82,6 +82,7 @@ pub(super) async fn print(
     );
     banner.add("data", [place_of_data(parts)]);
     banner.add("stop", [how_to_stop(parts)]);
+    banner.add("closed", describe_closed(parts).await);
 
     banner.add_operation(parts).await;
     if let Some(switches) = parts.bus.faults() {
@@ -129,6 +130,32 @@ fn how_to_stop(parts: &ServerParts) -> String {
         true => format!("{how}; everything is kept for the next start"),
         false => how.to_owned(),
     }
+}
+
+/// Names the worlds that this start leaves closed, and says how to open them. It says nothing if the store doesn't answer.
+async fn describe_closed(parts: &ServerParts) -> Vec<String> {
+    let closed = left_closed::find(parts).await.unwrap_or_default();
+    let mut rows = Vec::new();
+    let mut on_page = Vec::new();
+    for world in &closed {
+        match &world.file {
+            Some(file) => rows.push(format!(
+                "{}   (nothing is lost; to open it, add its file to this command: {file})",
+                world.name
+            )),
+            None => on_page.push(world.name.as_str()),
+        }
+    }
+
+    if !on_page.is_empty() {
+        let them = if on_page.len() == 1 { "it" } else { "them" };
+        let names = on_page.join(", ");
+        rows.insert(
+            0,
+            format!("{names}   (nothing is lost; open {them} on the page, under Server)"),
+        );
+    }
+    rows
 }
 
 /// Describes the retention in force for the worlds that run. `None` if nothing is deleted or about to be, if the store

@@ -67,15 +67,12 @@ pub(crate) struct CardContents {
         (status = 403, description = "`account_required`"),
         (status = 404, description = "`unknown_world`"),
     ))]
-pub(crate) async fn read_card(
-    person: Person,
-    State(app): State<AppState>,
-    request: Request,
-) -> Result<Response, Problem> {
+pub(crate) async fn read_card(author: CardAuthor, request: Request) -> Result<Response, Problem> {
+    let CardAuthor { person, app, .. } = &author;
     person.require_account()?;
-    let world = app.characters.world_for_people(None)?;
+    let world = app.characters.home_for(author.owner, None)?;
 
-    let (turn, bytes) = receive_upload(request, &person, UPLOAD_LIMIT).await?;
+    let (turn, bytes) = receive_upload(request, person, UPLOAD_LIMIT).await?;
     let card = parse_card(&turn, bytes).await?;
     let contents = turn.parse(move || contents_of(&world, card)).await?;
     turn.respond(contents).await

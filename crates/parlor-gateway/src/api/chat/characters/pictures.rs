@@ -70,7 +70,15 @@ async fn met_at_table(
     Ok(rooms.iter().find_map(|room| {
         room.seat_of(person.account.0)?;
         let world = app.worlds.get(&room.world)?;
-        let character = world.character_of_id(id.parse().ok()?)?.clone();
+        let character = id
+            .parse()
+            .ok()
+            .and_then(|id| {
+                world
+                    .character_of_id(id)
+                    .or_else(|| world.character(&id.into()))
+            })?
+            .clone();
         let is_seated = room
             .seated()
             .filter_map(|member| member.character.as_ref())

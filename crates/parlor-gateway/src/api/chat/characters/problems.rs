@@ -26,6 +26,7 @@ impl From<CharacterError> for Problem {
                 .with("limit", tokens_max),
 
             CharacterError::ChangedMeanwhile => Self::conflict("changed_meanwhile", detail),
+            CharacterError::Ownerless => Self::conflict("not_a_persons", detail),
             CharacterError::NameTaken => Self::conflict("name_taken", detail),
             CharacterError::TooLarge(_) | CharacterError::Full(_) => {
                 if detail.starts_with(SERVER_IS_FULL) && may_log() {

@@ -14,6 +14,7 @@ use axum::Json;
 use axum::extract::State;
 use parlor_cards::Visibility;
 use parlor_macros::operation;
+use parlor_model::AccountId;
 use parlor_model::talks::session::character_id;
 use parlor_model::text::shorten;
 use parlor_world::World;
@@ -39,6 +40,10 @@ pub(crate) struct CharacterQuery {
     own: Option<bool>,
     /// Only of this world.
     world: Option<String>,
+    /// With `world`, true also finds the caller's own characters of other worlds, who can sit at a table there.
+    guests: Option<bool>,
+    /// True leaves out what other people have published, unless they are operators.
+    featured: Option<bool>,
     /// The order among equally good matches: `recent`, which is the default, or `name`.
     #[param(value_type = Option<String>, example = "name")]
     order: Option<CastOrder>,
@@ -75,6 +80,13 @@ pub(crate) struct CharacterSummary {
     /// The URL of a small version of their picture; null if there is none.
     #[schema(required = true)]
     thumbnail: Option<String>,
+    /// The name with which their owner signs in. Only operators get it, and only for other people's characters.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    owner: Option<String>,
+    /// The account of another person who owns them.
+    #[serde(skip)]
+    account: Option<Uuid>,
 }
 
 /// A tag of the characters that were found.
@@ -110,6 +122,7 @@ pub(crate) struct FoundCharacters {
     responses((status = 200, body = FoundCharacters), (status = 422, description = "`too_long`")))]
 pub(crate) async fn search_characters(
     person: Person,
+    viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<CharacterQuery>,
 ) -> Result<Json<FoundCharacters>, Problem> {
@@ -124,9 +137,17 @@ pub(crate) async fn search_characters(
 
     // Another process may have just saved one of them.
     app.characters.refresh_casts().await;
-    let worlds = app.worlds.all();
+    let worlds = app.worlds.with_stand_ins();
     let search = tokio::task::spawn_blocking(move || query.run(&person.into(), &worlds));
-    search.await.map_err(|_| Problem::internal())?.map(Json)
+    let mut found = search.await.map_err(|_| Problem::internal())??;
+
+    for item in found.items.iter_mut().filter(|_| viewer.may_moderate()) {
+        if let Some(account) = item.account {
+            let owner = app.store.account(AccountId(account)).await?;
+            item.owner = owner.map(|owner| owner.username.to_string());
+        }
+    }
+    Ok(Json(found))
 }
 
 impl CharacterQuery {
@@ -164,11 +185,6 @@ impl CharacterQuery {
         worlds
             .iter()
             .filter(|world| world.has_chat() && viewer.may_meet_cast(world))
-            .filter(|world| {
-                self.world
-                    .as_ref()
-                    .is_none_or(|name| world.name.as_str() == name)
-            })
             .flat_map(|world| {
                 viewer.cast(world).map(|character| ListedCharacter {
                     world,
@@ -177,8 +193,18 @@ impl CharacterQuery {
                     shows_texts: viewer.may_read_persona(world, character),
                 })
             })
-            .filter(|one| self.own.is_none_or(|own| own == viewer.owns(one.character)))
+            .filter(|one| self.admits(one, viewer.owns(one.character)))
             .collect()
+    }
+
+    fn admits(&self, one: &ListedCharacter<'_>, is_own: bool) -> bool {
+        let is_at_home = self
+            .world
+            .as_ref()
+            .is_none_or(|name| one.world.name.as_str() == name);
+        (is_at_home || (is_own && self.guests == Some(true)))
+            && (is_own || one.character.is_featured || self.featured != Some(true))
+            && self.own.is_none_or(|own| own == is_own)
     }
 }
 
@@ -206,6 +232,8 @@ impl CharacterSummary {
             visibility: character.visibility,
             own: viewer.owns(character),
             thumbnail: thumbnail_url(world, character),
+            owner: None,
+            account: character.owner.filter(|_| !viewer.owns(character)),
         }
     }
 }

@@ -119,7 +119,7 @@ async fn chats(
     query: &ListQuery,
     limit: u32,
 ) -> Result<Page<ListedTalk>, Problem> {
-    let worlds = talks.worlds.all();
+    let worlds = talks.worlds.with_stand_ins();
     let with = query.character_id.map(|id| {
         worlds.iter().find_map(|world| {
             let character = world.character_of_id(id)?;

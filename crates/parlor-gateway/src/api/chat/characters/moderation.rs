@@ -1,0 +1,43 @@
+//! What an operator can do about a character that somebody has published.
+
+use super::unknown;
+use crate::access::Viewer;
+use crate::extract::Path;
+use crate::openapi::errors::OperatorErrors;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::extract::State;
+use axum::http::StatusCode;
+use parlor_macros::operation;
+
+/// Unlist somebody's public character
+///
+/// The character leaves all lists. Its owner keeps it and can publish it again, unless you suspend the account.
+#[operation(post, path = "/api/characters/id/{id}/unlist", tag = "chat",
+    params(("id" = String, Path, description = "Id of the character.")),
+    responses(
+        (status = 204, description = "They are in no list."),
+        (status = 404, description = "`unknown_character`"),
+        (status = 409, description = "`not_a_persons`"),
+        OperatorErrors,
+    ))]
+pub(crate) async fn unlist_character(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+) -> Result<StatusCode, Problem> {
+    if !viewer.may_moderate() {
+        viewer.operate()?;
+    }
+
+    app.characters.refresh_casts().await;
+    let found = app.worlds.with_stand_ins().into_iter().find_map(|world| {
+        let character = world.character_of_id(id.parse().ok()?)?.clone();
+        character.is_for(None).then_some((world, character))
+    });
+    let (world, character) = found.ok_or_else(|| unknown(&id))?;
+
+    app.characters.unlist(&world, &character.slug).await?;
+    tracing::info!(operator = %viewer.name(), character.slug = %character.slug, "an operator unlisted a character");
+    Ok(StatusCode::NO_CONTENT)
+}
