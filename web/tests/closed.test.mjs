@@ -44,7 +44,7 @@ function ownWorld(hasRooms = true) {
   return worldFile('pier', `[world]\nname = "pier"\n[dialects.plain]\nkind = "gibberish"\n${rooms}${cast}`);
 }
 
-test('own characters and talks keep their names in a closed world, which the operator opens from there', async (t) => {
+test('an own character talks on in a closed world, while other talks wait until the operator opens it', async (t) => {
   const server = await start(t, ['companions']);
   const page = await newcomer(browser, server, CALM);
   await page.evaluate(async () => {
@@ -56,28 +56,33 @@ test('own characters and talks keep their names in a closed world, which the ope
   await sitDown(page, 'Marla');
   await say(page, 'Is the lamp lit?');
   await answered(page, 1);
+  await goTo(page, 'Talks');
+  await sitDown(page, 'Tony Stark');
+  await say(page, 'Is the suit ready?');
+  await answered(page, 1);
 
   // An open talk would try to connect again, and the browser would log the refusal.
   await page.goto('about:blank');
   await restart(server, await ownWorld(false));
   await page.goto(server.url);
-  await page.getByText('Your talk with Marla is in a closed world').waitFor();
+  await page.getByText('Your talk with Tony Stark is in a closed world').waitFor();
   await goTo(page, 'Characters');
-  await page.getByRole('region', { name: /^Your characters in/ }).getByText('Marla').waitFor();
-  await page.getByRole('button', { name: 'Open Companions' }).waitFor();
+  await page.getByRole('link', { name: 'Marla', exact: true }).click();
+  await say(page, 'And is it still?');
+  await answered(page, 2);
   await check(page, 'closed-you');
 
   await page.setExtraHTTPHeaders(STRANGER.extraHTTPHeaders);
   await page.goto(`${server.url}/talks`);
   await page.getByText('Ask whoever runs this server to open it.').waitFor();
-  await yourTalks(page).getByRole('link', { name: /Marla/ }).waitFor();
+  await yourTalks(page).getByRole('link', { name: /Tony Stark/ }).waitFor();
   assert.equal(await page.getByRole('button', { name: 'Open Companions' }).count(), 0);
   await check(page, 'closed-talks');
 
   await page.setExtraHTTPHeaders({});
   await page.reload();
-  await yourTalks(page).getByRole('link', { name: /Marla/ }).click();
-  await page.getByRole('log').getByText('Is the lamp lit?').waitFor();
+  await yourTalks(page).getByRole('link', { name: /Tony Stark/ }).click();
+  await page.getByRole('log').getByText('Is the suit ready?').waitFor();
   await check(page, 'closed-talk');
   await press(page, 'Open Companions');
   await say(page, 'And now?');

@@ -133,7 +133,7 @@ test('the first screen leads the operator to their cards, and a visitor is told 
 
   const visitor = await newcomer(browser, server, { ...PHONE, extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.7' } });
   await goTo(visitor, 'Characters');
-  await visitor.getByText('Whoever runs this server can open one').waitFor();
+  await visitor.getByText('This server takes no characters from visitors').waitFor();
   assert.equal(await button(visitor, 'Make a character').count(), 0);
   await Promise.all([stranger, operator, visitor].map((page) => page.context().close()));
 });

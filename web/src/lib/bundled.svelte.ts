@@ -4,7 +4,6 @@ import { untrack } from 'svelte';
 import { announcer } from './announce.svelte';
 import { ask, client } from './api/client';
 import type { components } from './api/schema';
-import { hasChat } from './front';
 import { worlds } from './worlds.svelte';
 
 export type BundledWorld = components['schemas']['BundledWorld'];
@@ -23,20 +22,6 @@ class Bundled {
       if (worlds.isOperator) untrack(() => void this.#load());
       else this.all = [];
     });
-  }
-
-  /**
-   * The world to open before a character can be made. Null if a world with chat is already open, or
-   * none is available.
-   */
-  get forCharacters(): BundledWorld | null {
-    if (worlds.all?.some(hasChat)) return null;
-    return this.all.find(({ talk }) => talk === 'chat') ?? null;
-  }
-
-  /** This person can make a character, if they have an account. */
-  get allowsCharacters(): boolean {
-    return (worlds.all?.some(hasChat) ?? false) || this.all.some(({ talk }) => talk === 'chat');
   }
 
   async open(name: string): Promise<void> {

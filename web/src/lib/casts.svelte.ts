@@ -7,6 +7,8 @@ import { to } from './route';
 
 interface Cast {
   members: readonly Character[];
+  /** Without those that somebody other than an operator has published. */
+  featured: readonly Character[];
   slugs: ReadonlyMap<string, string>;
   pictures: ReadonlyMap<string, string>;
   hasBots: boolean;
@@ -23,9 +25,9 @@ class Casts {
   #askedAt = new Map<string, number>();
   #due = new Set<string>();
 
-  /** A world's cast: undefined until loaded, and empty if the user may not see it. */
+  /** A world's cast and what operators have published: undefined until loaded, and empty if the user may not see it. */
   of(world: string): readonly Character[] | undefined {
-    return this.#cast(world)?.members;
+    return this.#cast(world)?.featured;
   }
 
   /** The URL of a character's picture: null if there is none, undefined until that is known. */
@@ -87,7 +89,7 @@ class Casts {
     const slugs = new Map(members.map(({ name, slug }) => [name, slug]));
     // Only a world of bots can be without a cast, before they come or after they have left.
     const hasBots = members.length === 0 || members.some(({ origin }) => origin === 'registered');
-    this.#known = new Map(this.#known).set(world, { members, slugs, hasBots, pictures: picturesOf(world, members) });
+    this.#known = new Map(this.#known).set(world, { members, featured: members.filter((one) => one.featured), slugs, hasBots, pictures: picturesOf(world, members) });
   }
 }
 

@@ -21,7 +21,7 @@ export const stageOf = (world: World): World['stage'] => (isPersonal(world) || m
 export const isWatched = (world: World): boolean =>
   mayEnter(world) && !isPersonal(world) && !(world.stage === 'wall' && world.talk === 'chat');
 
-/** People can have characters of their own here, or this visitor can open a world for that. */
+/** People can have characters of their own here, or this visitor operates the server, and so always can. */
 export const takesCards = (worlds: readonly World[]): boolean => worlds.some(({ talk, mayOperateServer }) => talk === 'chat' || mayOperateServer);
 
 const MENU = ['home', 'worlds', 'cards', 'talks', 'you', 'server'] as const;

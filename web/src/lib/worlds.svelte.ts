@@ -4,11 +4,14 @@ import { untrack } from 'svelte';
 import { on } from 'svelte/events';
 import { ask, client, describe, type World } from './api/client';
 import { casts } from './casts.svelte';
+import { hasChat } from './front';
 
 const RETRY_MS = 3_000;
 
 class Worlds {
   all = $state.raw<World[] | null>(null);
+  /** The home of people's characters that have no other. It is in no list. */
+  builtIn = $state.raw<World | null>(null);
   error = $state<string | null>(null);
   /** Changes when a world is opened or closed. Undefined until the worlds are known. */
   running = $derived(this.all?.map(({ name }) => name).join());
@@ -51,6 +54,16 @@ class Worlds {
     return this.all?.find((world) => world.name === name) ?? null;
   }
 
+  /** The world of a talk that can go on. People's own characters go on in a closed world, which then looks like the built-in one. */
+  hosting(name: string | undefined): World | null {
+    return this.named(name) ?? (name && this.builtIn ? { ...this.builtIn, name } : null);
+  }
+
+  /** This person can add characters, if they have an account. */
+  get takesCards(): boolean {
+    return (this.all?.some(hasChat) ?? false) || (this.isOperator && this.builtIn !== null);
+  }
+
   /** Takes note of a world that has changed. */
   put(changed: World): void {
     this.all = this.all?.map((world) => (world.name === changed.name ? changed : world)) ?? null;
@@ -58,7 +71,9 @@ class Worlds {
 
   async load(): Promise<void> {
     try {
-      this.all = (await ask(client.GET('/api/worlds'))).items;
+      const list = await ask(client.GET('/api/worlds'));
+      this.all = list.items;
+      this.builtIn = list.builtIn ?? null;
       this.error = null;
     } catch (error) {
       this.error = describe(error);
@@ -79,6 +94,7 @@ class Worlds {
     const list = await ask(client.GET('/api/worlds')).catch(() => null);
     if (list === null) return;
     if (JSON.stringify(list.items) !== JSON.stringify(this.all)) this.all = list.items;
+    if (JSON.stringify(list.builtIn ?? null) !== JSON.stringify(this.builtIn)) this.builtIn = list.builtIn ?? null;
     for (const { name } of list.items) casts.renew(name);
   }
 }

@@ -1,24 +1,19 @@
 <script lang="ts">
   import FileUp from '@lucide/svelte/icons/file-up';
-  import { bundled } from '../lib/bundled.svelte';
   import { droppedFiles, picked, type PickedFile } from '../lib/characters/dropped';
   import { importer } from '../lib/characters/importer.svelte';
   import { sentence } from '../lib/editor/requests';
-  import { names } from '../lib/format';
-  import { hasChat } from '../lib/front';
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
-  import { closedWorlds, watchClosedWorlds } from '../lib/talks/closed.svelte';
   import { setPageTitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import Collection from '../parts/characters/Collection.svelte';
   import ImportReport from '../parts/characters/ImportReport.svelte';
   import Later from '../parts/Later.svelte';
-  import ClosedNote from '../parts/talks/ClosedNote.svelte';
   import SignIn from '../parts/you/SignIn.svelte';
   import WhoIsHere from '../parts/you/WhoIsHere.svelte';
 
-  const NEWS_MS = 5_000;
+  const NEWS_MS = 8_000;
   const loadSheet = () => import('../parts/characters/CharacterSheet.svelte');
 
   /** The character in the editor; without an id, a new one. */
@@ -28,12 +23,9 @@
   let failure = $state<string | null>(null);
 
   const hasAccount = $derived(me.account !== null && !me.isGuest);
-  const takesFiles = $derived(hasAccount && bundled.allowsCharacters && edited === null);
-  const closed = $derived(closedWorlds().all?.filter(({ characters }) => characters.some(({ own }) => own)) ?? []);
+  const takesFiles = $derived(hasAccount && worlds.takesCards && edited === null);
 
   setPageTitle(() => ['Characters']);
-  bundled.watch();
-  watchClosedWorlds();
 
   $effect(() => {
     if (news === '') return;
@@ -41,27 +33,19 @@
     return () => clearTimeout(timer);
   });
 
-  /** Characters live in a world that is made for chat, so one is opened if there is none. */
-  async function withWorld(work: () => unknown): Promise<void> {
+  async function take(reading: PickedFile[] | Promise<PickedFile[]>): Promise<void> {
     failure = null;
     try {
-      if (bundled.forCharacters) await bundled.open(bundled.forCharacters.name);
-      await work();
+      const files = await reading;
+      if (files.length === 0) throw new Error('There are no files in it.');
+      importer().add(files);
     } catch (error) {
       failure = sentence(error);
     }
   }
 
-  function take(reading: PickedFile[] | Promise<PickedFile[]>): void {
-    void withWorld(async () => {
-      const files = await reading;
-      if (files.length === 0) throw new Error('There are no files in it.');
-      importer().add(files);
-    });
-  }
-
   function onchange({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
-    take([...(input.files ?? [])].map(picked));
+    void take([...(input.files ?? [])].map(picked));
     input.value = '';
   }
 
@@ -73,7 +57,7 @@
 
   function ondrop(event: DragEvent): void {
     ondragover(event);
-    if (isDragging && event.dataTransfer) take(droppedFiles(event.dataTransfer));
+    if (isDragging && event.dataTransfer) void take(droppedFiles(event.dataTransfer));
     isDragging = false;
   }
 </script>
@@ -81,13 +65,14 @@
 <svelte:window {ondrop} {ondragover} ondragleave={(event) => event.relatedTarget === null && (isDragging = false)} />
 
 {#snippet empty()}
-  {#if closed.length === 0}
+  {#if worlds.takesCards}
     <div class="empty">
       <FileUp size={40} strokeWidth={1.25} aria-hidden="true" />
       <h2>Drop your cards here, or a whole folder</h2>
       <p class="soft">They can be PNG, JSON, CHARX or YAML files. SillyTavern keeps its cards in <code>data/default-user/characters</code>.</p>
-      {#if bundled.forCharacters}<p class="soft">Your first character opens the world {bundled.forCharacters.title}, where your characters live.</p>{/if}
     </div>
+  {:else}
+    <p class="soft">This server takes no characters from visitors. Whoever runs it can allow them by opening a world for chats, such as Companions.</p>
   {/if}
 {/snippet}
 
@@ -104,31 +89,19 @@
         <div class="head">
           <div>
             <h1 class="page-title" use:heading>Characters</h1>
-            {#if bundled.allowsCharacters}<p class="soft lead">Choose one to talk. To add cards, drop files or a folder anywhere on this page.</p>{/if}
+            {#if worlds.takesCards}<p class="soft lead">Choose one to talk. To add cards, drop files or a folder anywhere on this page.</p>{/if}
           </div>
-          {#if bundled.allowsCharacters}
+          {#if worlds.takesCards}
             <label class="button primary"><input class="hidden-text" type="file" multiple {onchange} />Import cards</label>
             <label class="button"><input class="hidden-text" type="file" webkitdirectory {onchange} />Import a folder</label>
-            <button type="button" class="button" onclick={() => withWorld(() => (edited = {}))}>Make a character</button>
+            <button type="button" class="button" onclick={() => (edited = {})}>Make a character</button>
           {/if}
         </div>
         {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
         <p class="news" role="status">{#if news}<span>{news}</span>{/if}</p>
         <ImportReport />
 
-        {#each closed as world (world.name)}
-          <section aria-label="Your characters in {world.title}">
-            <p class="name">{names(world.characters.filter(({ own }) => own).map(({ name }) => name), 8)}</p>
-            <ClosedNote {world} />
-          </section>
-        {/each}
-        {#if worlds.all?.some(hasChat)}
-          <Collection onedit={(id) => (edited = { id })} {empty} />
-        {:else if bundled.allowsCharacters}
-          {@render empty()}
-        {:else if closed.length === 0 && (!worlds.isOperator || bundled.isKnown)}
-          <p class="soft">None of the worlds that are open here takes characters of your own. Whoever runs this server can open one that does, such as Companions.</p>
-        {/if}
+        <Collection onedit={(id) => (edited = { id })} {empty} />
       </div>
       {#if edited}<Later load={loadSheet} props={{ ...edited, onclose: () => (edited = null), ondone: (words: string) => (news = words) }} as="sheet" />{/if}
     {/if}
@@ -173,9 +146,6 @@
     border-radius: var(--round-m);
     text-align: center;
     overflow-wrap: anywhere;
-  }
-  .name {
-    font-weight: 500;
   }
   .failure {
     color: var(--velvet);

@@ -30,7 +30,7 @@
   const target = $derived(isOpen ? null : targetOf(router.query));
   const isKnown = $derived(me.ready && me.account !== null && worlds.all !== null);
   /** The world of the open talk, if it is closed. */
-  const closed = $derived(closedWorlds().homeOf(character) ?? closedWorlds().named(talkList().all.find(({ id }) => id === current)?.world));
+  const closed = $derived(closedWorlds().homeOf(character) ?? closedWorlds().named(talkList().all.find(({ id, isClosed }) => id === current && isClosed)?.world));
 
   watchClosedWorlds();
 
@@ -58,7 +58,7 @@
 </script>
 
 <WhoIsHere>
-  {#if worlds.all?.every(({ talk, rooms }) => talk === null && !rooms) && (me.account === null || closedWorlds().all?.length === 0)}
+  {#if worlds.all?.every(({ talk, rooms }) => talk === null && !rooms) && !isOpen && (me.account === null || (closedWorlds().all?.length === 0 && talkList().all.length === 0))}
     <Notice level={1} title="You can only listen here" text="The characters here talk among themselves." action="Listen to them" onaction={() => router.go(to.home())} />
   {:else if target}
     {#key router.query.toString()}<Joining {target} world={worlds.all?.find(({ name }) => name === router.query.get('world')) ?? null} />{/key}

@@ -2,7 +2,6 @@
   import Download from '@lucide/svelte/icons/download';
   import type { Snippet } from 'svelte';
   import { describe } from '../lib/api/client';
-  import { bundled } from '../lib/bundled.svelte';
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
   import { to } from '../lib/route';
@@ -34,7 +33,6 @@
   );
 
   setPageTitle(() => ['You']);
-  bundled.watch();
 
   function signOut(): void {
     failure = null;
@@ -68,7 +66,7 @@
 <WhoIsHere>
   {#key me.visitor}
     {#if me.account === null || me.isGuest}
-      <SignIn title="You" lead={bundled.allowsCharacters ? `${gains} You can also make characters of your own, or bring their cards.` : gains} />
+      <SignIn title="You" lead={worlds.takesCards ? `${gains} You can also make characters of your own, or bring their cards.` : gains} />
       <div class="page you">
         {#if me.isGuest}{@render part('name-title', 'Your name', name)}{/if}
         {#if me.isGuest}{@render part('gossip-title', 'Gossip', gossip)}{/if}

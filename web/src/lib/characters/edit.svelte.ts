@@ -47,6 +47,9 @@ export class CharacterEdit {
   /** Those that were changed here too. Nothing is saved until the user has chosen for each. */
   clashes = $state.raw<FieldName[]>([]);
 
+  /** How many earlier versions the save has deleted to make room. */
+  droppedVersions = 0;
+
   #version: number | null = null;
   #isFinished = false;
   readonly #account = me.account?.id ?? '';
@@ -130,7 +133,8 @@ export class CharacterEdit {
 
   async #send(draft: CharacterDraft): Promise<boolean> {
     try {
-      await (this.id ? gallery().change(this.id, { ...draft, version: this.#version }) : gallery().make(draft));
+      const saved = await (this.id ? gallery().change(this.id, { ...draft, version: this.#version }) : gallery().make(draft));
+      this.droppedVersions = saved.dropped_versions ?? 0;
       this.#isFinished = true;
     } catch (error) {
       if (!(error instanceof Refusal) || error.code !== 'changed_meanwhile') throw error;

@@ -20,9 +20,9 @@ class ClosedWorlds {
     return this.all?.find(({ name }) => name === world) ?? null;
   }
 
-  /** The closed world of the character with this id. */
+  /** The closed world that the character with this id has to wait for. One's own characters never wait. */
   homeOf(character: string | null): ClosedWorld | null {
-    return this.all?.find(({ characters }) => characters.some(({ id }) => id === character)) ?? null;
+    return this.all?.find(({ characters }) => characters.some(({ id, own }) => id === character && !own)) ?? null;
   }
 
   nameOf(character: string): string | null {

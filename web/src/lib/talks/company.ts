@@ -23,17 +23,15 @@ export interface Company {
   faces: { name: string; thumbnail: string | null } | { world: string; others: readonly Member[] };
 }
 
-const worldOf = (name: string | undefined): World | null => worlds.all?.find((world) => world.name === name) ?? null;
-
 export function companyOf(talk: AnyTalk): Company {
   if (talk instanceof ChatTalk) {
     const character = gallery().find(talk.character) ?? null;
     const name = character?.name ?? talk.name ?? talkList().latestWith(talk.character)?.name ?? 'Somebody';
-    return { name, title: character?.label ?? name, world: worldOf(character?.world), character, faces: { name, thumbnail: character?.thumbnail ?? null } };
+    return { name, title: character?.label ?? name, world: worlds.hosting(character?.world), character, faces: { name, thumbnail: character?.thumbnail ?? null } };
   }
   const others = talk.members.filter((member) => member !== talk.you);
   const name = others.length === 1 ? (others[0]?.name ?? '') : 'the table';
-  return { name, title: talk.room?.title ?? '', world: worldOf(talk.room?.world), character: null, faces: { world: talk.room?.world ?? '', others } };
+  return { name, title: talk.room?.title ?? '', world: talk.room?.world_closed ? null : worlds.hosting(talk.room?.world), character: null, faces: { world: talk.room?.world ?? '', others } };
 }
 
 /** The characters of a talk under the names that they have there. `character` is null if the user may not see them. */
@@ -65,7 +63,7 @@ export function greetingsOf(talk: AnyTalk, company: Company): GalleryCharacter['
 
 /** True if an answer in a chat is slow because no process runs that would write it. */
 export function isUnattended(talk: AnyTalk, { name, world, character }: Company): boolean {
-  if (talk.trouble === null || talk.troubleState !== 'slow' || !character || world?.talk !== 'chat') return false;
+  if (talk.trouble === null || talk.troubleState !== 'slow' || !character || world?.talk !== 'chat' || !worlds.named(world.name)) return false;
   // One role answers for the whole cast, and so also for the private characters that it doesn't list.
   const cast = casts.of(world.name);
   return (cast?.find((one) => one.name === name) ?? cast?.[0])?.present === false;

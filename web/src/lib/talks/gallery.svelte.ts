@@ -33,12 +33,19 @@ class Gallery {
     if (this.#met.has(id)) void this.#meet(id);
   }
 
-  async make(draft: CharacterDraft): Promise<void> {
-    this.#keep(await ask(client.POST('/api/characters', { body: { ...draft, world: null } })));
+  async make(draft: CharacterDraft): Promise<GalleryCharacter> {
+    return this.#keep(await ask(client.POST('/api/characters', { body: { ...draft, world: null } })));
   }
 
-  async change(id: string, draft: CharacterDraft): Promise<void> {
-    this.#keep(await ask(client.PATCH('/api/characters/id/{id}', { ...withId(id), body: draft })));
+  async change(id: string, draft: CharacterDraft): Promise<GalleryCharacter> {
+    return this.#keep(await ask(client.PATCH('/api/characters/id/{id}', { ...withId(id), body: draft })));
+  }
+
+  /** Takes somebody else's public character off all lists. */
+  async unlist(id: string, world: string): Promise<void> {
+    await ask(client.POST('/api/characters/id/{id}/unlist', withId(id)));
+    this.edition += 1;
+    casts.renew(world);
   }
 
   async delete(ids: readonly string[]): Promise<void> {
@@ -52,11 +59,12 @@ class Gallery {
     }
   }
 
-  #keep(character: GalleryCharacter): void {
+  #keep(character: GalleryCharacter): GalleryCharacter {
     this.#asked.add(character.id);
     this.#met = new Map(this.#met).set(character.id, character);
     this.edition += 1;
     casts.renew(character.world);
+    return character;
   }
 
   async #meet(id: string): Promise<void> {

@@ -5,7 +5,6 @@ import { describeError } from '../api/plain';
 import { names } from '../format';
 import { me, perVisitor } from '../me.svelte';
 import { to } from '../route';
-import { worlds } from '../worlds.svelte';
 import { closedWorlds } from './closed.svelte';
 import { type Member, type Room, rooms } from './rooms';
 import { type Session, sessions } from './sessions';
@@ -15,6 +14,8 @@ export type ListedTalk = {
   id: string;
   path: string;
   world: string;
+  /** It can't go on until its world is open again. */
+  isClosed: boolean;
   /** Whom it is with. */
   name: string;
   title: string;
@@ -32,6 +33,7 @@ export const listedSession = (session: Session): ListedTalk => ({
   id: session.id,
   path: to.chatWith(session.character_id, session.id),
   world: session.world,
+  isClosed: session.world_closed ?? false,
   character: session.character_id,
   thumbnail: session.thumbnail ?? null,
   name: session.character_label ?? session.character ?? closedWorlds().nameOf(session.character_id) ?? 'Somebody who is gone',
@@ -45,13 +47,13 @@ export function listedRoom(room: Room): ListedTalk {
   const others = room.members.filter(({ seat }) => seat !== room.you);
   const name = names(others.map((member) => member.name));
   const { id, world, title, last } = room;
-  return { kind: 'room', id, path: to.room(id), world, others, name, title, at: room.updated_at, begunAt: room.created_at, last };
+  return { kind: 'room', id, path: to.room(id), world, isClosed: room.world_closed ?? false, others, name, title, at: room.updated_at, begunAt: room.created_at, last };
 }
 
 /** A page of chats. If one is in a closed world, the names there are loaded too. */
 async function namedPage(cursor: string | null): ReturnType<typeof sessions.page> {
   const page = await sessions.page(cursor);
-  const isUnknown = ({ world }: Session): boolean => worlds.named(world) === null && closedWorlds().named(world) === null;
+  const isUnknown = ({ world, world_closed }: Session): boolean => world_closed === true && closedWorlds().named(world) === null;
   if (page.items.some(isUnknown)) await closedWorlds().load();
   return page;
 }

@@ -6,6 +6,7 @@ import type { CharacterSummary } from '../characters/search.svelte';
 import { hasChat } from '../front';
 import { me } from '../me.svelte';
 import { to } from '../route';
+import { worlds } from '../worlds.svelte';
 import { talkList } from './list.svelte';
 import { matches } from './search';
 import { pathOf, type Target } from './target';
@@ -28,7 +29,7 @@ export interface Person {
 /** The characters of one world that match the words. `found` is the server's answer for the worlds that are made for chat. */
 export function peopleIn(world: World, query: string, found: readonly CharacterSummary[]): Person[] {
   if (!hasChat(world) || me.account === null) return peopleFor(query, castOf(world));
-  return found.filter((one) => one.world === world.name).map((one) => ofSummary(world, one));
+  return found.filter((one) => (worlds.named(one.world) ?? worlds.builtIn)?.name === world.name).map((one) => ofSummary(world, one));
 }
 
 function castOf(world: World): Person[] {
@@ -44,7 +45,7 @@ function castOf(world: World): Person[] {
 function ofSummary(world: World, one: CharacterSummary): Person {
   const { id, label, about, thumbnail } = one;
   const latest = talkList().latestWith(id);
-  const page = one.visibility === 'public' ? to.character(world.name, one.slug) : null;
+  const page = one.visibility === 'public' && worlds.named(one.world) ? to.character(world.name, one.slug) : null;
   const talk = { path: latest?.path ?? to.chatWith(id), target: null, goesOn: latest !== undefined };
   return { key: id, world, name: label, about, likes: [], picture: thumbnail, isOwn: one.own, page, talk };
 }

@@ -47,6 +47,11 @@
     return () => edit.keep();
   });
 
+  function madeRoom(dropped: number): string {
+    if (dropped === 0) return '';
+    return ` To make room, ${dropped === 1 ? 'the oldest earlier version of your cards was' : `the ${dropped} oldest earlier versions of your cards were`} deleted.`;
+  }
+
   function finish(news: string): void {
     ondone?.(news);
     onclose();
@@ -57,7 +62,7 @@
     failure = null;
     isBusy = true;
     try {
-      if ((await work()) === true) finish(`The card of ${edit.fields.name} is saved.`);
+      if ((await work()) === true) finish(`The card of ${edit.fields.name} is saved.${madeRoom(edit.droppedVersions)}`);
     } catch (error) {
       failure = subject + sentence(error);
     }
@@ -115,6 +120,9 @@
             <span>{choice.name}<span class="soft small">{choice.about}</span></span>
           </label>
         {/each}
+        {#if character?.world_closed && edit.fields.visibility !== 'private'}
+          <p class="soft small">Only you can meet them for now, because the world that they were made in is closed. To share them anyway, download the card and make a new character from it.</p>
+        {/if}
       </fieldset>
 
       {#if id}

@@ -1,10 +1,13 @@
 <script lang="ts">
+  import EyeOff from '@lucide/svelte/icons/eye-off';
   import Pencil from '@lucide/svelte/icons/pencil';
   import { initials, tint } from '../../lib/avatars';
   import type { CharacterSummary } from '../../lib/characters/search.svelte';
   import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
   import { latestTalkWith } from '../../lib/talks/begin';
+  import { gallery } from '../../lib/talks/gallery.svelte';
+  import Confirm from '../Confirm.svelte';
 
   interface Props {
     character: CharacterSummary;
@@ -18,7 +21,8 @@
 
   const SHARED: Record<string, string> = { unlisted: 'Shared by link', public: 'Shared with everybody' };
 
-  const { id, name, label, about, creator, tags, thumbnail, own, visibility } = $derived(character);
+  const { id, name, label, about, creator, tags, thumbnail, own, owner, world, visibility } = $derived(character);
+  let isUnlisting = $state(false);
   let broken = $state<string | null>(null);
 
   /** Goes on with the latest talk, if there is one. */
@@ -43,10 +47,22 @@
     {#if creator}<p class="soft one-line">by <bdi>{creator}</bdi></p>{/if}
     <p class="soft two-lines about" dir="auto">{about}</p>
     {#if tags.length > 0}<p class="tags one-line">{tags.join(' · ')}</p>{/if}
+    {#if owner}<p class="one-line">Published by <bdi>{owner}</bdi></p>{/if}
     {#if own && SHARED[visibility]}<p>{SHARED[visibility]}</p>{/if}
   </div>
   {#if own && isChosen === null}
     <button type="button" aria-label="Edit {label}" title="Edit, download or delete" onclick={onedit}><Pencil size={16} aria-hidden="true" /></button>
+  {:else if owner && isChosen === null}
+    <button type="button" aria-label="Unlist {label}" title="Unlist" onclick={() => (isUnlisting = true)}><EyeOff size={16} aria-hidden="true" /></button>
+  {/if}
+  {#if isUnlisting}
+    <Confirm
+      title="Unlist {label}?"
+      text="The character leaves all lists. It stays with {owner}, who can publish it again unless you suspend that account."
+      verb="Unlist"
+      drop={() => gallery().unlist(id, world)}
+      onclose={() => (isUnlisting = false)}
+    />
   {/if}
 </li>
 

@@ -24,7 +24,7 @@
   const areOwn = $derived(chosen.length > 0 && chosen.every(({ own }) => own));
 
   async function sitDown(): Promise<void> {
-    failure = new Set(chosen.map(({ world }) => world)).size > 1 ? 'They live in different worlds, so they can’t share a table.' : null;
+    failure = new Set(chosen.flatMap(({ world, own }) => (own ? [] : world))).size > 1 ? 'They live in different worlds, so they can’t share a table.' : null;
     if (failure) return;
     isBusy = true;
     try {

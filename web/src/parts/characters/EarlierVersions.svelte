@@ -12,7 +12,7 @@
 </script>
 
 <Fold title="Earlier versions" aside={plural(edit.earlier.length, 'version')}>
-  <p class="soft">The last five are kept. If you bring one back, the present version is kept with them.</p>
+  <p class="soft">The last five are kept, unless your cards need the room. If you bring one back, the present version is kept with them.</p>
   {#each edit.earlier as { version, saved_at }, index (version)}
     <Fold title="Saved {moment(saved_at, Date.now())}" aside={index === 0 ? 'the previous one' : ''} isOpen={index === 0}>
       {#await readEditable(id, version)}

@@ -34,7 +34,7 @@
 
 <div class="closed">
   <p>
-    The world <bdi>{world.title}</bdi> is closed. Your characters and talks there are kept.
+    The world <bdi>{world.title}</bdi> is closed. Your talks there are kept.
     {#if !worlds.isOperator}
       Ask whoever runs this server to open it.
     {:else if bundled.isKnown && bundled.all.length === 0}

@@ -1,6 +1,5 @@
 <script lang="ts">
   import Users from '@lucide/svelte/icons/users';
-  import { bundled } from '../../lib/bundled.svelte';
   import { CharacterSearch } from '../../lib/characters/search.svelte';
   import { hasChat } from '../../lib/front';
   import { me } from '../../lib/me.svelte';
@@ -18,12 +17,10 @@
   let typed = $state('');
   let setsTable = $state(false);
 
-  const open = $derived((worlds.all ?? []).filter((world) => world.talk !== null).sort((a, b) => Number(hasChat(b)) - Number(hasChat(a))));
+  const search = new CharacterSearch(() => ({ q: typed, featured: true }));
+  const open = $derived([...(search.items.some(({ world }) => !worlds.named(world)) && worlds.builtIn ? [worlds.builtIn] : []), ...(worlds.all ?? [])].filter((world) => world.talk !== null).sort((a, b) => Number(hasChat(b)) - Number(hasChat(a))));
   const withTables = $derived(open.filter(({ rooms, guests }) => rooms && (guests || !me.isGuest)));
-  const search = new CharacterSearch(() => ({ q: typed }));
   const groups = $derived(open.map((world) => ({ world, people: peopleIn(world, typed, search.items) })).filter(({ people }) => people.length > 0));
-
-  bundled.watch();
 </script>
 
 <section aria-labelledby="gallery-title">
@@ -33,7 +30,7 @@
       {#if me.account && withTables.length > 0}
         <button type="button" class="button small" onclick={() => (setsTable = true)}><Users size={16} aria-hidden="true" /> A table for several</button>
       {/if}
-      {#if bundled.allowsCharacters}<a class="button small" href={to.cards()}>Your characters and cards</a>{/if}
+      {#if worlds.takesCards}<a class="button small" href={to.cards()}>Your characters and cards</a>{/if}
     </div>
   </div>
   <input class="field find" type="search" dir="auto" aria-label="Find by name or interest" placeholder="Find by name or interest" autocomplete="off" bind:value={typed} />

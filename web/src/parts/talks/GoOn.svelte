@@ -37,7 +37,7 @@
       <a class="card last" href={latest.path}>
         <TalkFace of={latest} size="3.5rem" />
         <span class="text">
-          <span class="first"><span class="name">{worlds.named(latest.world) ? `Go on with ${latest.name}` : `Your talk with ${latest.name} is in a closed world`}</span> {@render when(latest.at)}</span>
+          <span class="first"><span class="name">{!latest.isClosed ? `Go on with ${latest.name}` : `Your talk with ${latest.name} is in a closed world`}</span> {@render when(latest.at)}</span>
           {#if latest.last}<span class="speech two-lines">{plainOf(latest.last.content)}</span>{/if}
         </span>
       </a>

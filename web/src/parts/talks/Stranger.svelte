@@ -17,7 +17,7 @@
   let { character, isTalk }: Props = $props();
 
   const found = $derived(character === null ? null : gallery().find(character));
-  const world = $derived(worlds.all?.find(({ name }) => name === found?.world));
+  const world = $derived(worlds.hosting(found?.world));
 
   $effect(() => {
     if (found) document.title = `${found.name} · Parlor`;

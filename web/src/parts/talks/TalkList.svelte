@@ -4,7 +4,6 @@
   import { ago, fullTime } from '../../lib/format';
   import type { ListedTalk } from '../../lib/talks/list.svelte';
   import { plainOf, withoutMarkdown } from '../../lib/markdown/plain';
-  import { worlds } from '../../lib/worlds.svelte';
   import TalkFace from './TalkFace.svelte';
 
   /** `current` is the id of the one that is open. */
@@ -40,7 +39,7 @@
             <time class="soft figure" datetime={talk.at} title={fullTime(talk.at)}>{ago(talk.at, Math.max(clock.now, Date.parse(talk.at)))}</time>
           </span>
           <span class="soft title" dir="auto">{subjectOf(talk)}</span>
-          {#if worlds.named(talk.world) === null}<span class="soft title">Its world is closed</span>{/if}
+          {#if talk.isClosed}<span class="soft title">Its world is closed</span>{/if}
           {#if hasTwin(talk)}<time class="soft begun" datetime={talk.begunAt}>Begun {moment(talk.begunAt, clock.now)}</time>{/if}
         </span>
       </a>

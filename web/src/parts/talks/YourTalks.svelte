@@ -14,7 +14,7 @@
   let typed = $state('');
 
   const list = $derived(talkList());
-  const closed = $derived(closedWorlds().all);
+  const closed = $derived(closedWorlds().all?.filter(({ name }) => list.all.some(({ world, isClosed }) => isClosed && world === name)));
   const found = $derived(list.all.filter(({ name, title }) => matches(typed, name, title)));
 </script>
 

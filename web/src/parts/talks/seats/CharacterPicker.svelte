@@ -34,7 +34,7 @@
   let touched = $state.raw<readonly Candidate[]>([]);
 
   const isSearched = $derived(!world || (hasChat(world) && !hasCompanions(world)));
-  const search = new CharacterSearch(() => (isSearched ? { q: typed, ...(world ? { world: world.name } : { own: true }) } : null));
+  const search = new CharacterSearch(() => (isSearched ? { q: typed, ...(world ? { world: world.name, guests: true } : { own: true }) } : null));
   const cast = new Answer(() => (world && !isSearched ? fetchCandidates(world) : null), { keeps: true });
   const source = $derived(isSearched ? search : cast);
 

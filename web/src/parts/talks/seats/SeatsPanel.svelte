@@ -69,7 +69,7 @@
       {@render title('Away')}
       <Seats {talk} label="Away" members={away} onremove={room.is_owner ? remove : undefined} onmemory={openNotebook} />
     {/if}
-    {#if room.is_owner}<BringCharacters {talk} world={worlds.all?.find(({ name }) => name === room.world)} seated={room.members} />{/if}
+    {#if room.is_owner}<BringCharacters {talk} world={worlds.hosting(room.world)} seated={room.members} />{/if}
   </section>
   {#if typeof room.share_story === 'boolean'}
     <section>

@@ -1,1 +1,0 @@
-import"./index-BHLI3R9R.js";import{t as e}from"./Sheet-BZmeeFG.js";import{t}from"./QuarrelList-Dj1qp0P.js";function n(n,r){e(n,{title:`Who is cross with whom`,about:`Whoever is wronged stays cross until there is an apology.`,get onclose(){return r.onclose},children:(e,n)=>{t(e,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};

@@ -1,1 +1,0 @@
-import{Dn as e,Jn as t,er as n,tr as r}from"./index-BHLI3R9R.js";import{t as i}from"./Wall-Bjhtrlb.js";function a(a,o){r(o,!0);{let n=t(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return e(n)}})}n()}export{a as default};
