@@ -243,6 +243,8 @@ pub struct World {
     /// this world.
     #[serde(rename = "mayOperateServer")]
     pub may_operate_server: bool,
+    /// True if it was opened while the server ran, and false if the server was started with it.
+    pub opened: bool,
     /// The longest line that a person may say, in bytes of UTF-8.
     #[serde(rename = "lineBytesMax")]
     pub line_bytes_max: usize,
@@ -650,6 +652,7 @@ impl World {
                 .map(|life| OwnLifeState::of(life, world, models.model_of(world))),
             may_operate: viewer.may_enter(world) && viewer.operate().is_ok(),
             may_operate_server: viewer.operate().is_ok(),
+            opened: world.edition.standing == parlor_world::WorldStanding::Opened,
             line_bytes_max,
         }
     }

@@ -18,6 +18,8 @@ pub struct RequestLimits {
     pub chat: ChatLimits,
     /// One person's daily budget for language models. The gateway only displays it.
     pub person: PersonLimits,
+    /// The currency of all costs, if it is known.
+    pub currency: Option<&'static str>,
     /// The quota for people's own characters.
     pub characters: CatalogueQuota,
 }
@@ -45,6 +47,7 @@ impl Default for RequestLimits {
             request_time_max: Duration::from_secs(30),
             chat: ChatLimits::default(),
             person: PersonLimits::default(),
+            currency: None,
             characters: CatalogueQuota::of(DEFAULT_ACCOUNT_QUOTA),
         }
     }

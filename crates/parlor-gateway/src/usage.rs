@@ -31,6 +31,10 @@ pub struct UsageReport {
     pub latest_failures: Vec<LatestFailure>,
     /// Worlds are left out, because only operators and administrators may see their figures.
     pub hides_worlds: bool,
+    /// `USD` if all prices come from the providers. Omitted if the operator has set some, in a currency of their choice.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub currency: Option<&'static str>,
 }
 
 /// The latest call to a model that failed. It holds no keys and no text of people.
@@ -287,6 +291,7 @@ pub async fn report(
         crisis_help: help.collect(),
         latest_failures: failures.into_iter().map(LatestFailure::of).collect(),
         hides_worlds: false,
+        currency: None,
     })
 }
 

@@ -103,3 +103,28 @@ async fn a_suspension_unlists_characters_and_stops_invitations_until_it_is_lifte
     assert_eq!(names(&api, &ann, "").await, ["Miller", "Troll"]);
     ann.accept(&api, &room).await.expect(200);
 }
+
+#[tokio::test]
+async fn a_search_for_everybody_needs_no_account_and_puts_strangers_characters_last() {
+    let house = House::new().await;
+    let (_server, api) = house.up("mill.toml friends").await;
+    let bob = Guest::up(&api, "Bob").await;
+    publish_from_afar(&api, &bob, "Troll").await;
+    let private = json!({ "name": "Imp", "system_prompt": "A secret." });
+    bob.ask(&api, Method::POST, "/api/characters", private)
+        .await
+        .expect(201);
+
+    api.get("/api/characters/search").await.expect(401);
+    let found = api
+        .get("/api/characters/search?everybody=true")
+        .await
+        .expect(200);
+    let found = found["items"].as_array().unwrap();
+    let names: Vec<_> = found.iter().map(|one| text(&one["name"])).collect();
+    assert_eq!(
+        names,
+        ["Miller", "Ross", "Rachel", "Joey", "Chandler", "Troll"]
+    );
+    assert_eq!(api.get(&text(&found[1]["thumbnail"])).await.status, 200);
+}

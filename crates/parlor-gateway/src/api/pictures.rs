@@ -86,6 +86,26 @@ pub(crate) fn thumbnail_url(world: &World, character: &Character) -> Option<Stri
     })
 }
 
+/// The URL at which this viewer can fetch a character's thumbnail, if they may. Without an account, that is under its world.
+pub(crate) fn thumbnail_for(
+    viewer: &Viewer,
+    world: &World,
+    character: &Character,
+) -> Option<String> {
+    if viewer.account().is_some() && viewer.may_meet_cast(world) {
+        return thumbnail_url(world, character);
+    }
+    let may_see = viewer.may_meet_cast(world) || world.visiting.faces.contains_key(&character.slug);
+    (character.picture && may_see).then(|| {
+        format!(
+            "/api/worlds/{}/characters/{}/thumbnail?version={}",
+            world.name,
+            character.address(),
+            character.card_version
+        )
+    })
+}
+
 /// Finds a character whose picture the viewer may see.
 fn pictured<'a>(viewer: &Viewer, world: &'a World, slug: &str) -> Result<&'a Character, Problem> {
     let character = viewer.find(world, slug);

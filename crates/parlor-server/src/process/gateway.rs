@@ -136,6 +136,7 @@ impl Server {
                 body_bytes_max: settings.limits.body_bytes,
                 text_bytes_max: settings.limits.message_bytes,
                 person: settings.spending_rules()?.limits,
+                currency: settings.prices.is_empty().then_some("USD"),
                 characters: settings.catalogue_quota(),
                 ..RequestLimits::default()
             },

@@ -338,6 +338,7 @@ mod tests {
     #[test]
     fn a_table_is_aligned_and_names_what_failed() {
         let report = UsageReport {
+            currency: None,
             server_budget: None,
             items: vec![item("gemini:gemini-3-flash", 1_000), item("ollama:x", 7)],
             budgets: vec![Budget {

@@ -7884,7 +7884,10 @@ export interface components {
         };
         /** @description The open worlds. */
         OpenWorlds: {
-            /** @description The home of those characters of people that were not made in one of the open worlds. It has no cast of its own. */
+            /**
+             * @description The home of those characters of people that were not made in one of the open worlds. It has no cast of its own,
+             *     and is sent only on request.
+             */
             builtIn?: components["schemas"]["World"];
             /** @description The items. */
             items: components["schemas"]["World"][];
@@ -9659,6 +9662,8 @@ export interface components {
              *     and world.
              */
             crisisHelp: components["schemas"]["CrisisHelpShown"][];
+            /** @description `USD` if all prices come from the providers. Omitted if the operator has set some, in a currency of their choice. */
+            currency?: string;
             /** @description Worlds are left out, because only operators and administrators may see their figures. */
             hidesWorlds: boolean;
             /** @description By day (newest first), world and model. */
@@ -9932,6 +9937,8 @@ export interface components {
             mystery?: components["schemas"]["MysteryShape"];
             /** @description Its slug. */
             name: string;
+            /** @description True if it was opened while the server ran, and false if the server was started with it. */
+            opened: boolean;
             ownLife: components["schemas"]["OwnLifeState"] | null;
             /** @description The pause between lines: `0`, `500ms`, `1s`, .. */
             pace: string;
@@ -12551,7 +12558,9 @@ export interface operations {
                 world?: string;
                 /** @description With `world`, true also finds the caller's own characters of other worlds, who can sit at a table there. */
                 guests?: boolean;
-                /** @description True leaves out what other people have published, unless they are operators. */
+                /** @description True also finds the characters of worlds that have rooms but are not made for chats. It needs no sign-in. */
+                everybody?: boolean;
+                /** @description False for only what other people have published who are not operators, and true for all the rest. */
                 featured?: boolean;
                 /**
                  * @description The order among equally good matches: `recent`, which is the default, or `name`.
@@ -20114,7 +20123,10 @@ export interface operations {
     };
     worlds: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description True adds `builtIn` to the response. */
+                built_in?: boolean;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -20128,6 +20140,15 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["OpenWorlds"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */

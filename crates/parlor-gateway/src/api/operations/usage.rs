@@ -65,6 +65,8 @@ pub(crate) async fn model_usage(
     };
     let mut report = usage::report(&*app.store, &worlds, app.models.daily_limits(), wanted).await?;
 
+    report.currency = app.limits.currency;
+
     let entered = app.entered(&viewer);
     let is_entered = |name: &str| entered.iter().any(|world| world.name.as_str() == name);
     // The counts of crisis help are about people, so even operators see them only for worlds that

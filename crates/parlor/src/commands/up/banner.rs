@@ -152,7 +152,7 @@ async fn describe_closed(parts: &ServerParts) -> Vec<String> {
         let names = on_page.join(", ");
         rows.insert(
             0,
-            format!("{names}   (nothing is lost; open {them} on the page, under Server)"),
+            format!("{names}   (nothing is lost; open {them} with a click on the page)"),
         );
     }
     rows

@@ -3,7 +3,7 @@
 use super::position_of;
 use crate::access::Viewer;
 use crate::api::limit;
-use crate::api::pictures::thumbnail_url;
+use crate::api::pictures::thumbnail_for;
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::Query;
@@ -13,6 +13,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use parlor_cards::Visibility;
+use parlor_engine::settings::rooms::has_talks;
 use parlor_macros::operation;
 use parlor_model::AccountId;
 use parlor_model::talks::session::character_id;
@@ -42,7 +43,9 @@ pub(crate) struct CharacterQuery {
     world: Option<String>,
     /// With `world`, true also finds the caller's own characters of other worlds, who can sit at a table there.
     guests: Option<bool>,
-    /// True leaves out what other people have published, unless they are operators.
+    /// True also finds the characters of worlds that have rooms but are not made for chats. It needs no sign-in.
+    everybody: Option<bool>,
+    /// False for only what other people have published who are not operators, and true for all the rest.
     featured: Option<bool>,
     /// The order among equally good matches: `recent`, which is the default, or `name`.
     #[param(value_type = Option<String>, example = "name")]
@@ -121,11 +124,18 @@ pub(crate) struct FoundCharacters {
     params(CharacterQuery),
     responses((status = 200, body = FoundCharacters), (status = 422, description = "`too_long`")))]
 pub(crate) async fn search_characters(
-    person: Person,
+    person: Result<Person, Problem>,
     viewer: Viewer,
     State(app): State<AppState>,
     Query(query): Query<CharacterQuery>,
 ) -> Result<Json<FoundCharacters>, Problem> {
+    let seeker = match person {
+        Ok(person) => Viewer::from(person),
+        Err(refusal) if query.everybody == Some(true) && refusal.code() == "sign_in_required" => {
+            Viewer::from(None)
+        }
+        Err(refusal) => return Err(refusal),
+    };
     if query
         .q
         .as_ref()
@@ -138,7 +148,7 @@ pub(crate) async fn search_characters(
     // Another process may have just saved one of them.
     app.characters.refresh_casts().await;
     let worlds = app.worlds.with_stand_ins();
-    let search = tokio::task::spawn_blocking(move || query.run(&person.into(), &worlds));
+    let search = tokio::task::spawn_blocking(move || query.run(&seeker, &worlds));
     let mut found = search.await.map_err(|_| Problem::internal())??;
 
     for item in found.items.iter_mut().filter(|_| viewer.may_moderate()) {
@@ -159,7 +169,17 @@ impl CharacterQuery {
             self.tags.as_deref().unwrap_or_default(),
             self.order.unwrap_or_default(),
         );
-        let found = search.run(self.listed(viewer, worlds));
+        let mut found = search.run(self.listed(viewer, worlds));
+        let is_browsed = self
+            .q
+            .as_deref()
+            .is_none_or(|words| words.trim().is_empty());
+        if self.everybody == Some(true) && is_browsed && self.order != Some(CastOrder::Name) {
+            // Publishing must not put a stranger's character ahead of the casts.
+            found
+                .characters
+                .sort_by_key(|one| (!viewer.owns(one.character), !one.character.is_featured));
+        }
 
         let total = found.characters.len();
         Ok(FoundCharacters {
@@ -184,12 +204,16 @@ impl CharacterQuery {
     fn listed<'a>(&self, viewer: &'a Viewer, worlds: &'a [Arc<World>]) -> Vec<ListedCharacter<'a>> {
         worlds
             .iter()
-            .filter(|world| world.has_chat() && viewer.may_meet_cast(world))
+            .filter(|world| match self.everybody {
+                Some(true) => has_talks(world),
+                _ => world.has_chat() && viewer.may_meet_cast(world),
+            })
             .flat_map(|world| {
                 viewer.cast(world).map(|character| ListedCharacter {
                     world,
                     character,
-                    shows_tags: character.owner.is_none() || viewer.owns(character),
+                    shows_tags: viewer.owns(character)
+                        || (character.owner.is_none() && viewer.may_meet_cast(world)),
                     shows_texts: viewer.may_read_persona(world, character),
                 })
             })
@@ -203,7 +227,9 @@ impl CharacterQuery {
             .as_ref()
             .is_none_or(|name| one.world.name.as_str() == name);
         (is_at_home || (is_own && self.guests == Some(true)))
-            && (is_own || one.character.is_featured || self.featured != Some(true))
+            && self
+                .featured
+                .is_none_or(|wanted| wanted == (is_own || one.character.is_featured))
             && self.own.is_none_or(|own| own == is_own)
     }
 }
@@ -213,8 +239,12 @@ impl CharacterSummary {
         let ListedCharacter {
             world, character, ..
         } = listed;
+        let card = character
+            .card
+            .as_ref()
+            .filter(|_| viewer.may_meet_cast(world));
         let about = json::Character::about(viewer, world, character)
-            .or_else(|| Some(character.card.as_ref()?.opening_words(listed.shows_texts)));
+            .or_else(|| Some(card?.opening_words(listed.shows_texts)));
 
         Self {
             id: character_id(&world.name, &character.slug),
@@ -231,7 +261,7 @@ impl CharacterSummary {
                 .collect(),
             visibility: character.visibility,
             own: viewer.owns(character),
-            thumbnail: thumbnail_url(world, character),
+            thumbnail: thumbnail_for(viewer, world, character),
             owner: None,
             account: character.owner.filter(|_| !viewer.owns(character)),
         }
