@@ -23,7 +23,7 @@ test('after signing out, the back button shows nothing of the previous user', as
   await sitDown(page);
   await say(page, 'This stays between us.');
   await answered(page, 1);
-  await page.getByRole('link', { name: 'Back to your talks' }).click();
+  await goTo(page, 'Talks');
   const talks = yourTalks(page);
   await talks.getByText('This stays between us.').waitFor();
   await page.evaluate(() => {
@@ -41,7 +41,7 @@ test('after signing out, the back button shows nothing of the previous user', as
   await signInForm(other);
   await page.goBack({ waitUntil: 'commit' });
   assert.equal(await page.getByText('This stays between us.').isVisible(), false);
-  await page.getByText('Been here before?').waitFor();
+  await page.getByRole('link', { name: 'Choose somebody to talk with' }).waitFor();
   assert.equal(await page.getByText('This stays between us.').count(), 0);
   assert.deepEqual(page.faults, []);
   await page.context().close();

@@ -4,8 +4,8 @@ import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, box, goTo, lines, newcomer, press, say } from './guest.mjs';
-import { faultsOf, openBrowser, QUIET, Server, until } from './support.mjs';
+import { answered, box, goTo, lines, newcomer, openSeats, press, say, STRANGER } from './guest.mjs';
+import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 let server;
 let browser;
@@ -35,6 +35,7 @@ async function collector(t, options) {
     assert.deepEqual(page.faults, []);
   });
   await goTo(page, 'Characters');
+  await page.getByLabel('Whose characters').selectOption('Yours');
   await page.getByLabel('Import a folder').setInputFiles(folder);
   await page.getByText('Imported 2 characters').waitFor();
   await page.getByRole('link', { name: 'Amy (2)' }).waitFor();
@@ -63,7 +64,7 @@ test('a folder is listed with thumbnails and initials, is searched, and sits dow
 
   await press(page, 'Sit down together');
   await page.getByText('can only give scripted answers').waitFor();
-  await press(page, 'Seats and invitation');
+  await openSeats(page);
   assert.match(await page.getByLabel('Invitation link').inputValue(), /^https:\/\/parlor\.example\/invite\/\w+$/);
 });
 
@@ -158,4 +159,24 @@ test('the list keeps its order and the focus after a save, and its place after a
   await page.getByText('The card of Amy is saved.').waitFor();
   await tiles(page).nth(26).getByText('A retired pilot.').waitFor();
   assert.equal(await focused.getAttribute('aria-label'), 'Edit Amy (2)');
+});
+
+test('what a stranger publishes is not on the front page, and the operator sees whose it is and unlists it', async (t) => {
+  const stranger = await newcomer(browser, server, STRANGER);
+  const { csrf } = await (await stranger.request.get(`${server.url}/session`)).json();
+  const data = { name: 'Troll', system_prompt: 'Rude.', visibility: 'public' };
+  await stranger.request.post(`${server.url}/api/characters`, { data, headers: { origin: server.url, 'x-parlor-csrf': csrf } });
+  await stranger.context().close();
+
+  const page = await visit(browser, server.url, { reducedMotion: 'reduce' });
+  t.after(() => page.context().close());
+  await page.locator('.wall').getByText('Tony Stark').waitFor();
+  assert.equal(await page.getByText('Troll').count(), 0);
+
+  await goTo(page, 'Characters');
+  await page.getByLabel('Whose characters').selectOption('Published by people');
+  await page.getByText(`Published by ${stranger.username}`).waitFor();
+  await press(page, 'Unlist Troll');
+  await press(page, 'Unlist');
+  await page.getByText('0 characters').waitFor();
 });

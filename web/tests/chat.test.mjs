@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, box, cardOf, goTo, lengthen, lines, newcomer, PASSWORD, press, say, signIn, signUp, sitDown, STRANGER, UNHURRIED, yourTalks } from './guest.mjs';
+import { answered, box, cardOf, fromMenu, goTo, lengthen, lines, newcomer, PASSWORD, press, say, signIn, signUp, sitDown, STRANGER, UNHURRIED, WITH_LIST, yourTalks } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until, visit } from './support.mjs';
 
 let server;
@@ -12,7 +12,7 @@ before(async () => {
   server = await Server.start(['companions'], [], UNHURRIED);
   browser = await openBrowser();
 });
-const member = (options) => newcomer(browser, server, options);
+const member = (options) => newcomer(browser, server, { ...WITH_LIST, ...options });
 after(async () => {
   await browser?.close();
   await server?.end();
@@ -39,11 +39,10 @@ test('somebody signs up, talks, reloads, and finds the talk again', async () => 
   assert.equal(await box(page).inputValue(), 'Half a thought');
   await say(page, 'What are you building?');
   await answered(page, 2);
-  await page.getByRole('link', { name: 'Back to your talks' }).click();
+  await goTo(page, 'Talks');
   await yourTalks(page).getByRole('link', { name: /Tony Stark/ }).click();
   await until('the whole talk', async () => (await lines(page)).length === 4);
   const address = page.url();
-  await goTo(page, 'Talks');
   await sitDown(page);
   assert.equal(page.url(), address, 'their card goes on with the last talk');
   await goTo(page, 'Home');
@@ -87,7 +86,7 @@ test('a server that is killed and comes back: what was typed meanwhile is said o
   await page.getByText('trying again').waitFor();
   await page.keyboard.type(' the dark.\n');
   await page.locator('li.line.unsent').waitFor();
-  await page.getByRole('link', { name: 'Back to your talks' }).click();
+  await goTo(page, 'Talks');
   await yourTalks(page).getByRole('link', { name: /Tony Stark/ }).click();
   await page.locator('li.line.unsent').waitFor();
   await server.run();
@@ -171,7 +170,7 @@ test('older talks stay in the list when something is said, and empty ones hide n
     a: { items: [talk('The first', 2)], nextCursor: 'b' },
     b: { items: [talk('The second', 2)], nextCursor: null },
   };
-  await page.route(/\/me\/sessions\?/, (route) =>
+  await page.route(/\/me\/sessions\?(?!.*character)/, (route) =>
     route.fulfill({ json: parts[new URL(route.request().url()).searchParams.get('cursor') ?? ''] }),
   );
   await page.reload();
@@ -309,13 +308,12 @@ test('somebody makes a character from a card, talks with them, changes and delet
   assert.equal(await sheet.getByLabel('Name', { exact: true }).inputValue(), name);
   await sheet.getByRole('button', { name: 'Create character' }).click();
   await sheet.waitFor({ state: 'detached' });
-  await goTo(page, 'Talks');
   await sitDown(page, name);
   await page.getByText('Yours is the green one.').waitFor();
   const painted = cardOf(page, name).locator('img');
   // The cast knows of it within a second or two.
   await until('the picture of the card', async () => {
-    await page.goto(`${server.url}/chat`);
+    await page.goto(`${server.url}/cards`);
     await painted.first().waitFor();
     return (await colourOf(painted)) === '120,160,90';
   });
@@ -323,7 +321,9 @@ test('somebody makes a character from a card, talks with them, changes and delet
   await say(page, 'One.');
   await answered(page, 1);
   const stranger = await member();
-  assert.equal(await stranger.getByRole('link', { name: new RegExp(`^${name}`) }).count(), 0, 'private is private');
+  await goTo(stranger, 'Characters');
+  await cardOf(stranger, 'Tony Stark').waitFor();
+  assert.equal(await cardOf(stranger, name).count(), 0, 'private is private');
   await goTo(page, 'Characters');
   await press(page, `Edit ${name}`);
   await until('what was written', async () => (await sheet.getByLabel('What they say first').inputValue()) !== '');
@@ -341,6 +341,7 @@ test('somebody makes a character from a card, talks with them, changes and delet
   await press(page, `Edit ${name}`);
   await press(page, 'Delete this character');
   await page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click();
+  await page.getByLabel('Whose characters').selectOption('Yours');
   await page.getByText('Drop your cards here').waitFor();
   assert.deepEqual([...page.faults, ...stranger.faults], []);
   await stranger.context().close();
@@ -388,9 +389,11 @@ test('whoever has the address of an unlisted character meets them, and finds not
   await signIn(page, friend.username);
   await box(page).waitFor();
   await goTo(page, 'Talks');
-  await cardOf(page, 'Tony Stark').waitFor();
   await yourTalks(page).getByText('Good day.').waitFor();
-  assert.deepEqual([await cardOf(page, name).count(), await page.getByText('Good morning, bees.').count()], [0, 0]);
+  assert.equal(await page.getByText('Good morning, bees.').count(), 0);
+  await goTo(page, 'Characters');
+  await cardOf(page, 'Tony Stark').waitFor();
+  assert.equal(await cardOf(page, name).count(), 0);
   await friend.context().close();
   await page.context().close();
 });
@@ -413,12 +416,12 @@ test('a guest says ten lines without an account, and keeps them and what they we
   await press(page, 'Say it');
   await answered(page, 11);
 
-  const again = await visit(browser, `${server.url}/talks`);
+  const again = await visit(browser, `${server.url}/talks`, WITH_LIST);
   await sitDown(again, 'Bruno Tallow');
   await say(again, 'On another day.');
   await answered(again, 1);
   await box(again).fill('And then');
-  await press(again, 'Keep this talk');
+  await fromMenu(again, 'Keep this talk');
   await press(again, 'I have an account');
   await signIn(again, 'was-a-guest');
   await until('both talks', async () => (await yourTalks(again).getByRole('listitem').count()) === 2);
@@ -465,7 +468,8 @@ test('of a long talk a part is on the page, and every line is reached: by scroll
   await goTo(page, 'Talks');
   await page.getByRole('searchbox', { name: 'Search your talks' }).fill('tomatoes');
   await page.keyboard.press('Enter');
-  await page.getByRole('region', { name: 'Characters' }).getByRole('link', { name: /^Ines Okafor/ }).waitFor();
+  await page.getByRole('link', { name: 'Look for a character with these words' }).click();
+  await cardOf(page, 'Ines Okafor').waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });

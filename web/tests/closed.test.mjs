@@ -56,7 +56,6 @@ test('an own character talks on in a closed world, while other talks wait until 
   await sitDown(page, 'Marla');
   await say(page, 'Is the lamp lit?');
   await answered(page, 1);
-  await goTo(page, 'Talks');
   await sitDown(page, 'Tony Stark');
   await say(page, 'Is the suit ready?');
   await answered(page, 1);
@@ -118,13 +117,14 @@ test('the operator is told how to start a closed world that comes from a file', 
   await page.context().close();
 });
 
-test('the operator finds the model, the worlds and Operations under Server, whichever world runs; a visitor does not', async (t) => {
+test('the operator finds the worlds on Home, and the model and Operations under Server, whichever world runs; a visitor does not', async (t) => {
   for (const world of ['companions', await ownWorld()]) {
     const server = await start(t, [world]);
     for (const viewport of SIZES) {
       const page = await visit(browser, `${server.url}/talks`, { ...CALM, viewport });
-      await goTo(page, 'Server');
+      await goTo(page, 'Home');
       await page.getByRole('button', { name: 'Open Hogwarts' }).waitFor();
+      await goTo(page, 'Server');
       await page.getByRole('link', { name: 'Operations' }).waitFor();
       assert.deepEqual(await faultsOf(page, `server-alone-${viewport.width}`), []);
       await press(page, 'Connect a model');

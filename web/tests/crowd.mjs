@@ -50,7 +50,7 @@ export async function crowd(cast, rate, stage) {
   const answers = {
     '/api/worlds': () => list([world]),
     '/session': () => ({ account: null, csrf: null, signUp: 'open' }),
-    '/api/worlds/crowd/characters': () => list(names.map((name, i) => ({ slug: `g${i}`, name, persona: '', traits: {}, likes: [], catchphrases: [], dialect: 'x', present: true }))),
+    '/api/worlds/crowd/characters': () => list(names.map((name, i) => ({ slug: `g${i}`, name, persona: '', traits: {}, likes: [], catchphrases: [], dialect: 'x', featured: true, present: true }))),
     '/api/worlds/crowd/messages': () => list([]),
     '/api/worlds/crowd/moods': () => list(names.map((name, i) => ({ character: `g${i}`, name, mood: Math.sin(i) }))),
     '/api/worlds/crowd/conversations': () => list(pairs.slice(0, 30).map((_, i) => conversation(i))),

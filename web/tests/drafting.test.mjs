@@ -87,7 +87,7 @@ test('a mystery is drafted with its cost in view, is stopped and continued, and 
   await press(page, 'Stop');
   await page.getByText('it was interrupted.').waitFor();
   stalledField = null;
-  await page.goto(`${server.url}/server`);
+  await page.goto(`${server.url}/server/new-world`);
   await follow(page, /^The draft of Lamp/);
   await press(page, 'Continue');
 
@@ -127,6 +127,7 @@ test('a mystery from a story file keeps its solution hidden until the operator a
   await page.getByRole('heading', { name: 'The editor shows the solution' }).waitFor();
   assert.doesNotMatch(await page.content(), /culprit =/);
   await press(page, 'Show it to me');
+  await press(page, 'Show the file');
   assert.match(await page.getByLabel('The file’s text', { exact: true }).inputValue(), /culprit =/);
   assert.deepEqual(page.faults, []);
 });

@@ -50,11 +50,26 @@ async function edit(t, name, options) {
   await server.post('/api/world-files', { name });
   const page = await open(t, `/server/worlds/${name}`, options);
   await checked(page);
+  await showFile(page);
   return page;
+}
+
+/** A narrow window has the file in a tab instead. */
+async function showFile(page) {
+  const button = page.getByRole('button', { name: 'Show the file', pressed: false });
+  if (await button.isVisible()) await button.click();
+}
+
+async function aboutOf(page, title) {
+  await goTo(page, 'Home');
+  await follow(page, title);
+  await page.getByRole('heading', { level: 1, name: title }).waitFor();
+  await follow(page, 'About');
 }
 
 async function textOf(page) {
   await checked(page);
+  await showFile(page);
   return source(page).inputValue();
 }
 
@@ -82,7 +97,6 @@ async function check(page, name) {
 
 test('three cards become a world in which one talks', async (t) => {
   const page = await open(t, '/');
-  await goTo(page, 'Server');
   await follow(page, 'New world');
   await field(page, 'Title').fill('Lost Property');
   await field(page, 'Choose cards').setInputFiles([cardFile('Mira'), cardFile('Otto', [170, 80, 60])]);
@@ -99,10 +113,9 @@ test('three cards become a world in which one talks', async (t) => {
   await answered(page, 1);
   await page.getByRole('log').getByText(/I.m Wen\. And who|Wen\. Pleased/).waitFor();
 
-  await goTo(page, 'Server');
-  await page.getByRole('link', { name: 'Edit Lost Property' }).waitFor();
-  assert.equal(await page.getByRole('heading', { level: 3 }).first().innerText(), 'Lost Property');
-  await check(page, 'server');
+  await aboutOf(page, 'Lost Property');
+  await page.getByRole('link', { name: 'Edit', exact: true }).waitFor();
+  await check(page, 'about');
 });
 
 test('files that are too large or unusable are refused with the reason', async (t) => {
@@ -329,9 +342,9 @@ test('a trial plays the unsaved text, and leaves the running world alone', async
 test('unsaved changes outlast navigation, a reload and a server that is away', async (t) => {
   const page = await edit(t, 'kept');
   await field(page, 'Title').fill('Kept');
-  await goTo(page, 'Server');
+  await aboutOf(page, 'kept');
   await page.getByText('It has unsaved changes in this tab.').waitFor();
-  await follow(page, 'Edit kept');
+  await follow(page, 'Edit');
   assert.match(await textOf(page), /title = "Kept"/);
 
   await server.kill();
@@ -376,8 +389,8 @@ test('in a conflict one sees the other text and chooses, and can bring the other
 });
 
 test('a copy of a bundled world is downloaded, removed and uploaded again', async (t) => {
-  const page = await open(t, '/server');
-  await follow(page, 'Make a copy of Hogwarts');
+  const page = await open(t, '/worlds/hogwarts');
+  await follow(page, 'Make a copy');
   await field(page, 'Title').fill('My School');
   await press(page, 'Make the world');
   await follow(page, 'Edit');
@@ -392,9 +405,10 @@ test('a copy of a bundled world is downloaded, removed and uploaded again', asyn
   await page.getByRole('alertdialog').waitFor({ state: 'detached' });
 
   await press(page, 'Remove');
-  await page.getByText('The talks in it stay stored, and go on').waitFor();
+  await page.getByText('Other talks in it stay stored, and go on').waitFor();
   await press(page, 'Remove');
-  await page.getByRole('link', { name: 'Make a copy of Hogwarts' }).waitFor();
+  await page.getByRole('link', { name: 'New world' }).waitFor();
+  await page.getByRole('button', { name: 'Open Hogwarts' }).waitFor();
   assert.equal(await page.getByText('My School').count(), 0);
 
   await follow(page, 'New world');
@@ -432,13 +446,14 @@ test('saving says first whose talks would end, and one can say that a character 
   assert.equal(await fileOf('lodge'), before.replace('name = "Bo"', 'name = "Boris"'));
 });
 
-test('a file that was broken on disk is named under Server, and opens in the editor', async (t) => {
+test('a file that was broken on disk is named on Home, and opens in the editor', async (t) => {
   await server.post('/api/world-files', { name: 'broken' });
   await writeFile(pathOf('broken'), '[world\n');
   await until('the problem', async () => (await server.get('/api/world-files/broken')).world.problem);
-  const page = await open(t, '/server');
+  const page = await open(t, '/');
+  await follow(page, 'broken: its file has a mistake');
   await page.getByText('Its file can’t be used, so an earlier version still runs.').waitFor();
-  await follow(page, 'Edit broken');
+  await follow(page, 'Edit');
   await findings(page).getByRole('button', { name: 'Line 1' }).first().waitFor();
   await check(page, 'broken');
 
@@ -472,7 +487,7 @@ test('a visitor is refused, and Home loads nothing of the editor', async (t) => 
   const page = await open(t, '/');
   await page.getByRole('heading', { level: 1 }).waitFor();
   const loaded = await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
-  assert.deepEqual(loaded.filter((name) => /EditWorld|NewWorld|world-files/.test(name)), []);
+  assert.deepEqual(loaded.filter((name) => /EditWorld|NewWorld/.test(name)), []);
 
   await page.goto(`${server.url}/server/worlds/friends`);
   await page.getByRole('heading', { name: 'This world can’t be edited' }).waitFor();

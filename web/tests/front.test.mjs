@@ -90,7 +90,7 @@ test('a single world is the front page: live, without errors, and with only the 
     for (const part of shows) await page.locator(part).first().waitFor();
     const [{ talk }] = (await server.get('/api/worlds')).items;
     const entries = await menu(page).allInnerTexts();
-    assert.deepEqual([entries.includes('Worlds'), entries.includes('Talks')], [false, talk !== null], name);
+    assert.equal(entries.includes('Talks'), talk !== null, name);
     assert.doesNotMatch(await page.locator('body').innerText(), /access =|parlor (up|run)/, name);
     await settle(page, name);
     if (signsUp) {
@@ -108,13 +108,14 @@ test('a server with several worlds shows a live preview of each, and all share o
   await serve('companions', 'friends', 'hogwarts', 'chatlings');
   const page = await open(server.url);
   await title(page, 'A house full of characters.');
-  assert.deepEqual(await menu(page).allInnerTexts(), ['Home', 'Worlds', 'Characters', 'Talks', 'You', 'Server']);
+  assert.deepEqual(await menu(page).allInnerTexts(), ['Home', 'Characters', 'Talks', 'You', 'Server']);
   for (const name of ['Central Perk', 'Hogwarts']) await page.locator('.window', { hasText: name }).getByText('Live', { exact: true }).waitFor();
   const problems = await faultsOf(page, 'home');
   await page.emulateMedia({ colorScheme: 'dark' });
   await page.setViewportSize(SIZES[0]);
-  await menu(page).getByText('Worlds').click();
-  await title(page, 'Worlds');
+  await page.goto(`${server.url}/worlds`);
+  await page.waitForURL(`${server.url}/`);
+  await page.getByRole('button', { name: 'Open Chatter' }).waitFor();
   problems.push(...(await faultsOf(page, 'worlds')));
   for (const name of ['Hogwarts', 'Central Perk', 'Chatlings', 'Companions']) {
     await menu(page).getByText('Home').click();

@@ -7,7 +7,36 @@ export const STRANGER = { extraHTTPHeaders: { via: '1.1 proxy' } };
 let people = 0;
 
 export const press = (page, name) => page.getByRole('button', { name, exact: true }).last().click();
-export const goTo = (page, entry) => page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: entry }).click();
+/** A window that is wide enough for the list of talks beside an open one. */
+export const WITH_LIST = { viewport: { width: 1440, height: 900 } };
+
+export async function goTo(page, entry) {
+  const link = page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: entry });
+  const back = page.getByRole('link', { name: /^Back to your/ });
+  // On a phone, a talk fills the screen.
+  await link.or(back).first().waitFor();
+  if (await back.isVisible()) await back.click();
+  await link.click();
+}
+
+/** Opens the menu beside the text box, and presses one of its buttons if `name` is given. */
+export async function fromMenu(page, name) {
+  const menu = page.getByRole('button', { name: 'More choices' });
+  if ((await menu.getAttribute('aria-expanded')) === 'false') await menu.click();
+  if (name) await press(page, name);
+}
+
+export const openSeats = (page) => fromMenu(page, 'Seats and invitation');
+
+/** Sits down at a new table with these characters. */
+export async function setTable(page, ...names) {
+  await goTo(page, 'Characters');
+  await press(page, 'Choose several');
+  for (const name of names) await page.getByRole('checkbox', { name, exact: true }).check();
+  await press(page, 'Sit down together');
+  await box(page).waitFor();
+}
+
 export const yourTalks = (page) => page.getByRole('complementary', { name: 'Your talks' });
 export const box = (page) => page.locator('#words');
 
@@ -41,10 +70,11 @@ export async function newcomer(browser, server, options) {
   return page;
 }
 
-export const cardOf = (page, name) => page.getByRole('region', { name: 'Who would you like' }).getByRole('link', { name: new RegExp(`^${name}`) });
+export const cardOf = (page, name) => page.getByRole('list', { name: 'Characters' }).getByRole('listitem').filter({ has: page.getByRole('link', { name: new RegExp(`^${name}`) }) });
 
 export async function sitDown(page, name = 'Tony Stark') {
-  await cardOf(page, name).click();
+  await goTo(page, 'Characters');
+  await cardOf(page, name).getByRole('link').click();
   await page.getByLabel(`Say something to ${name}`).waitFor();
 }
 

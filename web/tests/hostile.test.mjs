@@ -64,7 +64,6 @@ test('names, topics, personas and lines with markup show as such, in every view'
     for (const [path, shows] of [
       ['/', 'li.line'],
       [character, '.portrait'],
-      ['/worlds', '.window'],
       ['/worlds/hostile/people', '.cast li'],
       ['/conversations', '.list li'],
       [`/conversations/${conversationId}`, 'li.line'],

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
-import { answered, doWithLast, goTo, lines, newcomer, press, say, sitDown, yourTalks } from './guest.mjs';
+import { answered, doWithLast, goTo, lines, newcomer, press, say, sitDown, WITH_LIST, yourTalks } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until } from './support.mjs';
 
 /** The model's next replies. It stops after a comma, and null stands for a "payment required" error. */
@@ -45,7 +45,7 @@ after(async () => {
 const lastIs = (page, text) => until(text, async () => (await lines(page)).at(-1)?.[1] === text);
 
 test('an answer shows its actions, and can be regenerated, continued, edited, stopped, deleted and branched from', async () => {
-  const page = await newcomer(browser, server);
+  const page = await newcomer(browser, server, WITH_LIST);
   await goTo(page, 'Characters');
   await press(page, 'Make a character');
   await page.getByLabel('Name', { exact: true }).fill('Orla');

@@ -1,7 +1,7 @@
 // The first minutes with plain `parlor up`: more worlds, a character of one's own, an invitation, signing up.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { answered, box, goTo, newcomer, press, say, signUp } from './guest.mjs';
+import { answered, box, fromMenu, goTo, newcomer, openSeats, press, say, setTable, signUp } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, visit } from './support.mjs';
 
 const CALM = { reducedMotion: 'reduce' };
@@ -21,24 +21,29 @@ const button = (page, name) => page.getByRole('button', { name, exact: true });
 /** Finds texts that overflow: horizontally by any amount, or vertically by a line. */
 const cut = (locator) => locator.evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth || one.scrollHeight > one.clientHeight + 8).map((one) => one.textContent));
 
-test('the operator opens a world on Home, finds it after a restart, and closes it under Server; a visitor is offered none', async () => {
+test('the operator opens a world on Home, finds it after a restart, and closes it on its About tab; a visitor is offered none', async () => {
   const visitor = await visit(browser, server.url, { ...CALM, extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.7' } });
   await visitor.getByRole('heading', { level: 1, name: 'Central Perk' }).waitFor();
-  assert.equal(await visitor.getByRole('region', { name: 'More worlds' }).count(), 0);
+  assert.equal(await visitor.getByRole('navigation', { name: 'Worlds' }).count(), 0);
   await visitor.context().close();
 
   for (const [size, options] of [['wide', CALM], ['phone', PHONE]]) {
     const page = await visit(browser, server.url, options);
     await button(page, 'Open Hogwarts').waitFor();
+    await page.getByRole('link', { name: 'New world' }).waitFor();
+    const listed = await page.getByRole('navigation', { name: 'Worlds' }).locator('a, button').allInnerTexts();
+    assert.equal(listed.length, 7);
     assert.deepEqual(await faultsOf(page, `one-world-${size}`), []);
     await server.start();
     await page.getByText('Talking now').waitFor();
     assert.deepEqual(await cut(page.locator('.voice')), []);
     await press(page, 'Open Hogwarts');
-    await page.getByRole('link', { name: /^Look in ?: Hogwarts/ }).waitFor();
+    await page.getByRole('heading', { level: 1, name: 'Hogwarts' }).waitFor();
+    await goTo(page, 'Home');
+    await page.getByRole('link', { name: 'New world' }).waitFor();
+    assert.deepEqual(await page.getByRole('navigation', { name: 'Worlds' }).locator('a, button').allInnerTexts(), listed);
     assert.deepEqual(await faultsOf(page, `two-worlds-${size}`), []);
     await goTo(page, 'Server');
-    await button(page, 'Close Hogwarts').scrollIntoViewIfNeeded();
     assert.deepEqual(await faultsOf(page, `server-${size}`), []);
     const map = await visit(browser, `${server.url}/worlds/hogwarts`, options);
     await map.getByRole('heading', { name: 'Herbology greenhouse' }).first().waitFor();
@@ -46,8 +51,8 @@ test('the operator opens a world on Home, finds it after a restart, and closes i
     await map.context().close();
     await server.kill();
     await server.run();
-    await page.reload();
-    await press(page, 'Close Hogwarts');
+    await page.goto(`${server.url}/worlds/hogwarts/about`);
+    await press(page, 'Close this world');
     await button(page, 'Open Hogwarts').waitFor();
     await goTo(page, 'Home');
     await page.getByRole('heading', { level: 1, name: 'Central Perk' }).waitFor();
@@ -58,10 +63,8 @@ test('the operator opens a world on Home, finds it after a restart, and closes i
 
 test('an invitation names its host and characters, and asks a guest for a name', async () => {
   const host = await newcomer(browser, server, CALM);
-  await press(host, 'A table for several');
-  await host.getByRole('checkbox', { name: /^Ross/ }).check();
-  await host.getByRole('checkbox', { name: /^Rachel/ }).check();
-  await press(host, 'Sit down together');
+  await setTable(host, 'Ross', 'Rachel');
+  await openSeats(host);
   const link = await host.getByLabel('Invitation link').inputValue();
 
   const guest = await visit(browser, `${link.slice(0, -4)}zzzz`, PHONE);
@@ -75,14 +78,14 @@ test('an invitation names its host and characters, and asks a guest for a name',
   await Promise.all([host, guest].map((page) => page.context().close()));
 });
 
-test('a guest is asked for a name, may talk without one, and a given name is used at once in the open talk', async () => {
+test('a guest may talk without a name, and a given name is used at once in the open talk', async () => {
   const page = await visit(browser, `${server.url}/talks?world=friends&with=ross`, CALM);
   await press(page, 'Talk with Ross');
   const question = page.getByLabel('What should they call you?');
-  await question.waitFor();
   await page.locator('#words:focus').waitFor();
   await say(page, 'Hello, Ross.');
   await answered(page, 1);
+  await fromMenu(page);
   assert.deepEqual(await faultsOf(page, 'guest-name'), []);
   await box(page).fill('Not yet said');
   await question.fill('Ines');
@@ -101,7 +104,7 @@ test('after a guest signs up, their earlier lines are not marked as unheard', as
   await press(page, 'Talk with Ross');
   await say(page, 'Hello, Ross.');
   await answered(page, 1);
-  await press(page, 'Keep this talk');
+  await fromMenu(page, 'Keep this talk');
   await signUp(page, 'nora', 'Nora');
   await page.getByRole('dialog').waitFor({ state: 'detached' });
   await say(page, 'How are you?');
@@ -126,13 +129,19 @@ test('the first screen leads the operator to their cards, and a visitor is told 
   await offer.waitFor();
   assert.deepEqual(await faultsOf(stranger, 'make-offered'), []);
   await offer.click();
+  await stranger.getByRole('searchbox').fill('joey');
+  await stranger.getByText('1 character', { exact: true }).waitFor();
+  await press(stranger, 'Make a character');
   await stranger.getByText('You need an account on this server').waitFor();
+  await signUp(stranger, 'maker', 'Mae');
+  await stranger.getByRole('dialog', { name: 'Make a character' }).waitFor();
   const operator = await newcomer(browser, server, CALM);
   await goTo(operator, 'Characters');
   await button(operator, 'Make a character').waitFor();
 
   const visitor = await newcomer(browser, server, { ...PHONE, extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.7' } });
   await goTo(visitor, 'Characters');
+  await visitor.getByLabel('Whose characters').selectOption('Yours');
   await visitor.getByText('This server takes no characters from visitors').waitFor();
   assert.equal(await button(visitor, 'Make a character').count(), 0);
   await Promise.all([stranger, operator, visitor].map((page) => page.context().close()));

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, doWithLast, goTo, lines, newcomer, press, say, sitDown } from './guest.mjs';
+import { answered, doWithLast, fromMenu, goTo, lines, newcomer, press, say, sitDown } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until } from './support.mjs';
 
 const SIZES = [
@@ -132,16 +132,14 @@ test('somebody talks as a persona, and finds it in the prompt behind the answer'
   const sheet = page.getByRole('dialog');
   await sitDown(page);
   await page.setViewportSize(SIZES[0]);
-  await press(page, 'This talk: title, note and more');
-  await press(page, 'Choose a persona');
+  await fromMenu(page, 'Choose a persona');
   await sheet.getByLabel('Your name as this persona').fill('Captain Vex');
   await sheet.getByLabel('Who you are', { exact: true }).fill('A <b>smuggler</b>.');
   await sheet.getByLabel('A picture').setInputFiles(picture('vex'));
   await checkAtAllSizes(page, 'persona-form');
   await press(page, 'Create persona');
-  await sheet.getByRole('button', { name: 'Your persona here: Captain Vex' }).locator('img').waitFor();
+  await page.getByRole('button', { name: 'Your persona here: Captain Vex' }).locator('img').waitFor();
   await checkAtAllSizes(page, 'persona-in-menu');
-  await press(page, 'Close');
   await say(page, 'Good evening.');
   await answered(page, 1);
   assert.match(prompts.at(-1), /About Captain Vex/);
@@ -154,7 +152,7 @@ test('somebody talks as a persona, and finds it in the prompt behind the answer'
   await checkAtAllSizes(page, 'prompt');
   await press(page, 'Close');
 
-  await press(page, 'Your persona here: Captain Vex');
+  await fromMenu(page, 'Your persona here: Captain Vex');
   await checkAtAllSizes(page, 'persona-choice');
   await press(page, 'Yourself');
   await page.locator('li.line.own').getByText('You as Captain Vex').waitFor();

@@ -1,7 +1,7 @@
 // Several people and characters at one table; joining in; and the pages that show who knows what.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { answered, box, doWithLast, lines, newcomer, PASSWORD, press, say, signUp, STRANGER } from './guest.mjs';
+import { answered, box, doWithLast, fromMenu, lines, newcomer, openSeats, PASSWORD, press, say, setTable, signUp, STRANGER } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: 'dark', reducedMotion: 'reduce' };
@@ -30,12 +30,12 @@ async function conversation() {
 
 test('two people share a room, and each gets only what they were there to hear', async () => {
   const ann = await newcomer(browser, server, { reducedMotion: 'reduce' });
-  await press(ann, 'A table for several');
-  await ann.getByRole('checkbox', { name: /^Ross/ }).check();
-  await ann.getByRole('checkbox', { name: /^Rachel/ }).check();
-  await ann.getByLabel('Title').fill('<b>Kitchen</b>');
-  await press(ann, 'Sit down together');
+  await setTable(ann, 'Ross', 'Rachel');
+  await press(ann, 'This talk: title, note and more');
+  await ann.getByLabel('Title of the talk').fill('<b>Kitchen</b>');
+  await press(ann, 'Save');
   await ann.getByRole('heading', { level: 1, name: '<b>Kitchen</b>' }).waitFor();
+  await openSeats(ann);
   const link = await ann.getByLabel('Invitation link').inputValue();
   await ann.getByText('This link works only on this computer.').waitFor();
   const bob = await visit(browser, link, PHONE);
@@ -44,14 +44,15 @@ test('two people share a room, and each gets only what they were there to hear',
   await seated(bob);
   await seat(ann, 'At the table', 'Bob').waitFor();
 
-  await press(bob, 'Leave the table');
+  await fromMenu(bob, 'Leave the table');
   await seat(ann, 'Away', 'Bob').waitFor();
+  await press(ann, 'Close');
   await say(ann, 'Ross, the cake is in the attic.');
   await said(ann, 'attic').getByText('Not heard by Bob').waitFor();
   await ann.locator('li.line.said.ai').first().waitFor();
   await press(bob, 'Return to the table');
-  await seat(ann, 'At the table', 'Bob').waitFor();
-  await press(ann, 'Whisper');
+  await ann.getByText('People here with you: Bob').waitFor();
+  await fromMenu(ann, 'Whisper');
   await ann.getByRole('checkbox', { name: /^Rachel/ }).check();
   await say(ann, 'The candles are in the cellar.');
   await said(ann, 'cellar').getByText('Heard only by Rachel').waitFor();
@@ -86,6 +87,7 @@ test('two people share a room, and each gets only what they were there to hear',
   await ann.getByRole('dialog').getByText('Never: it was a whisper.').waitFor();
   await ann.keyboard.press('Escape');
 
+  await openSeats(ann);
   await press(ann, 'Revoke it');
   await press(ann, 'Remove Bob');
   await press(ann, 'Remove');
@@ -100,20 +102,19 @@ test('two people share a room, and each gets only what they were there to hear',
 test('the chosen character answers aloud and goes on, until they are sent away', async () => {
   const page = await newcomer(browser, server, PHONE);
   const answersOf = (name) => page.locator('li.line.said.ai .from', { hasText: name });
-  await press(page, 'A table for several');
-  await page.getByRole('checkbox', { name: /^Ross/ }).check();
-  await page.getByRole('checkbox', { name: /^Rachel/ }).check();
   const sent = [];
   page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => sent.push(JSON.parse(payload))));
-  await press(page, 'Sit down together');
+  await setTable(page, 'Ross', 'Rachel');
   await seated(page);
 
+  await fromMenu(page);
   await page.getByRole('radio', { name: 'Rachel' }).check();
   await say(page, 'Is there any coffee?');
   await said(page, 'coffee').getByText('to Rachel').waitFor();
   await answersOf('Rachel').first().waitFor();
   assert.doesNotMatch(await said(page, 'coffee').textContent(), /whisper|heard/i);
 
+  await fromMenu(page);
   await page.getByRole('radio', { name: 'Rachel' }).press('ArrowLeft');
   await page.getByLabel('Say something to Ross').waitFor();
   // The button is disabled whenever a character begins another line.
@@ -121,7 +122,7 @@ test('the chosen character answers aloud and goes on, until they are sent away',
   assert.deepEqual(sent[1], { content: '', to: [sent[0].to[0] - 1] });
   await answersOf('Ross').first().waitFor();
 
-  await press(page, 'Seats and invitation');
+  await openSeats(page);
   await press(page, 'Send out of earshot: Ross');
   await press(page, 'Close');
   await page.getByRole('radio', { name: 'Anyone', checked: true }).waitFor();
@@ -131,19 +132,20 @@ test('the chosen character answers aloud and goes on, until they are sent away',
 
 test('open pages drop the lines of a deleted account, and an invitation link that a removal has revoked', async () => {
   const ann = await newcomer(browser, server, { reducedMotion: 'reduce' });
-  await press(ann, 'A table for several');
-  await ann.getByRole('checkbox', { name: /^Ross/ }).check();
-  await press(ann, 'Sit down together');
+  await setTable(ann, 'Ross');
+  await openSeats(ann);
   const link = await ann.getByLabel('Invitation link').inputValue();
   const bob = await newcomer(browser, server, { reducedMotion: 'reduce' });
   await bob.goto(link);
   await seated(bob);
   await seat(ann, 'At the table', bob.called).waitFor();
+  await press(ann, 'Close');
   await say(bob, 'I keep a newt.');
   await said(ann, 'newt').waitFor();
   await say(ann, 'And I keep bees.');
   await said(bob, 'bees').waitFor();
 
+  await openSeats(ann);
   await press(ann, `Remove ${bob.called}`);
   await press(ann, 'Remove');
   await ann.getByText('The link no longer works. Make a new one').waitFor();
@@ -168,6 +170,7 @@ test('viewing a conversation opens no connection, and a guest who joins in gets 
   assert.deepEqual(sockets, []);
   await page.getByRole('link', { name: /^Join in/ }).click();
   await seated(page);
+  await openSeats(page);
   await seat(page, 'At the table', first.from).waitFor();
   const rowsOfNames = await page.locator('.seats .name').evaluateAll((all) => all.map((name) => name.getClientRects().length));
   assert.deepEqual(new Set(rowsOfNames), new Set([1]), 'no name is broken in two');
@@ -214,4 +217,36 @@ test('a line links to who knows it and back, and bonds are shown as a graph and 
   assert.match(await (await fetch(server.url + graphMl)).text(), /<graphml/);
   assert.deepEqual(page.faults, []);
   await page.context().close();
+});
+
+/** The names of the controls that can be seen in the window. */
+const controlsInSight = (page) =>
+  page.locator('a[href], button, input, select, textarea, summary').evaluateAll((all) =>
+    all
+      .filter((control) => {
+        const { left, top, width, height } = control.getBoundingClientRect();
+        return control.checkVisibility({ opacityProperty: true }) && control.contains(document.elementFromPoint(left + width / 2, top + height / 2));
+      })
+      .map((control) => control.ariaLabel ?? control.textContent.trim()),
+  );
+
+test('a new table has few controls on a desktop, and leaves two thirds of a phone to its lines and questions', async () => {
+  const { id } = await conversation();
+  for (const who of [{}, STRANGER]) {
+    const page = await visit(browser, `${server.url}/conversations/${id}`, { ...who, reducedMotion: 'reduce' });
+    await page.getByRole('link', { name: /^Join in/ }).click();
+    const questions = page.getByRole('group', { name: 'Questions to ask' });
+    await questions.waitFor();
+    await page.mouse.move(0, 0);
+    const controls = await controlsInSight(page);
+    assert.ok(controls.length <= 15, controls.join(', '));
+
+    await page.setViewportSize({ width: 390, height: 664 });
+    const heights = await Promise.all([page.locator('.scroll'), questions].map(async (part) => (await part.boundingBox()).height));
+    assert.ok(heights[0] + heights[1] >= (664 * 2) / 3, heights.join(' + '));
+    assert.deepEqual(await faultsOf(page, 'new-table-phone'), []);
+    await fromMenu(page);
+    assert.deepEqual(await faultsOf(page, 'new-table-menu'), []);
+    await page.context().close();
+  }
 });

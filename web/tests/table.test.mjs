@@ -1,7 +1,7 @@
 // Talks and the room at every size and in both themes: readable, reachable, and with no overflow.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { answered, goTo, newcomer, say, sitDown } from './guest.mjs';
+import { answered, cardOf, goTo, newcomer, say, sitDown } from './guest.mjs';
 import { bringFonts, drawn, faultsOf, openBrowser, picture, SCHEMES, Server, sizesFor, until, visit } from './support.mjs';
 
 let server;
@@ -33,14 +33,14 @@ for (const scheme of SCHEMES) {
     const problems = await looks(visitor, 'sign-in', scheme);
     await visitor.context().close();
     const page = await newcomer(browser, server, options);
-    await drawn(page);
-    problems.push(...(await looks(page, 'gallery', scheme)));
+    problems.push(...(await looks(page, 'talks', scheme)));
     await goTo(page, 'Characters');
+    await cardOf(page, 'Tony Stark').waitFor();
+    problems.push(...(await looks(page, 'characters', scheme)));
     await page.getByRole('button', { name: 'Make a character' }).click();
     await page.getByRole('dialog').waitFor();
     problems.push(...(await looks(page, 'make', scheme)));
     await page.keyboard.press('Escape');
-    await goTo(page, 'Talks');
     await sitDown(page);
     await say(page, 'Good evening. Is the armour always this loud, or only when there are guests in the house?');
     await answered(page, 1);

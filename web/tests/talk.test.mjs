@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
-import { answered, box, doWithLast, lines, newcomer, press, say, sitDown, yourTalks } from './guest.mjs';
+import { answered, box, doWithLast, lines, newcomer, openSeats, press, say, setTable, sitDown, WITH_LIST, yourTalks } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, until } from './support.mjs';
 
 const DESK = { reducedMotion: 'reduce' };
@@ -72,20 +72,15 @@ test('a second talk with a card asks whether it is a new story, and the answer h
   assert.deepEqual(items.map(({ separate }) => separate), [true, true, undefined]);
 });
 
+async function keepApart(page) {
+  await openSheet(page);
+  await page.getByRole('checkbox', { name: /^Keep it apart/ }).check();
+  await press(page, 'Save');
+}
+
 const SEPARATE_TALKS = {
-  async chat(page) {
-    await sitDown(page, 'Orla');
-    await openSheet(page);
-    await page.getByRole('checkbox', { name: /^Keep it apart/ }).check();
-    await press(page, 'Save');
-  },
-  async room(page) {
-    await press(page, 'A table for several');
-    await page.getByRole('checkbox', { name: /Orla/ }).check();
-    await page.getByRole('checkbox', { name: /^Keep it apart/ }).check();
-    assert.deepEqual(await faultsOf(page, 'talk-new-table'), []);
-    await press(page, 'Sit down together');
-  },
+  chat: (page) => sitDown(page, 'Orla').then(() => keepApart(page)),
+  room: (page) => setTable(page, 'Orla').then(() => keepApart(page)),
 };
 
 for (const [kind, options] of [['chat', DESK], ['room', PHONE]]) {
@@ -174,7 +169,7 @@ test('a chat with Rachel becomes a room through an invitation, and the newcomer 
   await ann.waitForURL(`**/rooms/${id}`);
   await log(ann).getByText('I keep a newt.').waitFor();
 
-  await ann.setViewportSize({ width: 1440, height: 900 });
+  await openSeats(ann);
   await ann.getByRole('switch', { name: 'Share the earlier lines' }).check();
   await log(bob).getByText('I keep a newt.').waitFor();
   assert.deepEqual(await faultsOf(ann, 'story-shared'), []);
@@ -183,7 +178,7 @@ test('a chat with Rachel becomes a room through an invitation, and the newcomer 
 });
 
 test('adding a second character turns a chat into a room in every tab, and a seat’s notebook has check-ins', async () => {
-  const page = await newcomer(browser, server, DESK);
+  const page = await newcomer(browser, server, { ...DESK, ...WITH_LIST });
   await page.goto(`${server.url}/talks?world=friends&with=rachel`);
   await press(page, 'Talk with Rachel');
   await say(page, 'Where is Ross?');
@@ -195,25 +190,64 @@ test('adding a second character turns a chat into a room in every tab, and a sea
   await other.getByText('Rachel is here', { exact: true }).waitFor();
   await openSheet(page);
   await press(page, 'Bring a character');
-  await page.getByRole('radio', { name: /Ross/ }).check();
+  await page.getByRole('searchbox', { name: /^Find by name/ }).fill('Tony');
+  await page.getByText('Tony Stark lives in Companions, and can’t join this table.').waitFor();
+  await page.getByRole('searchbox', { name: /^Find by name/ }).fill('');
+  await page.getByRole('checkbox', { name: /Ross/ }).check();
   assert.deepEqual(await faultsOf(page, 'talk-bring'), []);
   await press(page, 'Bring them');
   await page.getByText(NEWCOMER_KNOWS_NOTHING).waitFor();
-  await page.getByRole('list', { name: 'At the table' }).getByText('Ross', { exact: true }).waitFor();
   await other.waitForURL(`**/rooms/${id}`);
   await until('one talk in the list', async () => (await yourTalks(page).locator(`a[href$="${id}"]`).evaluateAll((all) => all.map((a) => a.pathname))).join() === `/rooms/${id}`);
   assert.deepEqual(await faultsOf(page, 'talk-widened-desk'), []);
 
+  await openSeats(page);
   await press(page, 'What Ross remembers');
   await page.getByLabel('About what').fill('Ask about fossils');
   await press(page, 'Allow it');
   await page.getByText('They will write to you').waitFor();
   await page.reload();
+  await openSeats(page);
   await press(page, 'What Ross remembers');
   assert.equal(await page.getByLabel('About what').inputValue(), 'Ask about fossils');
   assert.deepEqual(await faultsOf(page, 'talk-check-in'), []);
   await press(page, 'End it');
   await page.getByText('Ross will no longer write first').waitFor();
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
+test('Back closes a sheet and stays in the talk, and what was typed is there again', async () => {
+  const page = await withOrla(DESK);
+  await sitDown(page, 'Orla');
+  await say(page, 'Good evening.');
+  await answered(page, 1);
+  await page.waitForURL(/\/chat\/.+\/.+$/);
+  const address = page.url();
+  const note = page.getByLabel('Author’s note');
+
+  for (const close of [() => page.goBack(), () => page.keyboard.press('Escape')]) {
+    await openSheet(page);
+    await note.fill(`${await note.inputValue()}Rain. `);
+    await close();
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    assert.equal(page.url(), address);
+  }
+
+  await openSheet(page);
+  await page.getByText('is not saved yet').waitFor();
+  assert.equal(await note.inputValue(), 'Rain. Rain. ');
+  await press(page, 'Delete this talk');
+  await page.getByRole('alertdialog').waitFor();
+  await page.goBack();
+  await page.getByRole('alertdialog').waitFor({ state: 'detached' });
+  await press(page, 'Save');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  assert.equal((await (await page.request.get(`${server.url}/me/sessions`)).json()).items[0].note, 'Rain. Rain.');
+
+  await until('the sheets’ entries to be gone', () => page.evaluate(() => history.state.sheets === 0));
+  await page.goBack();
+  await page.getByRole('heading', { level: 1, name: 'Characters' }).waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });

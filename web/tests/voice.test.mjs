@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
-import { answered, box, goTo, newcomer, press, say, sitDown } from './guest.mjs';
+import { answered, box, fromMenu, goTo, newcomer, press, say, setTable, sitDown } from './guest.mjs';
 import { faultsOf, lines, live, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 const PHONE = { reducedMotion: 'reduce', viewport: { width: 390, height: 844 } };
@@ -81,8 +81,11 @@ const hasSaid = (page, count) => until(`${count} utterances`, async () => (await
 const slowDown = (page) => page.evaluate(() => Object.assign(speech, { isSlow: true }) && null);
 const isCancelled = (page, count) => until('silence', () => page.evaluate((wanted) => speech.cancels === wanted, count));
 
+/** In a talk, the button is in the talk's menu. */
+const openVoice = async (page) => ((await box(page).count()) > 0 ? fromMenu(page, 'Voice') : press(page, 'Voice'));
+
 async function turn(page, name, notice) {
-  await press(page, 'Voice');
+  await openVoice(page);
   await page.getByRole('dialog').getByText(notice).waitFor();
   await page.getByRole('switch', { name }).click();
   assert.deepEqual(await faultsOf(page, 'voice-sheet'), []);
@@ -121,7 +124,7 @@ test('in a chat, new answers are read once that is chosen: each once, without di
 
   await turnReading(page);
   const other = voice.startsWith('Ann') ? 'Ben' : 'Ann';
-  await press(page, 'Voice');
+  await openVoice(page);
   await page.getByLabel('Voice of Tony Stark').selectOption(other);
   await press(page, 'Close');
   await ask(page, 5);
@@ -135,10 +138,7 @@ test('in a chat, new answers are read once that is chosen: each once, without di
 test('at a table, each character has a voice of their own', async () => {
   const page = await withStandIns(await newcomer(browser, server, PHONE));
   await turnReading(page);
-  await press(page, 'A table for several');
-  await page.getByRole('checkbox', { name: /^Tony Stark/ }).check();
-  await page.getByRole('checkbox', { checked: false }).first().click();
-  await press(page, 'Sit down together');
+  await setTable(page, 'Tony Stark', 'Ines Okafor');
   await say(page, 'Everybody: how are you?');
   await until('two voices', async () => new Set((await said(page)).map(({ voice }) => voice)).size === 2);
   assert.deepEqual((await said(page)).filter(({ text }) => text.includes('how are you')), []);
@@ -167,7 +167,7 @@ test('the conversation that one listens to waits for its voices, and earlier lin
 
 test('the choices open with the browser’s own speech too', async () => {
   const page = await visit(browser, server.url, PHONE);
-  await press(page, 'Voice');
+  await openVoice(page);
   await page.getByText('sends what you say to its maker').waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
@@ -177,7 +177,7 @@ test('dictation adds to the draft, and the page says whether speech goes to the 
   for (const isLocal of [true, false]) {
     const page = await withStandIns(await newcomer(browser, server, PHONE), isLocal);
     await sitDown(page);
-    await press(page, 'Voice');
+    await openVoice(page);
     await page.getByText(isLocal ? 'the lines are sent nowhere' : 'sends each line to its maker').waitFor();
     await press(page, 'Close');
     await turn(page, 'Take dictation', isLocal ? 'the sound is sent nowhere' : 'sends what you say to its maker');

@@ -31,5 +31,6 @@ export function moment(time: string, nowMs: number): string {
 /** `3 Mar 2026`. */
 export const wholeDate = (time: string): string => valid(time)?.toLocaleDateString('en-GB', { dateStyle: 'medium' }) ?? '';
 
-/** In the currency of the server's prices, which has no name here. */
-export const money = (sum: number): string => sum.toFixed(4);
+/** The prices that an operator has set have no currency. */
+export const money = (sum: number, currency?: string): string =>
+  currency ? sum.toLocaleString('en', { style: 'currency', currency, maximumFractionDigits: 4 }) : sum.toFixed(4);

@@ -29,7 +29,7 @@ it('the menu has no entries for features that the server lacks', () => {
   expect(menuOf([table])).toEqual(['home']);
   expect(menuOf([nest])).toEqual(['home', 'you']);
   expect(menuOf([chat])).toEqual(['home', 'cards', 'talks', 'you']);
-  expect(menuOf(all)).toEqual(['home', 'worlds', 'cards', 'talks', 'you']);
+  expect(menuOf(all)).toEqual(['home', 'cards', 'talks', 'you']);
 });
 
 it('the menu leads the operator to the server, and people to what they have in closed worlds', () => {

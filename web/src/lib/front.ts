@@ -21,10 +21,7 @@ export const stageOf = (world: World): World['stage'] => (isPersonal(world) || m
 export const isWatched = (world: World): boolean =>
   mayEnter(world) && !isPersonal(world) && !(world.stage === 'wall' && world.talk === 'chat');
 
-/** People can have characters of their own here, or this visitor operates the server, and so always can. */
-export const takesCards = (worlds: readonly World[]): boolean => worlds.some(({ talk, mayOperateServer }) => talk === 'chat' || mayOperateServer);
-
-const MENU = ['home', 'worlds', 'cards', 'talks', 'you', 'server'] as const;
+const MENU = ['home', 'cards', 'talks', 'you', 'server'] as const;
 export type MenuEntry = (typeof MENU)[number];
 
 /**
@@ -35,7 +32,7 @@ export function menuOf(worlds: readonly World[], isSignedIn = false): MenuEntry[
   const talks = isSignedIn || worlds.some(hasTalks);
   const hasAccounts = talks || worlds.some(({ access }) => access !== 'open');
   const server = worlds.some(({ mayOperateServer }) => mayOperateServer);
-  const has = { home: true, worlds: worlds.length > 1, cards: isSignedIn || takesCards(worlds), talks, you: hasAccounts, server };
+  const has = { home: true, cards: talks || server, talks, you: hasAccounts, server };
   return MENU.filter((entry) => has[entry]);
 }
 

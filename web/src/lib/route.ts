@@ -73,7 +73,6 @@ export function withQuery(path: string, query: Record<string, string>): string {
 /** Paths of the views. */
 export const to = {
   home: (): string => '/',
-  worlds: (): string => '/worlds',
   world: worldPath,
   people: (world: string): string => `${worldPath(world)}/people`,
   character: (world: string, slug: string): string => `${worldPath(world)}/people/${part(slug)}`,

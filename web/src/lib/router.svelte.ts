@@ -10,32 +10,103 @@ class Router {
   arriving = false;
 
   #path = location.pathname;
+  /** How to close each open sheet, the topmost last. Each has an entry in the history, so that Back closes it. */
+  #sheets: (() => void)[] = [];
+  /** The address that the history was last given. It may have been replaced while a sheet was open. */
+  #written = '';
+  /** Going back takes a moment. These changes to the history wait for it; null if nothing has to wait. */
+  #waiting: (() => void)[] | null = null;
+  /** Marks the entries of the view whose sheets are open. */
+  #mark = 0;
 
   constructor() {
-    addEventListener('popstate', () => this.#read());
+    addEventListener('popstate', () => this.#popped());
     document.addEventListener('click', (event) => this.#clicked(event));
   }
 
   /** Navigates. `stay` leaves the focus where it is, as for a choice that changes what is beside it. */
   go(path: string, { replace = false, stay = false } = {}): void {
-    if (replace) history.replaceState(null, '', path);
-    else history.pushState(null, '', path);
-    this.#read();
+    const url = new URL(path, location.href);
+    if (!replace) {
+      this.#closeSheets(0);
+      this.#dropEntries();
+    }
+    this.#write(() => {
+      this.#written = path;
+      if (replace) history.replaceState(history.state, '', path);
+      else history.pushState(null, '', path);
+      if (!replace && !url.hash) scrollTo(0, 0);
+    });
+    this.#read(url);
     if (stay) this.arriving = false;
-    if (!replace && !this.hash) scrollTo(0, 0);
+  }
+
+  /** Lets Back close a sheet that has just opened. Call the result when it is gone. */
+  addSheet(close: () => void): () => void {
+    const sheets = this.#sheets.push(close);
+    this.#write(() => {
+      if (sheets === 1) {
+        this.#mark = Math.random();
+        history.replaceState({ mark: this.#mark, sheets: 0 }, '');
+      }
+      this.#written = location.href;
+      history.pushState({ mark: this.#mark, sheets }, '');
+    });
+    return () => {
+      this.#sheets = this.#sheets.filter((other) => other !== close);
+      this.#dropEntries();
+    };
   }
 
   /** Changes the query of this view and leaves no trace in the history. */
   ask(query: Record<string, string>): void {
-    this.go(withQuery(location.pathname, query), { replace: true });
+    this.go(withQuery(this.#path, query), { replace: true });
   }
 
-  #read(): void {
-    if (location.pathname !== this.#path) this.arriving = true;
-    this.#path = location.pathname;
-    this.route = match(location.pathname);
-    this.query = new URLSearchParams(location.search);
-    this.hash = location.hash;
+  #write(change: () => void): void {
+    if (this.#waiting) this.#waiting.push(change);
+    else change();
+  }
+
+  /** How many sheets were open when the current entry was made; null for an entry of another view. */
+  #depth(): number | null {
+    const state = history.state as { mark?: number; sheets: number } | null;
+    return state && state.mark === this.#mark ? state.sheets : null;
+  }
+
+  /** Leaves the entries of sheets that are no longer open. */
+  #dropEntries(): void {
+    const kept = this.#sheets.length;
+    this.#write(() => {
+      const extra = (this.#depth() ?? 0) - kept;
+      if (extra <= 0) return;
+      this.#waiting = [];
+      history.go(-extra);
+    });
+  }
+
+  #closeSheets(kept: number): void {
+    for (const close of this.#sheets.splice(kept).reverse()) close();
+  }
+
+  #popped(): void {
+    const waiting = this.#waiting;
+    const depth = this.#depth();
+    const staysInView = depth !== null && (waiting !== null || this.#sheets.length > depth);
+    this.#waiting = null;
+
+    if (staysInView) history.replaceState(history.state, '', this.#written);
+    else this.#read(location);
+    if (waiting === null) this.#closeSheets(depth ?? 0);
+    for (const change of waiting ?? []) this.#write(change);
+  }
+
+  #read({ pathname, search, hash }: Location | URL): void {
+    if (pathname !== this.#path) this.arriving = true;
+    this.#path = pathname;
+    this.route = match(pathname);
+    this.query = new URLSearchParams(search);
+    this.hash = hash;
   }
 
   #clicked(event: MouseEvent): void {

@@ -8,6 +8,9 @@ import { hasChat } from './front';
 
 const RETRY_MS = 3_000;
 
+/** index.html preloads this address. */
+const fetchWorlds = () => ask(client.GET('/api/worlds', { params: { query: { built_in: true } } }));
+
 class Worlds {
   all = $state.raw<World[] | null>(null);
   /** The home of people's characters that have no other. It is in no list. */
@@ -45,9 +48,10 @@ class Worlds {
     });
   }
 
-  /** The server's world, if it has only one. */
-  get only(): World | null {
-    return this.all?.length === 1 ? (this.all[0] ?? null) : null;
+  /** The world that Home shows: the one that the server was started with, if it was started with one. */
+  get front(): World | null {
+    const started = this.all?.filter(({ opened }) => !opened) ?? [];
+    return started.length === 1 ? (started[0] ?? null) : null;
   }
 
   named(name: string | null | undefined): World | null {
@@ -71,7 +75,7 @@ class Worlds {
 
   async load(): Promise<void> {
     try {
-      const list = await ask(client.GET('/api/worlds'));
+      const list = await fetchWorlds();
       this.all = list.items;
       this.builtIn = list.builtIn ?? null;
       this.error = null;
@@ -91,7 +95,7 @@ class Worlds {
   async refresh(): Promise<void> {
     if (this.all === null) return;
     // If this fails the list stays as it was; the page says elsewhere that the server is away.
-    const list = await ask(client.GET('/api/worlds')).catch(() => null);
+    const list = await fetchWorlds().catch(() => null);
     if (list === null) return;
     if (JSON.stringify(list.items) !== JSON.stringify(this.all)) this.all = list.items;
     if (JSON.stringify(list.builtIn ?? null) !== JSON.stringify(this.builtIn)) this.builtIn = list.builtIn ?? null;

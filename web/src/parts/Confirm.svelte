@@ -1,8 +1,9 @@
 <script lang="ts">
   import { AlertDialog } from 'bits-ui';
-  import type { Snippet } from 'svelte';
+  import { onMount, type Snippet } from 'svelte';
   import { describeError } from '../lib/api/plain';
   import { lengthLimit } from '../lib/length-limit';
+  import { router } from '../lib/router.svelte';
 
   interface Props {
     title: string;
@@ -22,6 +23,8 @@
   let password = $state('');
   let busy = $state(false);
   let failure = $state<string | null>(null);
+
+  onMount(() => router.addSheet(() => onclose()));
 
   async function go(event: SubmitEvent): Promise<void> {
     event.preventDefault();

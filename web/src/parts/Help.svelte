@@ -3,26 +3,22 @@
 <div class="help">
   <details>
     <summary>How do I talk with a character?</summary>
-    <p>Choose somebody under Talks, or press <em>Join in</em> while you watch a conversation. Send an empty line to let them continue.</p>
+    <p>Choose somebody under Characters, or press <em>Join in</em> while you watch a conversation. Send an empty line to let them continue.</p>
   </details>
   <details>
     <summary>Why do the answers sound canned?</summary>
     <p>
       Without a language model, characters speak from a script. Whoever runs the server can open this page on the server’s own machine and
-      connect one in a world’s About tab: Ollama, LM Studio, llama.cpp, KoboldCpp, OpenRouter, OpenAI, Anthropic or Gemini.
+      connect one under Server: Ollama, LM Studio, llama.cpp, KoboldCpp, OpenRouter, OpenAI, Anthropic or Gemini.
     </p>
   </details>
   <details>
     <summary>How do I add my own character?</summary>
-    <p>Open Characters and sign in. Drop your cards or their folder there, or press <em>Make a character</em>.</p>
+    <p>Open Characters. Drop your cards or their folder there, or press <em>Make a character</em>.</p>
   </details>
   <details>
     <summary>How does my phone or a friend get in?</summary>
-    <p>
-      By default only the server’s own machine can reach it. On a network that you trust, start it with
-      <code>parlor up --listen 0.0.0.0:8000</code> and open that machine’s network address, such as <code>http://192.168.1.20:8000</code>.
-      Everybody on the network can then use it, unencrypted. Over the internet, use a VPN.
-    </p>
+    <p>By default only the server’s own machine can reach it. Whoever runs it finds the steps under Server.</p>
   </details>
   <details>
     <summary>Who can read what I write?</summary>
@@ -33,11 +29,7 @@
   </details>
   <details>
     <summary>I forgot my password</summary>
-    <p>Whoever runs the server can set a new one with <code>parlor account password USERNAME</code>.</p>
-  </details>
-  <details>
-    <summary>Something doesn’t work</summary>
-    <p>On the server, <code>parlor doctor</code> says what is wrong and how to fix it. <code>parlor help --all</code> lists all commands.</p>
+    <p>Whoever runs the server can set a new one.</p>
   </details>
 </div>
 <p>For programs, the <a href="/docs/">API reference</a> lists every route of this server.</p>

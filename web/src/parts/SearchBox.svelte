@@ -7,8 +7,10 @@
     /** Called with the query on Enter; with `asTyped`, also after a pause in typing. */
     onfind?: (words: string) => void;
     asTyped?: boolean;
+    /** The page below the sheet may have a search of its own, which remains the landmark. */
+    isInSheet?: boolean;
   }
-  let { label, value = $bindable(''), onfind, asTyped = false }: Props = $props();
+  let { label, value = $bindable(''), onfind, asTyped = false, isInSheet = false }: Props = $props();
 
   const TYPING_MS = 300;
   let typing: ReturnType<typeof setTimeout> | undefined;
@@ -27,8 +29,8 @@
   $effect(() => () => clearTimeout(typing));
 </script>
 
-<form role="search" onsubmit={find}>
-  <Search size={18} aria-hidden="true" />
+<form role={isInSheet ? undefined : 'search'} onsubmit={find}>
+  <span><Search size={18} aria-hidden="true" /></span>
   <input type="search" class="field" dir="auto" autocomplete="off" autocapitalize="none" aria-label={label} placeholder={label} bind:value oninput={type} />
 </form>
 
@@ -38,7 +40,8 @@
     flex: 1 1 16rem;
     max-width: 24rem;
   }
-  form :global(svg) {
+  span {
+    display: grid;
     position: absolute;
     left: var(--s3);
     top: 50%;

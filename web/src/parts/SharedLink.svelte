@@ -1,8 +1,10 @@
 <script lang="ts">
   import { Answer } from '../lib/api/answer.svelte';
+  import { to } from '../lib/route';
   import { fetchSharedAddress } from '../lib/talks/address';
   import { copy } from '../lib/talks/clipboard';
   import { isLocalLink } from '../lib/talks/local-link';
+  import { worlds } from '../lib/worlds.svelte';
 
   // A link to a page of this server, as somebody else can open it.
   let { path, label }: { path: string; label: string } = $props();
@@ -23,14 +25,7 @@
     {#if isLocalLink(link)}
       <p role="note">
         <strong>This link works only on this computer.</strong>
-        {#if reach === 'machine'}
-          Parlor accepts no connections from other devices. To let in a network that you trust, start it again with
-          <code>--listen 0.0.0.0:{location.port || 80}</code>, and get a new link here. If it is behind a proxy or a tunnel, put that address into the
-          setting <code>public_url</code>.
-        {:else}
-          {reach === 'network' ? 'This computer seems to be in no network.' : 'Parlor doesn’t know how others reach it.'}
-          Put the address that they use into the setting <code>public_url</code>, and start it again.
-        {/if}
+        {#if worlds.isOperator}<a href={to.server()}>See how to let others in</a>.{:else}Whoever runs the server can let others in.{/if}
       </p>
     {:else if reach === 'network'}
       <p class="soft">It works in this computer’s network, such as your Wi-Fi. If it doesn’t open there, allow Parlor in the firewall.</p>
@@ -54,9 +49,5 @@
   select {
     grid-column: 1 / -1;
     font-size: var(--text-s);
-  }
-  code {
-    font-family: var(--mono);
-    font-size: 0.85em;
   }
 </style>

@@ -1,7 +1,9 @@
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
   import { Dialog } from 'bits-ui';
-  import type { Snippet } from 'svelte';
+  import { onMount, type Snippet, untrack } from 'svelte';
+  import { router } from '../lib/router.svelte';
+  import { TypedTexts } from '../lib/typed';
 
   interface Props {
     title: string;
@@ -11,9 +13,19 @@
     children: Snippet;
   }
   let { title, about, onclose, head, children }: Props = $props();
+
+  const typed = new TypedTexts(untrack(() => title));
+  let isRestored = $state(false);
+
+  function close(): void {
+    typed.keep();
+    onclose();
+  }
+
+  onMount(() => router.addSheet(close));
 </script>
 
-<Dialog.Root open onOpenChange={(open) => !open && onclose()}>
+<Dialog.Root open onOpenChange={(open) => !open && close()}>
   <Dialog.Portal>
     <Dialog.Overlay class="sheet-overlay" />
     <Dialog.Content class="sheet" preventScroll={false}>
@@ -26,7 +38,10 @@
         <Dialog.Close class="icon-button" aria-label="Close"><X size={20} aria-hidden="true" /></Dialog.Close>
       </div>
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <div class="sheet-body" tabindex="0" role="region" aria-label={title}>{@render children()}</div>
+      <div class="sheet-body" tabindex="0" role="region" aria-label={title} {@attach (body) => typed.watch(body, () => (isRestored = true))}>
+        {#if isRestored}<p class="soft sheet-restored" role="status">What you had typed is still here, and is not saved yet.</p>{/if}
+        {@render children()}
+      </div>
     </Dialog.Content>
   </Dialog.Portal>
 </Dialog.Root>
@@ -83,6 +98,9 @@
       overflow-y: auto;
       overscroll-behavior: contain;
       padding: var(--s5);
+    }
+    .sheet-restored {
+      margin-bottom: var(--s3);
     }
     .sheet-body:focus-visible {
       outline-offset: -3px;

@@ -1,5 +1,6 @@
 <script lang="ts">
-  import type { World } from '../lib/api/client';
+  import { describe, type World } from '../lib/api/client';
+  import { bundled } from '../lib/bundled.svelte';
   import { casts } from '../lib/casts.svelte';
   import { plural } from '../lib/format';
   import { isWatched } from '../lib/front';
@@ -30,12 +31,19 @@
   let failure = $state<string | null>(null);
 
   setPageTitle(() => ['About', world.title]);
+
+  const close = (): Promise<unknown> => bundled.close(world.name).catch((error: unknown) => (failure = describe(error)));
 </script>
 
 <div class="page">
   <div class="top">
     <h1 use:heading>About {world.title}</h1>
-    {#if world.mayOperateServer}<EditLink world={world.name} />{/if}
+    {#if world.mayOperateServer}
+      <div class="controls">
+        <EditLink world={world.name} />
+        {#if world.opened}<button type="button" class="button" title="Closing a world deletes nothing" onclick={close}>Close this world</button>{/if}
+      </div>
+    {/if}
   </div>
   <p class="speech lead">{world.about}</p>
 
@@ -78,9 +86,9 @@
         <span class="pause">{world.paused ? 'Paused' : 'Running'} <PauseButton {world} isHeld={false} onfailure={(text) => (failure = text)} /></span>
         <a class="button" href={to.ops()}>Operations</a>
       </div>
-      <p class="failure" role="alert">{failure ?? ''}</p>
     </section>
   {/if}
+  <p class="failure" role="alert">{failure ?? ''}</p>
 </div>
 
 <style>

@@ -1,5 +1,6 @@
 <script lang="ts">
   import FileUp from '@lucide/svelte/icons/file-up';
+  import { untrack } from 'svelte';
   import { droppedFiles, picked, type PickedFile } from '../lib/characters/dropped';
   import { importer } from '../lib/characters/importer.svelte';
   import { sentence } from '../lib/editor/requests';
@@ -10,7 +11,8 @@
   import Collection from '../parts/characters/Collection.svelte';
   import ImportReport from '../parts/characters/ImportReport.svelte';
   import Later from '../parts/Later.svelte';
-  import SignIn from '../parts/you/SignIn.svelte';
+  import Sheet from '../parts/Sheet.svelte';
+  import AccountForm from '../parts/you/AccountForm.svelte';
   import WhoIsHere from '../parts/you/WhoIsHere.svelte';
 
   const NEWS_MS = 8_000;
@@ -18,12 +20,14 @@
 
   /** The character in the editor; without an id, a new one. */
   let edited = $state.raw<{ id?: string } | null>(null);
+  /** What somebody without an account has asked for. */
+  let afterSignIn = $state.raw<(() => void) | null>(null);
   let isDragging = $state(false);
   let news = $state('');
   let failure = $state<string | null>(null);
 
   const hasAccount = $derived(me.account !== null && !me.isGuest);
-  const takesFiles = $derived(hasAccount && worlds.takesCards && edited === null);
+  const takesFiles = $derived(worlds.takesCards && edited === null);
 
   setPageTitle(() => ['Characters']);
 
@@ -33,12 +37,25 @@
     return () => clearTimeout(timer);
   });
 
+  $effect(() => {
+    const work = afterSignIn;
+    if (!hasAccount) edited = null;
+    if (!hasAccount || !work) return;
+    afterSignIn = null;
+    untrack(work);
+  });
+
+  function withAccount(work: () => void): void {
+    if (hasAccount) work();
+    else afterSignIn = work;
+  }
+
   async function take(reading: PickedFile[] | Promise<PickedFile[]>): Promise<void> {
     failure = null;
     try {
       const files = await reading;
       if (files.length === 0) throw new Error('There are no files in it.');
-      importer().add(files);
+      withAccount(() => importer().add(files));
     } catch (error) {
       failure = sentence(error);
     }
@@ -77,35 +94,29 @@
 {/snippet}
 
 <WhoIsHere>
-  {#key me.visitor}
-    {#if !hasAccount}
-      <SignIn
-        title="Characters"
-        lead="Bring your character cards from SillyTavern and other programs, or write a character of your own."
-        note="You need an account on this server for that, so that they stay yours alone."
-      />
-    {:else}
-      <div class="page" class:dragging={isDragging}>
-        <div class="head">
-          <div>
-            <h1 class="page-title" use:heading>Characters</h1>
-            {#if worlds.takesCards}<p class="soft lead">Choose one to talk. To add cards, drop files or a folder anywhere on this page.</p>{/if}
-          </div>
-          {#if worlds.takesCards}
-            <label class="button primary"><input class="hidden-text" type="file" multiple {onchange} />Import cards</label>
-            <label class="button"><input class="hidden-text" type="file" webkitdirectory {onchange} />Import a folder</label>
-            <button type="button" class="button" onclick={() => (edited = {})}>Make a character</button>
-          {/if}
-        </div>
-        {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
-        <p class="news" role="status">{#if news}<span>{news}</span>{/if}</p>
-        <ImportReport />
-
-        <Collection onedit={(id) => (edited = { id })} {empty} />
+  <div class="page" class:dragging={isDragging}>
+    <div class="head">
+      <div>
+        <h1 class="page-title" use:heading>Characters</h1>
+        <p class="soft lead">Choose one to talk.{worlds.takesCards ? ' To add your own, drop their cards or a folder anywhere on this page.' : ''}</p>
       </div>
-      {#if edited}<Later load={loadSheet} props={{ ...edited, onclose: () => (edited = null), ondone: (words: string) => (news = words) }} as="sheet" />{/if}
-    {/if}
-  {/key}
+      {#if worlds.takesCards}
+        <label class="button"><input class="hidden-text" type="file" multiple {onchange} />Import cards</label>
+        <label class="button"><input class="hidden-text" type="file" webkitdirectory {onchange} />Import a folder</label>
+        <button type="button" class="button" onclick={() => withAccount(() => (edited = {}))}>Make a character</button>
+      {/if}
+    </div>
+    {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+    <p class="news" role="status">{#if news}<span>{news}</span>{/if}</p>
+    <ImportReport />
+    <Collection onedit={(id) => (edited = { id })} {empty} />
+  </div>
+  {#if edited && hasAccount}<Later load={loadSheet} props={{ ...edited, onclose: () => (edited = null), ondone: (words: string) => (news = words) }} as="sheet" />{/if}
+  {#if afterSignIn}
+    <Sheet title="Your own characters" about="You need an account on this server, so that they stay yours alone." onclose={() => (afterSignIn = null)}>
+      <AccountForm beginsNew level={3} />
+    </Sheet>
+  {/if}
 </WhoIsHere>
 
 <style>

@@ -29,6 +29,6 @@
 {:catch error}
   <Notice level={1} title="This world can’t be edited" text="{sentence(error)}{unsavedOf(name) ? ' Your unsaved changes are kept in this tab.' : ''}">
     {#if isPassing(error)}<button type="button" class="button primary" onclick={() => (loading = load(name))}>Try again</button>{/if}
-    <a class="button" href={to.server()}>See all worlds</a>
+    <a class="button" href={to.home()}>See all worlds</a>
   </Notice>
 {/await}

@@ -5,30 +5,28 @@
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
   import { setPageTitle } from '../lib/title.svelte';
-  import { worlds } from '../lib/worlds.svelte';
   import Meanwhile from '../parts/home/Meanwhile.svelte';
+  import WorldList from '../parts/home/WorldList.svelte';
   import WorldWindow from '../parts/home/WorldWindow.svelte';
   import SearchBox from '../parts/SearchBox.svelte';
   import Welcome from '../parts/shell/Welcome.svelte';
 
-  /** Home, or the list of worlds. Both show the same cards, but the list gives more detail. */
-  let { all, isHome }: { all: readonly World[]; isHome: boolean } = $props();
+  /** Home on a server that was started with several worlds. */
+  let { all }: { all: readonly World[] } = $props();
 
-  setPageTitle(() => [isHome ? null : 'Worlds']);
+  setPageTitle(() => [null]);
 </script>
 
 <div class="page">
   <div class="head">
-    <h1 class="page-title" use:heading={isHome}>
-      {#if isHome}{WELCOME} <span class="soft"><Welcome /></span>{:else}Worlds{/if}
-    </h1>
-    <SearchBox label="Find a character or a line" onfind={(q) => router.go(to.search(q))} />
+    <h1 class="page-title" use:heading>{WELCOME} <span class="soft"><Welcome /></span></h1>
+    <SearchBox label="Find a line" onfind={(q) => router.go(to.search(q))} />
   </div>
-  {#if isHome}<Meanwhile />{/if}
-  <ul class="windows" class:rows={!isHome} aria-label="Worlds">
-    {#each all as world (world.name)}<li><WorldWindow {world} isWide={!isHome} /></li>{/each}
+  <Meanwhile />
+  <ul class="windows" aria-label="Worlds">
+    {#each all as world (world.name)}<li><WorldWindow {world} /></li>{/each}
   </ul>
-  {#if worlds.isOperator}<p class="soft foot">You run this server: <a href={to.server()}>open or close worlds, and connect a model</a>.</p>{/if}
+  <WorldList withoutOpen />
 </div>
 
 <style>
@@ -60,12 +58,5 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     min-width: 0;
-  }
-  .rows li {
-    flex-basis: 100%;
-  }
-  .foot {
-    padding-top: var(--s6);
-    font-size: var(--text-s);
   }
 </style>

@@ -8,6 +8,7 @@
   import { router } from '../lib/router.svelte';
   import { setPageTitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
+  import DraftList from '../parts/drafting/DraftList.svelte';
   import DraftProgress from '../parts/drafting/DraftProgress.svelte';
   import MadeWorld from '../parts/editor/MadeWorld.svelte';
   import NewWorldForm from '../parts/editor/NewWorldForm.svelte';
@@ -42,6 +43,7 @@
     {#if files.value?.canCreate === false}
       <NoNewWorlds />
     {:else}
+      <DraftList />
       <NewWorldForm {originals} copy={router.query.get('copy')} {onmade} />
     {/if}
   {/if}

@@ -1,21 +1,17 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { CharacterSearch } from '../lib/characters/search.svelte';
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
+  import { to, withQuery } from '../lib/route';
   import { router } from '../lib/router.svelte';
   import { fetchLines, type FoundLines } from '../lib/talks/found';
   import { talkList } from '../lib/talks/list.svelte';
-  import { peopleIn } from '../lib/talks/people';
   import { matches } from '../lib/talks/search';
   import { setPageTitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import FoundLineList from '../parts/talks/FoundLineList.svelte';
-  import PersonCards from '../parts/talks/PersonCards.svelte';
   import SearchBox from '../parts/SearchBox.svelte';
   import TalkList from '../parts/talks/TalkList.svelte';
-
-  const PEOPLE_FIRST = 6;
 
   const q = $derived(router.query.get('q')?.trim() ?? '');
   let typed = $state(untrack(() => q));
@@ -25,13 +21,11 @@
   let box: HTMLElement | undefined = $state();
 
   const isKnown = $derived(me.ready && worlds.all !== null);
-  const search = new CharacterSearch(() => (q === '' ? null : { q }));
-  const people = $derived(q === '' ? [] : (worlds.all ?? []).flatMap((world) => peopleIn(world, q, search.items)));
   const talks = $derived(q === '' || !me.ready ? [] : talkList().all.filter(({ name, title }) => matches(q, name, title)));
   const outcome = $derived.by(() => {
-    if (q === '') return 'Type a name, an interest, or a few words that were said.';
+    if (q === '') return 'Type a few words that were said.';
     if (lines === null) return 'Searching …';
-    const isAny = people.length + talks.length + lines.own.length + lines.public.length > 0;
+    const isAny = talks.length + lines.own.length + lines.public.length > 0;
     return isAny || lines.failure ? '' : 'Nothing has all of these words. Try fewer, or others.';
   });
 
@@ -60,15 +54,10 @@
 
 <div class="page search">
   <h1 class="page-title" use:heading>Search</h1>
-  <div class="box" bind:this={box}><SearchBox label="Characters, talks and lines" bind:value={typed} asTyped onfind={(words) => router.ask({ q: words })} /></div>
+  <div class="box" bind:this={box}><SearchBox label="Talks and lines" bind:value={typed} asTyped onfind={(words) => router.ask({ q: words })} /></div>
   <p class="soft" role="status">{outcome}</p>
   {#if lines?.failure}<p role="alert">{lines.failure} <button type="button" class="button small" onclick={() => (round += 1)}>Try again</button></p>{/if}
-  {#if people.length > 0}
-    <section aria-labelledby="found-people">
-      <h2 id="found-people">Characters</h2>
-      <PersonCards {people} first={PEOPLE_FIRST} leadsTo="page" />
-    </section>
-  {/if}
+  {#if q !== ''}<p><a href={withQuery(to.cards(), { q })}>Look for a character with these words</a></p>{/if}
   {#if talks.length > 0}
     <section aria-labelledby="found-talks">
       <h2 id="found-talks">Your talks</h2>

@@ -6,7 +6,6 @@
   import Later from '../parts/Later.svelte';
   import ConnectButton from '../parts/model/ConnectButton.svelte';
   import Notice from '../parts/Notice.svelte';
-  import WorldList from '../parts/server/WorldList.svelte';
   import WhoIsHere from '../parts/you/WhoIsHere.svelte';
 
   // Everything that the operator does for the whole server, whichever worlds run.
@@ -44,8 +43,22 @@
           <p class="soft">Queues, roles, storage, and what the model costs.</p>
           <a class="button small" href={to.ops()}>Operations</a>
         </section>
+        <section aria-labelledby="reach-title">
+          <h2 id="reach-title">Letting others in</h2>
+          <p class="soft">
+            By default only this machine can reach the server. On a network that you trust, start it with <code>--listen 0.0.0.0:{location.port || 80}</code>.
+            Everybody there can then use it, unencrypted, so use a VPN over the internet. Behind a proxy or a tunnel, put its address into the setting <code>public_url</code>.
+          </p>
+        </section>
+        <section aria-labelledby="terminal-title">
+          <h2 id="terminal-title">In the terminal</h2>
+          <p class="soft">
+            <code>parlor account</code> makes accounts and codes for signing up, sets a forgotten password, and suspends somebody. <code>parlor doctor</code> says
+            what is wrong and how to fix it.
+          </p>
+        </section>
       </div>
-      <WorldList />
+      <p>The worlds are on <a href={to.home()}>Home</a>. A world’s About tab leads to its editor, and closes it.</p>
     </div>
   {/if}
 </WhoIsHere>

@@ -10,7 +10,6 @@
   import { targetOf } from '../lib/talks/target';
   import { worlds } from '../lib/worlds.svelte';
   import Notice from '../parts/Notice.svelte';
-  import Gallery from '../parts/talks/Gallery.svelte';
   import Joining from '../parts/talks/Joining.svelte';
   import OpenTalk from '../parts/talks/OpenTalk.svelte';
   import Stranger from '../parts/talks/Stranger.svelte';
@@ -71,15 +70,14 @@
         {#if !isOpen}
           <div class="greeting">
             <h1 class="page-title" use:heading>Good to see you{me.address}</h1>
-            {#if me.isGuest}<button type="button" class="button primary" onclick={() => (keeps = true)}>Keep your talks</button>{/if}
+            {#if me.isGuest}<button type="button" class="button" onclick={() => (keeps = true)}>Keep your talks</button>{/if}
+            <a class="button primary" href={to.cards()}>New talk</a>
           </div>
         {/if}
         <YourTalks {current} />
         {#if isOpen}
           <!-- The talk connects anew when its world is opened. -->
           {#key closed === null}<OpenTalk {account} {character} id={current} {closed} onkeep={() => (keeps = true)} />{/key}
-        {:else}
-          <div class="choice"><Gallery /></div>
         {/if}
       </div>
     {/key}
@@ -89,43 +87,34 @@
 {#if keeps && me.isGuest}<KeepSheet onclose={() => (keeps = false)} />{/if}
 
 <style>
-  .talks-page {
-    display: grid;
-    grid-template: auto minmax(0, 1fr) / clamp(17rem, 21vw, 24rem) minmax(0, 1fr);
-    height: var(--free);
+  .talks-page:not(.open) {
+    max-width: 48rem;
+    margin-inline: auto;
+    padding: 0 var(--gutter) var(--s5);
   }
-  .talks-page > :global(.talks) {
-    grid-area: 1 / 1 / span 2;
+  .talks-page:not(.open) > :global(.talks) {
+    border: 1px solid var(--line);
+    border-radius: var(--round-m);
   }
   .open {
-    grid-template-rows: minmax(0, 1fr) 0;
+    display: grid;
+    grid-template: minmax(0, 1fr) / clamp(17rem, 21vw, 24rem) minmax(0, 1fr);
+    height: var(--free);
   }
   .greeting {
     display: flex;
     flex-wrap: wrap;
     align-items: center;
-    justify-content: space-between;
     gap: var(--s3);
-    padding: var(--s5) var(--gutter) var(--s3);
+    padding-block: var(--s5) var(--s4);
   }
-  .choice {
-    position: relative;
-    overflow-y: auto;
-    padding: var(--s2) var(--gutter) var(--s7);
+  h1 {
+    flex: 1 1 14rem;
   }
-  @media (width <= 60rem) {
-    .talks-page {
+  /* Only a large screen has room for the list beside a talk. */
+  @media (width < 90rem) {
+    .open {
       grid-template-columns: minmax(0, 1fr);
-    }
-    .talks-page:not(.open) {
-      display: block;
-      height: auto;
-    }
-    .talks-page > :global(.talks) {
-      max-height: 60svh;
-      margin: 0 var(--gutter) var(--s5);
-      border: 1px solid var(--line);
-      border-radius: var(--round-m);
     }
     .open > :global(.talks) {
       display: none;

@@ -22,13 +22,16 @@
   const name = $derived.by(() => {
     if ('world' in route) return route.world;
     if (route.view === 'chatroom') return asked ?? worlds.all?.find(hasCompanions)?.name ?? '';
-    if (route.view === 'conversations') return asked ?? worlds.only?.name;
-    return route.view === 'home' ? worlds.only?.name : undefined;
+    if (route.view === 'conversations') return asked ?? (worlds.all?.length === 1 ? worlds.front?.name : undefined);
+    return route.view === 'home' ? worlds.front?.name : undefined;
   });
   const world = $derived(worlds.named(name));
   /** A nest keeps no connection open, and any page may turn out to be one until the worlds are known. */
   const mayBeNest = $derived(worlds.all === null || world?.stage === 'nest');
 
+  $effect(() => {
+    if (route.view === 'worlds') untrack(() => router.go(to.home(), { replace: true }));
+  });
   $effect(() => (mayBeNest ? me.pollInstead() : undefined));
   $effect(() => {
     if (route.view !== 'chatroom' || world === null) return;
@@ -52,6 +55,6 @@
   <Later load={conversation} props={{ id: route.id }} as="page" />
 {:else if route.view === 'conversations'}
   <Later load={everywhere} props={{}} as="page" />
-{:else}
-  <Home all={worlds.all} isHome={route.view === 'home'} />
+{:else if route.view === 'home'}
+  <Home all={worlds.all} />
 {/if}

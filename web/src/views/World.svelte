@@ -6,7 +6,7 @@
   import { router } from '../lib/router.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import Meanwhile from '../parts/home/Meanwhile.svelte';
-  import MoreWorlds from '../parts/home/MoreWorlds.svelte';
+  import WorldList from '../parts/home/WorldList.svelte';
   import Later from '../parts/Later.svelte';
   import Notice from '../parts/Notice.svelte';
   import Frame from '../parts/world/Frame.svelte';
@@ -39,7 +39,7 @@
 
 <Frame {world} tab={page?.tab ?? 'Now'}>
   {#snippet strip()}
-    {#if worlds.only && !page}<MoreWorlds /><Meanwhile isStrip />{/if}
+    {#if worlds.front?.name === world.name && !page}<WorldList /><Meanwhile isStrip />{/if}
   {/snippet}
   {#if !page}
     {#if view !== 'chatroom'}<Now {world} isMap={view === 'map'} />{/if}

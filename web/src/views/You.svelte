@@ -4,7 +4,6 @@
   import { describe } from '../lib/api/client';
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
-  import { to } from '../lib/route';
   import { setPageTitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import Confirm from '../parts/Confirm.svelte';
@@ -51,7 +50,6 @@
 {#snippet usage()}<OwnUsage />{/snippet}
 {#snippet help()}<Help />{/snippet}
 {#snippet gossip()}<GossipSwitch />{/snippet}
-{#snippet operations()}<p>You choose the model and the worlds under <a href={to.server()}>Server</a>. <a href={to.ops()}>Operations</a> shows how it is doing.</p>{/snippet}
 {#snippet personas()}<OwnPersonas />{/snippet}
 {#snippet signIns()}{#key changes}<SignIns />{/key}{/snippet}
 {#snippet kept()}
@@ -72,7 +70,6 @@
         {#if me.isGuest}{@render part('gossip-title', 'Gossip', gossip)}{/if}
         {#if me.isGuest && hasModel}{@render part('usage-title', 'Your use of the model', usage)}{/if}
         {@render part('theme-title', 'Theme', look)}
-        {#if worlds.isOperator}{@render part('operations-title', 'This server', operations)}{/if}
         {@render part('help-title', 'Help', help)}
         {#if me.isGuest}{@render part('delete-title', 'Leave', leave)}{/if}
       </div>
@@ -95,7 +92,6 @@
         {@render part('theme-title', 'Theme', look)}
         {@render part('password-title', 'Password', password)}
         {@render part('sign-ins-title', 'Where you are signed in', signIns)}
-        {#if worlds.isOperator}{@render part('operations-title', 'This server', operations)}{/if}
         {@render part('help-title', 'Help', help)}
         {@render part('export-title', 'Your data', kept)}
         {@render part('delete-title', 'Leave', leave)}

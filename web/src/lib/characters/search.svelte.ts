@@ -1,19 +1,29 @@
-// A search among the characters of the worlds that are made for chat. The server runs it, because there may be thousands.
+// A search among everybody whom one can talk with. The server runs it, because there may be thousands.
 
 import { untrack } from 'svelte';
 import { Answer } from '../api/answer.svelte';
 import { ask, client } from '../api/client';
 import { describeError } from '../api/plain';
 import type { components, operations } from '../api/schema';
+import { noteAlike } from '../companions/marks.svelte';
 import { me } from '../me.svelte';
 import { gallery } from '../talks/gallery.svelte';
 import { worlds } from '../worlds.svelte';
 
-export type CharacterSummary = components['schemas']['CharacterSummary'];
+/** `companion` is set for a person's own creature, which the search doesn't find. */
+export type CharacterSummary = components['schemas']['CharacterSummary'] & { companion?: string };
 type Found = components['schemas']['FoundCharacters'];
 type Query = NonNullable<operations['search_characters']['parameters']['query']>;
 
-const fetchPage = (query: Query): Promise<Found> => ask(client.GET('/api/characters/search', { params: { query } }));
+const fetchPage = (query: Query): Promise<Found> => ask(client.GET('/api/characters/search', { params: { query: { ...query, everybody: true } } }));
+
+/** The person's creatures in a world of companions, who sit at tables in place of its cast. */
+export async function fetchCreatures(world: string): Promise<CharacterSummary[]> {
+  const { companions } = await ask(client.GET('/api/chatroom/moods', { params: { query: { world } } }));
+  noteAlike(companions);
+  const plain = { world, about: '', creator: '', tags: [], visibility: 'private', own: false, thumbnail: null };
+  return companions.map(({ creatureId, character, name }) => ({ ...plain, id: creatureId, companion: creatureId, slug: character, name, label: name }));
+}
 
 export class CharacterSearch {
   readonly #first: Answer<Found>;
@@ -27,12 +37,12 @@ export class CharacterSearch {
   /** The latest request for a first page. The next one waits for it, and is dropped if the user has typed on meanwhile. */
   #running: Promise<unknown> = Promise.resolve();
 
-  /** Searches again whenever the state that `question` reads changes. Nobody is found for a stranger. */
+  /** Searches again whenever the state that `question` reads changes. */
   constructor(question: () => Query | null) {
     this.#first = new Answer(
       () => {
-        void [gallery().edition, worlds.running];
-        const query = me.visitor === 'stranger' ? null : question();
+        void [gallery().edition, worlds.running, me.visitor];
+        const query = question();
         return query && untrack(() => this.#begin(query));
       },
       { keeps: true },

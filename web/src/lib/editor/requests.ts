@@ -4,6 +4,7 @@ import { ask, client, describe, Refusal } from '../api/client';
 import type { components } from '../api/schema';
 import { fileBody } from '../api/upload';
 import type { Change } from './document';
+import { worlds } from '../worlds.svelte';
 
 type Schemas = components['schemas'];
 export type SavedFile = Schemas['SavedWorldFile'];
@@ -46,7 +47,9 @@ export class NameIsTaken extends Refusal {
 
 /** The server's own words as a sentence. They are written for operators, so none are left out. */
 export function sentence(what: unknown): string {
-  const text = typeof what === 'string' ? what : describe(what);
+  const whole = typeof what === 'string' ? what : describe(what);
+  // The server names its settings in brackets, which only an operator can use.
+  const text = worlds.isOperator ? whole : whole.replace(/ \([^()]*\w_\w[^()]*\)/g, '');
   return text.charAt(0).toUpperCase() + text.slice(1) + (/[.?!]$/.test(text) ? '' : '.');
 }
 

@@ -3,10 +3,15 @@
   import Pencil from '@lucide/svelte/icons/pencil';
   import { initials, tint } from '../../lib/avatars';
   import type { CharacterSummary } from '../../lib/characters/search.svelte';
+  import { hasChat } from '../../lib/front';
+  import { me } from '../../lib/me.svelte';
   import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
-  import { latestTalkWith } from '../../lib/talks/begin';
+  import { latestTalkWith, talkWith } from '../../lib/talks/begin';
   import { gallery } from '../../lib/talks/gallery.svelte';
+  import { pathOf } from '../../lib/talks/target';
+  import { worlds } from '../../lib/worlds.svelte';
+  import Avatar from '../companions/Avatar.svelte';
   import Confirm from '../Confirm.svelte';
 
   interface Props {
@@ -14,14 +19,17 @@
     /** Null unless several characters are being chosen. */
     isChosen: boolean | null;
     onchoose: () => void;
-    onedit: () => void;
-    ontalk: () => void;
+    onedit?: () => void;
+    ontalk?: () => void;
   }
   let { character, isChosen, onchoose, onedit, ontalk }: Props = $props();
 
   const SHARED: Record<string, string> = { unlisted: 'Shared by link', public: 'Shared with everybody' };
 
-  const { id, name, label, about, creator, tags, thumbnail, own, owner, world, visibility } = $derived(character);
+  const { id, name, label, about, creator, tags, thumbnail, own, owner, world, slug, companion, visibility } = $derived(character);
+  const home = $derived(worlds.named(world));
+  /** The world in which a talk is begun, where that may need a guest's account or a table first. */
+  const entered = $derived(own || (home && hasChat(home) && me.account) ? null : home);
   let isUnlisting = $state(false);
   let broken = $state<string | null>(null);
 
@@ -29,21 +37,23 @@
   async function talk(event: MouseEvent): Promise<void> {
     if (event.metaKey || event.ctrlKey || event.shiftKey) return;
     event.preventDefault();
-    ontalk();
-    router.go(await latestTalkWith(id).catch(() => to.chatWith(id)));
+    ontalk?.();
+    if (entered) await talkWith(entered, slug);
+    else router.go(me.account ? await latestTalkWith(id).catch(() => to.chatWith(id)) : to.chatWith(id));
   }
 </script>
 
 <li class:chosen={isChosen}>
   <div class="picture" style:background="var(--tint-{tint(label, 6)})" aria-hidden="true">
-    {#if thumbnail && thumbnail !== broken}<img src={thumbnail} alt="" loading="lazy" onerror={() => (broken = thumbnail)} />{:else}{initials(name)}{/if}
+    {#if companion}<Avatar {world} character={slug} creature={companion} mood="neutral" size="5rem" />{:else if thumbnail && thumbnail !== broken}<img src={thumbnail} alt="" loading="lazy" onerror={() => (broken = thumbnail)} />{:else}{initials(name)}{/if}
   </div>
   <div class="text">
     {#if isChosen === null}
-      <a id="character-{id}" class="name" href={to.chatWith(id)} onclick={talk}>{label}</a>
+      <a id="character-{id}" class="name" href={entered ? pathOf({ world, with: slug }, world) : to.chatWith(id)} onclick={talk}>{label}</a>
     {:else}
       <label class="name"><input type="checkbox" checked={isChosen} onchange={onchoose} />{label}</label>
     {/if}
+    {#if !own && !owner && home}<p class="one-line">{home.title}</p>{/if}
     {#if creator}<p class="soft one-line">by <bdi>{creator}</bdi></p>{/if}
     <p class="soft two-lines about" dir="auto">{about}</p>
     {#if tags.length > 0}<p class="tags one-line">{tags.join(' · ')}</p>{/if}

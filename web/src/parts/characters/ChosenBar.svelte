@@ -3,6 +3,8 @@
   import type { CharacterSummary } from '../../lib/characters/search.svelte';
   import { newWorldPath } from '../../lib/editor/paths';
   import { names, plural } from '../../lib/format';
+  import { hasChat } from '../../lib/front';
+  import { me } from '../../lib/me.svelte';
   import { to, withQuery } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
   import { gallery } from '../../lib/talks/gallery.svelte';
@@ -24,10 +26,15 @@
   const areOwn = $derived(chosen.length > 0 && chosen.every(({ own }) => own));
 
   async function sitDown(): Promise<void> {
-    failure = new Set(chosen.flatMap(({ world, own }) => (own ? [] : world))).size > 1 ? 'They live in different worlds, so they can’t share a table.' : null;
+    // One's own characters can join any table in a world for chats.
+    const homes = new Set(chosen.flatMap(({ world, own }) => (own ? [] : world)));
+    const world = worlds.hosting([...homes][0]);
+    const areApart = homes.size > 1 || (world && !hasChat(world) && chosen.some(({ own }) => own));
+    failure = areApart ? 'They live in different worlds, so they can’t share a table.' : null;
     if (failure) return;
     isBusy = true;
     try {
+      if (me.account === null && world?.guests) await me.beGuest();
       router.go(to.room((await rooms.create({ characters: ids })).id));
     } catch (error) {
       failure = describeError(error);
@@ -37,12 +44,12 @@
 </script>
 
 <section aria-label="Chosen characters">
-  <p class="who" role="status">{chosen.length > 0 ? listed : 'Choose the characters.'}</p>
+  <p class="who" role="status">{chosen.length > 0 ? listed : 'Choose who sits at the table.'}</p>
   <button type="button" class="button small primary" disabled={chosen.length === 0 || isBusy} onclick={sitDown}>Sit down together</button>
-  {#if worlds.isOperator}
-    <button type="button" class="button small" disabled={!areOwn} onclick={() => router.go(withQuery(newWorldPath(), { characters: byName.map(({ id }) => id).join() }))}>Make a world</button>
+  {#if worlds.isOperator && areOwn}
+    <button type="button" class="button small" onclick={() => router.go(withQuery(newWorldPath(), { characters: byName.map(({ id }) => id).join() }))}>Make a world</button>
   {/if}
-  <button type="button" class="button small" disabled={!areOwn} onclick={() => (isConfirming = true)}>Delete</button>
+  {#if areOwn}<button type="button" class="button small" onclick={() => (isConfirming = true)}>Delete</button>{/if}
   <button type="button" class="button small" onclick={ondone}>Cancel</button>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
 </section>

@@ -74,7 +74,7 @@
 
   async function discard(): Promise<void> {
     await drafts.discard(name);
-    router.go(to.server());
+    router.go(to.home());
   }
 
   function stateOf(shown: Drafting): string {

@@ -20,7 +20,7 @@
   import WorldForm from './WorldForm.svelte';
   import './editor.css';
 
-  // The forms beside the file's text. In a narrow window the text is one more tab.
+  // The forms, and on request the file's text beside them. In a narrow window the text is one more tab.
   let { file, schema }: { file: SavedFile; schema: Table } = $props();
 
   const FORMS = { World: WorldForm, Cast: CastForm, Relationships: BondsForm, Places: PlacesForm, Facts: FactsForm, Actions: ActionsForm };
@@ -29,12 +29,14 @@
   const forms = setForms(untrack(() => new Forms(draft, schema)));
   const narrow = new MediaQuery('(width <= 60rem)');
   let pane = $state<TextPane>();
+  let showsText = $state(false);
 
   const isReady = $derived(draft.isReady);
   const marks = $derived(new Map(draft.problems.map(({ line, message }) => [line, message])));
 
   async function showLine({ line, column }: Pick<Problem, 'line' | 'column'>): Promise<void> {
     if (narrow.current) forms.tab = 'Text';
+    showsText = true;
     await tick();
     pane?.show(line, column);
   }
@@ -64,9 +66,12 @@
   <TextPane bind:this={pane} text={draft.text} label="The file’s text" {marks} ontype={(typed) => draft.type(typed)} />
 {/snippet}
 
-<div class="editor" data-stage="table">
+<div class="editor" class:folded={!showsText} data-stage="table">
   <Head {draft} />
-  <div class="tabs"><Tabs hasText={narrow.current} panel="editor-panel" /></div>
+  <div class="tabs">
+    <Tabs hasText={narrow.current} panel="editor-panel" />
+    {#if !narrow.current}<button type="button" class="button small" aria-pressed={showsText} onclick={() => (showsText = !showsText)}>Show the file</button>{/if}
+  </div>
 
   {#key forms.tab}
     <div id="editor-panel" class="panel" class:text={forms.tab === 'Text'} role="tabpanel" aria-label={forms.tab} tabindex={draft.isReadable ? undefined : 0}>
@@ -84,7 +89,7 @@
       {/if}
     </div>
   {/key}
-  {#if !narrow.current}<div class="beside">{@render text()}</div>{/if}
+  {#if !narrow.current && showsText}<div class="beside">{@render text()}</div>{/if}
 
   <div class="findings"><Findings {draft} onfield={showField} online={showLine} /></div>
 </div>
@@ -103,6 +108,8 @@
   .tabs {
     grid-area: tabs;
     display: grid;
+    grid-auto-flow: column;
+    grid-template-columns: minmax(0, 1fr);
     align-items: end;
     padding-left: var(--gutter);
     background: var(--ground);
@@ -114,6 +121,18 @@
     padding: var(--s4) var(--gutter) var(--s6);
     overflow-y: auto;
     outline-offset: -2px;
+  }
+  .tabs .button {
+    margin-bottom: var(--s1);
+  }
+  @media (width > 60rem) {
+    .editor {
+      grid-template-columns: minmax(0, 1.25fr) minmax(0, 1fr);
+    }
+    .folded .panel {
+      grid-column: 1 / -1;
+      padding-inline: max(var(--gutter), 50% - 26rem);
+    }
   }
   .beside {
     grid-area: text;

@@ -37,7 +37,7 @@
     const { name } = world;
     await worldFiles.remove(name);
     await worlds.changed();
-    router.go(to.server());
+    router.go(to.home());
     keepUnsaved(name, null);
   }
 </script>
@@ -66,7 +66,7 @@
 {:else if open === 'remove'}
   <Confirm
     title="Remove {world.title}?"
-    text="It is closed, and its files are moved aside in the server’s data directory. The talks in it stay stored, and go on if you upload the world again."
+    text="It is closed, and its files are moved aside in the server’s data directory. People keep their own characters. Other talks in it stay stored, and go on if you upload the world again."
     verb="Remove"
     drop={remove}
     {onclose}

@@ -2,8 +2,8 @@
   import { cardFileOf } from '../../lib/characters/card';
   import { sentence } from '../../lib/editor/requests';
   import { me } from '../../lib/me.svelte';
+  import CharacterPicker from '../characters/CharacterPicker.svelte';
   import Sheet from '../Sheet.svelte';
-  import CharacterPicker from '../talks/seats/CharacterPicker.svelte';
 
   /** Lets the user choose among their own characters. `take` is called with one card after the other. */
   let { label, take }: { label: string; take: (card: File) => Promise<void> | void } = $props();
@@ -38,7 +38,7 @@
 {#if isOpen}
   <Sheet title="Your characters" about="The world gets its own copy of each card. That copy is not private: whoever can reach this server can see it." {onclose}>
     <div class="editor-stack">
-      <CharacterPicker legend="Choose characters" bind:chosen />
+      <CharacterPicker bind:chosen />
       {#if failure}<p class="editor-failure" role="alert">{failure}</p>{/if}
       <div><button type="button" class="button primary" disabled={isBusy || chosen.length === 0} onclick={add}>{isBusy ? 'One moment …' : 'Add them'}</button></div>
     </div>

@@ -2,7 +2,6 @@
   import { untrack } from 'svelte';
   import type { World } from '../../lib/api/client';
   import { casts } from '../../lib/casts.svelte';
-  import { plural } from '../../lib/format';
   import { isWatched, stageOf } from '../../lib/front';
   import { Glimpse } from '../../lib/home/glimpse.svelte';
   import { offerPictures } from '../../lib/pictures';
@@ -11,7 +10,7 @@
   import Emphasised from '../markdown/Emphasised.svelte';
   import Backdrop from './Backdrop.svelte';
 
-  let { world, isWide }: { world: World; isWide: boolean } = $props();
+  let { world }: { world: World } = $props();
 
   const FACES = 4;
   const INVITATIONS: Partial<Record<World['stage'], string>> = { nest: 'Visit the nest', case: 'Take the case' };
@@ -41,7 +40,7 @@
   const hold = (isHeld: boolean) => () => (glimpse.isHeld = isHeld);
 </script>
 
-<article class="window" class:wide={isWide} data-stage={stage} onpointerenter={hold(true)} onpointerleave={hold(false)} onfocusin={hold(true)} onfocusout={hold(false)}>
+<article class="window" data-stage={stage} onpointerenter={hold(true)} onpointerleave={hold(false)} onfocusin={hold(true)} onfocusout={hold(false)}>
   <div class="scene">
     <div class="view">
       <Backdrop {stage} />
@@ -61,16 +60,9 @@
   <div class="plate">
     <div class="titles">
       <h2 class="two-lines">{world.title}</h2>
-      <p class="soft about" class:two-lines={!isWide}>{world.about}</p>
+      <p class="soft about two-lines">{world.about}</p>
     </div>
     <a class="button primary enter" href={to.world(world.name)}>{action}<span class="hidden-text">: {world.title}</span></a>
-    {#if isWide}
-      <p class="ways">
-        <a href={to.people(world.name)}>{cast ? plural(cast.length, 'character') : 'Cast'}</a>
-        {#if isWatched(world)}<a href={to.past(world.name)}>Past</a>{/if}
-        <a href={to.about(world.name)}>About</a>
-      </p>
-    {/if}
   </div>
 </article>
 
@@ -182,29 +174,5 @@
     content: '';
     position: absolute;
     inset: 0;
-  }
-  .ways {
-    grid-column: 1 / -1;
-    display: flex;
-    gap: var(--s4);
-    font-size: var(--text-s);
-  }
-  .ways a {
-    position: relative;
-    padding-block: var(--s1);
-  }
-  .wide .about {
-    font-size: var(--text-s);
-  }
-  @media (width > 46rem) {
-    .wide {
-      grid-template: auto / minmax(0, 2fr) minmax(0, 3fr);
-    }
-    .wide .plate {
-      padding-inline: var(--s6);
-    }
-    .wide h2 {
-      font-size: var(--text-xl);
-    }
   }
 </style>

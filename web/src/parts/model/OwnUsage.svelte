@@ -11,16 +11,16 @@
 
 {#await reports}
   <p class="soft">Asking …</p>
-{:then [{ items, tokensPerDayMax, costPerDayMax }, { budgets, serverBudget }]}
+{:then [{ items, tokensPerDayMax, costPerDayMax }, { budgets, serverBudget, currency }]}
   {@const tokens = sum(items.map((item) => item.tokensIn + item.tokensOut))}
   {@const cost = sum(items.map((item) => item.cost))}
   {@const countedTokens = tokens - sum(items.map((item) => item.tokensForMemory))}
   {@const countedCost = cost - sum(items.map((item) => item.costForMemory))}
   <p>
     Today you have used {plural(tokens, 'token')} in {plural(sum(items.map((item) => item.calls)), 'call')}.
-    {#if cost > 0}That cost {money(cost)}.{/if}
+    {#if cost > 0}That cost {money(cost, currency)}.{/if}
     {#if tokensPerDayMax !== null}You have {plural(Math.max(0, tokensPerDayMax - countedTokens), 'token')} left.{/if}
-    {#if costPerDayMax !== null}You can still spend {money(Math.max(0, costPerDayMax - countedCost))}.{/if}
+    {#if costPerDayMax !== null}You can still spend {money(Math.max(0, costPerDayMax - countedCost), currency)}.{/if}
     {#if tokensPerDayMax === null && costPerDayMax === null}You have no limit of your own.{/if}
   </p>
   <p class="soft">

@@ -38,7 +38,7 @@
 
   const latency = (ms: number | null): string => (ms === null ? '–' : duration(ms * 1_000));
   const costOf = ({ cost, unpricedCalls }: UsageReport['items'][number]): string =>
-    unpricedCalls === 0 ? money(cost) : `${cost > 0 ? `${money(cost)} + ` : ''}unpriced`;
+    unpricedCalls === 0 ? money(cost, report?.currency) : `${cost > 0 ? `${money(cost, report?.currency)} + ` : ''}unpriced`;
   const left = (share: { left: number | null }): string => (share.left === null ? 'no limit' : count(share.left));
 </script>
 
@@ -88,7 +88,7 @@
       {#if report.items.length > rows.length}
         <p class="soft">These are the newest {ROWS_MAX} rows. <code>parlor usage</code> prints them all.</p>
       {/if}
-      {#if total > 0}<p>Together they cost {money(total)}. Prices come from the setting <code>prices</code>, or else from the provider’s list, which is in US dollars.</p>{/if}
+      {#if total > 0}<p>Together they cost {money(total, report.currency)}. Prices come from the setting <code>prices</code>, or else from the provider’s list, which is in US dollars.</p>{/if}
       {#if unpriced > 0}<p class="soft">The cost of {plural(unpriced, 'call')} is unknown: neither the setting <code>prices</code> nor the provider had a price for the model then.</p>{/if}
     {/if}
     {#if report.latestFailures.length > 0}

@@ -1,5 +1,4 @@
 <script lang="ts">
-  import DoorOpen from '@lucide/svelte/icons/door-open';
   import House from '@lucide/svelte/icons/house';
   import MessagesSquare from '@lucide/svelte/icons/messages-square';
   import Server from '@lucide/svelte/icons/server';
@@ -19,15 +18,13 @@
 
   const ENTRIES = {
     home: { name: 'Home', path: to.home(), Icon: House },
-    worlds: { name: 'Worlds', path: to.worlds(), Icon: DoorOpen },
     cards: { name: 'Characters', path: to.cards(), Icon: Users },
     talks: { name: 'Talks', path: to.talks(), Icon: MessagesSquare },
     you: { name: 'You', path: to.you(), Icon: UserRound },
     server: { name: 'Server', path: to.server(), Icon: Server },
   };
-  /** The menu entry for each view; all other views are inside a world. */
+  /** The menu entry for each view; all other views are reached from Home. */
   const UNDER: Partial<Record<View, MenuEntry | 'none'>> = {
-    home: 'home',
     cards: 'cards',
     talks: 'talks',
     chat: 'talks',
@@ -37,18 +34,16 @@
     you: 'you',
     search: 'none',
     server: 'server',
-    'new-world': 'server',
-    'edit-world': 'server',
     ops: 'server',
     missing: 'none',
   };
 
   const menu = $derived(worlds.all ? menuOf(worlds.all, me.account !== null) : []);
-  const here = $derived(UNDER[router.route.view] ?? (worlds.only ? 'home' : 'worlds'));
+  const here = $derived(UNDER[router.route.view] ?? 'home');
 </script>
 
 <header class="bar">
-  <a class="wordmark" href={to.home()}>Parlor</a>
+  <p class="wordmark">Parlor</p>
   <nav aria-label="Pages">
     {#each menu as entry (entry)}
       {@const { name, path, Icon } = ENTRIES[entry]}
@@ -62,7 +57,7 @@
     {/each}
   </nav>
   <!-- A server with several worlds shows the welcome on its home page instead. -->
-  <p class="welcome soft">{#if worlds.only && here === 'home'}{WELCOME} <Welcome />{/if}</p>
+  <p class="welcome soft">{#if worlds.front && router.route.view === 'home'}{WELCOME} <Welcome />{/if}</p>
   <LiveMark />
   <div class="tools"><VoiceButton /><SchemeButton /></div>
   <AwayNote />

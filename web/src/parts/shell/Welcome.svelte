@@ -1,9 +1,8 @@
 <script lang="ts">
-  import { takesCards } from '../../lib/front';
   import { to } from '../../lib/route';
   import { worlds } from '../../lib/worlds.svelte';
 
   // What a visitor can do here.
 </script>
 
-{#if takesCards(worlds.all ?? [])}Watch, talk, or <a href={to.cards()}>bring your cards</a>.{:else}Watch them, or sit down with one.{/if}
+{#if worlds.takesCards}Watch, talk, or <a href={to.cards()}>bring your cards</a>.{:else}Watch them, or sit down with one.{/if}

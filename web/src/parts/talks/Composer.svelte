@@ -1,6 +1,8 @@
 <script lang="ts">
+  import Plus from '@lucide/svelte/icons/plus';
   import SendHorizontal from '@lucide/svelte/icons/send-horizontal';
   import Square from '@lucide/svelte/icons/square';
+  import X from '@lucide/svelte/icons/x';
   import { tick, type Snippet } from 'svelte';
   import { plural } from '../../lib/format';
   import { charsBeyond } from '../../lib/length-limit';
@@ -15,12 +17,14 @@
     label: string;
     /** Sending is disabled, whatever the text is. */
     isHeld?: boolean;
+    /** The rarer choices are shown above the box. */
+    showsMenu: boolean;
     /** An empty text means "go on". */
     onsay: (text: string) => void;
     /** Content shown above the box. */
     children?: Snippet;
   }
-  let { talk, label, isHeld = false, onsay, children }: Props = $props();
+  let { talk, label, isHeld = false, showsMenu = $bindable(), onsay, children }: Props = $props();
 
   const dictateButton = () => import('../voice/DictateButton.svelte');
 
@@ -37,6 +41,7 @@
     const text = talk.draft.trim();
     if (!maySend) return;
     talk.draft = '';
+    showsMenu = false;
     onsay(text);
   }
 
@@ -64,6 +69,9 @@
   {#if excess > 0}<p class="failure" role="alert">This is too long by {plural(excess, 'letter')}. Nothing was cut: shorten it, or send it in parts.</p>{/if}
   {#if dictationNote}<p class="soft dictation" role="status">{dictationNote}</p>{/if}
   <div class="row">
+    <button type="button" class="icon-button" aria-label="More choices" title="More choices" aria-expanded={showsMenu} aria-controls="talk-menu" onclick={() => (showsMenu = !showsMenu)}>
+      {#if showsMenu}<X size={20} aria-hidden="true" />{:else}<Plus size={20} aria-hidden="true" />{/if}
+    </button>
     <label class="hidden-text" for="words">{label}</label>
     <div class="box" data-text={talk.draft}>
       <textarea id="words" class="field" rows="1" dir="auto" placeholder={label} bind:value={talk.draft} {@attach takeFocus} onkeydown={pressed}></textarea>
@@ -91,6 +99,9 @@
     padding: var(--s3) clamp(var(--s3), 2vw, var(--s5));
     border-top: 1px solid var(--line);
     background: var(--wall-high);
+  }
+  .row > .icon-button {
+    flex: none;
   }
   .row {
     position: relative;

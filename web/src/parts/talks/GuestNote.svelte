@@ -4,7 +4,8 @@
   import { me } from '../../lib/me.svelte';
   import type { Talk } from '../../lib/talks/talk.svelte';
 
-  let { talk, onkeep }: { talk: Talk; onkeep: () => void } = $props();
+  /** For a guest without a limit, it appears only if it `isAsked` for. */
+  let { talk, isAsked, onkeep }: { talk: Talk; isAsked: boolean; onkeep: () => void } = $props();
 
   /** With this few lines left, the button is highlighted. */
   const FEW = 3;
@@ -25,13 +26,13 @@
   });
 </script>
 
-<div class="guest" class:spent={left === 0}>
+<div class="guest" class:spent={left === 0} hidden={isUnlimited && !isAsked}>
   <p role="status">{standing}</p>
-  <button type="button" class="button small" class:primary={left <= FEW} onclick={onkeep}>Keep this talk</button>
+  <button type="button" class="button small" class:primary={!isUnlimited && left <= FEW} onclick={onkeep}>Keep this talk</button>
 </div>
 
 <style>
-  .guest {
+  .guest:not([hidden]) {
     display: flex;
     align-items: center;
     justify-content: space-between;

@@ -9,6 +9,7 @@
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import ConnectButton from '../model/ConnectButton.svelte';
   import Greeting from './Greeting.svelte';
+  import NoModelNote from './NoModelNote.svelte';
   import StoryChoice from './StoryChoice.svelte';
   import TalkFace from './TalkFace.svelte';
 
@@ -19,7 +20,7 @@
   const slugs = $derived('others' in faces ? faces.others.map((member) => member.character) : [character?.slug]);
   const cast = $derived(world ? (casts.of(world.name) ?? []).filter(({ slug }) => slugs.includes(slug)) : []);
   const isForTwo = $derived(slugs.length === 1);
-  /** For a card, a note above the text box says so instead. */
+  /** For a card, a note of its own says so instead. */
   const isScripted = $derived(world?.model === null && withoutModel(talk, company).length === 0);
   const about = $derived((character ?? cast[0])?.about);
   const isCard = $derived(character !== null && (character.own || character.style === 'roleplay'));
@@ -42,6 +43,7 @@
   </p>
   <p class="soft note"><span class="buoy"><LifeBuoy size={15} aria-hidden="true" /></span> <i>Crisis help</i> lists helplines, for real emergencies and hard times.</p>
   {#if asksForStory && talk instanceof ChatTalk}<StoryChoice {talk} name={company.name} />{/if}
+  <NoModelNote {talk} {company} />
   {#if isScripted && world?.takesModel}<ConnectButton />{/if}
 </li>
 <Greeting {talk} {company} />

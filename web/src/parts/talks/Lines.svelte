@@ -49,6 +49,8 @@
   const characters = $derived(table?.members.filter(({ role }) => role === 'ai') ?? [company]);
   const onlyCharacter = $derived(characters.length === 1 ? (characters[0]?.name ?? null) : null);
   const last = $derived(asBegun(talk.lines, talk.overtakers).findLast(({ isDeleted, role }) => !isDeleted && role !== 'narrator'));
+  /** So far the table has only the lines that were said before the user joined in. */
+  const isOverheard = $derived(Boolean(table?.room?.joined_in) && talk.lines.every(({ role }) => role !== 'user'));
   const helps = $derived(helpBelow(asBegun(talk.lines, talk.overtakers)));
   /** Only the latest alarm can be dismissed. */
   const latestAlarm = $derived([...helps.keys()].at(-1));
@@ -109,7 +111,7 @@
   {@const name = seating?.from ?? company.name}
   {@const anew = talk.rewriting?.line === line.id ? talk.rewriting.text : null}
   {@const audience = seating && table && audienceInShort(seating, table.members)}
-  {@const isLastAnswer = line.id === last?.id && line.role === 'ai'}
+  {@const isLastAnswer = line.id === last?.id && line.role === 'ai' && !isOverheard}
   {#snippet editor()}<LineEditor {talk} {line} onclose={() => closeEditor(line)} />{/snippet}
   {#snippet withheld()}{@render markOf(line)}{/snippet}
   <Line
@@ -137,7 +139,7 @@
     {/if}
     {#if line.hasGap && anew === null}<span>· Written without a part of the story, whose summary wasn’t ready.</span>{/if}
     {#if line.isTruncated && anew === null}<span>· Cut off</span>{/if}
-    <button type="button" class="more" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
+    <button type="button" class="more" class:quiet={!isLastAnswer} aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
       <Ellipsis size={16} aria-hidden="true" /><span class:hidden-text={!isLastAnswer}>More</span>
     </button>
     {#if isLastAnswer || opened === line.id}<LineTools {talk} {line} isOpen={opened === line.id} onwant={(what) => (wanted = { what, line })} />{/if}
@@ -217,6 +219,12 @@
   .more[aria-expanded='true'] {
     background: color-mix(in srgb, var(--ink) 8%, transparent);
     color: var(--ink);
+  }
+  /* Without a touch screen, a line shows its menu when it is pointed at. The last answer always does. */
+  @media not (any-pointer: coarse) {
+    :global(.line:not(:hover, :focus-within)) .quiet[aria-expanded='false'] {
+      opacity: 0;
+    }
   }
   .help,
   .narration-mark {

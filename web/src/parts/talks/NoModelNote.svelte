@@ -36,9 +36,4 @@
     flex: 1 1 14rem;
     overflow-wrap: anywhere;
   }
-  @media (height <= 30rem) {
-    div {
-      display: none;
-    }
-  }
 </style>

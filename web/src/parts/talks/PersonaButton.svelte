@@ -6,8 +6,8 @@
   import Later from '../Later.svelte';
   import PersonaFace from '../you/personas/PersonaFace.svelte';
 
-  /** Shows who the user is in this talk, and lets them choose. Without `hasWords` it is only an icon. */
-  let { talk, hasWords = false }: { talk: AnyTalk; hasWords?: boolean } = $props();
+  /** Shows who the user is in this talk, and lets them choose. */
+  let { talk }: { talk: AnyTalk } = $props();
 
   const load = () => import('./PersonaSheet.svelte');
 
@@ -23,23 +23,9 @@
 </script>
 
 {#if !me.isGuest && talk.state !== 'ended'}
-  <button type="button" class={hasWords ? 'button' : 'icon-button'} class:owner={talk.isOwner} aria-label={label} title={label} onclick={() => (isOpen = true)}>
-    {#if persona}<PersonaFace {persona} size="1.75rem" />{:else}<VenetianMask size={20} aria-hidden="true" />{/if}
-    {#if hasWords}<span class="name">{label}</span>{/if}
+  <button type="button" class="button small" style:max-width="100%" onclick={() => (isOpen = true)}>
+    {#if persona}<PersonaFace {persona} size="1.25rem" />{:else}<VenetianMask size={16} aria-hidden="true" />{/if}
+    <span class="name" style:white-space="normal">{label}</span>
   </button>
 {/if}
 {#if isOpen}<Later {load} props={{ talk, onclose: () => (isOpen = false) }} as="sheet" />{/if}
-
-<style>
-  .button {
-    max-width: 100%;
-    margin-bottom: var(--s4);
-    white-space: normal;
-  }
-  /* A phone has no room for another icon, and the owner has this button in the talk's menu too. */
-  @media (max-width: 40rem) {
-    .icon-button.owner {
-      display: none;
-    }
-  }
-</style>

@@ -19,6 +19,7 @@
   import Questions from '../case/Questions.svelte';
   import TypedAccusation from '../case/TypedAccusation.svelte';
   import Sheet from '../Sheet.svelte';
+  import VoiceButton from '../shell/VoiceButton.svelte';
   import ReadAloud from '../voice/ReadAloud.svelte';
   import CheckInNote from './CheckInNote.svelte';
   import ClosedNote from './ClosedNote.svelte';
@@ -26,7 +27,7 @@
   import GuestName from './GuestName.svelte';
   import GuestNote from './GuestNote.svelte';
   import Lines from './Lines.svelte';
-  import NoModelNote from './NoModelNote.svelte';
+  import PersonaButton from './PersonaButton.svelte';
   import RoomHead from './RoomHead.svelte';
   import SeatsPanel from './seats/SeatsPanel.svelte';
   import TableTools from './seats/TableTools.svelte';
@@ -48,15 +49,15 @@
   const isWide = new MediaQuery('(min-width: 80rem)');
   let lines: Lines | undefined = $state();
   /** If the user has just created an invitation link, open the sheet that shows it. */
-  let showsSeats = $state(untrack(() => (!isWide.current || company.world?.mystery !== undefined) && talk instanceof RoomTalk && talk.wasChat && invitationLinks.has(talk.id)));
-
+  let showsSeats = $state(untrack(() => talk instanceof RoomTalk && talk.wasChat && invitationLinks.has(talk.id)));
+  let hasSpoken = $state(false);
+  let showsMenu = $state(false);
   let showsNotes = $state(false);
   /** The slug of the suspect at a table whom questions and notes are put to; empty for everybody. */
   let addressee = $state('');
 
   /** In a mystery, the notebook takes the space beside the talk. */
   const caseWorld = $derived(company.world?.mystery ? company.world : null);
-  const hasSeatsBeside = $derived(isWide.current && !caseWorld);
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const characterId = $derived(company.character?.id ?? null);
   const acquaintance = $derived(characterId === null ? null : new Acquaintance(characterId));
@@ -93,6 +94,7 @@
     if (talk.whisper !== null) talk.whisper = whisperedTo.map(({ seat }) => seat);
     if (text === '') talk.goOn();
     else talk.say(text, seat);
+    hasSpoken = true;
     lines?.follow();
   }
 
@@ -111,14 +113,11 @@
   }
 </script>
 
-<div class="room" class:seated={(table || caseWorld) && isWide.current}>
+<div class="room" class:seated={caseWorld && isWide.current}>
   <section class="talk" aria-labelledby="talk-title">
     <RoomHead {talk} {company}>
       {#if caseWorld && !isWide.current}
         <button type="button" class="button small" onclick={() => (showsNotes = true)}>Notes</button>
-      {/if}
-      {#if table && !hasSeatsBeside}
-        <button type="button" class="button small" aria-label="Seats and invitation" onclick={() => (showsSeats = true)}><Users size={16} aria-hidden="true" /> Seats</button>
       {/if}
       <TalkTools {talk} {company} {acquaintance} />
     </RoomHead>
@@ -129,20 +128,28 @@
     {:else if talk.state === 'ended'}
       <p class="over" role="status">This character is gone. You can read the talk, but not continue it.</p>
     {:else}
-      <Composer {talk} {label} {isHeld} onsay={sayTyped}>
+      <Composer {talk} {label} {isHeld} bind:showsMenu onsay={sayTyped}>
         {#if caseWorld}<TypedAccusation world={caseWorld} {talk} found={found.value} />{/if}
         {#if caseWorld && !isHeld}<Questions world={caseWorld} found={found.value} {suspects} bind:addressee onask={put} />{/if}
         {#if !caseWorld && !isHeld}<Topics {talk} onask={say} />{/if}
-        <NoModelNote {talk} {company} />
-        {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}
-        {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
-        {#if table && !table.isOwner && !me.isGuest}<WhoJoins talk={table} />{/if}
-        {#if table?.wasChat}<p class="soft widened" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the earlier lines.</p>{/if}
-        {#if table && !hasSeatsBeside}<p class="soft widened" class:hidden-text={listeners.length === 0} role="status">{listeners.length > 0 ? `People here with you: ${names(listeners)}` : ''}</p>{/if}
-        {#if table}<TableTools talk={table} />{/if}
-        <!-- In a mystery, the suspect is chosen beside the questions. -->
-        {#if table && !caseWorld}<WhoAnswers talk={table} />{/if}
+        {#if table?.wasChat && !hasSpoken}<p class="soft listeners" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the earlier lines.</p>{/if}
+        {#if table}<p class="soft listeners" class:hidden-text={listeners.length === 0} role="status">{listeners.length > 0 ? `People here with you: ${names(listeners)}` : ''}</p>{/if}
         {#if acquaintance && !me.isGuest && !caseWorld}<CheckInNote {talk} name={company.name} {acquaintance} />{/if}
+        <div id="talk-menu" class="menu" hidden={!showsMenu}>
+          <div class="buttons">
+            {#if table}
+              <button type="button" class="button small" onclick={() => (showsSeats = true)}><Users size={16} aria-hidden="true" /> Seats and invitation</button>
+            {/if}
+            <PersonaButton {talk} />
+            <VoiceButton hasWords />
+          </div>
+          <!-- In a mystery, the suspect is chosen beside the questions. -->
+          {#if table && !caseWorld}<WhoAnswers talk={table} />{/if}
+          {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
+          {#if table && !table.isOwner && !me.isGuest}<WhoJoins talk={table} />{/if}
+        </div>
+        {#if table && (showsMenu || table.isAway || talk.whisper !== null)}<TableTools talk={table} />{/if}
+        {#if me.isGuest}<GuestNote {talk} {onkeep} isAsked={showsMenu} />{/if}
       </Composer>
     {/if}
   </section>
@@ -153,11 +160,9 @@
       <CasePanel world={caseWorld} {found} onconfront={isHeld ? undefined : put} />
     </Sheet>
   {/if}
-  {#if table?.room && hasSeatsBeside}
-    <aside aria-label="Seats and invitation"><SeatsPanel talk={table} room={table.room} level={2} /></aside>
-  {:else if table?.room && showsSeats}
+  {#if table?.room && showsSeats}
     <Sheet title="Seats and invitation" about="Only those at the table hear what is said" onclose={() => (showsSeats = false)}>
-      <SeatsPanel talk={table} room={table.room} level={3} />
+      <SeatsPanel talk={table} room={table.room} />
     </Sheet>
   {/if}
 </div>
@@ -181,7 +186,18 @@
     border-top: 1px solid var(--line);
     background: var(--wall-high);
   }
-  .widened {
+  .menu:not([hidden]) {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s2);
+    padding-top: var(--s1);
+  }
+  .buttons {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s2);
+  }
+  .listeners {
     font-size: var(--text-s);
   }
   aside {

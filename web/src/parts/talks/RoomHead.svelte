@@ -30,7 +30,7 @@
 </script>
 
 <div class="head">
-  <a class="icon-button" href={back.address} aria-label={back.label} title={back.label}><ArrowLeft size={20} aria-hidden="true" /></a>
+  <a class="icon-button back" href={back.address} aria-label={back.label} title={back.label}><ArrowLeft size={20} aria-hidden="true" /></a>
   <svelte:element this={profile ? 'a' : 'span'} class="portrait" href={profile} aria-label={profile && `About ${company.name}`} title={profile && `About ${company.name}`}>
     <TalkFace of={company.faces} size="2.75rem" />
   </svelte:element>
@@ -107,6 +107,12 @@
   .skip:not(:focus) {
     clip-path: inset(50%);
     pointer-events: none;
+  }
+  /* On a wider screen, the site's menu stays in view. */
+  @media (width > 46rem) {
+    .back {
+      display: none;
+    }
   }
   @media (width <= 30rem) {
     .head {

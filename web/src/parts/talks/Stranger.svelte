@@ -1,11 +1,9 @@
 <script lang="ts">
-  import { heading } from '../../lib/heading';
   import { to } from '../../lib/route';
   import { gallery } from '../../lib/talks/gallery.svelte';
   import { plainOf } from '../../lib/markdown/plain';
   import { worlds } from '../../lib/worlds.svelte';
   import SignIn from '../you/SignIn.svelte';
-  import Gallery from './Gallery.svelte';
   import TalkFace from './TalkFace.svelte';
 
   interface Props {
@@ -36,19 +34,8 @@
   <p class="soft waiting" role="status">One moment …</p>
 {:else if isTalk || character !== null}
   <SignIn title="A talk" lead="Sign in to go to your seat. If you have none here yet, ask for an invitation link." />
-{:else if worlds.all?.some(({ guests, talk }) => guests && talk !== null)}
-  <div class="page">
-    <h1 class="page-title" use:heading>Talks</h1>
-    <p class="soft lead">Choose somebody and begin: the first ten lines need no account. Been here before? <a href={to.you()}>Sign in</a>.</p>
-    <Gallery />
-  </div>
 {:else}
-  <SignIn title="Talks" lead="Sit down with one of the characters. Your talks are kept for you until you come back." />
-  <div class="page"><Gallery /></div>
+  <SignIn title="Talks" lead="Your talks are kept here until you come back.">
+    <p><a class="button primary" href={to.cards()}>Choose somebody to talk with</a></p>
+  </SignIn>
 {/if}
-
-<style>
-  .lead {
-    margin-block: var(--s1) var(--s5);
-  }
-</style>

@@ -10,7 +10,6 @@
   import Sheet from '../Sheet.svelte';
   import CardButton from './CardButton.svelte';
   import ChatChoices from './ChatChoices.svelte';
-  import PersonaButton from './PersonaButton.svelte';
 
   /** The settings that the owner can change for a talk. */
   let { talk, company, onclose }: { talk: AnyTalk; company: Company; onclose: () => void } = $props();
@@ -58,7 +57,6 @@
   <div class="cards">
     {#each charactersOf(talk, company) as { character }, index (index)}{#if character}<CardButton {character} hasWords />{/if}{/each}
   </div>
-  <PersonaButton {talk} hasWords />
   <form onsubmit={save}>
     <div>
       <label class="label" for="talk-about">Title of the talk</label>

@@ -4,11 +4,10 @@
   import NotebookPen from '@lucide/svelte/icons/notebook-pen';
   import { me } from '../../lib/me.svelte';
   import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
-  import { type AnyTalk, charactersOf, type Company } from '../../lib/talks/company';
+  import type { AnyTalk, Company } from '../../lib/talks/company';
   import AcquaintanceSheet from './AcquaintanceSheet.svelte';
   import CardButton from './CardButton.svelte';
   import HelpSheet from './HelpSheet.svelte';
-  import PersonaButton from './PersonaButton.svelte';
   import TalkSheet from './TalkSheet.svelte';
 
   /** `acquaintance` is null at a table, where each seat has its own notebook. */
@@ -16,7 +15,6 @@
 
   let opened = $state<'acquaintance' | 'help' | 'talk' | null>(null);
   const onclose = (): null => (opened = null);
-  const [first, second] = $derived(charactersOf(talk, company));
   const notebook = $derived(me.isGuest ? 'Memory' : 'Memory and check-ins');
 </script>
 
@@ -28,8 +26,7 @@
     <NotebookPen size={20} aria-hidden="true" />
   </button>
 {/if}
-{#if first?.character && !second}<CardButton character={first.character} />{/if}
-<PersonaButton {talk} />
+{#if company.character}<CardButton character={company.character} />{/if}
 {#if talk.isOwner}
   <button type="button" class="icon-button" aria-label="This talk: title, note and more" title="Title, note and more" onclick={() => (opened = 'talk')}>
     <Ellipsis size={20} aria-hidden="true" />

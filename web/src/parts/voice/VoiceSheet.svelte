@@ -17,7 +17,7 @@
   /** The characters of the open talk, or else those of the world that is shown. */
   const characters = $derived.by(() => {
     if (voicedInTalk.all.length > 0) return voicedInTalk.all;
-    const world = 'world' in router.route ? router.route.world : router.route.view === 'home' && worlds.only?.name;
+    const world = 'world' in router.route ? router.route.world : router.route.view === 'home' && worlds.front?.name;
     const cast = (world && casts.of(world)) || [];
     return cast.slice(0, CAST_SHOWN_MAX).map(({ name }) => ({ key: name, name }));
   });

@@ -18,7 +18,7 @@
   let { world, tab, strip, children }: Props = $props();
 
   const tabs = $derived([
-    { name: 'Now', path: worlds.only ? to.home() : to.world(world.name) },
+    { name: 'Now', path: worlds.front?.name === world.name ? to.home() : to.world(world.name) },
     { name: 'Cast', path: to.people(world.name) },
     { name: 'Past', path: to.past(world.name) },
     { name: 'About', path: to.about(world.name) },
@@ -132,6 +132,12 @@
     nav a {
       flex: 1;
       padding: 0.375rem var(--s2);
+    }
+  }
+  /* The About tab says the same, and a small phone needs the room for the lines and their buttons. */
+  @media (width <= 46rem) and (height <= 46rem) {
+    .about {
+      display: none;
     }
   }
 </style>

@@ -4,7 +4,7 @@
   import { describeError } from '../../../lib/api/plain';
   import type { Likeness } from '../../../lib/talks/rooms';
   import type { Talk } from '../../../lib/talks/talk.svelte';
-  import CharacterPicker from './CharacterPicker.svelte';
+  import CharacterPicker from '../../characters/CharacterPicker.svelte';
 
   interface Props {
     talk: Talk;
@@ -21,8 +21,7 @@
   let busy = $state(false);
   let failure = $state<string | null>(null);
 
-  async function bring(event: SubmitEvent): Promise<void> {
-    event.preventDefault();
+  async function bring(): Promise<void> {
     busy = true;
     failure = null;
     try {
@@ -45,11 +44,12 @@
     <Plus size={16} aria-hidden="true" /> Bring a character
   </button>
   {#if isOpen}
-    <form onsubmit={bring}>
-      <CharacterPicker {world} legend="A character who joins now knows nothing of what was said before." {seated} {isSingle} bind:chosen />
+    <div class="picker">
+      <p class="soft">A character who joins now knows nothing of what was said before.</p>
+      <CharacterPicker {world} {seated} {isSingle} bind:chosen />
       {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
-      <button type="submit" class="button small primary" disabled={busy || chosen.length === 0}>Bring them</button>
-    </form>
+      <button type="button" class="button small primary" onclick={bring} disabled={busy || chosen.length === 0}>Bring them</button>
+    </div>
   {/if}
 {/if}
 
@@ -57,7 +57,7 @@
   .button {
     justify-self: start;
   }
-  form {
+  .picker {
     display: grid;
     gap: var(--s2);
   }

@@ -48,9 +48,9 @@
 {#if link}
   <SharedLink path={link} label="Invitation link" />
   {#if me.signUp === 'invitation'}
-    <p>Somebody without an account also needs a code to sign up. Whoever runs the server gets one with <code>parlor account invite</code>.</p>
+    <p>Somebody without an account also needs a code to sign up from whoever runs the server.</p>
   {:else if me.signUp === 'closed'}
-    <p>Nobody can sign up here. Whoever runs the server makes an account with <code>parlor account create NAME</code>.</p>
+    <p>Nobody can sign up here. Whoever runs the server makes the accounts.</p>
   {/if}
 {/if}
 <p class="soft" role="status">{outcome ?? standing}</p>

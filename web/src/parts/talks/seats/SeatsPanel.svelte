@@ -17,10 +17,8 @@
   interface Props {
     talk: RoomTalk;
     room: Room;
-    /** The level of its headings. */
-    level: 2 | 3;
   }
-  let { talk, room, level }: Props = $props();
+  let { talk, room }: Props = $props();
 
   /** An action that can't be undone, and needs confirmation. */
   let question = $state.raw<{ title: string; text: string; verb: string; drop: () => Promise<void> } | null>(null);
@@ -57,16 +55,12 @@
   }
 </script>
 
-{#snippet title(text: string)}
-  <svelte:element this={`h${level}`} class="title">{text}</svelte:element>
-{/snippet}
-
 <div class="panel">
   <section>
-    {@render title('At the table')}
+    <h3>At the table</h3>
     <Seats {talk} label="At the table" members={present} onremove={room.is_owner ? remove : undefined} onmemory={openNotebook} />
     {#if away.length > 0}
-      {@render title('Away')}
+      <h3>Away</h3>
       <Seats {talk} label="Away" members={away} onremove={room.is_owner ? remove : undefined} onmemory={openNotebook} />
     {/if}
     {#if room.is_owner}<BringCharacters {talk} world={worlds.hosting(room.world)} seated={room.members} />{/if}
@@ -85,13 +79,13 @@
   {/if}
   {#if room.joined_in}
     <section>
-      {@render title('Behind your back')}
+      <h3>Behind your back</h3>
       <Gossip room={room.id} latest={talk.lines.at(-1)?.order ?? 0} />
     </section>
   {/if}
   {#if room.is_owner}
     <section>
-      {@render title('Invite people')}
+      <h3>Invite people</h3>
       <Invitation room={room.id} isOut={room.has_invitation} onchange={(isOut) => (talk.room = { ...room, has_invitation: isOut })} />
     </section>
   {/if}
@@ -115,7 +109,7 @@
     padding-top: var(--s4);
     border-top: 1px solid var(--line);
   }
-  .title {
+  h3 {
     font-size: var(--text-m);
   }
   .quit {

@@ -1,1 +1,0 @@
-import"./index-jwBn1iFZ.js";import{t as e}from"./Sheet-B66efF2.js";import{t}from"./AccountForm-B3AAaaj.js";function n(n,r){e(n,{title:`A nest of your own`,about:`An account keeps your companions for you`,get onclose(){return r.onclose},children:(e,n)=>{t(e,{get beginsNew(){return r.isNew},get forNest(){return r.world},level:3})},$$slots:{default:!0}})}export{n as default};

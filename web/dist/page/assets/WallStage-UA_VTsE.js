@@ -1,1 +1,0 @@
-import{Dn as e,Jn as t,er as n,tr as r}from"./index-jwBn1iFZ.js";import{t as i}from"./Wall-DYWK23v.js";function a(a,o){r(o,!0);{let n=t(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return e(n)}})}n()}export{a as default};

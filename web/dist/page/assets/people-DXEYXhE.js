@@ -1,1 +1,0 @@
-import{X as e}from"./index-jwBn1iFZ.js";function t({about:t,likes:n}){return t?.trim()||(n.length>0?`Likes ${e(n.slice(0,3))}.`:``)}export{t};
