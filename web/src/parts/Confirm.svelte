@@ -110,7 +110,6 @@
     margin-top: var(--s2);
   }
   .failure {
-    color: var(--velvet);
     border-color: currentColor;
   }
 </style>

@@ -138,7 +138,4 @@
     color: var(--ink-soft);
     font-size: var(--text-s);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

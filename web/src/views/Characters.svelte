@@ -158,9 +158,6 @@
     text-align: center;
     overflow-wrap: anywhere;
   }
-  .failure {
-    color: var(--velvet);
-  }
   @media (width <= 46rem) {
     .page {
       padding-top: var(--s3);

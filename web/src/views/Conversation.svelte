@@ -197,7 +197,6 @@
     gap: var(--s2);
   }
   .failure {
-    color: var(--velvet);
     padding-top: var(--s3);
   }
   .columns {

@@ -63,7 +63,4 @@
     max-width: 38rem;
     margin-bottom: var(--s2);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

@@ -10,7 +10,6 @@ import { noteAlike } from './marks.svelte';
 
 type Schemas = components['schemas'];
 export type CompanionConversation = Schemas['Talk'];
-export type ConversationParticipant = Schemas['TalkPerson'];
 export type ConversationLine = Schemas['TalkLine'];
 export type Creature = Schemas['Creature'];
 export type Moods = Schemas['Moods'];

@@ -8,7 +8,6 @@ import { worlds } from '../worlds.svelte';
 
 type Schemas = components['schemas'];
 export type SavedFile = Schemas['SavedWorldFile'];
-export type FileSummary = Schemas['WorldFileSummary'];
 export type Checked = Schemas['WorldDraft'];
 export type Problem = Schemas['WorldDraftProblem'];
 export type Consequence = Schemas['WorldDraftConsequence'];

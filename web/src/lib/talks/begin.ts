@@ -11,14 +11,12 @@ import { type Room, rooms } from './rooms';
 import { sessions } from './sessions';
 import { pathOf, press, type Target } from './target';
 
-/** Resumes the last talk with this character, or begins one. */
-export const talkWith = (world: World, slug: string): Promise<void> => begin(world, { world: world.name, with: slug });
-
-/** Takes a seat with those who talk in a conversation. */
-export const joinIn = (world: World, conversation: string): Promise<void> => begin(world, { conversation });
-
-/** Never fails: a user who must sign in first, or is refused, lands on a page that says so and offers the next step. */
-async function begin(world: World, target: Target): Promise<void> {
+/**
+ * Resumes the last talk with this character, or begins one. It never fails: a user who must sign in first, or is refused,
+ * lands on a page that says so and offers the next step.
+ */
+export async function talkWith(world: World, slug: string): Promise<void> {
+  const target = { world: world.name, with: slug };
   const from = location.href;
   const path = await enter(world, target).catch(() => null);
   if (location.href !== from) return;

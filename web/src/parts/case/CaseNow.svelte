@@ -107,7 +107,4 @@
     gap: var(--s2);
     padding-block: var(--s3) var(--s4);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

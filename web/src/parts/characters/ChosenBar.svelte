@@ -83,6 +83,5 @@
   }
   .failure {
     flex-basis: 100%;
-    color: var(--velvet);
   }
 </style>

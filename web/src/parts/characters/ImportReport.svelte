@@ -91,7 +91,4 @@
     width: 100%;
     accent-color: var(--brass);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

@@ -40,7 +40,4 @@
   h2 {
     font-size: var(--text-l);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

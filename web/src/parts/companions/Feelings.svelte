@@ -163,9 +163,6 @@
   .part.unhappy {
     background: light-dark(#f3c6c4, #6b2630);
   }
-  .failure {
-    color: var(--velvet);
-  }
   .all {
     display: grid;
     grid-template-columns: repeat(auto-fill, minmax(min(100%, 19rem), 1fr));

@@ -94,7 +94,6 @@
   }
   .failure {
     margin-top: var(--s3);
-    color: var(--velvet);
   }
   .gone {
     display: grid;

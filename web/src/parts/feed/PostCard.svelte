@@ -160,7 +160,4 @@
   .failure {
     font-size: var(--text-s);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

@@ -126,7 +126,6 @@
     font-size: var(--text-m);
   }
   .parts :global(.failure) {
-    color: var(--velvet);
     overflow-wrap: anywhere;
   }
   .parts :global(.ways) {

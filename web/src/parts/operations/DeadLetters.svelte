@@ -145,7 +145,4 @@
     gap: var(--s2);
     margin-top: var(--s3);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

@@ -211,7 +211,6 @@
   }
   .failure {
     flex-basis: 100%;
-    color: var(--velvet);
     font-size: var(--text-s);
   }
 </style>

@@ -110,7 +110,4 @@
   p {
     font-size: var(--text-s);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

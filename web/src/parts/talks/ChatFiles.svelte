@@ -102,7 +102,4 @@
     font-size: var(--text-s);
     overflow-wrap: anywhere;
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

@@ -60,7 +60,4 @@
     text-align: start;
     overflow-wrap: anywhere;
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

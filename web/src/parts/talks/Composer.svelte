@@ -145,9 +145,6 @@
   .dictation {
     font-size: var(--text-s);
   }
-  .failure {
-    color: var(--velvet);
-  }
   textarea:placeholder-shown {
     overflow: hidden;
     white-space: nowrap;

@@ -71,7 +71,4 @@
   p {
     flex: 1 1 14rem;
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

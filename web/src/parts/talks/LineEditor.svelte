@@ -45,7 +45,4 @@
     justify-content: end;
     gap: var(--s2);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

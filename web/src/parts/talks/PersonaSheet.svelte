@@ -80,7 +80,4 @@
   .about {
     font-size: var(--text-s);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

@@ -160,7 +160,4 @@
   .button {
     justify-self: start;
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

@@ -72,7 +72,4 @@
     display: grid;
     gap: var(--s5);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

@@ -125,9 +125,6 @@
     margin-top: var(--s1);
     font-size: var(--text-xs);
   }
-  .failure {
-    color: var(--velvet);
-  }
   .button {
     justify-content: center;
   }

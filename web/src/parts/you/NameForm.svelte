@@ -59,7 +59,4 @@
   p {
     font-size: var(--text-s);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

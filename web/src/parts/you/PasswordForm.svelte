@@ -77,7 +77,4 @@
   p {
     font-size: var(--text-s);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

@@ -148,9 +148,6 @@
     white-space: normal;
     overflow-wrap: anywhere;
   }
-  .failure {
-    color: var(--velvet);
-  }
   @media (max-width: 52rem) {
     .entrance {
       grid-template-columns: minmax(0, 1fr);

@@ -74,7 +74,4 @@
   .soft {
     font-size: var(--text-s);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

@@ -105,7 +105,4 @@
   input[type='checkbox'] {
     accent-color: var(--brass);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

@@ -192,7 +192,4 @@
     margin-left: calc(-1 * var(--s2));
     font-size: var(--text-s);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

@@ -61,7 +61,4 @@
     display: grid;
     gap: var(--s2);
   }
-  .failure {
-    color: var(--velvet);
-  }
 </style>

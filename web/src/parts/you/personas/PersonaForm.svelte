@@ -60,9 +60,6 @@
     grid-template-columns: minmax(0, 1fr);
     gap: var(--s4);
   }
-  .failure {
-    color: var(--velvet);
-  }
   .button {
     justify-self: start;
   }
