@@ -65,6 +65,9 @@ test('an answer shows its actions, and can be regenerated, continued, edited, st
   assert.deepEqual(await faultsOf(page, 'line-tools'), []);
   await doWithLast(page, 'Edit');
   await page.getByLabel('The words of this line').fill('Welcome.');
+  await page.keyboard.press('Escape');
+  await doWithLast(page, 'Edit');
+  assert.equal(await page.getByLabel('The words of this line').inputValue(), 'Welcome.');
   assert.deepEqual(await faultsOf(page, 'line-editor'), []);
   await press(page, 'Save changes');
   await page.getByText('Welcome.').waitFor();

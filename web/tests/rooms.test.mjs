@@ -57,7 +57,7 @@ test('two people share a room, and each gets only what they were there to hear',
   await say(ann, 'The candles are in the cellar.');
   await said(ann, 'cellar').getByText('Heard only by Rachel').waitFor();
   assert.deepEqual(await faultsOf(ann, 'room'), []);
-  await press(ann, 'Whisper');
+  await press(ann, 'Stop whispering');
   await say(ann, 'Bob, <i>welcome</i> back.');
   await said(bob, '<i>welcome</i>').waitFor();
   await log(bob).getByText('you didn’t hear').first().waitFor();
@@ -247,6 +247,15 @@ test('a new table has few controls on a desktop, and leaves two thirds of a phon
     assert.deepEqual(await faultsOf(page, 'new-table-phone'), []);
     await fromMenu(page);
     assert.deepEqual(await faultsOf(page, 'new-table-menu'), []);
+
+    const address = page.url();
+    for (const close of [() => page.goBack(), () => page.keyboard.press('Escape')]) {
+      await fromMenu(page);
+      await close();
+      await questions.waitFor();
+      assert.equal(page.url(), address);
+      await page.locator('[aria-label="More choices"]:focus').waitFor();
+    }
     await page.context().close();
   }
 });

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { answered, box, doWithLast, lines, newcomer, openSeats, press, say, setTable, sitDown, WITH_LIST, yourTalks } from './guest.mjs';
-import { faultsOf, openBrowser, QUIET, Server, until } from './support.mjs';
+import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 const DESK = { reducedMotion: 'reduce' };
 const PHONE = { ...DESK, viewport: { width: 390, height: 844 } };
@@ -175,6 +175,15 @@ test('a chat with Rachel becomes a room through an invitation, and the newcomer 
   assert.deepEqual(await faultsOf(ann, 'story-shared'), []);
   assert.deepEqual([...ann.faults, ...bob.faults], []);
   await Promise.all([ann, bob].map((page) => page.context().close()));
+});
+
+test('characters of different worlds are named as soon as they are chosen for one table', async () => {
+  const page = await visit(browser, `${server.url}/cards`);
+  await press(page, 'Choose several');
+  for (const name of ['Ross', 'Tony Stark']) await page.getByRole('checkbox', { name, exact: true }).check();
+  await page.getByText('Ross lives in Central Perk, and can’t share a table with Tony Stark.').waitFor();
+  assert.ok(await page.getByRole('button', { name: 'Sit down together' }).isDisabled());
+  await page.context().close();
 });
 
 test('adding a second character turns a chat into a room in every tab, and a seat’s notebook has check-ins', async () => {

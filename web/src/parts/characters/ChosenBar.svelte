@@ -25,13 +25,13 @@
   const listed = $derived(names(chosen.map(({ label }) => label)));
   const areOwn = $derived(chosen.length > 0 && chosen.every(({ own }) => own));
 
+  /** The first character of a world decides where the table is. One's own characters can join any table in a world for chats. */
+  const host = $derived(chosen.find(({ own }) => !own));
+  const world = $derived(worlds.hosting(host?.world));
+  const outsiders = $derived(host ? chosen.filter((one) => (one.own ? world && !hasChat(world) : one.world !== host.world)) : []);
+
   async function sitDown(): Promise<void> {
-    // One's own characters can join any table in a world for chats.
-    const homes = new Set(chosen.flatMap(({ world, own }) => (own ? [] : world)));
-    const world = worlds.hosting([...homes][0]);
-    const areApart = homes.size > 1 || (world && !hasChat(world) && chosen.some(({ own }) => own));
-    failure = areApart ? 'They live in different worlds, so they can’t share a table.' : null;
-    if (failure) return;
+    failure = null;
     isBusy = true;
     try {
       if (me.account === null && world?.guests) await me.beGuest();
@@ -45,12 +45,15 @@
 
 <section aria-label="Chosen characters">
   <p class="who" role="status">{chosen.length > 0 ? listed : 'Choose who sits at the table.'}</p>
-  <button type="button" class="button small primary" disabled={chosen.length === 0 || isBusy} onclick={sitDown}>Sit down together</button>
+  <button type="button" class="button small primary" disabled={chosen.length === 0 || outsiders.length > 0 || isBusy} onclick={sitDown}>Sit down together</button>
   {#if worlds.isOperator && areOwn}
     <button type="button" class="button small" onclick={() => router.go(withQuery(newWorldPath(), { characters: byName.map(({ id }) => id).join() }))}>Make a world</button>
   {/if}
   {#if areOwn}<button type="button" class="button small" onclick={() => (isConfirming = true)}>Delete</button>{/if}
   <button type="button" class="button small" onclick={ondone}>Cancel</button>
+  {#if host && outsiders.length > 0}
+    <p class="failure" role="alert">{host.label} lives in {world?.title ?? 'another world'}, and can’t share a table with {names(outsiders.map(({ label }) => label))}. Untick one side.</p>
+  {/if}
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
 </section>
 

@@ -105,7 +105,7 @@
       {@render empty()}
     {:else if search.found}
       <div class="total">
-        <p class="soft figure" role="status">{search.found.total === 0 && isFiltered ? 'Nobody matches that. Try fewer words or tags.' : plural(search.found.total, 'character')}</p>
+        <p class="soft figure" role="status">{search.found.total === 0 && isFiltered ? `Nobody matches that. Try fewer words or tags${worlds.isOperator ? ', or open more worlds on Home' : ''}.` : plural(search.found.total, 'character')}</p>
         <button type="button" class="button small" aria-pressed={chosen !== null} bind:this={chooser} onclick={() => (chosen = chosen ? null : new SvelteMap())}>Choose several</button>
       </div>
     {/if}

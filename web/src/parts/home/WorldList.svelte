@@ -109,4 +109,13 @@
       font-size: var(--text-xs);
     }
   }
+  @media (width <= 46rem) and (height <= 46rem) {
+    nav:not(.below) {
+      flex-wrap: nowrap;
+      overflow-x: auto;
+    }
+    nav > * {
+      flex: none;
+    }
+  }
 </style>

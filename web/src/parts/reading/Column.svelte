@@ -205,6 +205,14 @@
     padding: var(--s2) var(--s4);
     border-top: 1px solid var(--line);
   }
+  /* On a small phone the column may end below the screen. */
+  @media (width <= 46rem) {
+    .foot {
+      position: sticky;
+      bottom: var(--bar);
+      background: var(--panel);
+    }
+  }
   .foot :global(.button) {
     min-height: 2.5rem;
     font-size: var(--text-s);

@@ -3,9 +3,11 @@
   import SendHorizontal from '@lucide/svelte/icons/send-horizontal';
   import Square from '@lucide/svelte/icons/square';
   import X from '@lucide/svelte/icons/x';
-  import { tick, type Snippet } from 'svelte';
+  import { tick, type Snippet, untrack } from 'svelte';
+  import { on } from 'svelte/events';
   import { plural } from '../../lib/format';
   import { charsBeyond } from '../../lib/length-limit';
+  import { router } from '../../lib/router.svelte';
   import type { Talk } from '../../lib/talks/talk.svelte';
   import { voiceChoices } from '../../lib/voice/choices.svelte';
   import { worlds } from '../../lib/worlds.svelte';
@@ -22,19 +24,35 @@
     /** An empty text means "go on". */
     onsay: (text: string) => void;
     /** Content shown above the box. */
-    children?: Snippet;
+    children: Snippet;
+    menu: Snippet;
   }
-  let { talk, label, isHeld = false, showsMenu = $bindable(), onsay, children }: Props = $props();
+  let { talk, label, isHeld = false, showsMenu = $bindable(), onsay, children, menu }: Props = $props();
 
   const dictateButton = () => import('../voice/DictateButton.svelte');
 
   let dictationNote = $state<string | null>(null);
+  let opener = $state<HTMLElement>();
+  let panel = $state<HTMLElement>();
 
   const unsent = $derived(talk.state === 'lost' ? talk.unsent.length : 0);
   const isEmpty = $derived(talk.draft.trim() === '');
   const goesOn = $derived(isEmpty && talk.mayGoOn);
   const excess = $derived(charsBeyond(talk.draft.trim(), worlds.all?.[0]?.lineBytesMax ?? Infinity));
   const maySend = $derived(!isHeld && excess === 0 && (!isEmpty || goesOn));
+
+  // The menu takes the focus, gives it back, and is closed by Back, as a sheet is.
+  $effect(() => {
+    if (!showsMenu) return;
+    return untrack(() => {
+      const remove = router.addSheet(() => (showsMenu = false));
+      panel?.querySelector('button')?.focus();
+      return () => {
+        if (document.activeElement === document.body || panel?.contains(document.activeElement)) opener?.focus();
+        remove();
+      };
+    });
+  });
 
   function say(event?: SubmitEvent): void {
     event?.preventDefault();
@@ -63,13 +81,14 @@
   }
 </script>
 
-<form class="compose" onsubmit={say}>
+<form class="compose" onsubmit={say} {@attach (form) => on(form, 'keydown', ({ key }) => key === 'Escape' && (showsMenu = false))}>
   {#if talk.failure}<p class="failure" role="alert">{talk.failure}</p>{/if}
-  {@render children?.()}
+  {@render children()}
+  <div id="talk-menu" class="menu" hidden={!showsMenu} bind:this={panel}>{@render menu()}</div>
   {#if excess > 0}<p class="failure" role="alert">This is too long by {plural(excess, 'letter')}. Nothing was cut: shorten it, or send it in parts.</p>{/if}
   {#if dictationNote}<p class="soft dictation" role="status">{dictationNote}</p>{/if}
   <div class="row">
-    <button type="button" class="icon-button" aria-label="More choices" title="More choices" aria-expanded={showsMenu} aria-controls="talk-menu" onclick={() => (showsMenu = !showsMenu)}>
+    <button type="button" class="icon-button" aria-label="More choices" title="More choices" bind:this={opener} aria-expanded={showsMenu} aria-controls="talk-menu" onclick={() => (showsMenu = !showsMenu)}>
       {#if showsMenu}<X size={20} aria-hidden="true" />{:else}<Plus size={20} aria-hidden="true" />{/if}
     </button>
     <label class="hidden-text" for="words">{label}</label>
@@ -99,6 +118,12 @@
     padding: var(--s3) clamp(var(--s3), 2vw, var(--s5));
     border-top: 1px solid var(--line);
     background: var(--wall-high);
+  }
+  .menu:not([hidden]) {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s2);
+    padding-block: var(--s1);
   }
   .row > .icon-button {
     flex: none;

@@ -44,7 +44,7 @@
   <p class="soft note"><span class="buoy"><LifeBuoy size={15} aria-hidden="true" /></span> <i>Crisis help</i> lists helplines, for real emergencies and hard times.</p>
   {#if asksForStory && talk instanceof ChatTalk}<StoryChoice {talk} name={company.name} />{/if}
   <NoModelNote {talk} {company} />
-  {#if isScripted && world?.takesModel}<ConnectButton />{/if}
+  {#if isScripted && world?.takesModel}<ConnectButton inline />{/if}
 </li>
 <Greeting {talk} {company} />
 

@@ -1,3 +1,10 @@
+<script lang="ts" module>
+  import { perVisitor } from '../../lib/me.svelte';
+
+  /** Edits that were neither saved nor cancelled, by the line and the text that they began with. */
+  const unfinished = perVisitor(() => new Map<string, string>());
+</script>
+
 <script lang="ts">
   import { untrack } from 'svelte';
   import { describeError } from '../../lib/api/plain';
@@ -6,14 +13,20 @@
 
   let { talk, line, onclose }: { talk: Talk; line: TalkLine; onclose: () => void } = $props();
 
-  let text = $state(untrack(() => line.text));
+  const key = untrack(() => `${line.id} ${line.text}`);
+  let text = $state(unfinished().get(key) ?? untrack(() => line.text));
   let failure = $state<string | null>(null);
+
+  function finish(): void {
+    unfinished().delete(key);
+    onclose();
+  }
 
   async function keep(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     try {
       if (text.trim() !== line.text) await talk.edit(line, text.trim());
-      onclose();
+      finish();
     } catch (error) {
       failure = describeError(error);
     }
@@ -21,10 +34,10 @@
 </script>
 
 <form onsubmit={keep}>
-  <textarea class="field" aria-label="The words of this line" rows="4" dir="auto" required bind:value={text} onkeydown={({ key }) => key === 'Escape' && onclose()} {@attach (field) => field.focus()}></textarea>
+  <textarea class="field" aria-label="The words of this line" rows="4" dir="auto" required bind:value={text} oninput={({ currentTarget }) => unfinished().set(key, currentTarget.value)} onkeydown={(event) => event.key === 'Escape' && onclose()} {@attach (field) => field.focus()}></textarea>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <div class="buttons">
-    <button type="button" class="button small" onclick={onclose}>Cancel</button>
+    <button type="button" class="button small" onclick={finish}>Cancel</button>
     <button type="submit" class="button small primary">Save changes</button>
   </div>
 </form>

@@ -1,4 +1,6 @@
 <script lang="ts">
+  import DoorOpen from '@lucide/svelte/icons/door-open';
+  import Ear from '@lucide/svelte/icons/ear';
   import Users from '@lucide/svelte/icons/users';
   import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
@@ -30,7 +32,7 @@
   import PersonaButton from './PersonaButton.svelte';
   import RoomHead from './RoomHead.svelte';
   import SeatsPanel from './seats/SeatsPanel.svelte';
-  import TableTools from './seats/TableTools.svelte';
+  import TableState from './seats/TableState.svelte';
   import WhoAnswers from './seats/WhoAnswers.svelte';
   import TalkTools from './TalkTools.svelte';
   import Topics from './Topics.svelte';
@@ -98,6 +100,16 @@
     lines?.follow();
   }
 
+  function whisper(): void {
+    talk.whisper ??= [];
+    showsMenu = false;
+  }
+
+  function stepAway(): void {
+    table?.setPresent(false);
+    showsMenu = false;
+  }
+
   /** A typed line goes to the suspect who is chosen at a table, too. */
   function sayTyped(text: string): void {
     if (text !== '' && addressee !== '' && talk.whisper === null) put(text);
@@ -130,15 +142,22 @@
     {:else}
       <Composer {talk} {label} {isHeld} bind:showsMenu onsay={sayTyped}>
         {#if caseWorld}<TypedAccusation world={caseWorld} {talk} found={found.value} />{/if}
-        {#if caseWorld && !isHeld}<Questions world={caseWorld} found={found.value} {suspects} bind:addressee onask={put} />{/if}
-        {#if !caseWorld && !isHeld}<Topics {talk} onask={say} />{/if}
+        {#if caseWorld && !isHeld && !showsMenu}<Questions world={caseWorld} found={found.value} {suspects} bind:addressee onask={put} />{/if}
+        {#if !caseWorld && !isHeld && !showsMenu}<Topics {talk} onask={say} />{/if}
         {#if table?.wasChat && !hasSpoken}<p class="soft listeners" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the earlier lines.</p>{/if}
         {#if table}<p class="soft listeners" class:hidden-text={listeners.length === 0} role="status">{listeners.length > 0 ? `People here with you: ${names(listeners)}` : ''}</p>{/if}
         {#if acquaintance && !me.isGuest && !caseWorld}<CheckInNote {talk} name={company.name} {acquaintance} />{/if}
-        <div id="talk-menu" class="menu" hidden={!showsMenu}>
+        {#if table}<TableState talk={table} />{/if}
+        {#if me.isGuest}<GuestNote {talk} {onkeep} isAsked={showsMenu} />{/if}
+        {#snippet menu()}
           <div class="buttons">
             {#if table}
               <button type="button" class="button small" onclick={() => (showsSeats = true)}><Users size={16} aria-hidden="true" /> Seats and invitation</button>
+            {/if}
+            <!-- With only one other member, there is nobody to keep anything from. -->
+            {#if table && table.members.length > 2}
+              <button type="button" class="button small" onclick={whisper}><Ear size={16} aria-hidden="true" /> Whisper</button>
+              <button type="button" class="button small" title="You keep your seat, and can return" disabled={talk.state !== 'live' || table.isAway} onclick={stepAway}><DoorOpen size={16} aria-hidden="true" /> Leave the table</button>
             {/if}
             <PersonaButton {talk} />
             <VoiceButton hasWords />
@@ -147,9 +166,7 @@
           {#if table && !caseWorld}<WhoAnswers talk={table} />{/if}
           {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
           {#if table && !table.isOwner && !me.isGuest}<WhoJoins talk={table} />{/if}
-        </div>
-        {#if table && (showsMenu || table.isAway || talk.whisper !== null)}<TableTools talk={table} />{/if}
-        {#if me.isGuest}<GuestNote {talk} {onkeep} isAsked={showsMenu} />{/if}
+        {/snippet}
       </Composer>
     {/if}
   </section>
@@ -185,12 +202,6 @@
     padding: var(--s3) var(--gutter);
     border-top: 1px solid var(--line);
     background: var(--wall-high);
-  }
-  .menu:not([hidden]) {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: var(--s2);
-    padding-top: var(--s1);
   }
   .buttons {
     display: flex;

@@ -4,16 +4,13 @@
   let { talk }: { talk: RoomTalk } = $props();
 
   const choices = $derived([{ seat: null, name: 'Anyone' }, ...talk.answerers]);
-
-  /** The browser scrolls only to the radio button, which may leave its name out of view. */
-  const reveal = ({ currentTarget }: { currentTarget: HTMLElement }) => currentTarget.scrollIntoView({ block: 'nearest', inline: 'nearest' });
 </script>
 
 {#if talk.whisper === null && talk.answerers.length > 0}
   <div class="answerers" role="radiogroup" aria-labelledby="who-answers">
     <span id="who-answers" class="soft">Who answers</span>
     {#each choices as { seat, name } (seat)}
-      <label title={seat === null ? 'Whoever you name, or has most to say, answers' : `${name} answers, and everybody at the table hears it`} onchange={reveal}>
+      <label title={seat === null ? 'Whoever you name, or has most to say, answers' : `${name} answers, and everybody at the table hears it`}>
         <input type="radio" name="answerer" checked={talk.answerer === seat} onchange={() => (talk.answerer = seat)} />
         <span class="name">{name}</span>
       </label>
@@ -24,10 +21,11 @@
 <style>
   .answerers {
     display: flex;
+    flex-wrap: wrap;
     align-items: center;
     gap: var(--s1);
-    padding-bottom: var(--s1);
-    overflow-x: auto;
+    max-height: min(7rem, 20dvh);
+    overflow-y: auto;
     scrollbar-width: thin;
     scrollbar-color: var(--line-strong) transparent;
     font-size: var(--text-s);

@@ -1,1 +1,0 @@
-import"./index-BQc-bo3B.js";import{t as e}from"./Sheet-f1kAqcG.js";import{t}from"./AccountForm-Bf1Z5rY.js";function n(n,r){e(n,{title:`A nest of your own`,about:`An account keeps your companions for you`,get onclose(){return r.onclose},children:(e,n)=>{t(e,{get beginsNew(){return r.isNew},get forNest(){return r.world},level:3})},$$slots:{default:!0}})}export{n as default};

@@ -1,1 +1,0 @@
-import{mt as e}from"./index-BQc-bo3B.js";var t=e(()=>({left:null}));export{t};

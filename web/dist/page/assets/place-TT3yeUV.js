@@ -1,0 +1,1 @@
+import{mt as e}from"./index-CIH8cA1T.js";var t=e(()=>({left:null}));export{t};
