@@ -224,6 +224,33 @@ async fn a_character_whose_home_is_gone_talks_and_shares_a_table_with_one_from_e
 }
 
 #[tokio::test]
+async fn a_character_that_forgets_somebody_also_forgets_their_tables_in_other_worlds() {
+    let house = House::new().await;
+    let (mut server, api) = house.up("mill.toml").await;
+    let ann = Guest::up(&api, "Ann").await;
+    let orla = add(&api, &ann, "Orla").await;
+    server.kill();
+
+    let (_server, api) = house.up("companions").await;
+    let table = json!({ "characters": ["tony-stark", orla["id"]] });
+    let is_dog_recalled = async |line: &str| {
+        let room = ann.make(&api, table.clone()).await;
+        let mut seat = ann.sit(&api, &room, "").await;
+        ask(&mut seat, json!({ "content": line, "to": "Orla" })).await;
+        let mut asked = house.provider.requests().into_iter();
+        let asked = asked.find(|asked| asked.body.to_string().contains(line));
+        asked.unwrap().body.to_string().contains("Biscuit")
+    };
+    is_dog_recalled("My dog is called Biscuit.").await;
+    assert!(is_dog_recalled("What is my dog called?").await);
+
+    let memory = format!("/me/memories/{}", text(&orla["id"]));
+    let forgotten = ann.ask(&api, Method::DELETE, &memory, Value::Null).await;
+    assert_eq!(forgotten.status, 204);
+    assert!(!is_dog_recalled("Do you know the name of my dog?").await);
+}
+
+#[tokio::test]
 async fn opening_and_closing_a_world_leaves_own_characters_alone() {
     let house = House::new().await;
     let (mut server, api) = house.up("companions").await;

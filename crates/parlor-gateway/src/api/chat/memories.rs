@@ -1,6 +1,6 @@
 //! Reading, correcting and deleting what a character remembers about the caller.
 
-use super::acquaintance::remembering;
+use super::acquaintance::{in_other_worlds, remembering};
 use super::notebook::{EntryShape, NotebookChange, checked_text, entries, unknown_entry};
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
@@ -186,7 +186,7 @@ pub(crate) async fn correct_memory(
 ) -> Result<Json<MemoryShape>, Problem> {
     let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
     let Some(wanted) = &change.entries else {
-        replace(&app, &of, checked_text(&change.text)?).await?;
+        replace(&app, &person, &of, checked_text(&change.text)?).await?;
         return memory_response(&app, &of).await;
     };
 
@@ -270,12 +270,24 @@ pub(crate) async fn delete_memory(
     Query(query): Query<MemoryQuery>,
 ) -> Result<StatusCode, Problem> {
     let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
-    replace(&app, &of, "").await?;
+    replace(&app, &person, &of, "").await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Forgets everything so far, except `notes`.
-async fn replace(app: &AppState, of: &Acquaintance, notes: &str) -> Result<(), Problem> {
+/// Forgets everything so far, except `notes`. That includes what the character has heard at tables in other worlds.
+async fn replace(
+    app: &AppState,
+    person: &Person,
+    of: &Acquaintance,
+    notes: &str,
+) -> Result<(), Problem> {
+    for elsewhere in in_other_worlds(app, person, of).await? {
+        replace_in_world(app, &elsewhere, "").await?;
+    }
+    replace_in_world(app, of, notes).await
+}
+
+async fn replace_in_world(app: &AppState, of: &Acquaintance, notes: &str) -> Result<(), Problem> {
     let now = app.clock.now();
     let blank = |memory: PersonMemory| PersonMemory {
         notes: notes.to_owned(),
