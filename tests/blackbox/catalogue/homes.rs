@@ -196,7 +196,8 @@ async fn a_character_whose_home_is_gone_talks_and_shares_a_table_with_one_from_e
     server.kill();
     std::fs::remove_file(house.dir.path().join("mill.toml")).unwrap();
 
-    let (_server, api) = house.up("friends").await;
+    let (server, api) = house.up("friends").await;
+    server.log_with("mill   (its file is gone").await;
     say(&api, &ann, &chat, "The mill has burnt down.")
         .await
         .expect(200);
@@ -248,6 +249,25 @@ async fn a_character_that_forgets_somebody_also_forgets_their_tables_in_other_wo
     let forgotten = ann.ask(&api, Method::DELETE, &memory, Value::Null).await;
     assert_eq!(forgotten.status, 204);
     assert!(!is_dog_recalled("Do you know the name of my dog?").await);
+}
+
+#[tokio::test]
+async fn a_mistake_in_the_file_of_a_closed_home_sends_its_talks_to_no_other_model() {
+    let house = House::new().await;
+    let (mut server, api) = house.up("mill.toml").await;
+    let ann = Guest::up(&api, "Ann").await;
+    let orla = add(&api, &ann, "Orla").await;
+    let chat = begin_chat(&api, &ann, &orla["id"]).await;
+    server.kill();
+    std::fs::write(house.dir.path().join("mill.toml"), "broken = =").unwrap();
+
+    let (server, api) = house.up("friends").await;
+    server.log_with("until its file is corrected").await;
+    say(&api, &ann, &chat, "This stays between us.")
+        .await
+        .expect(200);
+    let mut asked = house.provider.requests().into_iter();
+    assert!(!asked.any(|asked| asked.body.to_string().contains("between us")));
 }
 
 #[tokio::test]

@@ -17,11 +17,20 @@ const COUNTING_MAX: Duration = Duration::from_millis(500);
 /// A world that this process does not run.
 pub struct LeftClosed {
     pub name: Slug,
-    /// The file to name on the command line; `None` if it can be opened on the page.
-    pub file: Option<String>,
+    pub way: WayToOpen,
 }
 
-/// The closed worlds that another start command has opened, or in which people have talks. One whose file is gone is left out.
+/// How a closed world can be opened.
+pub enum WayToOpen {
+    /// On the page, or by its name on the command line.
+    ByName,
+    /// By this file on the command line.
+    ByFile(String),
+    /// Its file is gone, but people still talk with their characters in it.
+    Impossible,
+}
+
+/// The closed worlds that another start command has opened, or in which people have talks.
 pub async fn find(parts: &ServerParts) -> PortResult<Vec<LeftClosed>> {
     let data_dir = &parts.settings.data_dir;
     let opened = opened_file::read_all(data_dir).into_values().flatten();
@@ -39,16 +48,20 @@ pub async fn find(parts: &ServerParts) -> PortResult<Vec<LeftClosed>> {
     let worlds = parts.registry.worlds();
     let mut closed = Vec::new();
     for name in names.into_iter().filter(|name| worlds.open(name).is_none()) {
-        let mut file = None;
-        if !own.has(&name) && !bundled_names().contains(&name.as_str()) {
+        let way = if own.has(&name) || bundled_names().contains(&name.as_str()) {
+            WayToOpen::ByName
+        } else {
             let outline = parts.store.world_outline(&name).await?;
-            file = outline.and_then(|outline| outline.file);
-            if !file.as_ref().is_some_and(|file| Path::new(file).is_file()) {
-                continue;
+            match outline.and_then(|outline| outline.file) {
+                Some(file) if Path::new(&file).is_file() => WayToOpen::ByFile(file),
+                _ if worlds.get(&name).is_some_and(|world| world.is_closed()) => {
+                    WayToOpen::Impossible
+                }
+                _ => continue,
             }
-        }
-        worlds.note_openable(name.clone(), true);
-        closed.push(LeftClosed { name, file });
+        };
+        worlds.note_openable(name.clone(), !matches!(way, WayToOpen::Impossible));
+        closed.push(LeftClosed { name, way });
     }
     Ok(closed)
 }

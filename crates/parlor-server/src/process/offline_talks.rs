@@ -2,8 +2,9 @@
 
 use crate::config::Settings;
 use crate::process::catalogue::{CastVersions, CatalogueState};
+use crate::process::runtime;
+use crate::process::stand_ins::ClosedFile;
 use crate::process::stored_cards::OwnedCastReader;
-use crate::process::{runtime, stand_ins};
 use parlor_model::{Clock, SystemClock};
 use parlor_ports::store::Store;
 use parlor_runtime::ProcessRuntime;
@@ -38,14 +39,15 @@ pub async fn for_deleting(
     for name in names {
         let file = match known.iter().find(|world| world.name == name) {
             Some(running) => Some(running.clone()),
-            None => stand_ins::closed_file(settings, &*store, &name)
+            None => ClosedFile::find(settings, &*store, &name)
                 .await?
-                .map(|file| file.world),
+                .world()
+                .cloned(),
         };
         let file = match file {
             Some(file) => file,
             None if owned.homes().any(|home| *home == name) => {
-                Arc::new(stand_ins::in_place_of(&name, None)?)
+                Arc::new(ClosedFile::Gone.stand_in(&name)?)
             }
             // Answers are withheld without their world, too.
             None => continue,

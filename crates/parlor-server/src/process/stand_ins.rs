@@ -7,47 +7,71 @@ use parlor_ports::store::Store;
 use parlor_world::World;
 use parlor_world_files::own::OwnWorlds;
 use parlor_world_files::{load_built_in_home, load_bundled};
+use std::path::Path;
 use std::sync::Arc;
 
-/// A world that is not open, as far as its file can still be found.
-pub(super) struct ClosedFile {
-    pub(super) world: Arc<World>,
-    pub(super) is_bundled: bool,
+/// What can be found of the file of a world that is not open.
+pub(super) enum ClosedFile {
+    Bundled(Arc<World>),
+    Written(Arc<World>),
+    /// The file is there, but has a mistake.
+    Unreadable(String),
+    Gone,
 }
 
-/// Reads the file from which the world of this name last ran, or else the one that was made on the page, or the bundled one.
-pub(super) async fn closed_file(
-    settings: &Settings,
-    store: &dyn Store,
-    name: &Slug,
-) -> PortResult<Option<ClosedFile>> {
-    let path = store
-        .world_outline(name)
-        .await?
-        .and_then(|outline| outline.file);
-    let own = OwnWorlds::in_data_dir(&settings.data_dir);
-    let name = name.clone();
+impl ClosedFile {
+    /// Reads the file from which the world of this name last ran, or else the one that was made on the page, or the bundled one.
+    pub(super) async fn find(
+        settings: &Settings,
+        store: &dyn Store,
+        name: &Slug,
+    ) -> PortResult<Self> {
+        let outline = store.world_outline(name).await?;
+        let path = outline.and_then(|outline| outline.file);
+        let own = OwnWorlds::in_data_dir(&settings.data_dir);
+        let name = name.clone();
 
-    let reading = tokio::task::spawn_blocking(move || {
-        let from_path = path.and_then(|path| parlor_world_files::load(&path).ok());
-        let file = from_path
-            .filter(|world| world.name == name)
-            .or_else(|| own.load(&name).ok());
-        let is_bundled = file.is_none();
-        let world = file.or_else(|| load_bundled(name.as_str()).ok())?;
-        Some(ClosedFile { world, is_bundled })
-    });
-    Ok(reading.await.unwrap_or_default())
-}
-
-/// What runs in place of a closed world. Talks keep the settings of its file, and without one get those of the built-in home.
-pub(super) fn in_place_of(name: &Slug, file: Option<Arc<World>>) -> anyhow::Result<World> {
-    if let Some(file) = file.filter(|file| file.has_chat()) {
-        return Ok(Arc::unwrap_or_clone(file).without_cast());
+        let reading = tokio::task::spawn_blocking(move || {
+            let written = path
+                .filter(|path| Path::new(path).is_file())
+                .map(|path| parlor_world_files::load(&path).map_err(|error| format!("{error:#}")))
+                .filter(|read| !read.as_ref().is_ok_and(|world| world.name != name))
+                .or_else(|| own.has(&name).then(|| own.load(&name)));
+            match written {
+                Some(read) => read.map_or_else(Self::Unreadable, Self::Written),
+                None => load_bundled(name.as_str()).map_or(Self::Gone, Self::Bundled),
+            }
+        });
+        Ok(reading
+            .await
+            .unwrap_or_else(|error| Self::Unreadable(error.to_string())))
     }
-    let renamed = World {
-        name: name.clone(),
-        ..load_built_in_home()?
-    };
-    Ok(renamed.indexed())
+
+    pub(super) fn world(&self) -> Option<&Arc<World>> {
+        match self {
+            Self::Bundled(world) | Self::Written(world) => Some(world),
+            Self::Unreadable(_) | Self::Gone => None,
+        }
+    }
+
+    /// What runs in place of the closed world. Talks keep the settings of its file, and without one get those of the built-in
+    /// home.
+    pub(super) fn stand_in(&self, name: &Slug) -> anyhow::Result<World> {
+        if let Some(world) = self.world().filter(|world| world.has_chat()) {
+            return Ok(World::clone(world).without_cast());
+        }
+
+        let mut world = World {
+            name: name.clone(),
+            ..load_built_in_home()?
+        };
+        // The file may name a model of its own so that its talks don't go to the server's provider.
+        if let Self::Unreadable(error) = self {
+            tracing::warn!(world.name = %name, %error,
+                "people's characters in this closed world have no language model until its file is corrected and the server is restarted");
+            let script = world.dialects["general"].clone();
+            world.dialects.insert("voice".to_owned(), script);
+        }
+        Ok(world.indexed())
+    }
 }

@@ -2,8 +2,9 @@
 
 use super::WorldRegistry;
 use crate::process::catalogue::{CastVersions, CatalogueState};
+use crate::process::stand_ins::ClosedFile;
 use crate::process::stored_cards::OwnedCastReader;
-use crate::process::{models, runtime, stand_ins};
+use crate::process::{models, runtime};
 use parlor_engine::Engine;
 use parlor_model::Slug;
 use parlor_runtime::WorldRuntime;
@@ -107,12 +108,12 @@ impl WorldRegistry {
     }
 
     async fn stand_in_for(&self, name: &Slug) -> anyhow::Result<()> {
-        let file = stand_ins::closed_file(&self.admission().settings, self.store(), name).await?;
-        let is_bundled = file.as_ref().is_none_or(|file| file.is_bundled);
-        self.worlds().note_openable(name.clone(), file.is_some());
+        let file = ClosedFile::find(&self.admission().settings, self.store(), name).await?;
+        let is_gone = matches!(file, ClosedFile::Gone);
+        self.worlds().note_openable(name.clone(), !is_gone);
 
-        let world = stand_ins::in_place_of(name, file.map(|file| file.world))?;
-        let world = self.admit_stand_in(world, is_bundled, WorldStanding::Closed)?;
+        let is_bundled = !matches!(file, ClosedFile::Written(_));
+        let world = self.admit_stand_in(file.stand_in(name)?, is_bundled, WorldStanding::Closed)?;
         self.runner().process.add_world(self.runtime_of(world)?);
         Ok(())
     }

@@ -8,9 +8,10 @@ use parlor_llm::ProviderKeys;
 use parlor_model::retention::{Retention, RetentionScope};
 use parlor_server::addresses;
 use parlor_server::config::{Settings, USUAL_BUS, USUAL_STORE, redact};
+use parlor_server::process::left_closed::{self, WayToOpen};
 use parlor_server::process::wiring::ServerParts;
 use parlor_server::process::workers::Starts;
-use parlor_server::process::{left_closed, models, own_life, strangers};
+use parlor_server::process::{models, own_life, strangers};
 use parlor_workers::retention::describe_in_force;
 use parlor_world::{Access, TriggerStart, World};
 use std::net::SocketAddr;
@@ -136,23 +137,27 @@ fn how_to_stop(parts: &ServerParts) -> String {
 async fn describe_closed(parts: &ServerParts) -> Vec<String> {
     let closed = left_closed::find(parts).await.unwrap_or_default();
     let mut rows = Vec::new();
-    let mut on_page = Vec::new();
+    let mut by_name = Vec::new();
     for world in &closed {
-        match &world.file {
-            Some(file) => rows.push(format!(
+        match &world.way {
+            WayToOpen::ByFile(file) => rows.push(format!(
                 "{}   (nothing is lost; to open it, add its file to this command: {file})",
                 world.name
             )),
-            None => on_page.push(world.name.as_str()),
+            WayToOpen::Impossible => rows.push(format!(
+                "{}   (its file is gone or has moved, so people's characters from there use the server's model)",
+                world.name
+            )),
+            WayToOpen::ByName => by_name.push(world.name.as_str()),
         }
     }
 
-    if !on_page.is_empty() {
-        let them = if on_page.len() == 1 { "it" } else { "them" };
-        let names = on_page.join(", ");
+    if !by_name.is_empty() {
+        let them = if by_name.len() == 1 { "it" } else { "them" };
+        let names = by_name.join(", ");
         rows.insert(
             0,
-            format!("{names}   (nothing is lost; open {them} with a click on the page)"),
+            format!("{names}   (nothing is lost; open {them} on the page, or name {them} in this command)"),
         );
     }
     rows
