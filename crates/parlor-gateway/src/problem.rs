@@ -269,6 +269,7 @@ impl From<TalkError> for Problem {
             TalkError::TooManyRooms { .. } => Self::conflict("too_many_rooms", detail),
 
             TalkError::UnknownCharacter(_)
+            | TalkError::CharacterElsewhere(_)
             | TalkError::CharacterLeft
             | TalkError::TalkInClosedWorld { is_room: false, .. } => {
                 Self::not_found("unknown_character", detail)

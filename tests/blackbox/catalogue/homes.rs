@@ -222,6 +222,17 @@ async fn a_character_whose_home_is_gone_talks_and_shares_a_table_with_one_from_e
         }
         assert_eq!(answer["content"], "So it is.");
     }
+
+    let with_ross = json!({ "characters": ["ross", orla["id"]] });
+    let refusal = ann
+        .ask(&api, Method::POST, "/me/rooms", with_ross)
+        .await
+        .expect(404);
+    assert_eq!(refusal["code"], "unknown_character");
+    assert!(
+        text(&refusal["detail"]).contains("can't sit at this table"),
+        "{refusal}"
+    );
 }
 
 #[tokio::test]

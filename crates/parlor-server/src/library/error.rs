@@ -125,9 +125,9 @@ impl ParlorError {
             TalkError::NotOwner | TalkError::NotTheirLine => Self::NotAllowed(text),
             TalkError::RoomFull(_) | TalkError::TooManyRooms { .. } => Self::LimitReached(text),
 
-            TalkError::UnknownCharacter(_) | TalkError::CharacterLeft => {
-                Self::UnknownCharacter(text)
-            }
+            TalkError::UnknownCharacter(_)
+            | TalkError::CharacterElsewhere(_)
+            | TalkError::CharacterLeft => Self::UnknownCharacter(text),
             TalkError::UnknownSession(_) => Self::UnknownTalk(text),
             TalkError::UnknownLine(_) => Self::UnknownLine(text),
             TalkError::Impossible(_) | TalkError::NothingSaid => Self::Invalid(text),

@@ -10,7 +10,7 @@ use parlor_world::plot::AccusationRefusal;
 use std::time::Duration;
 
 const HOW_TO_OPEN: &str =
-    "its operator can open it on the page, or name it when starting the server";
+    "its operator can open it on the page, or name it or its file when starting the server";
 
 pub type TalkResult<T> = Result<T, TalkError>;
 
@@ -120,6 +120,11 @@ pub enum TalkError {
 
     #[error("there is no character '{0}' here to talk with")]
     UnknownCharacter(String),
+    /// Each of them exists, but no world has them all.
+    #[error(
+        "'{0}' can't sit at this table: a world's characters sit with each other, and only in a world for chats also with your own"
+    )]
+    CharacterElsewhere(String),
     /// Their character is gone, or no longer available to them.
     #[error("the character is gone: you can read this chat, but not continue it")]
     CharacterLeft,

@@ -165,8 +165,9 @@ impl<'a> RoomPlanner<'a> {
             }
         }
 
-        let (_, world, mut characters) =
-            best.ok_or_else(|| unknown_character(&wanted[found_max]))?;
+        let Some((_, world, mut characters)) = best else {
+            return Err(self.unseated(worlds, &wanted[found_max]));
+        };
         let mut seen = HashSet::new();
         characters.retain(|(me, _)| seen.insert((me.slug.clone(), me.companion)));
         Ok(NewRoom {
@@ -175,6 +176,15 @@ impl<'a> RoomPlanner<'a> {
             characters,
             joined: None,
         })
+    }
+
+    /// Why no table in these worlds has a seat for this character.
+    fn unseated(&self, worlds: &[Arc<World>], character: &str) -> TalkError {
+        let is_there = |world: &Arc<World>| self.viewer.find_named(world, character).is_some();
+        if worlds.iter().any(is_there) {
+            return TalkError::CharacterElsewhere(crate::error::excerpt(character));
+        }
+        unknown_character(character)
     }
 
     /// Resolves the wanted characters, stopping at the first that isn't found.

@@ -297,10 +297,13 @@ async fn suspend(store: &dyn Store, username: &str, undo: bool) -> anyhow::Resul
     store.set_suspended(id, since).await?;
 
     say(&match (undo, suspended_at) {
-        (true, Some(_)) => format!("{username} can sign in again"),
+        (true, Some(_)) => format!(
+            "{username} can sign in again, and their public characters and invitations are back"
+        ),
         (true, None) => format!("{username} was not suspended"),
         (false, _) => format!(
-            "{username} is suspended and signed out everywhere. Their data is kept. \
+            "{username} is suspended and signed out everywhere, their characters are unlisted, and their invitations don't \
+             work. Their data is kept. \
              To lift this, run 'parlor account suspend {username} --undo'"
         ),
     })

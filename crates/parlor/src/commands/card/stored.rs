@@ -95,7 +95,7 @@ impl StoredCards {
                 _ => {
                     let ids: Vec<_> = matching.iter().map(|one| one.id().to_string()).collect();
                     bail!(
-                        "several people have a '{who}' of their own: choose one by its id ({})",
+                        "there are several '{who}': choose one by its id ({}); 'parlor card list' shows whose they are",
                         ids.join(", ")
                     );
                 }
@@ -187,10 +187,10 @@ fn as_text(one: &StoredCard, owner: Option<&str>, usual: &Slug) -> String {
     parts.extend((one.world != *usual).then(|| format!("in {}", one.world)));
 
     if listed.owner.is_some() {
-        let state = match (listed.is_owner_suspended, is_listed(listed)) {
-            (true, _) => "suspended",
-            (false, true) => "public",
-            (false, false) => "not listed",
+        let state = match (listed.is_apart, listed.is_owner_suspended) {
+            (true, _) => "not listed",
+            (false, true) => "unlisted while suspended",
+            (false, false) => "public",
         };
         // Other people may own a character with the same name.
         parts.push(format!(
