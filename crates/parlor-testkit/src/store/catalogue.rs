@@ -496,6 +496,7 @@ pub async fn the_oldest_versions_make_room_for_a_save(store: Arc<dyn Store>) {
     let ben = Uuid::from_u128(2);
     made(&store, 1, "ann").await;
     made(&store, 2, "ben").await;
+
     let sized = |owner, world: &str, name: &str, kib: usize| CatalogueEntry {
         card: "x".repeat(kib << 10),
         owner: Some(owner),
@@ -517,6 +518,7 @@ pub async fn the_oldest_versions_make_room_for_a_save(store: Arc<dyn Store>) {
                 .map(|(_, at)| at),
         )
     };
+
     for minute in 0..3 {
         save(sized(ben, "inn", "Cy", 200), minute).await;
         save(sized(ann, "inn", "Marla", 200), minute).await;
