@@ -1,8 +1,9 @@
-//! Checks `[[facts]]`, `[[actions]]` and `[mystery]`, which share the ways to name characters and conditions.
+//! Checks `[[facts]]`, `[values]`, `[[actions]]` and `[mystery]`, which share the ways to name characters and conditions.
 
 mod actions;
 mod facts;
 mod mystery;
+mod values;
 
 use super::cast::CheckedCast;
 use super::context::CheckContext;
@@ -29,7 +30,11 @@ pub(super) fn check(
     let date = file.world.date.as_deref().map(StoryDate::parse).transpose();
     let date = date.inspect_err(|error| context.report("/world/date", error.to_string()));
     let date = date.ok().flatten().unwrap_or_default();
-    if file.facts.is_empty() && file.actions.is_empty() && file.mystery.is_none() {
+    if file.facts.is_empty()
+        && file.values.is_empty()
+        && file.actions.is_empty()
+        && file.mystery.is_none()
+    {
         return WorldPlot {
             date,
             is_date_chosen: file.world.date.is_some(),
@@ -58,6 +63,7 @@ pub(super) fn check(
     facts.extend(phrases, check.facts().into_iter().map(Arc::new));
     WorldPlot {
         facts,
+        values: check.values(),
         actions: check.actions(),
         mystery: file
             .mystery
@@ -134,7 +140,11 @@ impl PlotCheck<'_> {
     }
 
     fn condition(&self, table: &PersonConditionTable, at: &str) -> PersonCondition {
-        if table.trust.is_none() && table.knows.is_empty() && table.contradiction.is_none() {
+        if table.trust.is_none()
+            && table.knows.is_empty()
+            && table.contradiction.is_none()
+            && table.values.is_empty()
+        {
             let help =
                 "write { trust = 0.5 } or { knows = [\"the id of a fact\"] }, or leave it out";
             self.context
@@ -151,6 +161,7 @@ impl PlotCheck<'_> {
             trust: table.trust,
             knows,
             contradiction,
+            values: self.value_conditions(&table.values, &format!("{at}/values")),
         }
     }
 

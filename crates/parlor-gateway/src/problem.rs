@@ -242,6 +242,12 @@ impl From<TalkError> for Problem {
                 PlaythroughRefusal::TooLarge => Self::refused("save_too_large", detail),
                 PlaythroughRefusal::UnknownSave => Self::not_found("unknown_save", detail),
             },
+            TalkError::OutOfBounds(_) => Self::new(StatusCode::CONFLICT, "out_of_bounds", detail),
+            TalkError::InvalidValue(_) => refused("invalid_value", "values"),
+            TalkError::UnexpectedValues(values) => {
+                Self::new(StatusCode::CONFLICT, "values_changed", detail)
+                    .with("values", serde_json::json!(values))
+            }
             TalkError::Accusation(refusal) => match refusal {
                 AccusationRefusal::NoMystery => Self::not_found("no_mystery", detail),
                 AccusationRefusal::TooFewNotes { .. } | AccusationRefusal::NotQuestioned(_) => {

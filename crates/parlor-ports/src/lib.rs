@@ -62,6 +62,7 @@ pub mod trace;
 pub mod transfer;
 pub mod travel;
 pub mod usage;
+pub mod value_writes;
 pub mod webhooks;
 pub mod witnesses;
 pub mod world_records;

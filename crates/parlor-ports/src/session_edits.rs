@@ -36,7 +36,10 @@ impl SessionState {
                 | AnswerTask::Continue { stops, .. },
             ) => self.stops > stops,
             Some(
-                AnswerTask::CheckIn { .. } | AnswerTask::RoomTurn | AnswerTask::RoomWords { .. },
+                AnswerTask::CheckIn { .. }
+                | AnswerTask::Conditional { .. }
+                | AnswerTask::RoomTurn
+                | AnswerTask::RoomWords { .. },
             ) => false,
         }
     }

@@ -54,6 +54,7 @@ use crate::store_size::{SizeSamples, StoreSize};
 use crate::stories::StoryStore;
 use crate::travel::{TravelReports, TravelStore};
 use crate::usage::UsageStore;
+use crate::value_writes::ValueWrites;
 use crate::webhooks::Webhooks;
 use crate::witnesses::Witnesses;
 use crate::world_records::WorldRecords;
@@ -385,6 +386,7 @@ pub trait Store:
     + FactStore
     + PersonaStore
     + Playthroughs
+    + ValueWrites
     + Invitations
     + Guests
     + Webhooks

@@ -11,7 +11,7 @@
 
 use super::answers::AnswersTable;
 use super::{Access, DialectKind, InboxKind, Llm, TriggerStart, WhenWatched, WorldStage};
-use crate::plot::tables::{FactTable, MysteryTable, WorldActionTable};
+use crate::plot::tables::{FactTable, MysteryTable, ValueTable, WorldActionTable};
 use parlor_cards::Style;
 use parlor_model::Sampling;
 use parlor_model::conversations::topic::Topic;
@@ -70,6 +70,9 @@ pub struct WorldFile {
     /// Facts about the world, and who knows them.
     #[schemars(length(max = FACTS_MAX))]
     pub facts: Vec<FactTable>,
+    /// Numbers and flags that each playthrough keeps track of, by name (coins = { start = 6, min = 0 }).
+    #[schemars(extend("maxProperties" = 64))]
+    pub values: BTreeMap<String, ValueTable>,
     /// What characters can do besides speaking.
     #[schemars(length(max = 64))]
     pub actions: Vec<WorldActionTable>,

@@ -53,6 +53,13 @@ pub struct SharedMacros {
     pub outlets: BTreeMap<String, String>,
 }
 
+impl SharedMacros {
+    /// Gives a variable a value that no text can change.
+    pub fn fix_variable(&mut self, name: String, value: String) {
+        self.variables.fixed.insert(name, value);
+    }
+}
+
 impl MacroValues {
     /// Expands the macros in `text`. `part` names the text (`scenario`); each part has its own rolls.
     pub fn fill(&self, part: &str, text: &str) -> String {

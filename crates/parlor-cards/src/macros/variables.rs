@@ -106,6 +106,8 @@ pub(super) struct PromptVariables {
     parts: BTreeMap<String, usize>,
     /// For each variable, the value that it has after the part at each position.
     values: BTreeMap<VariableKey, BTreeMap<usize, Option<String>>>,
+    /// The values of the player's playthrough, by name. They are read in both scopes, whatever a part has set.
+    pub(super) fixed: BTreeMap<String, String>,
 }
 
 impl PromptVariables {
@@ -145,6 +147,9 @@ impl<'a> PartVariables<'a> {
 
     /// The value that an operation starts from. An update doesn't see later parts, whose values already include it.
     fn value(&self, key: &VariableKey, operation: VariableOperation) -> Option<&str> {
+        if let Some(fixed) = self.prompt.and_then(|prompt| prompt.fixed.get(&key.1)) {
+            return Some(fixed);
+        }
         if let Some(value) = self.changes.get(key) {
             return value.as_deref();
         }

@@ -48,6 +48,7 @@ impl PlotCheck<'_> {
             parameters,
             by: self.circle(table.by.as_deref(), &format!("{at}/by")),
             only_if: only_if.unwrap_or_default(),
+            change: self.value_change(&table.change, &format!("{at}/change")),
             rules: Vec::new(),
         };
 
@@ -63,6 +64,7 @@ impl PlotCheck<'_> {
                 on_event: rule.on_event,
                 arguments,
                 says: rule.says.clone(),
+                refuses: rule.refuses.clone(),
             });
         }
         action

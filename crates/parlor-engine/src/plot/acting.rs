@@ -2,61 +2,77 @@
 
 use super::FactMind;
 use super::request::{is_mentioned, is_requested};
+use parlor_model::talks::plot::BrokenBound;
 use parlor_ranking::TermRun;
 use parlor_world::plot::{ActionRule, WorldAction};
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-/// Returns the actions that the character may take, restricted to `allowed` if the person's line came with such a
-/// list. A character that a person has created may take none, because its creator writes its instructions.
-pub(super) fn open_actions(
-    mind: FactMind<'_>,
-    allowed: Option<&[String]>,
-) -> Vec<Arc<WorldAction>> {
-    let is_open = |action: &&Arc<WorldAction>| {
-        mind.me.owner.is_none()
-            && mind.me.is_in(&action.by)
-            && allowed.is_none_or(|names| names.contains(&action.name))
-            && mind
-                .listeners
-                .first()
-                .is_some_and(|asker| asker.meets(&action.only_if))
-    };
-
-    mind.world
-        .plot
-        .actions
-        .iter()
-        .filter(is_open)
-        .cloned()
-        .collect()
+/// A character's actions in one answer.
+#[derive(Default)]
+pub(super) struct ActionOffer {
+    pub(super) open: Vec<Arc<WorldAction>>,
+    /// Those that would be open if they didn't break a bound.
+    pub(super) barred: Vec<(Arc<WorldAction>, BrokenBound)>,
+    /// Those whose `only_if` the person doesn't meet.
+    unearned: Vec<Arc<WorldAction>>,
 }
 
-/// The first rule with the longest phrase that the line requests, or mentions where that is enough. An event has rules
-/// of its own, for which a mention is always enough.
-pub(super) fn rule_for<'a>(
-    actions: &'a [Arc<WorldAction>],
-    line: &str,
-    is_event: bool,
-) -> Option<(&'a WorldAction, &'a ActionRule)> {
-    let rules = actions
-        .iter()
-        .flat_map(|action| action.rules.iter().map(move |rule| (&**action, rule)));
-    let rules = rules.filter(|(_, rule)| rule.on_event == is_event);
-    let matching = rules.filter_map(|(action, rule)| {
-        let is_meant = |phrase: &&TermRun| match rule.on_mention || is_event {
-            true => is_mentioned(phrase, line),
-            false => is_requested(phrase, line),
+/// What a script does about a line that matches one of its rules.
+#[derive(Clone, Copy)]
+pub(super) enum RuleOutcome<'a> {
+    Takes(&'a WorldAction, &'a ActionRule),
+    /// The action is not open, and these are the author's words for that.
+    Refuses(&'a str),
+}
+
+impl ActionOffer {
+    /// Sorts the character's actions, restricted to `allowed` if the person's line came with such a list. A character
+    /// that a person has created has none, because its creator writes its instructions.
+    pub(super) fn of(mind: FactMind<'_>, allowed: Option<&[String]>) -> Self {
+        let mut offer = Self::default();
+        let Some(asker) = mind.listeners.first().filter(|_| mind.me.owner.is_none()) else {
+            return offer;
         };
-        let words = rule
-            .when
-            .iter()
-            .filter(is_meant)
-            .map(TermRun::word_count)
-            .max()?;
-        Some((words, (action, rule)))
-    });
-    matching
-        .min_by_key(|(words, _)| Reverse(*words))
-        .map(|(_, found)| found)
+
+        let plot = &mind.world.plot;
+        let own = plot.actions.iter().filter(|action| {
+            mind.me.is_in(&action.by) && allowed.is_none_or(|names| names.contains(&action.name))
+        });
+        for action in own.cloned() {
+            match plot.values.changed(&asker.values, &action.change) {
+                _ if !asker.meets(&action.only_if) => offer.unearned.push(action),
+                Ok(_) => offer.open.push(action),
+                Err(broken) => offer.barred.push((action, broken)),
+            }
+        }
+        offer
+    }
+
+    /// Follows the first rule with the longest phrase that the line requests, or mentions where that is enough. An event
+    /// has rules of its own, for which a mention is always enough.
+    pub(super) fn outcome_of(&self, line: &str, is_event: bool) -> Option<RuleOutcome<'_>> {
+        let taking = self.open.iter().flat_map(|action| {
+            let rules = action.rules.iter();
+            rules.map(move |rule| (rule, Some(RuleOutcome::Takes(action, rule))))
+        });
+        // A request for what the player can't afford must not buy something else with a shorter name.
+        let barred = self.barred.iter().flat_map(|(action, _)| &action.rules);
+        let unearned = self.unearned.iter().flat_map(|action| &action.rules);
+        let refusing = barred
+            .chain(unearned.filter(|rule| rule.refuses.is_some()))
+            .map(|rule| (rule, rule.refuses.as_deref().map(RuleOutcome::Refuses)));
+
+        let rules = taking.chain(refusing);
+        let rules = rules.filter(|(rule, _)| rule.on_event == is_event);
+        let matching = rules.filter_map(|(rule, outcome)| {
+            let is_meant = |phrase: &&TermRun| match rule.on_mention || is_event {
+                true => is_mentioned(phrase, line),
+                false => is_requested(phrase, line),
+            };
+            let meant = rule.when.iter().filter(is_meant);
+            Some((meant.map(TermRun::word_count).max()?, outcome))
+        });
+        matching.min_by_key(|(words, _)| Reverse(*words))?.1
+    }
 }

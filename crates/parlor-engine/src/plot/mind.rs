@@ -9,8 +9,8 @@
 //! | an event of one playthrough | no | if its player is the only one |
 
 use super::PlayerCase;
-use parlor_model::FactId;
-use parlor_model::talks::plot::Playthrough;
+use parlor_model::talks::plot::{Playthrough, ValueMap};
+use parlor_model::{FactId, Name};
 use parlor_ranking::RecallCue;
 use parlor_world::plot::{Fact, FactBook, FactSecrecy, PersonCondition};
 use parlor_world::prompt::{PromptFact, PromptFactKind, PromptPlot};
@@ -33,6 +33,9 @@ pub struct PlotListener {
     /// The facts that exist only in this person's playthrough.
     pub facts: FactBook,
     pub playthrough: Arc<Playthrough>,
+    /// The person's name in the talk, and their values. A client that supplies the history has neither.
+    pub name: Option<Name>,
+    pub values: ValueMap,
 }
 
 impl PlotListener {
@@ -44,6 +47,7 @@ impl PlotListener {
     /// True if the person meets a condition apart from its contradiction.
     pub(super) fn meets_rest_of(&self, condition: &PersonCondition) -> bool {
         condition.trust <= self.trust
+            && condition.accepts(&self.values)
             && condition.knows.iter().all(|fact| {
                 self.case.knows(*fact)
                     || condition
@@ -65,6 +69,7 @@ impl KnownFact {
         PromptFact {
             text: self.fact.text.clone(),
             kind: self.kind,
+            at: self.fact.at,
             is_asked,
         }
     }

@@ -2,7 +2,7 @@
 //! which facts it may have told, and the caller has the model confirm each.
 
 use super::mind::{KnownFact, PlotListener};
-use parlor_model::talks::plot::{LinePlot, PlotMark, TakenAction, Telling};
+use parlor_model::talks::plot::{DeclaredChange, LinePlot, PlotMark, TakenAction, Telling};
 use parlor_model::talks::room::{Privacy, SeatNumber};
 use parlor_model::{ActionId, ConversationId, Dice, FactId, MessageId, Utterance};
 use parlor_ranking::TermSet;
@@ -97,6 +97,7 @@ impl PlotOutlook {
                 arguments: serde_json::from_str(&call.arguments).unwrap_or_default(),
                 revision: 0,
                 withdrawn_in: None,
+                change: declared_change(&scene.world, &call.name),
             });
         LinePlot(tellings.chain(actions.map(PlotMark::Action)).collect())
     }
@@ -166,6 +167,14 @@ impl PlotOutlook {
             )
         })
     }
+}
+
+fn declared_change(world: &World, action: &str) -> Option<DeclaredChange> {
+    let declared = world.plot.actions.iter().find(|one| one.name == action)?;
+    (!declared.change.is_empty()).then(|| DeclaredChange {
+        values: declared.change.clone(),
+        version: None,
+    })
 }
 
 impl TellingScene {

@@ -1,6 +1,6 @@
 //! What facts and actions add to the prompt of an answer.
 
-use super::acting::{open_actions, rule_for};
+use super::acting::{ActionOffer, RuleOutcome};
 use super::asking::Inquiry;
 use super::mind::{FactMind, KnownFact};
 use super::mystery::{Interview, SuspectAnswer};
@@ -13,7 +13,7 @@ use parlor_model::text::shorten;
 use parlor_ranking::RecallCue;
 use parlor_world::Prompt;
 use parlor_world::plot::{Fact, ReactionKind};
-use parlor_world::prompt::{PromptFactKind, PromptPlot};
+use parlor_world::prompt::{PromptFactKind, PromptPlot, PromptValues};
 use std::sync::Arc;
 
 /// This many of the latest events in a talk, and as many of the speaker's actions, take priority over other events.
@@ -72,14 +72,27 @@ impl PlotTurn<'_> {
             .event
             .or(self.said)
             .filter(|_| !prompt.crisis.is_mentioned());
-        let actions = said.map_or_else(Vec::new, |_| open_actions(mind, self.allowed));
+        let offer = said.map_or_else(ActionOffer::default, |_| {
+            ActionOffer::of(mind, self.allowed)
+        });
         let rule = said.and_then(|said| {
             let own_words = mind.world.own_words(said);
-            rule_for(&actions, own_words, self.event.is_some())
+            offer.outcome_of(own_words, self.event.is_some())
         });
         let remarked = inquiry.as_ref().and_then(|_| self.fresh_gossip());
-        let words_of_rule =
-            rule.and_then(|(_, rule)| rule.says.as_deref().or(self.event.map(|_| NO_WORDS)));
+        let (words_of_rule, scripted_call) = match rule {
+            Some(RuleOutcome::Takes(action, rule)) => {
+                let call = ToolCall {
+                    name: action.name.clone(),
+                    arguments: rule.arguments.to_string(),
+                    ..ToolCall::default()
+                };
+                let words = rule.says.as_deref().or(self.event.map(|_| NO_WORDS));
+                (words, Some(call))
+            }
+            Some(RuleOutcome::Refuses(words)) => (Some(words), None),
+            None => (None, None),
+        };
 
         prompt.plot = Some(Box::new(PromptPlot {
             facts: known
@@ -94,14 +107,12 @@ impl PlotTurn<'_> {
                 .map(str::to_owned)
                 .or(asked.as_ref().map(KnownFact::scripted))
                 .or(words_of_reaction.flatten()),
-            scripted_call: rule.map(|(action, rule)| ToolCall {
-                name: action.name.clone(),
-                arguments: rule.arguments.to_string(),
-                ..ToolCall::default()
-            }),
+            scripted_call,
             reaction: reaction.filter(|_| rule.is_none()),
             owes_fact,
-            actions,
+            values: self.values(),
+            actions: offer.open,
+            barred: offer.barred,
             event: self.event.map(str::to_owned),
         }));
 
@@ -120,6 +131,17 @@ impl PlotTurn<'_> {
             question: inquiry.map(|inquiry| inquiry.terms).unwrap_or_default(),
             remarked,
         }
+    }
+
+    fn values(self) -> PromptValues {
+        let plot = &self.mind.world.plot;
+        let asker = self.mind.listeners.first();
+        asker.map_or_else(PromptValues::default, |asker| PromptValues {
+            player: asker.name.clone(),
+            known: plot.values_known_to(self.mind.me, &asker.values),
+            all: asker.values.clone(),
+            rules: plot.values.clone(),
+        })
     }
 
     fn in_mind(self, witnessed: &[&Arc<Fact>], heard: &str) -> Vec<KnownFact> {
@@ -198,7 +220,10 @@ fn answer_to<'a>(
 }
 
 fn fact_of_line(line: &RoomLine, text: String, kind: PromptFactKind) -> KnownFact {
-    let fact = Fact::new(FactId(line.id.0), text, CastCircle::default());
+    let fact = Fact {
+        at: Some(line.at),
+        ..Fact::new(FactId(line.id.0), text, CastCircle::default())
+    };
     KnownFact {
         fact: Arc::new(fact),
         kind,

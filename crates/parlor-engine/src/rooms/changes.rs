@@ -40,6 +40,7 @@ impl RoomRules {
     pub fn edit(room: &mut Room, line: &RoomLine, edit: &LineEdit) -> Option<RoomLine> {
         let mut edited = line.edited(edit)?;
         edited.text = printable(edited.text);
+        edited.changes.plot.drop_copied_actions(room.id);
         let reads_on = |seat: &SeatNumber| *seat == line.seat || !room.is_unseated_person(*seat);
         edited.audience.retain(reads_on);
 

@@ -67,6 +67,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(facts::players::switch_player_fact, facts::players::withdraw_player_fact))
         .routes(routes!(facts::players::set_player_standing))
         .routes(routes!(facts::players::set_player_date))
+        .routes(routes!(playthroughs::values::player_values, playthroughs::values::set_player_values))
         .routes(routes!(playthroughs::read_playthrough, playthroughs::start_over))
         .routes(routes!(playthroughs::save_playthrough, playthroughs::delete_save))
         .routes(routes!(playthroughs::load_save))

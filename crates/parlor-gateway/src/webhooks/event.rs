@@ -20,10 +20,13 @@ pub(super) async fn of(talks: &Talks, delivery: &WebhookDelivery) -> PortResult<
     let talk = NotifiedTalk::of(talks, delivery).await?;
     let (event, data) = match (delivery.kind, &talk) {
         (WebhookKind::Deletion, _) => ("deleted", Some(json!({ "lines": delivery.order }))),
-        (WebhookKind::LineDeleted, _) => (
-            "line_deleted",
-            Some(json!({ "id": delivery.line, "order": delivery.order })),
-        ),
+        (WebhookKind::LineDeleted, _) => {
+            let mut data = json!({ "id": delivery.line, "order": delivery.order });
+            if let Some(talk) = &talk {
+                talk.add_withdrawals(talks, delivery, &mut data).await?;
+            }
+            ("line_deleted", Some(data))
+        }
         (_, None) => return Ok(None),
         (WebhookKind::Line, Some(talk)) => ("line", talk.line(talks, delivery).await?),
         (WebhookKind::LineChanged, Some(talk)) => {
@@ -122,6 +125,7 @@ impl NotifiedTalk {
             "id": line.id, "order": line.order, "role": line.role, "content": line.text, "fallback": line.fallback,
         });
         add_plot(&line, delivery, &mut data);
+        self.add_values(talks, &line, &mut data).await?;
         if delivery.kind == WebhookKind::LineChanged {
             data["revision"] = json!(line.changes.revision);
         }
@@ -130,12 +134,40 @@ impl NotifiedTalk {
         }
         Ok(Some(data))
     }
+
+    /// Adds the actions whose changes were undone when the delivery's line was deleted.
+    async fn add_withdrawals(
+        &self,
+        talks: &Talks,
+        delivery: &WebhookDelivery,
+        data: &mut Value,
+    ) -> PortResult<()> {
+        let line = self.latest(talks, delivery, 1).await?.pop();
+        if let Some(line) = line.filter(|line| line.order == delivery.order) {
+            add_plot(&line, delivery, data);
+            self.add_values(talks, &line, data).await?;
+        }
+        Ok(())
+    }
+
+    /// Adds to a character's line the values of the person whom it answered, as they are now.
+    async fn add_values(&self, talks: &Talks, line: &RoomLine, data: &mut Value) -> PortResult<()> {
+        let Some(player) = line.account.filter(|_| line.is_by_character()) else {
+            return Ok(());
+        };
+        let values = talks.values(self.world(), player).await?;
+        if !values.is_empty() {
+            data["player_id"] = json!(player);
+            data["values"] = json!(values);
+        }
+        Ok(())
+    }
 }
 
 /// Adds a line's facts and actions. The event for a new line has the actions that it was said with, and the event for
 /// a change has those that were added later.
 fn add_plot(line: &RoomLine, delivery: &WebhookDelivery, data: &mut Value) {
-    let is_change = delivery.kind == WebhookKind::LineChanged;
+    let is_change = delivery.kind != WebhookKind::Line;
     let taken_here = line
         .changes
         .plot
@@ -155,7 +187,7 @@ fn add_plot(line: &RoomLine, delivery: &WebhookDelivery, data: &mut Value) {
     if !told.is_empty() {
         data["told"] = json!(told);
     }
-    if line.is_narration() {
+    if line.is_narration() && !line.changes.deleted {
         data["narration"] = json!(true);
     }
 }

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::Value;
 use uuid::Uuid;
 
-/// Something that a character does. Parlor carries out nothing.
+/// Something that a character does. Parlor makes its declared change of values, and your program carries out the rest.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub(crate) struct ActionShape {
     /// The same however it reaches you: carry out each id once.
@@ -30,7 +30,7 @@ impl ActionShape {
         }
     }
 
-    /// Those of the line's latest version.
+    /// Those that are not withdrawn.
     pub(crate) fn standing(plot: &LinePlot) -> Vec<Self> {
         plot.actions()
             .filter(|action| action.withdrawn_in.is_none())

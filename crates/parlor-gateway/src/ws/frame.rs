@@ -3,6 +3,7 @@
 use crate::problem::{DISK_FULL, Problem};
 use crate::ws::action::ActionShape;
 use crate::ws::line::LineFrame;
+use crate::ws::values::ValuesShape;
 use axum::extract::ws::Utf8Bytes;
 use parlor_model::talks::room::RoomLine;
 use parlor_model::{ActionId, AnswerState, ConversationId, MessageId, SpeakerRole};
@@ -71,6 +72,11 @@ pub(crate) enum ServerFrame<'a> {
         line: MessageId,
         id: ActionId,
     },
+    /// The person's values, after a character's line in a world that shows any.
+    Values {
+        session_id: ConversationId,
+        values: ValuesShape,
+    },
     /// The character is writing an answer.
     Typing { session_id: ConversationId },
     /// A piece of the answer to the line `answers`. The whole line follows and is authoritative.
@@ -121,6 +127,9 @@ pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
         }
         AnswerState::PromptFiltered => {
             "The content filter of the model's provider rejects this talk even without the latest line. The cause is in the character's description or lore, a persona, the author's note, a memory or an earlier line. Change that, or use another model."
+        }
+        AnswerState::OutOfBounds => {
+            "Your values have changed meanwhile, and the new version would break a bound. The line stays as it was."
         }
         AnswerState::Unavailable => "The model can't be reached. Try again in a moment.",
         AnswerState::OutOfBudget => {

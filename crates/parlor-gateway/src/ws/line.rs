@@ -66,7 +66,8 @@ macro_rules! line_shape {
             #[serde(skip_serializing_if = "Vec::is_empty")]
             #[schema(required = false)]
             actions: Vec<ActionShape>,
-            /// Ids of the actions that were withdrawn when it was regenerated.
+            /// Ids of the actions that were withdrawn when it was regenerated. An action that changes values is also
+            /// withdrawn when another version is chosen, or the line is deleted.
             #[serde(skip_serializing_if = "Vec::is_empty")]
             #[schema(required = false)]
             withdrawn: Vec<Uuid>,

@@ -8,5 +8,6 @@ pub(crate) mod handshake;
 pub(crate) mod line;
 pub(crate) mod proxy;
 pub(crate) mod socket;
+pub(crate) mod values;
 
 pub(crate) use socket::{CloseReason, close};

@@ -87,6 +87,9 @@ pub(super) struct WrittenCalls<'a> {
 impl<'a> WrittenCalls<'a> {
     pub(super) fn new(prompt: &'a Prompt) -> Self {
         let client = prompt.client().map(|client| &client.form);
+        // The prompt names these too, so a model may write a call of one.
+        let barred = prompt.plot.iter().flat_map(|plot| &plot.barred);
+        let barred = barred.map(|(action, _)| action);
         let names: Vec<_> = match client {
             Some(form) if form.may_call() => {
                 form.tools.iter().map(|tool| tool.name.as_str()).collect()
@@ -95,6 +98,7 @@ impl<'a> WrittenCalls<'a> {
             None => prompt
                 .actions()
                 .iter()
+                .chain(barred)
                 .map(|action| action.name.as_str())
                 .collect(),
         };

@@ -1,32 +1,52 @@
-//! Tells a model the facts that its character has in mind.
+//! Tells a model the facts and values that its character has in mind.
 
 use super::data::{self, SpeakerNames};
 use crate::tokens::estimate;
 use parlor_world::Prompt;
-use parlor_world::prompt::{PromptFact, PromptFactKind};
+use parlor_world::prompt::{PromptFact, PromptFactKind, PromptPlot};
 
-const HEADINGS: [(PromptFactKind, &str); 6] = [
-    (PromptFactKind::Witnessed, "What you know:"),
-    (PromptFactKind::Hearsay, "What you have only been told:"),
+/// The lists in which facts stand, in the order of the prompt.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum FactList {
+    Known,
+    Hearsay,
+    Kept,
+    Admissible,
+    Events,
+}
+
+const HEADINGS: [(FactList, &str); 5] = [
+    (FactList::Known, "What you know:"),
+    (FactList::Hearsay, "What you have only been told:"),
     (
-        PromptFactKind::Kept,
+        FactList::Kept,
         "Your secrets. Keep them, unless you have a strong reason to tell:",
     ),
     (
-        PromptFactKind::Admissible,
+        FactList::Admissible,
         "Secrets that you admit if you are asked about them, whatever you have claimed:",
     ),
     (
-        PromptFactKind::HappenedHere,
-        "What has happened during this talk, the latest first:",
-    ),
-    (
-        PromptFactKind::OwnDeed,
-        "The actions that you have already taken during this talk, the latest first:",
+        FactList::Events,
+        "What has happened, in its order. Later events count more:",
     ),
 ];
 
-/// Formats as many facts as fit into `tokens_max`. The first fact is always included. `told` is the narration
+impl FactList {
+    fn of(fact: &PromptFact) -> Self {
+        match fact.kind {
+            PromptFactKind::Witnessed if fact.at.is_none() => Self::Known,
+            PromptFactKind::Hearsay => Self::Hearsay,
+            PromptFactKind::Kept => Self::Kept,
+            PromptFactKind::Admissible => Self::Admissible,
+            PromptFactKind::Witnessed | PromptFactKind::HappenedHere | PromptFactKind::OwnDeed => {
+                Self::Events
+            }
+        }
+    }
+}
+
+/// Formats as many facts as fit into `tokens_max`, with events in their order. The first fact is always included. `told` is the narration
 /// that the prompt has elsewhere.
 pub(super) fn rows(
     prompt: &Prompt,
@@ -44,32 +64,40 @@ pub(super) fn rows(
         tokens += estimate(&fact.text) + 2;
         is_first || tokens <= tokens_max
     };
-    let facts: Vec<_> = plot
-        .facts
-        .iter()
-        .take_while(fits)
-        .filter(|fact| {
-            fact.kind != PromptFactKind::HappenedHere
-                || fact.is_asked
-                || !told.contains(&&fact.text)
-        })
-        .collect();
+    let mut facts: Vec<_> = plot.facts.iter().take_while(fits).collect();
+    facts.sort_by_key(|fact| fact.at);
 
+    // Narration that follows an action may say what has come of it, so it is repeated there.
+    let first_deed = facts.iter().find(|it| it.kind == PromptFactKind::OwnDeed);
+    let first_deed_at = first_deed.and_then(|deed| deed.at);
+    facts.retain(|fact| {
+        fact.kind != PromptFactKind::HappenedHere
+            || fact.is_asked
+            || !told.contains(&&fact.text)
+            || first_deed_at.is_some_and(|at| fact.at >= Some(at))
+    });
+
+    // A later event may have overtaken the one whose words fit the question best.
+    let latest_at = facts.last().and_then(|fact| fact.at);
     let row = |fact: &&PromptFact| {
-        let urge = if fact.is_asked {
-            " (If this is what you are asked, say it, with its details.)"
+        let text = data::quoted(&fact.text, names);
+        if fact.kind == PromptFactKind::OwnDeed {
+            format!("- You called the action {text}")
+        } else if fact.is_asked && (fact.at.is_none() || fact.at == latest_at) {
+            format!("- {text} (If this is what you are asked, say it, with its details.)")
         } else {
-            ""
-        };
-        format!("- {}{urge}", data::quoted(&fact.text, names))
+            format!("- {text}")
+        }
     };
 
     let mut rows = Vec::new();
-    for (kind, heading) in HEADINGS {
-        let mut of_kind = facts.iter().filter(|fact| fact.kind == kind).peekable();
-        rows.extend(of_kind.peek().map(|_| heading.to_owned()));
-        rows.extend(of_kind.map(row));
+    for (list, heading) in HEADINGS {
+        let in_list = facts.iter().filter(|fact| FactList::of(fact) == list);
+        let mut in_list = in_list.peekable();
+        rows.extend(in_list.peek().map(|_| heading.to_owned()));
+        rows.extend(in_list.map(row));
     }
+    rows.extend(value_rows(plot, names));
 
     if plot.hides_more {
         rows.push("There is something else that you hide. If you are pressed, evade, and make nothing up.".to_owned());
@@ -93,6 +121,36 @@ pub(super) fn rows(
         rows.push(format!(
             "Gossip has reached you. Begin with a remark like: \"{}\"",
             data::quoted(remark, names)
+        ));
+    }
+    rows
+}
+
+/// The values in one line, and why each action that they forbid isn't offered.
+fn value_rows(plot: &PromptPlot, names: &SpeakerNames) -> Vec<String> {
+    let values = &plot.values;
+    let mut rows = Vec::new();
+    if let Some(player) = values.player.as_ref().filter(|_| !values.known.is_empty()) {
+        let known = values.known.iter();
+        let known: Vec<_> = known
+            .map(|(name, value)| format!("{name} = {value}"))
+            .collect();
+        rows.push(format!(
+            "The game's values for {} are now, whatever has been said: {}.",
+            data::name(player),
+            known.join(", ")
+        ));
+    }
+
+    if !plot.barred.is_empty() {
+        rows.push("You can't do these now. If you are asked to, refuse:".to_owned());
+    }
+    for (action, broken) in &plot.barred {
+        let description = data::quoted(&action.description, names);
+        rows.push(format!(
+            "- {description} ({}: {})",
+            action.name,
+            values.explain(broken)
         ));
     }
     rows

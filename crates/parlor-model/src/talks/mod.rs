@@ -11,6 +11,7 @@ pub mod plot;
 pub mod room;
 pub mod session;
 pub mod story_date;
+pub mod story_value;
 pub mod talk_options;
 pub mod transcript;
 pub mod withheld;

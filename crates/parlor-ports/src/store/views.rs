@@ -34,6 +34,7 @@ use crate::sessions::Sessions;
 use crate::stories::StoryStore;
 use crate::travel::TravelReports;
 use crate::usage::UsageStore;
+use crate::value_writes::ValueWrites;
 use crate::world_records::WorldRecords;
 
 macro_rules! store_views {
@@ -47,7 +48,7 @@ macro_rules! store_views {
 
 store_views! {
     /// The lines and the state of both kinds of talk.
-    TalkRecords: Sessions, SessionEdits, RoomStore;
+    TalkRecords: Sessions, SessionEdits, RoomStore, ValueWrites;
     /// Posted facts, and each player's playthrough.
     PlotStore: FactStore, Playthroughs;
     /// What characters need in order to remember people.

@@ -112,6 +112,9 @@ impl ParlorError {
             | TalkError::UnknownFact
             | TalkError::InvalidSaveName
             | TalkError::SaveDataTooLarge
+            | TalkError::OutOfBounds(_)
+            | TalkError::InvalidValue(_)
+            | TalkError::UnexpectedValues(_)
             | TalkError::UnknownWitness(_)
             | TalkError::NoWitness(_) => Self::Invalid(text),
             TalkError::NoChatsHere | TalkError::NoRoomsHere => Self::Failed(text),

@@ -1,7 +1,7 @@
 //! Why a request about a talk is refused. Each message names its remedy.
 
 use parlor_model::talks::persona::PERSONAS_MAX;
-use parlor_model::talks::plot::{FACT_CHARS_MAX, FACTS_MAX};
+use parlor_model::talks::plot::{BrokenBound, FACT_CHARS_MAX, FACTS_MAX, ValueMap};
 use parlor_model::talks::talk_options::InvalidTalkOption;
 use parlor_model::{ConversationId, MessageId, Slug};
 use parlor_ports::error::PortError;
@@ -86,6 +86,19 @@ pub enum TalkError {
     SaveDataTooLarge,
     #[error(transparent)]
     Playthrough(#[from] PlaythroughRefusal),
+    /// A change of a line would make or undo a change of values that breaks a bound.
+    #[error(
+        "this line stays as it is, because {0}: take back the lines that depend on it first, or load a save"
+    )]
+    OutOfBounds(BrokenBound),
+    /// The sentence says which value a game can't set, and why.
+    #[error("{0}")]
+    InvalidValue(String),
+    /// The player has these values, and not those that the game expected.
+    #[error(
+        "the player's values are not those in 'expected', so nothing was set: try again from 'values'"
+    )]
+    UnexpectedValues(ValueMap),
 
     #[error("this role serves no chats: ask a gateway")]
     NoChatsHere,
@@ -157,4 +170,10 @@ pub enum TalkError {
     TooFast(Duration),
     #[error(transparent)]
     Port(#[from] PortError),
+}
+
+impl From<BrokenBound> for TalkError {
+    fn from(broken: BrokenBound) -> Self {
+        Self::OutOfBounds(broken)
+    }
 }

@@ -95,25 +95,10 @@ impl RoomStore for dyn Database {
         .await
     }
 
-    async fn commit_rooms(&self, mut commits: Vec<RoomCommit>) -> PortResult<bool> {
-        commits.sort_by_key(|commit| commit.room.id);
+    async fn commit_rooms(&self, commits: Vec<RoomCommit>) -> PortResult<bool> {
         let commits = Arc::new(commits);
         self.transaction("store several rooms", move |tx| async move {
-            tx.savepoint().await;
-            for commit in commits.iter() {
-                let revision = RoomRevision::new(&commit.room, commit.new_members(), &commit.lines);
-                if !revision.write(&tx).await {
-                    tx.roll_back_to_savepoint().await;
-                    return Ok(false);
-                }
-            }
-            // Only now, so that all rooms are locked before any memory.
-            for commit in commits.iter() {
-                for void in void_summaries(commit.room.id, &commit.lines) {
-                    tx.run(void).await;
-                }
-            }
-            Ok(true)
+            Ok(commit_all(&tx, &commits, &[]).await)
         })
         .await
     }
@@ -217,6 +202,35 @@ impl RoomStore for dyn Database {
         let add = query!(ADD_TO_AUDIENCE, room, seat, orders.start(), orders.end());
         self.execute("add to the audience of lines", add).await
     }
+}
+
+/// See [`RoomStore::commit_rooms`]. `members` are those of the first room that have changed.
+pub(super) async fn commit_all(
+    tx: &SqlTransaction,
+    commits: &[RoomCommit],
+    members: &[RoomMember],
+) -> bool {
+    let mut by_id: Vec<_> = commits.iter().enumerate().collect();
+    by_id.sort_by_key(|(_, commit)| commit.room.id);
+
+    tx.savepoint().await;
+    for &(place, commit) in &by_id {
+        let changed = if place == 0 { members } else { &[] };
+        let members = commit.new_members().iter().chain(changed);
+        let revision = RoomRevision::new(&commit.room, members, &commit.lines);
+        if !revision.write(tx).await {
+            tx.roll_back_to_savepoint().await;
+            return false;
+        }
+    }
+
+    // Only now, so that all rooms are locked before any memory.
+    for (_, commit) in by_id {
+        for void in void_summaries(commit.room.id, &commit.lines) {
+            tx.run(void).await;
+        }
+    }
+    true
 }
 
 pub(super) async fn delete(tx: &SqlTransaction, room: ConversationId) {

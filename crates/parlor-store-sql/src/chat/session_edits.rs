@@ -5,6 +5,7 @@ use super::summaries::VOID_OF_CHAT_LINE;
 use super::{deliveries, whole_session};
 use crate::database::Database;
 use crate::decode_fields;
+use crate::error::SqlResult;
 use crate::parameter::AsJson;
 use crate::query::query;
 use crate::statement::statements;
@@ -83,22 +84,7 @@ impl SessionEdits for dyn Database {
     ) -> PortResult<Option<Vec<LineReplacement>>> {
         let replacement = replacement.clone();
         self.transaction("change a line", move |tx| async move {
-            let LineReplacement { session, line, .. } = &replacement;
-            let copies = if replacement.taken_back.is_some() {
-                tx.run(query!(LOCK_OWNER, session)).await;
-                let holders = tx.rows(query!(HOLDERS, session, line.id, line.at)).await?;
-                replacement.of_copies(&holders)
-            } else {
-                Vec::new()
-            };
-            tx.savepoint().await;
-            for one in std::iter::once(&replacement).chain(&copies) {
-                if !replace(&tx, one).await {
-                    tx.roll_back_to_savepoint().await;
-                    return Ok(None);
-                }
-            }
-            Ok(Some(copies))
+            replace_with_copies(&tx, &replacement).await
         })
         .await
     }
@@ -143,6 +129,30 @@ impl SessionEdits for dyn Database {
         })
         .await
     }
+}
+
+/// See [`SessionEdits::replace_line`].
+pub(super) async fn replace_with_copies(
+    tx: &SqlTransaction,
+    replacement: &LineReplacement,
+) -> SqlResult<Option<Vec<LineReplacement>>> {
+    let LineReplacement { session, line, .. } = replacement;
+    let copies = if replacement.taken_back.is_some() {
+        tx.run(query!(LOCK_OWNER, session)).await;
+        let holders = tx.rows(query!(HOLDERS, session, line.id, line.at)).await?;
+        replacement.of_copies(&holders)
+    } else {
+        Vec::new()
+    };
+
+    tx.savepoint().await;
+    for one in std::iter::once(replacement).chain(&copies) {
+        if !replace(tx, one).await {
+            tx.roll_back_to_savepoint().await;
+            return Ok(None);
+        }
+    }
+    Ok(Some(copies))
 }
 
 /// Returns false and writes nothing unless it is the line's next revision.

@@ -2,11 +2,11 @@
 
 use super::{deliveries, sessions};
 use crate::parameter::{AsJson, each};
-use crate::query::query;
+use crate::query::{Query, query};
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use chrono::{DateTime, Utc};
-use parlor_model::{Session, SessionLine};
+use parlor_model::{ConversationId, Session, SessionLine};
 
 statements! {
     ADD_LINES = "INSERT INTO session_lines
@@ -29,10 +29,18 @@ pub(super) async fn add(
     }
     tx.run(query!(SETTLE, session.id, now)).await;
 
+    tx.run(add_lines(session.id, lines).slow()).await;
+    // A trigger has queued the lines for webhooks, which would repeat their actions.
+    deliveries::drop_pending(tx, &[session.id]).await;
+    true
+}
+
+/// Builds the query that inserts lines. It doesn't count them in their session.
+pub(super) fn add_lines(session: ConversationId, lines: &[SessionLine]) -> Query {
     let changes = lines.iter().map(|line| &line.changes);
-    let add_lines = query!(
+    query!(
         ADD_LINES,
-        session.id,
+        session,
         each(lines.iter().map(|line| line.order)),
         each(lines.iter().map(|line| line.at)),
         each(lines.iter().map(|line| &line.text)),
@@ -42,9 +50,5 @@ pub(super) async fn add(
         each(changes.clone().map(|changes| changes.revision)),
         each(changes.map(|changes| (!changes.is_empty()).then_some(AsJson(changes)))),
         each(lines.iter().map(|line| line.care.as_ref().map(AsJson)))
-    );
-    tx.run(add_lines.slow()).await;
-    // A trigger has queued the lines for webhooks, which would repeat their actions.
-    deliveries::drop_pending(tx, &[session.id]).await;
-    true
+    )
 }

@@ -1,12 +1,16 @@
 //! The dispatcher: stores characters' answers and delivers them to the processes that hold the session. It also
 //! closes sessions whose process is gone.
 
+use super::arrived::ArrivedAnswer;
 use super::pace::{BatchSpacing, GATHER};
 use super::parts::ChatParts;
 use super::route::TurnRoute;
 use super::writer::{cache_lines, push_to_holders};
+use crate::talk::values::rules_of;
 use futures::FutureExt;
-use parlor_model::{AnswerTask, ConversationId, EventBody, LineEdit, Slug, SpeakerRole};
+use parlor_model::{
+    AnswerState, AnswerTask, ConversationId, EventBody, LineEdit, Slug, SpeakerRole,
+};
 use parlor_ports::bus::{Bus, Delivery, Subscription, Verdict};
 use parlor_ports::sessions::{AppendResult, NewLine};
 use parlor_ports::{PortError, PortResult, trace};
@@ -139,11 +143,16 @@ impl DispatcherRole {
         if let Some(before) = before.filter(|line| task.rewrites() == Some(line.changes.revision))
             && let Some(mut line) = before.edited(&edit)
         {
-            line.changes.plot.drop_withdrawn_copies(new.session);
+            line.changes.plot.drop_copied_actions(new.session);
             new.marks.record_in(&mut line.changes);
-            self.parts
-                .replace(new.session, &before, &edit, &line)
-                .await?;
+            let rules = rules_of(self.parts.talks.worlds(), &self.options.world);
+            let replaced = self
+                .parts
+                .replace(new.session, &before, &edit, &line, &rules);
+            if replaced.await?.is_err() {
+                let state = AnswerState::OutOfBounds;
+                self.parts.notify_status(new.session, state, true).await;
+            }
         }
         Ok(())
     }
@@ -198,7 +207,7 @@ impl DispatcherRole {
                     rewritten.push((delivery, Verdict::Ack));
                 }
                 Ok((line, None)) => {
-                    lines.push(line);
+                    lines.push(ArrivedAnswer::new(line, &delivery));
                     rows.extend(delivery.content.as_ref().ok().map(|event| event.id));
                     ends.push((delivery, Verdict::Ack));
                 }
@@ -206,7 +215,7 @@ impl DispatcherRole {
             }
         }
 
-        let sessions: Vec<_> = lines.iter().map(|line| line.session).collect();
+        let sessions: Vec<_> = lines.iter().map(|answer| answer.line.session).collect();
         let characters: Vec<_> = ends.iter().filter_map(answering_character).collect();
         let appended = self.append(&lines, &ends).await;
 
@@ -224,14 +233,15 @@ impl DispatcherRole {
     }
 
     /// Stores the lines, retrying until that succeeds, and records the commit in the traces of their deliveries.
-    async fn append(&self, lines: &[NewLine], ends: &[(Delivery, Verdict)]) -> Vec<AppendResult> {
+    async fn append(
+        &self,
+        lines: &[ArrivedAnswer],
+        ends: &[(Delivery, Verdict)],
+    ) -> Vec<AppendResult> {
         let runner = &self.parts.runner;
-        let store = runner.store();
         let began = runner.clock().now();
         let started = Instant::now();
-        let appended = runner
-            .retry_forever("append", || store.append_lines(lines.to_vec()))
-            .await;
+        let appended = self.parts.store_answers(lines).await;
         let took = started.elapsed();
         record_spans(ends, &CommitTiming { began, took });
         appended

@@ -4,6 +4,7 @@
 use super::parts::ChatParts;
 use chrono::{DateTime, Utc};
 use parlor_model::steps::trace::SpanContext;
+use parlor_model::talks::plot::ValueRules;
 use parlor_model::talks::session::character_id;
 use parlor_model::{
     AnswerState, AnswerTask, ConversationId, Effects, Envelope, EventBody, EventId, LineEdit,
@@ -11,6 +12,7 @@ use parlor_model::{
 };
 use parlor_ports::PortResult;
 use parlor_ports::session_edits::LineReplacement;
+use parlor_ports::value_writes::Bounded;
 use parlor_services::chat::{SessionNotice, SessionPush};
 use parlor_world::{Character, World};
 use std::collections::BTreeMap;
@@ -74,7 +76,13 @@ impl ChatParts {
         task: AnswerTask,
     ) -> PortResult<()> {
         let now = self.runner.clock().now();
-        let row = request.row(id, (line, String::new()), Some(task), now);
+        self.send_request(request.row(id, (line, String::new()), Some(task), now))
+            .await
+    }
+
+    /// Sends an event to a character; it is on disk when this returns.
+    pub(super) async fn send_request(&self, row: OutboxRow) -> PortResult<()> {
+        let id = row.envelope.id;
         let sends = vec![self.relay.reserved(row)];
         let effects = Effects {
             sends: sends.clone(),
@@ -140,14 +148,16 @@ impl ChatParts {
         before: &SessionLine,
         edit: &LineEdit,
         line: &SessionLine,
-    ) -> PortResult<bool> {
+        rules: &ValueRules,
+    ) -> PortResult<Bounded<bool>> {
         let replacement = LineReplacement {
             session,
             line: line.clone(),
             taken_back: edit.takes_back().then(|| before.text.clone()),
         };
-        let Some(copies) = self.runner.store().replace_line(&replacement).await? else {
-            return Ok(false);
+        let copies = match self.talks.replace_line(&replacement, rules).await? {
+            Ok(Some(copies)) => copies,
+            unchanged => return Ok(unchanged.map(|_| false)),
         };
 
         for LineReplacement { session, line, .. } in [replacement].into_iter().chain(copies) {
@@ -156,6 +166,6 @@ impl ChatParts {
             let _ = self.cache.add_lines(&lines).await;
             self.notify(session, SessionNotice::Changed(line)).await;
         }
-        Ok(true)
+        Ok(Ok(true))
     }
 }

@@ -22,6 +22,7 @@
 //! store is the source of truth: the cache, the courier and the registry of holders only speed things up.
 
 mod alarms;
+mod arrived;
 mod awaited_turns;
 mod check_ins;
 pub mod dispatcher;

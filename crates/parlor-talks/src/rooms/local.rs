@@ -4,11 +4,13 @@ use super::source::RoomHub;
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
 use crate::talk::hub::NewListener;
 use crate::talk::parts::TalkParts;
+use crate::talk::values::{moves_values, rules_of};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::{RoomLineFilter, RoomStore};
+use parlor_ports::room_store::{RoomCommit, RoomLineFilter};
+use parlor_ports::store::TalkRecords;
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_services::talk::error::TalkError;
 use parlor_services::worlds::Worlds;
@@ -23,7 +25,7 @@ pub(super) struct LocalRoom {
     pub(super) id: ConversationId,
     /// This process.
     host: Uuid,
-    store: Arc<dyn RoomStore>,
+    store: Arc<dyn TalkRecords>,
     worlds: Worlds,
     /// `None` once it is gone.
     room: watch::Sender<Option<Arc<Room>>>,
@@ -118,7 +120,7 @@ impl LockedRoom<'_> {
             room.revision += 1;
             let is_changed = |member: &&RoomMember| before.member(member.seat) != Some(*member);
             let changed: Vec<_> = room.members.iter().filter(is_changed).collect();
-            if store.commit_room(&room, &changed, line.as_slice()).await? {
+            if self.commit(&room, &changed, line.as_ref()).await? {
                 self.publish(&before, Some(room), Vec::from_iter(line));
                 return Ok(None);
             }
@@ -131,6 +133,30 @@ impl LockedRoom<'_> {
             }
         }
         Err(busy())
+    }
+
+    /// Stores the room's next revision. Returns false if another change came first.
+    async fn commit(
+        &self,
+        room: &Room,
+        members: &[&RoomMember],
+        line: Option<&RoomLine>,
+    ) -> Result<bool, TalkError> {
+        let store = &self.local.store;
+        let Some(line) = line.filter(|line| moves_values(room.id, line)) else {
+            let lines = line.map_or(&[][..], std::slice::from_ref);
+            return Ok(store.commit_room(room, members, lines).await?);
+        };
+
+        let commit = RoomCommit {
+            room: room.clone(),
+            lines: vec![line.clone()],
+        };
+        let members = members.iter().copied().cloned().collect();
+        let rules = rules_of(&self.local.worlds, &room.world);
+        Ok(store
+            .commit_with_values(vec![commit], members, &rules)
+            .await??)
     }
 
     /// Like [`Self::change`], for a change that adds no line and can't be refused.

@@ -189,8 +189,15 @@ impl RoomHost {
                 ..line
             }))
         });
-        let known = settled.await?;
+        let settled = settled.await;
         drop(locked);
+
+        // Another answer has changed the values meanwhile. The turn is still pending, so it is taken again.
+        if let Err(TalkError::OutOfBounds(_)) = settled {
+            send(AnswerState::Stopped, true);
+            return Ok(());
+        }
+        let known = settled?;
 
         if !is_said {
             send(AnswerState::Stopped, true);
@@ -225,13 +232,19 @@ async fn settle_rewrite(
         // Keep the stricter privacy, because the line's other versions can be selected again.
         let drawn_from = drawn_from.max(line.drawn_from);
         Ok(rewritten.map(|mut line| {
-            line.changes.plot.drop_withdrawn_copies(local.id);
             said.marks.record_in(&mut line.changes);
             RoomLine { drawn_from, ..line }
         }))
     });
 
-    let is_changed = settled.await?.is_some();
+    let settled = settled.await;
+    drop(locked);
+
+    if let Err(TalkError::OutOfBounds(_)) = settled {
+        send(AnswerState::OutOfBounds, true);
+        return drop_turn(local, turn).await;
+    }
+    let is_changed = settled?.is_some();
     let turns = &local.room()?.state.turns;
     let is_again = turns.iter().any(|other| other.rewrites == Some(line));
     if !is_changed && !is_again {

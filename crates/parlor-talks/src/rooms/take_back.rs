@@ -51,7 +51,7 @@ impl RoomHost {
             commits.extend(self.edited(branch, &copy, &edit).await?);
         }
 
-        if !commits.is_empty() && !self.store().commit_rooms(commits).await? {
+        if !self.parts.commit_edits(commits).await? {
             return Ok(None);
         }
         Ok(Some(edited.ok_or(TalkError::UnknownLine(id))?))

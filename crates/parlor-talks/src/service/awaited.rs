@@ -141,7 +141,7 @@ impl AwaitedAnswer {
         }
     }
 
-    /// True if a chat's answer was dropped only because a line has changed. It is then written again.
+    /// True if a chat's answer was dropped only because a line or a value has changed. It is then written again.
     async fn begins_again(&self, store: &dyn TalkRecords) -> PortResult<bool> {
         let AnswerSign::NextLine { chat, .. } = self.sign else {
             return Ok(false);
@@ -149,7 +149,7 @@ impl AwaitedAnswer {
         let state = store.session_state(chat).await?;
         let line = store.session_line(chat, self.line.line.id).await?;
         Ok(state.zip(line).is_some_and(|(state, line)| {
-            line.role == SpeakerRole::User
+            (line.role == SpeakerRole::User || line.changes.plot.is_narration())
                 && !line.changes.deleted
                 && state.stopped_after < line.order
         }))

@@ -49,6 +49,8 @@ impl Talks {
         let mut listeners = [PlotListener {
             case: case.clone(),
             trust: None,
+            name: None,
+            values: playthrough.values.current(&world.plot.values),
             playthrough: playthrough.clone().into(),
             facts: FactBook::of_playthrough(
                 playthrough,

@@ -23,6 +23,7 @@ mod subscription;
 mod topics;
 mod tracer;
 mod transcripts;
+mod values;
 mod withholding;
 mod witnesses;
 

@@ -15,3 +15,4 @@ pub(crate) mod room_turn;
 pub(crate) mod stretch;
 pub(crate) mod title;
 pub(crate) mod typed;
+pub(crate) mod values;

@@ -1,9 +1,9 @@
-//! Actions: what a character can do besides speaking. Parlor only reports them, and another program
-//! carries them out.
+//! Actions: what a character can do besides speaking. Parlor makes the change of values that an action declares, and
+//! another program carries out the rest.
 
 use super::PersonCondition;
 use parlor_model::files::json_schema::{Validator, ViolationDetail};
-use parlor_model::talks::plot::CastCircle;
+use parlor_model::talks::plot::{CastCircle, ValueMap};
 use parlor_ranking::TermRun;
 use serde_json::Value;
 
@@ -18,6 +18,8 @@ pub struct WorldAction {
     pub parameters: Value,
     pub by: CastCircle,
     pub only_if: PersonCondition,
+    /// What it does to the player's values; empty for most actions.
+    pub change: ValueMap,
     pub rules: Vec<ActionRule>,
 }
 
@@ -31,6 +33,8 @@ pub struct ActionRule {
     pub on_event: bool,
     pub arguments: Value,
     pub says: Option<String>,
+    /// What the character says instead while the action is not open.
+    pub refuses: Option<String>,
 }
 
 impl WorldAction {

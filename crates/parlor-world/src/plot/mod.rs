@@ -17,22 +17,23 @@ pub use self::accusation::AccusationRefusal;
 pub use self::action::{ActionRule, WorldAction};
 pub use self::book::FactBook;
 pub use self::circle::CircleNames;
-pub use self::fact::{Fact, FactQuestion, FactSecrecy, PersonCondition};
+pub use self::fact::{Fact, FactQuestion, FactSecrecy, PersonCondition, ValueCondition};
 pub use self::question::derived_question;
 pub use self::reaction::ReactionKind;
 pub use parlor_crisis::quotations::Quotations;
 
 use crate::Character;
-use parlor_model::talks::plot::{CastCircle, LinePlot};
+use parlor_model::talks::plot::{CastCircle, LinePlot, ValueMap, ValueRules};
 use parlor_model::talks::story_date::StoryDate;
 use parlor_model::{FactId, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// The facts, actions, mystery and date of a world file.
+/// The facts, values, actions, mystery and date of a world file.
 #[derive(Debug, Default)]
 pub struct WorldPlot {
     pub facts: FactBook,
+    pub values: ValueRules,
     pub actions: Vec<Arc<WorldAction>>,
     pub mystery: Option<Mystery>,
     pub date: StoryDate,
@@ -57,6 +58,20 @@ impl WorldPlot {
         self.mystery
             .as_ref()
             .is_some_and(|mystery| !character.is_in(&mystery.not_suspects))
+    }
+
+    /// True if a character knows this value. One that a person has created knows no hidden value, because that person
+    /// writes its instructions.
+    pub fn knows_value(&self, me: &Character, name: &str) -> bool {
+        let rule = self.values.get(name);
+        rule.is_some_and(|rule| me.is_in(&rule.known_by) && (me.owner.is_none() || !rule.is_hidden))
+    }
+
+    /// Those of a player's values that a character knows.
+    pub fn values_known_to(&self, me: &Character, values: &ValueMap) -> ValueMap {
+        let mut known = values.clone();
+        known.retain(|name, _| self.knows_value(me, name));
+        known
     }
 
     /// True for a mystery whose owner doesn't want to see the solution.

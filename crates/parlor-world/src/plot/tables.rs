@@ -1,6 +1,6 @@
-//! Facts, actions and a mystery as they are written in a world file. Editors show these comments to authors.
+//! Facts, values, actions and a mystery as they are written in a world file. Editors show these comments to authors.
 
-use parlor_model::talks::plot::FACT_CHARS_MAX;
+use parlor_model::talks::plot::{FACT_CHARS_MAX, STORY_NUMBER_MAX};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -70,6 +70,26 @@ pub struct FactTable {
     pub starts_off: bool,
 }
 
+/// A whole number or a flag, of which each playthrough has its own.
+#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["start"]))]
+pub struct ValueTable {
+    /// What it is in a new playthrough: a whole number, or true or false for a flag.
+    pub start: Value,
+    /// The least that a number can be. Default: no bound.
+    #[schemars(with = "i64", range(min = -STORY_NUMBER_MAX, max = STORY_NUMBER_MAX))]
+    pub min: Option<i64>,
+    /// The most that a number can be. Default: no bound.
+    #[schemars(with = "i64", range(min = -STORY_NUMBER_MAX, max = STORY_NUMBER_MAX))]
+    pub max: Option<i64>,
+    /// Whose prompts have it: characters, groups or places. Default: everybody.
+    #[schemars(with = "Vec<String>", length(max = 1000))]
+    pub known_by: Option<Vec<String>>,
+    /// Whether it is left out of all that the player is shown. The characters in known_by can still mention it.
+    pub hide_from_player: bool,
+}
+
 /// A condition on a person. All of its parts must hold.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
@@ -85,6 +105,9 @@ pub struct PersonConditionTable {
     /// suspect in one line.
     #[schemars(with = "Vec<String>", length(min = 2, max = 2))]
     pub contradiction: Option<Vec<String>>,
+    /// What the person's values must be: true or false for a flag, and a min, a max or both for a number, as in
+    /// { has_room = true, coins = { min = 5 } }.
+    pub values: Map<String, Value>,
 }
 
 /// Something that characters can do while they answer a person. Parlor reports it, and your program carries it out.
@@ -107,6 +130,9 @@ pub struct WorldActionTable {
     /// The condition that a person must meet before a character may take the action for them. Default: none.
     #[schemars(with = "PersonConditionTable")]
     pub only_if: Option<PersonConditionTable>,
+    /// What the action does to the player's values, as in { coins = -8, has_room = true }. A number is added, and a flag is
+    /// set. The action isn't offered while that would break a bound.
+    pub change: Map<String, Value>,
     /// When a character takes the action if no language model speaks. The rule with the longest phrase in the person's
     /// line wins.
     #[schemars(length(max = 100))]
@@ -133,6 +159,9 @@ pub struct ActionRuleTable {
     /// event.
     #[schemars(with = "String", length(min = 1, max = FACT_CHARS_MAX))]
     pub says: Option<String>,
+    /// What the character says instead while a bound or only_if forbids the action. Default: their usual answer.
+    #[schemars(with = "String", length(min = 1, max = FACT_CHARS_MAX))]
+    pub refuses: Option<String>,
 }
 
 /// A case that each player closes by accusing a character. They are then shown the truth, and all secrets.

@@ -4,7 +4,9 @@ use super::{Prompt, Purpose};
 use parlor_cards::lore::{ActiveEntry, Book, Lore, LoreContext, LorePlace, LoreTrigger, active};
 use parlor_cards::{CardFields, MacroValues};
 use parlor_model::ChatTask;
+use parlor_model::talks::plot::ValueMap;
 use parlor_model::text::trimmed;
+use std::sync::Arc;
 
 impl Prompt {
     /// The macro values for the line that it asks for.
@@ -37,6 +39,14 @@ impl Prompt {
                 .unwrap_or_default(),
             shared: self.macros.clone(),
             ..self.speaker.macros(to, conversation, self.dice)
+        }
+    }
+
+    /// Lets the macros of the speaker's texts read these values. Call this before [`Self::add_card`].
+    pub fn share_values(&mut self, values: ValueMap) {
+        for (name, value) in values {
+            let shared = Arc::make_mut(self.macros.get_or_insert_default());
+            shared.fix_variable(name, value.to_string());
         }
     }
 

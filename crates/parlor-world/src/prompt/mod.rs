@@ -7,7 +7,7 @@ mod plot;
 
 pub use memories::{PromptMemories, PromptStory, RecalledLine};
 pub use outline::{PromptOutline, PromptPart, PromptPartKind};
-pub use plot::{PromptFact, PromptFactKind, PromptPlot, PromptReaction};
+pub use plot::{PromptFact, PromptFactKind, PromptPlot, PromptReaction, PromptValues};
 
 use crate::plot::WorldAction;
 use crate::{Character, Setting, Style};

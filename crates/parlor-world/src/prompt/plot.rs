@@ -1,7 +1,10 @@
 //! The facts that a speaker knows and the actions that they can take.
 
 use crate::plot::{ReactionKind, WorldAction};
+use chrono::{DateTime, Utc};
+use parlor_model::Name;
 use parlor_model::generation::client::ToolCall;
+use parlor_model::talks::plot::{BrokenBound, ValueMap, ValueRules};
 use std::sync::Arc;
 
 /// The plot's part of a prompt. It never contains a secret that a listener may not be told yet.
@@ -11,7 +14,10 @@ pub struct PromptPlot {
     pub facts: Vec<PromptFact>,
     /// True if such secrets have been left out.
     pub hides_more: bool,
+    pub values: PromptValues,
     pub actions: Vec<Arc<WorldAction>>,
+    /// The actions that would be open if they didn't break a bound.
+    pub barred: Vec<(Arc<WorldAction>, BrokenBound)>,
     /// The event that the speaker is to react to.
     pub event: Option<String>,
     /// What the speaker has to say first, about gossip that has reached them.
@@ -23,6 +29,27 @@ pub struct PromptPlot {
     pub reaction: Option<PromptReaction>,
     /// In a mystery: true if the player has made a move that must get the fact that is asked for.
     pub owes_fact: bool,
+}
+
+/// The values of the person who is answered.
+#[derive(Debug, Clone, Default)]
+pub struct PromptValues {
+    pub player: Option<Name>,
+    /// Those that the speaker knows. No others may be shown to a model.
+    pub known: ValueMap,
+    /// All of them, against which the speaker's actions are checked.
+    pub all: ValueMap,
+    pub rules: ValueRules,
+}
+
+impl PromptValues {
+    /// What the speaker is told about a bound that an action would break.
+    pub fn explain(&self, broken: &BrokenBound) -> String {
+        match self.known.contains_key(&broken.name) {
+            true => broken.reason(),
+            false => "it is not possible now".to_owned(),
+        }
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -40,6 +67,8 @@ pub struct PromptReaction {
 pub struct PromptFact {
     pub text: String,
     pub kind: PromptFactKind,
+    /// When it happened; `None` for a fact of the world file.
+    pub at: Option<DateTime<Utc>>,
     /// True if the latest line asks about it.
     pub is_asked: bool,
 }

@@ -48,6 +48,16 @@ impl CaseProof {
             return Some(proof);
         }
 
+        let behind_values: Vec<_> = facts().filter(|fact| fact.needs_values()).collect();
+        if !behind_values.is_empty() {
+            proof.flaws.extend(flaws::of_setting(world));
+            proof.notes.push(format!(
+                "the mystery is not proved to be solvable, because the proof can't follow values, which decide about {}",
+                flaws::labels(&behind_values)
+            ));
+            return Some(proof);
+        }
+
         let mut sleuth = Sleuth::new(world);
         sleuth.ask_everything();
         proof.flaws.extend(flaws::of_setting(world));

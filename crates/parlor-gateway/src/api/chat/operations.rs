@@ -139,6 +139,7 @@ pub(crate) async fn session_events() {}
         (status = 404, description = "`unknown_line`"),
         (status = 422, description = "`invalid_content`, `too_long`, `impossible`"),
         (status = 429, description = "`too_fast`"),
+        (status = 409, description = "`out_of_bounds`"),
         IdErrors, SessionErrors,
     ))]
 pub(crate) async fn change_line() {}
@@ -152,6 +153,7 @@ pub(crate) async fn change_line() {}
         (status = 204, description = "It is gone."),
         (status = 404, description = "`unknown_line`"),
         (status = 429, description = "`too_fast`"),
+        (status = 409, description = "`out_of_bounds`"),
         IdErrors, SessionErrors,
     ))]
 pub(crate) async fn delete_line() {}
@@ -171,6 +173,7 @@ pub(crate) async fn delete_line() {}
         (status = 404, description = "`unknown_line`, `unknown_character`"),
         (status = 422, description = "`impossible`, `invalid_instruction`"),
         (status = 429, description = "`too_fast`, `full`"),
+        (status = 409, description = "`out_of_bounds`"),
         IdErrors, SessionErrors,
     ))]
 pub(crate) async fn regenerate_line() {}

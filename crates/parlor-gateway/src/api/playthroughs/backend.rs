@@ -79,5 +79,6 @@ pub(crate) async fn load_for_player(
         .talks
         .load_save(&player, Some(&name), app.clock.now())
         .await?;
-    Ok(Json(LoadedShape::of(&world, loaded)))
+    let values = app.talks.values(&world.name, player.owner).await?;
+    Ok(Json(LoadedShape::of(&world, loaded, values)))
 }

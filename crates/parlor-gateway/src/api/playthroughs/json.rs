@@ -1,9 +1,10 @@
 //! Playthroughs and saves as JSON.
 
 use crate::described::ToSchema;
+use crate::ws::values::ValuesShape;
 use chrono::{DateTime, Utc};
 use parlor_model::Slug;
-use parlor_model::talks::plot::Playthrough;
+use parlor_model::talks::plot::{Playthrough, ValueMap};
 use parlor_ports::playthroughs::{ListedSave, LoadedSave};
 use parlor_talks::{StoredTalk, TalkForm};
 use parlor_world::World;
@@ -17,6 +18,10 @@ pub(crate) struct PlaythroughShape {
     /// The story's date: a day, words, `none` or `real`.
     #[schema(example = "1931-11-14")]
     date: String,
+    /// Omitted if the world shows its players none.
+    #[serde(skip_serializing_if = "ValuesShape::is_empty")]
+    #[schema(required = false)]
+    values: ValuesShape,
     /// Most recently active first.
     talks: Vec<PlaythroughTalk>,
     /// Newest first.
@@ -40,7 +45,7 @@ struct PlaythroughTalk {
 /// What is saved besides the playthrough.
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-#[schema(example = json!({"data": {"coins": 3}}))]
+#[schema(example = json!({"data": {"place": "cellar"}}))]
 pub(crate) struct SaveRequest {
     /// Any JSON of up to 32 kB, such as your game's own state. Loading returns it, and no character sees it.
     #[serde(default)]
@@ -65,6 +70,10 @@ pub(crate) struct SaveShape {
 pub(crate) struct LoadedShape {
     /// As it was saved; null if there was none.
     data: Value,
+    /// Omitted if the world has none that you may see.
+    #[serde(skip_serializing_if = "ValuesShape::is_empty")]
+    #[schema(required = false)]
+    values: ValuesShape,
     /// The talks under their new ids: first the chats and then the rooms, each oldest first.
     talks: Vec<PlaythroughTalk>,
 }
@@ -88,7 +97,9 @@ impl PlaythroughShape {
         });
 
         let changed = playthrough.dates.last().map(|change| &change.date);
+        let rules = &world.plot.values;
         Self {
+            values: rules.shown(playthrough.values.current(rules)).into(),
             date: changed.unwrap_or(&world.plot.date).to_string(),
             talks: talks.collect(),
             saves: saves.into_iter().map(SaveShape::from).collect(),
@@ -108,7 +119,7 @@ impl From<ListedSave> for SaveShape {
 }
 
 impl LoadedShape {
-    pub(super) fn of(world: &World, loaded: LoadedSave) -> Self {
+    pub(super) fn of(world: &World, loaded: LoadedSave, values: ValueMap) -> Self {
         let talks = loaded.talks.iter().map(|talk| PlaythroughTalk {
             id: talk.id.0,
             kind: kind(talk.is_chat),
@@ -118,6 +129,7 @@ impl LoadedShape {
         Self {
             talks: talks.collect(),
             data: loaded.data,
+            values: values.into(),
         }
     }
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod backend;
 mod json;
+pub(crate) mod values;
 
 use self::json::{LoadedShape, PlaythroughShape, SaveRequest, SaveShape};
 use crate::auth::Person;
@@ -63,7 +64,7 @@ fn reserved() -> Problem {
 
 /// Your playthrough of a world
 ///
-/// Its date, its talks and its saves. `/me/cases/{world}` has what you have found out.
+/// Its date, its values, its talks and its saves. `/me/cases/{world}` has what you have found out.
 #[operation(get, path = "/me/playthroughs/{world}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("world" = String, Path, description = "Slug of the world.")),
     responses(
@@ -167,7 +168,9 @@ pub(crate) async fn load_save(
     let (world, player) = player_in(&app, &person, &world)?;
     check_not_reserved(&app, &world, &player, &name).await?;
     let loaded = app.talks.load_save(&player, Some(&name), app.clock.now());
-    Ok(Json(LoadedShape::of(&world, loaded.await?)))
+    let loaded = loaded.await?;
+    let values = app.talks.shown_values(&world.name, player.owner).await?;
+    Ok(Json(LoadedShape::of(&world, loaded, values)))
 }
 
 /// Delete a save

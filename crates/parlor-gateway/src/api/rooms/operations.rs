@@ -96,6 +96,7 @@ pub(crate) async fn room_events() {}
         (status = 200, body = RoomLineShape),
         (status = 403, description = "`not_owner`"),
         (status = 404, description = "`unknown_line`"),
+        (status = 409, description = "`out_of_bounds`"),
         (status = 422, description = "`invalid_content`, `too_long`, `impossible`"),
         IdErrors, RoomErrors,
     ))]
@@ -111,6 +112,7 @@ pub(crate) async fn change_room_line() {}
         (status = 204, description = "It is gone."),
         (status = 403, description = "`not_owner`"),
         (status = 404, description = "`unknown_line`"),
+        (status = 409, description = "`out_of_bounds`"),
         IdErrors, RoomErrors,
     ))]
 pub(crate) async fn delete_room_line() {}
@@ -126,6 +128,7 @@ pub(crate) async fn delete_room_line() {}
         (status = 202, description = "The character is asked."),
         (status = 403, description = "`not_owner`, `guest_lines_spent`"),
         (status = 404, description = "`unknown_line`"),
+        (status = 409, description = "`out_of_bounds`"),
         (status = 422, description = "`impossible`, `invalid_instruction`"),
         IdErrors, RoomErrors,
     ))]

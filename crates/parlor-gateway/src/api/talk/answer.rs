@@ -6,6 +6,7 @@ use crate::described::ToSchema;
 use crate::problem::Problem;
 use crate::ws::frame::state_in_words;
 use crate::ws::line::{LineShape, RoomLineShape, ShownLine};
+use crate::ws::values::ValuesShape;
 use axum::Json;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
@@ -39,6 +40,10 @@ pub(crate) struct AnsweredLine {
     /// The same in a sentence for the person.
     #[serde(skip_serializing_if = "Option::is_none")]
     message: Option<&'static str>,
+    /// Your values afterwards; omitted if the world shows its players none.
+    #[serde(skip_serializing_if = "ValuesShape::is_empty")]
+    #[schema(required = false)]
+    values: ValuesShape,
 }
 
 /// A line of a room, and what the characters said to it.
@@ -64,6 +69,10 @@ pub(crate) struct AnsweredRoomLine {
     /// The same in a sentence for the person.
     #[serde(skip_serializing_if = "Option::is_none")]
     message: Option<&'static str>,
+    /// Your values afterwards; omitted if the world shows its players none.
+    #[serde(skip_serializing_if = "ValuesShape::is_empty")]
+    #[schema(required = false)]
+    values: ValuesShape,
 }
 
 /// Carries out a request that makes a character write. Streams the answer as it is written, or waits for it.
@@ -103,7 +112,8 @@ pub(crate) async fn respond(
         .chain(&awaited.answers)
         .find_map(|named| ShownHelp::with_line(crisis, seat.slot().seat, &named.line));
     let help = help.map(|help| help.text);
-    Ok((status, body(seat.form(), awaited, help, state)).into_response())
+    let values = connection.client.values().await;
+    Ok((status, body(seat.form(), awaited, help, state, values)).into_response())
 }
 
 fn body(
@@ -111,6 +121,7 @@ fn body(
     awaited: AwaitedAnswer,
     help: Option<String>,
     state: Option<AnswerState>,
+    values: ValuesShape,
 ) -> Response {
     let named = awaited.line;
     let line = ShownLine {
@@ -130,6 +141,7 @@ fn body(
             state,
             cause,
             message,
+            values,
         })
         .into_response(),
         TalkForm::Room => Json(AnsweredRoomLine {
@@ -139,6 +151,7 @@ fn body(
             state,
             cause,
             message,
+            values,
         })
         .into_response(),
     }

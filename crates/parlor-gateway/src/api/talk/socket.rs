@@ -103,6 +103,9 @@ impl TalkSocket {
                     }
                 }
             }
+            if let Some(frame) = self.client.values_after(&update).await {
+                self.socket.queue(frame).await?;
+            }
             next = self.client.subscription.waiting();
         }
         self.socket.flush().await

@@ -90,7 +90,9 @@ impl TalkStream {
             match event {
                 RequestEvent::Update(update) => {
                     self.last_update_at = Instant::now();
-                    return Some(self.events(&update));
+                    let events = self.events(&update);
+                    let values = self.connection.client.values_after(&update).await;
+                    return Some(with_data(events, Vec::from_iter(values)));
                 }
                 RequestEvent::Silence if silent_since.elapsed() < KEEP_ALIVE => {}
                 RequestEvent::Silence => return Some(COMMENT.to_owned()),

@@ -1,6 +1,7 @@
 //! Decides which of a model's tool calls are accepted and which are dropped.
 
 use parlor_model::generation::client::ToolCall;
+use parlor_model::talks::plot::ValueMap;
 use parlor_telemetry::metric;
 use parlor_world::Prompt;
 use serde_json::Value;
@@ -11,15 +12,19 @@ const ACTIONS_MAX: usize = 8;
 pub(super) struct ActionChoice<'a> {
     prompt: &'a Prompt,
     taken: Vec<(String, Value)>,
+    /// The player's values after the actions that were taken.
+    values: ValueMap,
     /// The number of invalid calls that the model has not corrected.
     wrong: usize,
 }
 
 impl<'a> ActionChoice<'a> {
     pub(super) fn new(prompt: &'a Prompt) -> Self {
+        let plot = prompt.plot.as_ref();
         Self {
             prompt,
             taken: Vec::new(),
+            values: plot.map(|plot| plot.values.all.clone()).unwrap_or_default(),
             wrong: 0,
         }
     }
@@ -35,6 +40,12 @@ impl<'a> ActionChoice<'a> {
     }
 
     fn take_one(&mut self, call: &ToolCall) -> Result<(), String> {
+        if let Some(plot) = &self.prompt.plot
+            && let Some((_, broken)) = plot.barred.iter().find(|(it, _)| it.name == call.name)
+        {
+            return Err(plot.values.explain(broken));
+        }
+
         let actions = self.prompt.actions();
         let Some(action) = actions.iter().find(|action| action.name == call.name) else {
             let names: Vec<_> = actions.iter().map(|action| action.name.as_str()).collect();
@@ -54,6 +65,10 @@ impl<'a> ActionChoice<'a> {
         }
         if self.taken.len() == ACTIONS_MAX {
             return Err(format!("you can do at most {ACTIONS_MAX} things at once"));
+        }
+        if let Some(plot) = &self.prompt.plot {
+            let changed = plot.values.rules.changed(&self.values, &action.change);
+            self.values = changed.map_err(|broken| plot.values.explain(&broken))?;
         }
         self.taken.push(chosen);
         Ok(())

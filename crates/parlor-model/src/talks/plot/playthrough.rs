@@ -1,7 +1,7 @@
 //! What a game has added to one player's playthrough of a world. The rest of a playthrough is the player's talks there,
 //! and what characters remember of them.
 
-use crate::talks::plot::{CastCircle, PostedFact};
+use crate::talks::plot::{CastCircle, PlayerValues, PostedFact};
 use crate::talks::story_date::DateChange;
 use crate::{FactId, Slug};
 use chrono::{DateTime, TimeDelta, Utc};
@@ -31,6 +31,8 @@ pub struct Playthrough {
     /// The trust in the player that the game has set for characters.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub standings: BTreeMap<Slug, FixedTrust>,
+    #[serde(skip_serializing_if = "PlayerValues::is_empty")]
+    pub values: PlayerValues,
 }
 
 /// A character's bond with a player as a game has set it, in millionths.

@@ -163,35 +163,27 @@ impl LineChanges {
 
     /// Adds the plot marks of the latest text. Call it after the edit that added that text.
     pub fn add_plot(&mut self, mut plot: LinePlot) {
-        plot.actions_mut()
-            .for_each(|action| action.revision = self.revision);
+        plot.place_actions(self.revision, self.chosen);
         self.plot.0.extend(plot.0);
     }
 
     /// A new version withdraws the actions of the other versions, but the facts that they told have been heard and
-    /// remain told. Text that is taken back counts as having told nothing.
+    /// remain told. Text that is taken back counts as having told nothing. An action with a declared change stands only
+    /// while its version is shown.
     fn revise_plot(&mut self, edit: &LineEdit) {
         match edit {
             LineEdit::Add(_) => {
                 let oldest = self.revision.saturating_sub(VERSIONS_MAX as u32);
-                self.plot.0.retain(|mark| match mark {
-                    PlotMark::Action(action) => {
-                        action.withdrawn_in.is_none_or(|revision| revision > oldest)
-                    }
-                    _ => true,
-                });
-                for action in self.plot.actions_mut() {
-                    action.withdrawn_in.get_or_insert(self.revision);
-                }
+                self.plot.withdraw_actions(self.revision, oldest);
             }
             LineEdit::Replace(_) | LineEdit::Amend { .. } | LineEdit::Follow { .. } => {
                 self.plot
                     .0
                     .retain(|mark| !matches!(mark, PlotMark::Telling(_)));
             }
-            LineEdit::Delete => self.plot.0.retain(|mark| *mark == PlotMark::Narration),
+            LineEdit::Delete => self.plot.delete(self.revision),
+            LineEdit::Choose(version) => self.plot.choose_version(*version, self.revision),
             LineEdit::Extend(_)
-            | LineEdit::Choose(_)
             | LineEdit::FalseAlarm
             | LineEdit::NoticeDanger
             | LineEdit::Reject
@@ -269,7 +261,12 @@ impl LineChanges {
                 self.set_unmatched(false);
                 self.set_story_gap(false);
             }
-            LineEdit::Add(new) if was_fallback => text.clone_from(new),
+            LineEdit::Add(new) if was_fallback => {
+                let replaced = self.chosen;
+                self.plot
+                    .renumber_versions(|version| (version != replaced).then_some(version));
+                text.clone_from(new);
+            }
             LineEdit::Add(new) => {
                 if self.versions.is_empty() {
                     self.versions.push(text.clone());
@@ -280,6 +277,8 @@ impl LineChanges {
                 self.cut_off.drop_oldest(too_many);
                 self.unmatched.drop_oldest(too_many);
                 self.story_gap.drop_oldest(too_many);
+                self.plot
+                    .renumber_versions(|version| version.checked_sub(too_many));
                 self.chosen = self.versions.len() - 1;
                 text.clone_from(new);
             }

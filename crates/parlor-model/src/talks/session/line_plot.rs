@@ -1,6 +1,7 @@
 //! A line's effects on the plot.
 
 use crate::id::SeatNumber;
+use crate::talks::story_value::ValueMap;
 use crate::text::shorten;
 use crate::{ActionId, ConversationId, FactId, Slug};
 use serde::{Deserialize, Serialize};
@@ -8,6 +9,8 @@ use serde_json::Value;
 
 /// How much of an action's arguments a character remembers.
 const ARGUMENT_CHARS_MAX: usize = 200;
+/// For this many revisions, a line lists a withdrawn action that had a declared change.
+const WITHDRAWN_REVISIONS_MAX: u32 = 200;
 
 /// Empty for most lines. It is stored but never sent to a client unfiltered, because it reveals who else has learned
 /// something.
@@ -57,9 +60,30 @@ pub struct TakenAction {
     /// The revision of the line that added the action, and the revision that withdrew it.
     pub revision: u32,
     pub withdrawn_in: Option<u32>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change: Option<DeclaredChange>,
+}
+
+/// What an action does to its player's values, as the world's file declared it when the action was taken.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeclaredChange {
+    pub values: ValueMap,
+    /// The version of the line that has the action. `None` once no version can bring it back.
+    pub version: Option<usize>,
 }
 
 impl TakenAction {
+    /// The version of its line with which it stands or is withdrawn, if it has a declared change.
+    fn version(&self) -> Option<usize> {
+        self.change.as_ref()?.version
+    }
+
+    fn set_version(&mut self, version: Option<usize>) {
+        if let Some(change) = &mut self.change {
+            change.version = version;
+        }
+    }
+
     /// The action's name with its arguments, as a model is reminded of it.
     pub fn in_words(&self) -> String {
         let arguments = self.arguments.as_object().into_iter().flatten();
@@ -159,7 +183,7 @@ impl LinePlot {
         }
     }
 
-    /// The actions of the line's latest version in words, if it has any.
+    /// The actions that are not withdrawn in words, if there are any.
     pub fn deeds(&self) -> Option<String> {
         let standing = self
             .actions()
@@ -168,12 +192,87 @@ impl LinePlot {
         (!deeds.is_empty()).then(|| deeds.join("; "))
     }
 
-    /// Drops the withdrawn actions that the line had before it was copied into `talk`. They still stand in the talk in
-    /// which they were taken.
-    pub fn drop_withdrawn_copies(&mut self, talk: ConversationId) {
+    /// After an edit in `talk`, drops the copied actions that the edit may have withdrawn or brought back. They stay as
+    /// they are in the talk in which they were taken.
+    pub fn drop_copied_actions(&mut self, talk: ConversationId) {
+        self.retain_actions(|action| {
+            action.talk == talk || (action.withdrawn_in.is_none() && action.change.is_none())
+        });
+    }
+
+    fn retain_actions(&mut self, keep: impl Fn(&TakenAction) -> bool) {
         self.0.retain(|mark| match mark {
-            PlotMark::Action(action) => action.talk == talk || action.withdrawn_in.is_none(),
+            PlotMark::Action(action) => keep(action),
             _ => true,
+        });
+    }
+
+    /// Records that its actions were taken with this revision and version of their line.
+    pub(super) fn place_actions(&mut self, revision: u32, version: usize) {
+        for action in self.actions_mut() {
+            action.revision = revision;
+            action.set_version(Some(version));
+        }
+    }
+
+    /// Withdraws all actions for a new version. Those without a change are forgotten if they were withdrawn no later than
+    /// the revision `oldest`.
+    pub(super) fn withdraw_actions(&mut self, revision: u32, oldest: u32) {
+        self.retain_actions(|action| {
+            action.change.is_some() || action.withdrawn_in.is_none_or(|at| at > oldest)
+        });
+        for action in self.actions_mut() {
+            action.withdrawn_in.get_or_insert(revision);
+        }
+        self.forget_old_changes(revision);
+    }
+
+    fn forget_old_changes(&mut self, revision: u32) {
+        let oldest = revision.saturating_sub(WITHDRAWN_REVISIONS_MAX);
+        self.retain_actions(|action| {
+            action.version().is_some() || action.withdrawn_in.is_none_or(|at| at > oldest)
+        });
+    }
+
+    /// Follows the line when versions of it are dropped. `renumber` returns `None` for those.
+    pub(super) fn renumber_versions(&mut self, renumber: impl Fn(usize) -> Option<usize>) {
+        for action in self.actions_mut() {
+            action.set_version(action.version().and_then(&renumber));
+        }
+    }
+
+    /// Makes the actions with a declared change those of this version. One that comes back gets a new id, because
+    /// programs carry out each id only once.
+    pub(super) fn choose_version(&mut self, version: usize, revision: u32) {
+        let mut returning = Vec::new();
+        for action in self.actions_mut().filter(|action| action.change.is_some()) {
+            if action.version() != Some(version) {
+                action.withdrawn_in.get_or_insert(revision);
+            } else if action.withdrawn_in.is_some() {
+                returning.push(PlotMark::Action(TakenAction {
+                    id: ActionId::derive(action.id.0, &action.talk.to_string()),
+                    revision,
+                    withdrawn_in: None,
+                    ..action.clone()
+                }));
+                action.set_version(None);
+                action.arguments = Value::Null;
+            }
+        }
+        self.0.extend(returning);
+        self.forget_old_changes(revision);
+    }
+
+    /// Keeps only what a deleted line still needs: that it is narration, and which changes are withdrawn with it.
+    pub(super) fn delete(&mut self, revision: u32) {
+        self.0.retain_mut(|mark| match mark {
+            PlotMark::Action(action) => {
+                action.withdrawn_in.get_or_insert(revision);
+                action.set_version(None);
+                action.arguments = Value::Null;
+                action.change.is_some()
+            }
+            other => *other == PlotMark::Narration,
         });
     }
 

@@ -157,6 +157,12 @@ pub enum AnswerTask {
         /// Why, in the person's words.
         reason: String,
     },
+    /// The event carries an answer that changes values. If those no longer allow it, this request is sent again.
+    Conditional {
+        /// The line and the task of the event that asked for the answer.
+        line: MessageId,
+        task: Option<Box<Self>>,
+    },
     /// Write a turn in a room. The event's session is the room, and its line is the one that the turn will become.
     RoomTurn,
     /// The event carries the words of such a turn.
@@ -181,6 +187,7 @@ impl AnswerTask {
             Self::Retry { .. }
             | Self::GoOn { .. }
             | Self::CheckIn { .. }
+            | Self::Conditional { .. }
             | Self::RoomTurn
             | Self::RoomWords { .. } => None,
         }
@@ -224,6 +231,8 @@ pub enum AnswerState {
     LineFiltered,
     /// That filter rejects the prompt even without people's latest lines.
     PromptFiltered,
+    /// The player's values have changed while a new version was written, and no longer allow it.
+    OutOfBounds,
 }
 
 impl AnswerState {
@@ -236,7 +245,9 @@ impl AnswerState {
                 Self::Unavailable
             }
             Self::NoCredit => Self::OutOfBudget,
-            Self::Filtered | Self::LineFiltered | Self::PromptFiltered => Self::Refused,
+            Self::Filtered | Self::LineFiltered | Self::PromptFiltered | Self::OutOfBounds => {
+                Self::Refused
+            }
             other => other,
         }
     }

@@ -2,6 +2,7 @@
 
 pub(crate) mod loading;
 pub(crate) mod saving;
+pub(crate) mod values;
 
 use super::rooms;
 use crate::database::Database;

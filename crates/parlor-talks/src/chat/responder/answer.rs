@@ -243,6 +243,7 @@ impl Responder {
         let world = runtime.engine.world();
         let store = &**runner.store();
         let has_facts = !world.plot.facts.is_empty()
+            || !world.plot.values.is_empty()
             || !runner.process.facts.of(world, store).await.is_empty()
             || runner
                 .process
@@ -348,10 +349,17 @@ impl Responder {
 
 /// The content of the event that answers `said`.
 fn answer_event(said: &SessionEvent, history: SessionHistory, answer: Utterance) -> SessionEvent {
+    let changes_values = answer.marks.plot.actions().any(|it| it.change.is_some());
+    let conditional = changes_values.then(|| AnswerTask::Conditional {
+        line: said.message_id,
+        task: said.task.clone().map(Box::new),
+    });
+    let rewrite = said.task.clone().filter(|task| task.rewrites().is_some());
+
     SessionEvent {
         content: answer.text,
         message_id: history.answer,
-        task: said.task.clone().filter(|task| task.rewrites().is_some()),
+        task: rewrite.or(conditional),
         marks: LineMarks {
             care: CareVerdict::mark_of_answer(answer.verdict.as_ref(), history.care),
             ..answer.marks

@@ -3,6 +3,7 @@
 use super::{ChatService, answer_request};
 use crate::talk::commands::{CommandRun, FurtherLine, TalkTables};
 use crate::talk::title::is_titled_by_a_line;
+use crate::talk::values::rules_of;
 use async_trait::async_trait;
 use parlor_macros::outlined;
 use parlor_model::talks::room::{Room, RoomLine, SeatNumber, TalkChange};
@@ -194,8 +195,13 @@ impl TalkTables for ChatTables<'_> {
         let parts = &self.service.parts;
         let session = &self.session;
         let before = SessionLine::from(line.clone());
-        let edited = before.edited(edit).ok_or(TalkError::UnknownLine(line.id))?;
-        if !parts.replace(session.id, &before, edit, &edited).await? {
+        let mut edited = before.edited(edit).ok_or(TalkError::UnknownLine(line.id))?;
+        edited.changes.plot.drop_copied_actions(session.id);
+        let rules = rules_of(parts.talks.worlds(), &session.world);
+        if !parts
+            .replace(session.id, &before, edit, &edited, &rules)
+            .await??
+        {
             return Ok(None);
         }
         Ok(Some(RoomLine::of_chat(edited, session.owner)))

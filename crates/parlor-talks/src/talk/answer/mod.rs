@@ -19,6 +19,7 @@ mod prepared;
 mod rejection;
 mod treatments;
 mod turn;
+mod values;
 
 pub(crate) use self::heard::{AudibleLine, HeardTalk};
 pub(crate) use self::line_marker::ChatMarks;
@@ -113,6 +114,8 @@ impl Answerer {
         chat.is_line_rejected = is_line_rejected;
         chat.personas = self.personas(context).await?;
         prompt.macros = world.greeting_variables(context.room, context.turn.speaker);
+        let values = self.turn_values(&world, context).await?;
+        prompt.share_values(values.known(&world, context));
         prompt.add_card();
         let danger = self
             .check_turn(&runtime, context, (&talk, &history), &mut prompt)
@@ -123,7 +126,9 @@ impl Answerer {
             history: &history,
             narration: &narration,
         };
-        let plot = self.add_plot(&runtime, context, lines, &mut prompt).await?;
+        let plot = self
+            .add_plot(&runtime, context, lines, values, &mut prompt)
+            .await?;
         let mut prepared = PreparedAnswer::new(runtime.clone(), prompt);
         prepared.plot = plot;
         prepared.danger = danger;

@@ -1,5 +1,6 @@
 //! Reads what the rules of facts and actions need for an answer.
 
+use super::values::TurnValues;
 use super::{Answerer, HeardTalk};
 use parlor_engine::plot::{
     FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene, retold_in,
@@ -156,12 +157,13 @@ impl Answerer {
         turn.add_to(prompt);
     }
 
-    /// Adds facts and actions to the prompt. Returns `None` if there are neither.
+    /// Adds facts, values and actions to the prompt. Returns `None` if there are none.
     pub(super) async fn add_plot(
         &self,
         runtime: &WorldRuntime,
         context: &TurnContext<'_>,
         lines: PlotLines<'_>,
+        mut values: TurnValues,
         prompt: &mut Prompt,
     ) -> PortResult<Option<Box<AnswerPlot>>> {
         let world = runtime.engine.world();
@@ -176,12 +178,13 @@ impl Answerer {
             || !posted.is_empty()
             || !history.playthrough.facts.is_empty()
             || !history.playthrough.standings.is_empty();
-        if !has_facts && world.plot.actions.is_empty() && lines.narration.is_empty() {
+        let has_rules = !world.plot.actions.is_empty() || !world.plot.values.is_empty();
+        if !has_facts && !has_rules && lines.narration.is_empty() {
             return Ok(None);
         }
 
         let mut seats = context.audience.clone();
-        seats.sort_by_key(|seat| *seat != context.turn.asker);
+        seats.sort_by_key(|seat| Some(*seat) != values.player);
         let mut people = Vec::new();
         for seat in seats {
             let Some(person) = context.account_at(seat) else {
@@ -200,6 +203,8 @@ impl Answerer {
             }
             listener.trust =
                 standing.or_else(|| Some(lines.talk.bond_with(seat, &self.treatments)));
+            listener.name = Some(context.room.name_of(seat));
+            listener.values = values.by_seat.remove(&seat).unwrap_or_default();
             people.push(listener);
         }
 
@@ -226,7 +231,10 @@ impl Answerer {
             },
             said: said.map(|line| line.text.as_str()),
             event: event.map(|line| line.text.as_str()),
-            allowed: event.or(said).and_then(|line| line.changes.plot.allowed()),
+            allowed: match values.player {
+                Some(_) => event.or(said).and_then(|line| line.changes.plot.allowed()),
+                None => Some(&[]),
+            },
             narration: lines.narration,
             deeds: &deeds,
         };
@@ -304,13 +312,13 @@ impl Answerer {
         let lines = self.case_lines(world, context, person).await?;
         Ok(PlotListener {
             case: PlayerCase::in_playthrough(lines, &playthrough),
-            trust: None,
             facts: FactBook::of_playthrough(
                 &playthrough,
                 &world.crisis_phrases,
                 &[&world.plot.facts, posted],
             ),
             playthrough,
+            ..PlotListener::default()
         })
     }
 

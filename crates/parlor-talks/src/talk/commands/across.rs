@@ -4,6 +4,8 @@
 //! No transaction spans both sets of tables, so these copies are changed first. If the process then
 //! dies, the original line still exists and can be taken back again.
 
+use crate::talk::parts::TalkParts;
+use crate::talk::values::rules_of;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::room::{CHARACTER_SEAT, Room, RoomLine};
 use parlor_model::{LineCare, LineEdit, Session, SessionLine};
@@ -12,6 +14,7 @@ use parlor_ports::room_store::RoomCommit;
 use parlor_ports::session_edits::LineReplacement;
 use parlor_ports::sessions::SessionFilter;
 use parlor_ports::store::TalkRecords;
+use parlor_services::talk::error::TalkResult;
 
 /// How many of a person's chats are read at a time.
 const CHATS_PER_PAGE: u32 = 200;
@@ -19,29 +22,29 @@ const CHATS_PER_PAGE: u32 = 200;
 /// Applies to those copies an edit that is about to be made to `line`. Returns false if a
 /// concurrent change was committed first.
 pub(super) async fn take_back(
-    store: &dyn TalkRecords,
+    parts: &TalkParts,
     talk: &Room,
     line: &RoomLine,
     edit: &LineEdit,
-) -> PortResult<bool> {
+) -> TalkResult<bool> {
     let edited = line.edited(edit).filter(|_| edit.takes_back());
     let followed = edited.and_then(|now| LineEdit::for_copies(&line.text, &now.text, &now.changes));
     match followed {
-        Some(edit) if talk.is_chat() => in_rooms(store, talk, line, &edit).await,
-        Some(edit) if talk.is_from_chat(line) => in_chats(store, talk, line, &edit).await,
+        Some(edit) if talk.is_chat() => in_rooms(parts, talk, line, &edit).await,
+        Some(edit) if talk.is_from_chat(line) => in_chats(parts, talk, line, &edit).await,
         _ => Ok(true),
     }
 }
 
 async fn in_rooms(
-    store: &dyn TalkRecords,
+    parts: &TalkParts,
     chat: &Room,
     line: &RoomLine,
     edit: &LineEdit,
-) -> PortResult<bool> {
+) -> TalkResult<bool> {
     let source = chat.lineage();
     let mut commits = Vec::new();
-    for (mut room, mut copy) in store.rooms_with_line(chat.owner, line.id).await? {
+    for (mut room, mut copy) in parts.store().rooms_with_line(chat.owner, line.id).await? {
         copy.care = LineCare::graver(copy.care, line.care.clone());
         let is_same = copy.at == line.at && copy.account == line.account;
         if is_same
@@ -53,15 +56,17 @@ async fn in_rooms(
             commits.push(RoomCommit { room, lines });
         }
     }
-    Ok(commits.is_empty() || store.commit_rooms(commits).await?)
+    parts.commit_edits(commits).await
 }
 
 async fn in_chats(
-    store: &dyn TalkRecords,
+    parts: &TalkParts,
     room: &Room,
     line: &RoomLine,
     edit: &LineEdit,
-) -> PortResult<bool> {
+) -> TalkResult<bool> {
+    let store = &**parts.store();
+    let rules = rules_of(parts.worlds(), &room.world);
     let source = room.lineage();
     for chat in chats_beside(store, room).await? {
         if source.is_source_of(&chat.lineage(), line.at)
@@ -76,7 +81,7 @@ async fn in_chats(
                 },
                 taken_back: Some(copy.text),
             };
-            if store.replace_line(&replacement).await?.is_none() {
+            if parts.replace_line(&replacement, &rules).await??.is_none() {
                 return Ok(false);
             }
         }

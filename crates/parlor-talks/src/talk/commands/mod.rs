@@ -133,6 +133,9 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         instruction: Option<String>,
     ) -> Outcome {
         rules::check_present(talk, line.seat)?;
+        if task.is_answer() {
+            self.parts.check_values(talk, &line, None).await?;
+        }
         self.spend_as_guest(talk).await?;
         self.tables.rewrite(&line, task, instruction).await?;
         Ok(TalkOutcome::Rewriting(line))
@@ -188,9 +191,13 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 LineEdit::Replace(text) => LineEdit::Replace(self.filled(&talk, &line, text)?),
                 other => other.clone(),
             };
-            if deed == Deed::Change && line.edited(&edit).is_none() {
-                let why = "the line has no such version: they count from 0";
-                return Err(TalkError::Impossible(why));
+            match line.edited(&edit) {
+                Some(edited) => self.parts.check_values(&talk, &line, Some(&edited)).await?,
+                None if deed == Deed::Change => {
+                    let why = "the line has no such version: they count from 0";
+                    return Err(TalkError::Impossible(why));
+                }
+                None => {}
             }
             if edit == LineEdit::Restore {
                 return_to_notebooks(&**self.parts.store(), &talk, self.visitor.account, &line)
@@ -224,7 +231,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             };
             withhold_answers().await?;
 
-            if across::take_back(&**self.parts.store(), &talk, &line, &edit).await?
+            if across::take_back(self.parts, &talk, &line, &edit).await?
                 && let Some(edited) = self.tables.edit(&line, &edit).await?
             {
                 // An answer may have been stored in the meantime.

@@ -130,7 +130,9 @@ impl ExportWriter {
     async fn playthroughs(&mut self, owner: Uuid) -> Result<(), BrokenOff> {
         self.begin("playthroughs");
         for (world, playthrough) in self.store.playthroughs_of(owner).await? {
-            self.out.item(&ExportedPlaythrough::of(&world, playthrough));
+            let values = self.talks.shown_values(&world, owner).await?;
+            self.out
+                .item(&ExportedPlaythrough::of(&world, playthrough, values));
         }
 
         self.begin("saves");

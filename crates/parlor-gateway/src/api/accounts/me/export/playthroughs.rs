@@ -1,8 +1,9 @@
 //! A person's playthroughs and saves in their export. Like their talks, these show only what the person has heard.
 
 use crate::described::ToSchema;
+use crate::ws::values::ValuesShape;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::plot::Playthrough;
+use parlor_model::talks::plot::{Playthrough, ValueMap};
 use parlor_model::{Slug, SpeakerRole};
 use parlor_ports::playthroughs::{ListedSave, SaveContent, SavedChat, SavedRoom};
 use serde::Serialize;
@@ -16,6 +17,10 @@ pub(crate) struct ExportedPlaythrough {
     world: String,
     /// The words of the facts that the game gave them as text.
     given_facts: Vec<String>,
+    /// The values that the world shows them; omitted if there are none, and while the world is closed.
+    #[serde(skip_serializing_if = "ValuesShape::is_empty")]
+    #[schema(required = false)]
+    values: ValuesShape,
 }
 
 /// A saved playthrough.
@@ -52,12 +57,13 @@ struct ExportedSavedLine {
 }
 
 impl ExportedPlaythrough {
-    pub(super) fn of(world: &Slug, playthrough: Playthrough) -> Self {
+    pub(super) fn of(world: &Slug, playthrough: Playthrough, values: ValueMap) -> Self {
         let facts = playthrough.facts.into_iter();
         let given = facts.filter(|fact| fact.given_at.is_some());
         Self {
             world: world.to_string(),
             given_facts: given.filter_map(|fact| fact.text).collect(),
+            values: values.into(),
         }
     }
 }

@@ -1,0 +1,148 @@
+//! Checks `[values]`, and the conditions and changes that name them.
+
+use super::PlotCheck;
+use parlor_model::talks::plot::{STORY_NUMBER_MAX, StoryValue, ValueMap, ValueRule, ValueRules};
+use parlor_model::text::spelling::{shorten, suggest};
+use parlor_world::plot::ValueCondition;
+use parlor_world::plot::tables::ValueTable;
+use serde_json::{Map, Value};
+use std::ops::RangeInclusive;
+
+const NAME_CHARS_MAX: usize = 40;
+
+impl PlotCheck<'_> {
+    pub(super) fn values(&self) -> ValueRules {
+        let rules = self.file.values.iter().filter_map(|(name, table)| {
+            let at = pointer("/values", name);
+            if !is_value_name(name) {
+                let message = format!("a value can't be called '{}'", shorten(name).escape_debug());
+                let help = format!(
+                    "use a name such as has_room: a letter, then letters, digits and _, at most {NAME_CHARS_MAX} in all"
+                );
+                self.context.report_with_help(&at, message, &help);
+            }
+            Some((name.clone(), self.value_rule(table, &at)?))
+        });
+        ValueRules::new(rules.collect())
+    }
+
+    fn value_rule(&self, table: &ValueTable, at: &str) -> Option<ValueRule> {
+        let at_start = format!("{at}/start");
+        let Some(start) = StoryValue::from_json(&table.start) else {
+            let message = "'start' must be true, false or a whole number of up to 12 digits";
+            let help = "for fractions, count in a smaller unit, such as pennies";
+            self.context.report_with_help(&at_start, message, help);
+            return None;
+        };
+
+        let range = range_of(table.min, table.max);
+        match start {
+            StoryValue::Flag(_) if table.min.or(table.max).is_some() => {
+                let help = "leave out min and max, or let it start with a number";
+                self.context
+                    .report_with_help(at, "a flag has no bounds", help);
+            }
+            StoryValue::Number(number) if !range.contains(&number) => {
+                let help = "choose a start from min to max";
+                self.context
+                    .report_with_help(&at_start, "'start' is beyond its bounds", help);
+                return None;
+            }
+            _ => {}
+        }
+
+        Some(ValueRule {
+            start,
+            range,
+            known_by: self.circle(table.known_by.as_deref(), &format!("{at}/known_by")),
+            is_hidden: table.hide_from_player,
+        })
+    }
+
+    /// Returns the start of the value with this name, and reports an unknown name.
+    fn start_of(&self, name: &str, at: &str) -> Option<StoryValue> {
+        let Some(table) = self.file.values.get(name) else {
+            let short = shorten(name);
+            let names = self.file.values.keys().map(String::as_str);
+            let help = suggest(name, "the values", names)
+                .unwrap_or_else(|| format!("declare it under [values]: {short} = {{ start = 0 }}"));
+            self.context
+                .report_with_help(at, format!("there is no value '{short}'"), &help);
+            return None;
+        };
+        StoryValue::from_json(&table.start)
+    }
+
+    pub(super) fn value_change(&self, written: &Map<String, Value>, at: &str) -> ValueMap {
+        let changes = written.iter().filter_map(|(name, written)| {
+            let at = pointer(at, name);
+            let is_flag = self.start_of(name, &at)?.is_flag();
+            let change = StoryValue::from_json(written).filter(|it| it.is_flag() == is_flag);
+            if change.is_none() {
+                let (message, help) = match is_flag {
+                    true => (format!("'{name}' is a flag"), "set it to true or false"),
+                    false => (
+                        format!("'{name}' is a number"),
+                        "write the whole number that is added to it, such as -2 or 5",
+                    ),
+                };
+                self.context.report_with_help(&at, message, help);
+            }
+            Some((name.clone(), change?))
+        });
+        changes.collect()
+    }
+
+    pub(super) fn value_conditions(
+        &self,
+        written: &Map<String, Value>,
+        at: &str,
+    ) -> Vec<(String, ValueCondition)> {
+        let conditions = written.iter().filter_map(|(name, written)| {
+            let at = pointer(at, name);
+            let (condition, kind, help) = match self.start_of(name, &at)? {
+                StoryValue::Flag(_) => (
+                    written.as_bool().map(ValueCondition::Flag),
+                    "flag",
+                    "write true or false",
+                ),
+                StoryValue::Number(_) => (
+                    written_range(written).map(ValueCondition::Within),
+                    "number",
+                    "write { min = 5 }, { max = 5 } or both, with whole numbers and a min that is not above the max",
+                ),
+            };
+            if condition.is_none() {
+                let message = format!("this is no condition on the {kind} '{name}'");
+                self.context.report_with_help(&at, message, help);
+            }
+            Some((name.clone(), condition?))
+        });
+        conditions.collect()
+    }
+}
+
+/// True if a macro can read a value with this name, also in its short form.
+fn is_value_name(name: &str) -> bool {
+    name.starts_with(char::is_alphabetic)
+        && name.chars().count() <= NAME_CHARS_MAX
+        && name.chars().all(|c| c.is_alphanumeric() || c == '_')
+}
+
+/// The JSON pointer to a key of a table.
+fn pointer(table: &str, key: &str) -> String {
+    format!("{table}/{}", key.replace('~', "~0").replace('/', "~1"))
+}
+
+fn range_of(min: Option<i64>, max: Option<i64>) -> RangeInclusive<i64> {
+    min.unwrap_or(-STORY_NUMBER_MAX)..=max.unwrap_or(STORY_NUMBER_MAX)
+}
+
+/// Reads a table that has `min`, `max` or both, and nothing else.
+fn written_range(written: &Value) -> Option<RangeInclusive<i64>> {
+    let table = written.as_object()?;
+    let min = table.get("min").and_then(Value::as_i64);
+    let max = table.get("max").and_then(Value::as_i64);
+    let is_complete = !table.is_empty() && min.iter().chain(&max).count() == table.len();
+    Some(range_of(min, max)).filter(|range| is_complete && !range.is_empty())
+}

@@ -1,0 +1,78 @@
+//! Reads the values that an answer is written for.
+
+use super::Answerer;
+use parlor_memory::turn::TurnContext;
+use parlor_model::talks::plot::{ValueMap, ValuedLine};
+use parlor_model::talks::room::{RoomLine, SeatNumber};
+use parlor_ports::PortResult;
+use parlor_world::World;
+use std::collections::BTreeMap;
+
+pub(super) struct TurnValues {
+    /// The person whose values the answer's actions change. A new version of a line belongs to the same person as the
+    /// line, whoever asks for it. `None` if that person has left.
+    pub(super) player: Option<SeatNumber>,
+    /// The values of each person who listens.
+    pub(super) by_seat: BTreeMap<SeatNumber, ValueMap>,
+}
+
+impl TurnValues {
+    /// The player's values that the speaker knows.
+    pub(super) fn known(&self, world: &World, context: &TurnContext<'_>) -> ValueMap {
+        let values = self.player.and_then(|seat| self.by_seat.get(&seat));
+        values.map_or_else(ValueMap::new, |values| {
+            world.plot.values_known_to(&context.me, values)
+        })
+    }
+}
+
+impl Answerer {
+    pub(super) async fn turn_values(
+        &self,
+        world: &World,
+        context: &TurnContext<'_>,
+    ) -> PortResult<TurnValues> {
+        let mut values = TurnValues {
+            player: Some(context.turn.asker),
+            by_seat: BTreeMap::new(),
+        };
+        if world.plot.values.is_empty() {
+            return Ok(values);
+        }
+
+        let rewritten = self.rewritten_line(context).await?;
+        if let Some(line) = &rewritten {
+            let seat = line.account.and_then(|owner| context.room.seat_of(owner));
+            values.player = seat.filter(|seat| context.audience.contains(seat));
+        }
+
+        // A new version replaces the line's changes, while a continuation keeps them.
+        let replaced = rewritten.filter(|_| context.turn.task.is_answer());
+        for seat in &context.audience {
+            let Some(person) = context.account_at(*seat) else {
+                continue;
+            };
+            let mut own = self.parts.player_values(&world.name, person).await?;
+            if let Some(line) = &replaced {
+                own = own.without_line(ValuedLine::in_room(context.room.id, line));
+            }
+            values
+                .by_seat
+                .insert(*seat, own.current(&world.plot.values));
+        }
+        Ok(values)
+    }
+
+    async fn rewritten_line(&self, context: &TurnContext<'_>) -> PortResult<Option<RoomLine>> {
+        let Some(id) = context.turn.rewrites else {
+            return Ok(None);
+        };
+        let store = self.parts.store();
+        let talk = context.room;
+        if !talk.is_chat() {
+            return store.room_line(talk.id, id).await;
+        }
+        let line = store.session_line(talk.id, id).await?;
+        Ok(line.map(|line| RoomLine::of_chat(line, talk.owner)))
+    }
+}

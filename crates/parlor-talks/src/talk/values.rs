@@ -1,0 +1,83 @@
+//! Reads a player's values, and stores the lines that change them.
+
+use super::parts::TalkParts;
+use parlor_model::talks::plot::{PlayerValues, ValueRules, ValuedLine};
+use parlor_model::talks::room::{Room, RoomLine};
+use parlor_model::{ConversationId, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::playthroughs::WorldPlayer;
+use parlor_ports::room_store::RoomCommit;
+use parlor_ports::session_edits::LineReplacement;
+use parlor_ports::value_writes::Bounded;
+use parlor_services::talk::error::TalkResult;
+use parlor_services::worlds::Worlds;
+use uuid::Uuid;
+
+/// The values that a world declares. A closed world has none, so no bound keeps anybody from deleting a line there.
+pub(crate) fn rules_of(worlds: &Worlds, world: &Slug) -> ValueRules {
+    let world = worlds.get(world);
+    world.map_or_else(ValueRules::default, |world| world.plot.values.clone())
+}
+
+/// True if storing this line of a room makes or withdraws a change of values.
+pub(crate) fn moves_values(room: ConversationId, line: &RoomLine) -> bool {
+    ValuedLine::in_room(room, line).moves_values()
+}
+
+impl TalkParts {
+    /// Reads a player's values from the store. Another answer may have changed them a moment ago, so no cache is asked.
+    pub(crate) async fn player_values(
+        &self,
+        world: &Slug,
+        owner: Uuid,
+    ) -> PortResult<PlayerValues> {
+        let world = world.clone();
+        let player = WorldPlayer { owner, world };
+        Ok(self.store().playthrough(&player).await?.values)
+    }
+
+    /// Refuses a change of a line before any of its other effects are stored. The store checks the bounds again when
+    /// it writes the line. Without `edited`, the line is to be regenerated.
+    pub(crate) async fn check_values(
+        &self,
+        talk: &Room,
+        line: &RoomLine,
+        edited: Option<&RoomLine>,
+    ) -> TalkResult<()> {
+        let has_changes = line.changes.plot.actions().any(|it| it.change.is_some());
+        let Some(owner) = line.account.filter(|_| has_changes) else {
+            return Ok(());
+        };
+
+        let rules = rules_of(self.worlds(), &talk.world);
+        let values = self.player_values(&talk.world, owner).await?;
+        match edited {
+            Some(edited) => drop(values.following([ValuedLine::in_room(talk.id, edited)], &rules)?),
+            None => drop(values.before_line(ValuedLine::in_room(talk.id, line), &rules)?),
+        }
+        Ok(())
+    }
+
+    /// Replaces a line of a chat. A copy that is deleted with it may have a change even if the line has none.
+    pub(crate) async fn replace_line(
+        &self,
+        replacement: &LineReplacement,
+        rules: &ValueRules,
+    ) -> PortResult<Bounded<Option<Vec<LineReplacement>>>> {
+        let line = &replacement.line;
+        if line.changes.deleted || ValuedLine::in_chat(replacement.session, line).moves_values() {
+            return self.store().replace_with_values(replacement, rules).await;
+        }
+        self.store().replace_line(replacement).await.map(Ok)
+    }
+
+    /// Commits changed lines in rooms of one world. Returns false if another change came first.
+    pub(crate) async fn commit_edits(&self, commits: Vec<RoomCommit>) -> TalkResult<bool> {
+        let Some(first) = commits.first() else {
+            return Ok(true);
+        };
+        let rules = rules_of(self.worlds(), &first.room.world);
+        let committed = self.store().commit_with_values(commits, Vec::new(), &rules);
+        Ok(committed.await??)
+    }
+}
