@@ -25,7 +25,7 @@ use axum::extract::Request;
 use axum::middleware::{from_fn, from_fn_with_state};
 use axum::routing::post;
 use parking_lot::Mutex;
-use parlor_accounts::{AccountError, forget_silent_guests};
+use parlor_accounts::{AccountError, Auth, forget_silent_guests};
 use parlor_engine::settings::rooms::has_talks;
 use parlor_world::World;
 use std::collections::HashSet;
@@ -103,8 +103,7 @@ fn all_routes(app: &AppState) -> Router {
             move || document(&documented),
             prefix.unwrap_or_default(),
         ))
-        .merge(chat_endpoint(app))
-        .merge(rooms::connection::router(app.clone()))
+        .merge(talk_routes(app))
         .fallback_service(beneath(triggers, options.web.then(|| app.clone())));
 
     let origins = Origins::new(&options.allowed_origins);
@@ -187,25 +186,8 @@ fn characters(app: &AppState) -> Router {
     }
 }
 
-/// The chat routes: served here, proxied, or refused.
-fn chat_endpoint(app: &AppState) -> Router {
-    let is_served = app.chat_endpoint
-        && app.chat.is_some()
-        && app.store.keeps_lines()
-        && app
-            .worlds
-            .with_stand_ins()
-            .iter()
-            .any(|world| has_talks(world));
-    if !is_served {
-        let routes = routes::chat_talk();
-        return match app.upstreams.chat.clone() {
-            Some(proxy) => {
-                elsewhere::forwarded(routes, proxy.http()).merge(proxy.router(app.limits))
-            }
-            None => elsewhere::refused(routes, app.clone()),
-        };
-    }
+/// The routes that make a character write. Those for chats are served here, proxied, or refused.
+fn talk_routes(app: &AppState) -> Router {
     let endpoint = ChatEndpoint {
         talks: app.talks.clone(),
         auth: app.auth.clone(),
@@ -214,18 +196,42 @@ fn chat_endpoint(app: &AppState) -> Router {
         text_bytes_max: app.limits.text_bytes_max,
         shutdown: app.shutdown.clone(),
     };
-    chat_router(routes::chat_talk(), endpoint)
+    let of_rooms = recorded(routes::room_talk().with_state(app.clone()), &app.auth);
+    let router = recorded(routes::chat_talk().with_state(endpoint.clone()), &app.auth)
+        .merge(of_rooms)
+        .merge(rooms::connection::router(endpoint.clone()));
+
+    let has_chats = app.chat_endpoint
+        && app.chat.is_some()
+        && app.store.keeps_lines()
+        && app
+            .worlds
+            .with_stand_ins()
+            .iter()
+            .any(|world| has_talks(world));
+    if has_chats {
+        return router.merge(endpoint::router(endpoint));
+    }
+
+    let router = router.route_layer(from_fn_with_state(app.clone(), elsewhere::divert_chats));
+    match app.upstreams.chat.clone() {
+        Some(proxy) => router.merge(proxy.router(app.limits)),
+        None => router,
+    }
 }
 
-/// The chat routes, over WebSocket and HTTP.
-pub(crate) fn chat_router(routes: OpenApiRouter<ChatEndpoint>, chat: ChatEndpoint) -> Router {
-    Router::from(routes.with_state(chat.clone()))
-        .route_layer(from_fn(send_in_pieces))
-        .route_layer(from_fn_with_state(
-            chat.auth.clone(),
-            last_use::record_request,
-        ))
+/// The routes of the role `chat-ws`, over WebSocket and HTTP.
+pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
+    recorded(routes::chat_role().with_state(chat.clone()), &chat.auth)
+        .merge(rooms::connection::router(chat.clone()))
         .merge(endpoint::router(chat))
+}
+
+/// Serves these routes, and records that their callers are active.
+fn recorded(routes: OpenApiRouter, auth: &Auth) -> Router {
+    Router::from(routes)
+        .route_layer(from_fn(send_in_pieces))
+        .route_layer(from_fn_with_state(auth.clone(), last_use::record_request))
 }
 
 /// A warning for each of a world's aliases that lies among the server's own routes, which take precedence.

@@ -64,7 +64,7 @@ pub fn role_router(options: RoleListener) -> Router {
         router = router.merge(Router::from(routes.with_state(service)));
     }
     if let Some(chat_endpoint) = options.chat_endpoint {
-        router = router.merge(chat_router(routes::chat_role(), chat_endpoint));
+        router = router.merge(chat_router(chat_endpoint));
     }
     let mut paths = HashSet::new();
     if let Some(trigger) = options.trigger {

@@ -39,7 +39,7 @@ use utoipa_axum::router::UtoipaMethodRouter;
         (name = "people", description = "Accounts, and signing in"),
         (name = "chat", description = "People talk with characters, here or over the WebSocket \
             `/ws/{character_id}`"),
-        (name = "rooms", description = "Several people and characters in one talk, over the WebSocket \
+        (name = "rooms", description = "Talks of any size, chats included, here or over the WebSocket \
             `/ws/rooms/{id}`"),
         (name = "events", description = "What happens, live"),
         (name = "chatroom", description = "What your companions say among themselves, and how they are"),

@@ -18,7 +18,9 @@ use super::operations::{
 };
 use super::rooms::operations as of_room;
 use super::rooms::{self, members};
+use super::talk::door::TalkDoor;
 use super::talk::handlers as talk;
+use super::talk::lines::lines;
 use super::talk::prompt::{correct_summary, prompt_behind};
 use super::world_files::drafting;
 use super::{
@@ -28,8 +30,11 @@ use super::{
 };
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
+use crate::limits::RequestLimits;
 use crate::openapi::also_at;
 use crate::state::AppState;
+use axum::extract::FromRef;
+use parlor_accounts::Auth;
 use utoipa::openapi::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
 
@@ -97,7 +102,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(sessions::my_sessions))
         .routes(routes!(chat::closed_worlds::closed_worlds))
         .routes(routes!(topics::topics))
-        .routes(served_by(talk::lines, routes!(of_chat::session_messages)))
+        .routes(served_by(lines, routes!(of_chat::session_messages)))
         .routes(served_by(talk::change, routes!(of_chat::rename_session)))
         .routes(served_by(talk::delete, routes!(of_chat::delete_session)))
         .routes(routes!(sessions::files::export_session))
@@ -126,9 +131,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(rooms::read_room))
         .routes(served_by(talk::change, routes!(of_room::change_room)))
         .routes(served_by(talk::delete, routes!(of_room::delete_room)))
-        .routes(served_by(talk::lines, routes!(of_room::room_lines)))
-        .routes(served_by(talk::say, routes!(of_room::say_in_room)))
-        .routes(served_by(talk::events, routes!(of_room::room_events)))
+        .routes(served_by(lines, routes!(of_room::room_lines)))
         .routes(routes!(rooms::room_gossip))
         .routes(routes!(members::preview_room_invitation))
         .routes(routes!(members::accept_room_invitation))
@@ -138,13 +141,6 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(served_by(talk::invite, routes!(of_chat::invite_to_session)))
         .routes(served_by(talk::bring, routes!(of_chat::bring_to_session)))
         .routes(routes!(members::set_member_present, members::remove_member))
-        .routes(served_by(talk::change_line, routes!(of_room::change_room_line)))
-        .routes(served_by(talk::delete_line, routes!(of_room::delete_room_line)))
-        .routes(served_by(talk::regenerate, routes!(of_room::regenerate_room_line)))
-        .routes(served_by(talk::continue_line, routes!(of_room::continue_room_line)))
-        .routes(served_by(talk::branch, routes!(of_room::branch_room)))
-        .routes(served_by(talk::stop, routes!(of_room::stop_room)))
-        .routes(served_by(talk::dismiss_alarm, routes!(of_room::dismiss_room_alarm)))
         // Companions
         .routes(routes!(companions::chatroom_conversations))
         .routes(routes!(companions::chatroom_conversation))
@@ -295,10 +291,45 @@ pub(crate) fn chat_talk() -> OpenApiRouter<ChatEndpoint> {
         .routes(served_by(talk::branch, routes!(of_chat::branch_session)))
 }
 
+/// The same for the routes of rooms. A gateway serves them for rooms, and the role `chat-ws` for chats.
+pub(crate) fn room_talk<S: Clone + Send + Sync + 'static>() -> OpenApiRouter<S>
+where
+    TalkDoor: FromRef<S>,
+    Auth: FromRef<S>,
+    RequestLimits: FromRef<S>,
+{
+    OpenApiRouter::new()
+        .routes(served_by(talk::say, routes!(of_room::say_in_room)))
+        .routes(served_by(talk::events, routes!(of_room::room_events)))
+        .routes(served_by(
+            talk::change_line,
+            routes!(of_room::change_room_line),
+        ))
+        .routes(served_by(
+            talk::delete_line,
+            routes!(of_room::delete_room_line),
+        ))
+        .routes(served_by(
+            talk::regenerate,
+            routes!(of_room::regenerate_room_line),
+        ))
+        .routes(served_by(
+            talk::continue_line,
+            routes!(of_room::continue_room_line),
+        ))
+        .routes(served_by(talk::branch, routes!(of_room::branch_room)))
+        .routes(served_by(talk::stop, routes!(of_room::stop_room)))
+        .routes(served_by(
+            talk::dismiss_alarm,
+            routes!(of_room::dismiss_room_alarm),
+        ))
+}
+
 /// What the role `chat-ws` serves at its own address. A gateway doesn't forward imports to it, because a group chat
 /// becomes a room, and only gateways have rooms.
 pub(crate) fn chat_role() -> OpenApiRouter<ChatEndpoint> {
     chat_talk()
+        .merge(room_talk())
         .routes(routes!(sessions::files::import_session))
         .routes(routes!(sessions::files::estimate_import))
 }
@@ -338,6 +369,7 @@ pub(crate) fn described() -> OpenApi {
     document.merge(world_editor().into_openapi());
     document.merge(chat_characters().into_openapi());
     document.merge(chat_talk().into_openapi());
+    document.merge(room_talk::<AppState>().into_openapi());
     document.merge(auth().into_openapi());
     document.merge(auth_guests().into_openapi());
     document.merge(vitals().into_openapi());

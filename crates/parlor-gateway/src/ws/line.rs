@@ -115,7 +115,8 @@ line_shape! {
         /// Where to get help; shown with a line that speaks of a danger, or with its answer if a model has noticed one.
         #[serde(skip_serializing_if = "Option::is_none")]
         help: [Option<String>],
-        /// The name that you had when you said it, if you have changed your persona since.
+        /// The name that you had when you said it, if you have changed your persona since. Once the chat has become a room,
+        /// every line has its speaker's name.
         #[serde(skip_serializing_if = "Option::is_none")]
         from: [Option<String>],
         /// Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `filtered`,
@@ -197,8 +198,8 @@ line_shape! {
 pub(crate) struct ShownLine {
     pub(crate) named: NamedRoomLine,
     pub(crate) help: Option<String>,
-    /// True if its speaker has changed their persona since.
-    pub(crate) has_earlier_name: bool,
+    /// True if its role doesn't tell who said it: there are more than two, or its speaker has changed their persona since.
+    pub(crate) needs_name: bool,
     pub(crate) withheld: Option<WithheldReason>,
 }
 
@@ -207,7 +208,7 @@ impl From<NamedRoomLine> for ShownLine {
         Self {
             named,
             help: None,
-            has_earlier_name: false,
+            needs_name: false,
             withheld: None,
         }
     }
@@ -226,13 +227,12 @@ pub(crate) fn with_help<'a, Lines: IntoIterator<Item = NamedRoomLine>>(
     lines.into_iter().map(move |named| {
         let help = seat.and_then(|seat| ShownHelp::with_line(crisis.as_deref(), seat, &named.line));
         let help = help.map(|help| help.text);
-        let has_earlier_name = talk
-            .earlier_persona(named.line.seat, named.line.at)
-            .is_some();
+        let earlier_persona = talk.earlier_persona(named.line.seat, named.line.at);
+        let needs_name = earlier_persona.is_some() || !talk.is_chat();
         ShownLine {
             named,
             help,
-            has_earlier_name,
+            needs_name,
             withheld: None,
         }
     })
@@ -241,7 +241,7 @@ pub(crate) fn with_help<'a, Lines: IntoIterator<Item = NamedRoomLine>>(
 impl From<ShownLine> for LineShape {
     fn from(shown: ShownLine) -> Self {
         let line = &shown.named.line;
-        let from = shown.has_earlier_name.then(|| shown.named.from.to_string());
+        let from = shown.needs_name.then(|| shown.named.from.to_string());
         Self::new(
             line,
             (
@@ -334,11 +334,18 @@ pub(crate) struct LineList {
     /// Pass it as `after` to get the next page; null on the last page.
     #[schema(required = true)]
     pub(crate) next_after: Option<u32>,
+    /// Pass it as `cursor` to get the next page; null on the last page.
+    #[schema(required = true)]
+    pub(crate) next_cursor: Option<String>,
 }
 
 /// Lines of a room.
 #[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct RoomLineList {
     /// Oldest first.
     pub(crate) items: Vec<RoomLineShape>,
+    /// Pass it as `cursor` to get the next page; null on the last page.
+    #[schema(required = true)]
+    pub(crate) next_cursor: Option<String>,
 }

@@ -77,9 +77,13 @@ impl WebSocketProxy {
         self.open.wait().await;
     }
 
-    /// The proxy for plain HTTP requests.
-    pub(crate) fn http(&self) -> HttpProxy {
-        self.forward.clone()
+    /// Proxies a request, whether or not it opens a WebSocket.
+    pub(crate) async fn forward(
+        self,
+        limits: RequestLimits,
+        request: Request,
+    ) -> Result<Response, Problem> {
+        proxy_connection(State((self, limits)), request).await
     }
 
     pub(crate) fn router(self, limits: RequestLimits) -> Router {
@@ -94,7 +98,6 @@ async fn proxy_connection(
     mut request: Request,
 ) -> Result<Response, Problem> {
     let Some(client) = request.extensions_mut().remove::<OnUpgrade>() else {
-        // Not an upgrade request: let the `chat-ws` answer that it needs a WebSocket.
         let answer = proxy.forward.ask(request, HeaderMap::new()).await?;
         return Ok(hand_back(answer));
     };

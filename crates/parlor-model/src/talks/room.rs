@@ -73,6 +73,9 @@ pub struct RoomState {
     /// The lines up to this order were said while the room was still a chat. They are left out of prompts while anybody
     /// else is listening.
     pub confided_through: u32,
+    /// True if it began as a chat, or branched off from a room that did. See [`Room::began_as_chat`].
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub was_chat: bool,
     /// The answer that was still pending when the chat became a room. It is confided too, whatever its order.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub confided_answer: Option<MessageId>,

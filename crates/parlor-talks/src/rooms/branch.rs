@@ -115,6 +115,7 @@ impl RoomHost {
                 personas: before.personas,
                 confided_through: before.confided_through.min(last.order),
                 confided_answer: before.confided_answer,
+                was_chat: source.began_as_chat(),
                 place: before.place,
                 topic: before.topic,
                 joined_in: before.joined_in,

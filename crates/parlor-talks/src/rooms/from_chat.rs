@@ -42,6 +42,7 @@ impl RoomHost {
 
             let mut room = Room::of_chat(&chat, me.name.clone(), NAMELESS.into());
             (room.revision, room.state.lines) = (1, seen.lines);
+            room.state.was_chat = true;
             let name = chat.person_name(owner.name.as_deref());
             seat(rules, &mut room, name, newcomer.clone())?;
             // A branch's title may come from a line that is gone.

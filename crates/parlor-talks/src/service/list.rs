@@ -2,7 +2,7 @@
 
 use crate::{StoredTalk, Talks};
 use parlor_model::Slug;
-use parlor_model::talks::room::{NamedRoomLine, RoomCharacter, RoomLine};
+use parlor_model::talks::room::{NamedRoomLine, Room, RoomCharacter, RoomLine};
 use parlor_model::talks::talk_options::KeptGreeting;
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
@@ -77,8 +77,47 @@ impl Talks {
 
     /// The rooms in which a person has a seat, most recently active first. The first few have their last line.
     pub async fn rooms_of(&self, account: Uuid) -> PortResult<Vec<ListedTalk>> {
+        let rooms = self.store.rooms_of(account, ROOMS_LISTED_MAX).await?;
+        self.listed_rooms(account, rooms).await
+    }
+
+    /// A page of a person's rooms, most recently active first. With `has_chats`, their chats follow, newest first.
+    pub async fn talks_of(
+        &self,
+        account: Uuid,
+        has_chats: bool,
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> PortResult<Page<ListedTalk>> {
+        // The cursors of chats have no major part, and those of rooms always have one.
+        let among_chats = after.filter(|cursor| cursor.major == 0);
+        let mut rooms = match among_chats {
+            Some(_) => Vec::new(),
+            None => self.store.rooms_of(account, ROOMS_LISTED_MAX).await?,
+        };
+        rooms.retain(|room| after.is_none_or(|after| position_of(room) < after));
+        rooms.sort_by_key(|room| Reverse(position_of(room)));
+
+        let has_more = rooms.len() + usize::from(has_chats) > limit as usize;
+        rooms.truncate(limit as usize);
+        let mut page = Page {
+            next: rooms.last().map(position_of).filter(|_| has_more),
+            items: self.listed_rooms(account, rooms).await?,
+        };
+
+        if has_chats && !has_more {
+            let left = limit - page.items.len() as u32;
+            let mut chats = self.chats_of(account, None, among_chats, left).await?;
+            self.add_last_lines(&mut chats.items).await?;
+            page.items.extend(chats.items);
+            page.next = chats.next;
+        }
+        Ok(page)
+    }
+
+    async fn listed_rooms(&self, account: Uuid, found: Vec<Room>) -> PortResult<Vec<ListedTalk>> {
         let mut rooms = Vec::new();
-        for room in self.store.rooms_of(account, ROOMS_LISTED_MAX).await? {
+        for room in found {
             let Some(seat) = room.seat_of(account) else {
                 continue;
             };
@@ -152,6 +191,14 @@ impl Talks {
         let mut filter = RoomLineFilter::latest_of(talk.room.id, seat, limit).in_pieces();
         filter.before = before;
         self.matching_lines(&talk.room, filter).await
+    }
+}
+
+/// A room's place in the list of a person's rooms, which is in descending order.
+fn position_of(room: &Room) -> Cursor {
+    Cursor {
+        major: room.updated_at.timestamp_micros().max(1),
+        minor: (room.id.0.as_u64_pair().1 >> 1) as i64,
     }
 }
 

@@ -6,7 +6,7 @@ use crate::{TalkForm, TalkRef, Talks};
 use parlor_model::talks::room::{Room, RoomCharacter};
 use parlor_model::{ConversationId, Name, Slug};
 use parlor_services::rooms::RoomCommand;
-use parlor_services::talk::error::TalkResult;
+use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::visitor::Visitor;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -49,6 +49,11 @@ impl Talks {
         room: ConversationId,
         command: RoomCommand,
     ) -> TalkResult<Arc<Room>> {
+        let talk = self.locate(account, TalkRef::new(room, TalkForm::Room));
+        if talk.await?.form == Some(TalkForm::Chat) {
+            let why = "nobody comes or goes in a chat: invite somebody to make it a room";
+            return Err(TalkError::Impossible(why));
+        }
         self.rooms()?.rearrange(account, room, command).await
     }
 
@@ -76,15 +81,12 @@ impl Talks {
     }
 
     /// The world of the person's chat, or `None` if the talk is a room. A reference to a chat also fits the room that
-    /// the chat has become, so that a request can be repeated.
+    /// the chat has become, and the other way round.
     async fn world_if_still_a_chat(&self, owner: Uuid, talk: TalkRef) -> TalkResult<Option<Slug>> {
-        if talk.form == Some(TalkForm::Room) {
-            return Ok(None);
-        }
         match self.load(talk.id.into()).await? {
             Some(found) if found.room.owner == owner => Ok(found.chat.map(|chat| chat.world)),
             // The room's own rules refuse a member who is not its owner.
-            Some(found) if talk.form.is_none() && found.chat.is_none() => Ok(None),
+            Some(found) if talk.form != Some(TalkForm::Chat) && found.chat.is_none() => Ok(None),
             _ => Err(talk.unknown()),
         }
     }

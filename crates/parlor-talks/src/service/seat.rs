@@ -107,10 +107,6 @@ impl TalkSeat {
 
     /// Changes who is at the table.
     pub async fn rearrange(&self, command: RoomCommand) -> TalkResult<()> {
-        if self.form() == TalkForm::Chat {
-            let why = "nobody comes or goes in a chat: invite somebody to make it a room";
-            return Err(TalkError::Impossible(why));
-        }
         let changed = self
             .talks
             .rearrange(self.slot.account, self.slot.talk, command);

@@ -72,6 +72,18 @@ impl StoredTalk {
         }
     }
 
+    /// Gives the person in a chat the name that they have there, as they would have it in a room.
+    pub fn name_person(&mut self, own_name: Option<&str>) {
+        let name = self
+            .chat
+            .as_ref()
+            .and_then(|chat| chat.person_name(own_name));
+        let mut people = self.room.members.iter_mut().filter(|one| one.is_person());
+        if let Some((person, name)) = people.next().zip(name) {
+            person.name = name.into();
+        }
+    }
+
     /// The character whose greeting opens it.
     pub(crate) fn greeter<'w>(&self, world: &'w World) -> Option<&'w Character> {
         match &self.chat {
@@ -134,6 +146,26 @@ impl Talks {
             RoomRules::tell_apart(&mut found.room);
         }
         Ok(found)
+    }
+
+    /// Finds out where a talk that a person names as a chat or as a room is stored. Their own chat may be named as a
+    /// room, and the room that it has become as a chat.
+    pub async fn locate(&self, account: Uuid, named: TalkRef) -> TalkResult<TalkRef> {
+        let (form, is_theirs) = match self.store.session(named.id).await? {
+            Some(chat) => (TalkForm::Chat, chat.owner == account),
+            None if named.form == Some(TalkForm::Room) => return Ok(named),
+            None => match self.store.room(named.id).await? {
+                Some(room) => (
+                    TalkForm::Room,
+                    room.owner == account && room.began_as_chat(),
+                ),
+                None => return Ok(named),
+            },
+        };
+        match is_theirs || named.form == Some(form) {
+            true => Ok(TalkRef::new(named.id, form)),
+            false => Err(named.unknown()),
+        }
     }
 
     /// The rooms of which a person is a member, whether or not they still have a seat.

@@ -2,8 +2,8 @@
 
 use crate::{AwaitedAnswer, TalkForm, TalkRef, TalkSeat, Talks};
 use parking_lot::Mutex;
-use parlor_model::Session;
 use parlor_model::talks::room::{NamedRoomLine, Room, SeatNumber};
+use parlor_model::{MessageId, Session};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_services::chat::{JoinRequest, SessionChoice};
@@ -130,10 +130,11 @@ impl Talks {
             return Ok((room, self.subscription(None, visitor, connection)));
         };
 
-        let after = after.and_then(|line| match line {
-            LastLine::Id(id) => Some(id),
-            LastLine::Order(_) => None,
-        });
+        let after = match after {
+            Some(LastLine::Id(id)) => Some(id),
+            Some(LastLine::Order(order)) => Some(self.id_in_chat(&chat, order).await?),
+            None => None,
+        };
         let request = JoinRequest {
             visitor,
             world: chat.world,
@@ -146,6 +147,15 @@ impl Talks {
         };
         let joined = self.subscribe_to_chat(request).await?;
         Ok((joined.room, joined.subscription))
+    }
+
+    /// The id of a chat's last line up to an order. Before its first line, that is an id which no line has.
+    async fn id_in_chat(&self, chat: &Session, order: u32) -> PortResult<MessageId> {
+        let Some(before) = order.min(chat.lines).checked_sub(1) else {
+            return Ok(MessageId(Uuid::nil()));
+        };
+        let line = self.store.session_lines(chat.id, before, 1).await?.pop();
+        Ok(line.map_or(MessageId(Uuid::nil()), |line| line.id))
     }
 
     pub(crate) async fn subscribe_to_chat(&self, request: JoinRequest) -> TalkResult<JoinedChat> {

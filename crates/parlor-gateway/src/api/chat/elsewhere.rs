@@ -1,46 +1,53 @@
-//! The routes of the role `chat-ws` in a gateway that doesn't serve them itself.
+//! Sends requests about chats to the role `chat-ws`, in a gateway that doesn't serve chats itself.
+//!
+//! Both families of routes serve both kinds of talk, so the path doesn't tell where a request belongs. Rooms are always
+//! served by the gateway.
 
-use super::endpoint::ChatEndpoint;
+use crate::api::talk::door::RouteFamily;
 use crate::auth::Person;
+use crate::extract::Path;
 use crate::problem::Problem;
-use crate::proxy::{HttpProxy, forward};
 use crate::state::AppState;
-use axum::Router;
-use axum::handler::Handler;
-use axum::routing::{MethodFilter, on};
-use utoipa_axum::router::OpenApiRouter;
+use axum::extract::{FromRequestParts, Request, State};
+use axum::http::request::Parts;
+use axum::middleware::Next;
+use axum::response::Response;
+use parlor_model::ConversationId;
+use parlor_ports::PortResult;
+use std::collections::HashMap;
 
-/// These operations, proxied to a `chat-ws`.
-pub(crate) fn forwarded(routes: OpenApiRouter<ChatEndpoint>, to: HttpProxy) -> Router {
-    each_operation(routes, forward).with_state(to)
-}
+/// Passes on a request about a chat, or refuses it if there is no `chat-ws`.
+pub(crate) async fn divert_chats(
+    State(app): State<AppState>,
+    request: Request,
+    next: Next,
+) -> Result<Response, Problem> {
+    let (mut parts, body) = request.into_parts();
+    let family = RouteFamily::of(&parts);
+    let is_chat = is_about_chat(&app, family, &mut parts).await?;
 
-/// These operations, refused because this process has no chat.
-pub(crate) fn refused(routes: OpenApiRouter<ChatEndpoint>, app: AppState) -> Router {
-    let refuse = |_: Person| async {
-        let detail = "nobody talks with characters at this address: serve a world with chat or rooms ('parlor up \
-                      companions') on a store that keeps lines, or tell the gateway where its chat-ws is (--chat-addr)";
-        Problem::not_found("no_talks_here", detail)
-    };
-    each_operation(routes, refuse).with_state(app)
-}
-
-/// Routes each method separately, because the gateway serves other methods on the same paths.
-fn each_operation<T: 'static, S: Clone + Send + Sync + 'static>(
-    routes: OpenApiRouter<ChatEndpoint>,
-    handler: impl Handler<T, S>,
-) -> Router<S> {
-    let mut all = Router::new();
-    for (path, item) in routes.into_openapi().paths.paths {
-        let methods = [
-            (item.get, MethodFilter::GET),
-            (item.post, MethodFilter::POST),
-            (item.patch, MethodFilter::PATCH),
-            (item.delete, MethodFilter::DELETE),
-        ];
-        for (_, method) in methods.iter().filter(|(operation, _)| operation.is_some()) {
-            all = all.route(&path, on(*method, handler.clone()));
+    match app.upstreams.chat.clone() {
+        Some(proxy) if is_chat => {
+            let request = Request::from_parts(parts, body);
+            proxy.forward(app.limits, request).await
         }
+        None if is_chat && family == RouteFamily::Sessions => {
+            <Person as FromRequestParts<_>>::from_request_parts(&mut parts, &app).await?;
+            let detail = "nobody talks with characters at this address: serve a world with chat or rooms ('parlor up \
+                          companions') on a store that keeps lines, or tell the gateway where its chat-ws is (--chat-addr)";
+            Err(Problem::not_found("no_talks_here", detail))
+        }
+        _ => Ok(next.run(Request::from_parts(parts, body)).await),
     }
-    all
+}
+
+/// A request that names no stored talk is judged by its family.
+async fn is_about_chat(app: &AppState, family: RouteFamily, parts: &mut Parts) -> PortResult<bool> {
+    let path = Path::<HashMap<String, String>>::from_request_parts(parts, app).await;
+    let id: Option<ConversationId> = path.ok().and_then(|path| path.0.get("id")?.parse().ok());
+    Ok(match (id, family) {
+        (Some(id), RouteFamily::Rooms) => app.store.session_state(id).await?.is_some(),
+        (Some(id), RouteFamily::Sessions) => app.store.room_revisions(&[id]).await?.is_empty(),
+        (None, _) => family == RouteFamily::Sessions,
+    })
 }

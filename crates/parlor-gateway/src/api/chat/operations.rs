@@ -3,11 +3,12 @@
 
 use super::notebook::EntryList;
 use crate::api::talk::answer::AnsweredLine;
+use crate::api::talk::lines::LinesQuery;
 use crate::api::talk::options::TalkWish;
 use crate::api::talk::prompt::{PromptShape, SummaryCorrection};
 use crate::api::talk::requests::{AfterLine, AnswerOptions, LineChange, RoomNewcomer};
 use crate::api::talk::shapes::{RoomShape, SessionShape};
-use crate::described::{IntoParams, ToSchema};
+use crate::described::ToSchema;
 use crate::openapi::errors::{IdErrors, SessionErrors};
 use crate::ws::line::{LineList, LineShape};
 use parlor_macros::operation;
@@ -31,18 +32,6 @@ pub(crate) struct SaidLine {
     narration: Option<bool>,
     /// True: server-sent events, as with `Accept: text/event-stream`.
     stream: Option<bool>,
-}
-
-#[derive(IntoParams)]
-#[expect(dead_code, reason = "it documents `RoomLinesQuery` for a chat")]
-#[into_params(parameter_in = Query)]
-pub(crate) struct LinesQuery {
-    /// Only lines after this order.
-    after: Option<u32>,
-    /// Only lines before this order; without `after`, the latest of them.
-    before: Option<u32>,
-    /// Page size, 1 to 200. Defaults to 50.
-    limit: Option<u32>,
 }
 
 /// What was said in a talk of yours

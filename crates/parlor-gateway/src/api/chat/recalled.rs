@@ -14,8 +14,9 @@ use parlor_ports::notebook::NotebookQuery;
 pub(crate) async fn recalled(
     person: Person,
     State(app): State<AppState>,
-    LinePath(_, talk, answer): LinePath,
+    LinePath(path, answer): LinePath,
 ) -> Result<Json<EntryList>, Problem> {
+    let talk = path.locate(&app.talks, &person).await?;
     app.talks.find(person.account.0, talk).await?;
     let recall = app.store.answer_recall(talk.id, answer).await?;
     let found = match recall.filter(|recall| recall.of.owner == person.account.0) {

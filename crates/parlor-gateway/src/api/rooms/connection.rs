@@ -1,5 +1,6 @@
-//! `GET /ws/rooms/{id}`: connects a person to a room over a WebSocket.
+//! `GET /ws/rooms/{id}`: connects a person to a room or a chat over a WebSocket.
 
+use crate::api::chat::endpoint::ChatEndpoint;
 use crate::api::talk::client::TalkClient;
 use crate::api::talk::door::TalkDoor;
 use crate::api::talk::requests::last_line;
@@ -8,7 +9,6 @@ use crate::api::talk::shapes::RoomMemberShape;
 use crate::api::talk::socket::TalkSocket;
 use crate::auth::Person;
 use crate::extract::{Path, Query};
-use crate::state::AppState;
 use crate::ws::handshake::{self, SocketRequest};
 use crate::ws::socket::{CloseReason, WebSocket, close};
 use axum::Router;
@@ -24,8 +24,8 @@ use serde::Deserialize;
 
 const ROUTE: &str = "/ws/rooms/{id}";
 
-pub(crate) fn router(app: AppState) -> Router {
-    Router::new().route(ROUTE, get(enter)).with_state(app)
+pub(crate) fn router(endpoint: ChatEndpoint) -> Router {
+    Router::new().route(ROUTE, get(enter)).with_state(endpoint)
 }
 
 #[derive(Debug, Deserialize)]
@@ -41,7 +41,7 @@ struct RoomQuery {
 }
 
 async fn enter(
-    State(app): State<AppState>,
+    State(endpoint): State<ChatEndpoint>,
     Path(id): Path<String>,
     Query(query): Query<RoomQuery>,
     method: Method,
@@ -49,33 +49,32 @@ async fn enter(
     request: SocketRequest,
 ) -> Response {
     let token = query.token.as_deref();
-    let person = handshake::person(&app.auth, ROUTE, (&method, &headers), token).await;
+    let person = handshake::person(&endpoint.auth, ROUTE, (&method, &headers), token).await;
 
-    let limits = app.limits;
-    let config = handshake::bounded(limits.text_bytes_max);
+    let config = handshake::bounded(endpoint.text_bytes_max);
     request.accept(config, move |socket| async move {
         match (person, id.parse()) {
-            (Ok(person), Ok(id)) => serve(app, socket, person, (id, query)).await,
+            (Ok(person), Ok(id)) => serve(endpoint, socket, person, (id, query)).await,
             (person, ..) => {
                 let reason = person.err().unwrap_or(CloseReason::NO_ROOM);
-                Box::pin(close(socket, reason, limits.chat.send_time_max)).await
+                Box::pin(close(socket, reason, endpoint.limits.send_time_max)).await
             }
         }
     })
 }
 
 async fn serve(
-    app: AppState,
+    endpoint: ChatEndpoint,
     socket: WebSocket,
     person: Person,
     (id, query): (ConversationId, RoomQuery),
 ) {
-    let signed_in = app.auth.watch(&person);
+    let signed_in = endpoint.auth.watch(&person);
     // The futures are boxed, so that they take no space in the task while the connection stays open.
-    let (client, first) = match Box::pin(join(&app, &person, id, &query)).await {
+    let (client, first) = match Box::pin(join(&endpoint, &person, id, &query)).await {
         Ok(joined) => joined,
         Err(error) => {
-            let send_time_max = app.limits.chat.send_time_max;
+            let send_time_max = endpoint.limits.send_time_max;
             return Box::pin(close(socket, refusal(error), send_time_max)).await;
         }
     };
@@ -85,20 +84,24 @@ async fn serve(
 
 /// Subscribes the person to the room, after accepting any invitation in the query. Also returns the first frame.
 async fn join(
-    app: &AppState,
+    endpoint: &ChatEndpoint,
     person: &Person,
     room: ConversationId,
     query: &RoomQuery,
 ) -> TalkResult<(TalkClient, Utf8Bytes)> {
-    let visitor = app.talks.visitor(person.account.0).await?;
+    let visitor = endpoint.talks.visitor(person.account.0).await?;
     if let Some(invitation) = &query.invite {
-        app.talks.accept(&visitor, invitation).await?;
+        endpoint.talks.accept(&visitor, invitation).await?;
     }
 
     let after = query.after.as_deref().map(last_line);
     let pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
-    let talk = TalkRef::new(room, TalkForm::Room);
-    let (talk, subscription) = app.talks.subscribe(visitor, talk, after, pieces).await?;
+    let named = TalkRef::new(room, TalkForm::Room);
+    let talk = endpoint.talks.locate(visitor.account, named).await?;
+    let (talk, subscription) = endpoint
+        .talks
+        .subscribe(visitor, talk, after, pieces)
+        .await?;
 
     let first = RoomFrame::Connection {
         message: "Connected to room",
@@ -107,10 +110,15 @@ async fn join(
         members: RoomMemberShape::all(&talk),
         username: person.username.as_str(),
         resumed: query.after.is_some(),
-        timestamp: app.clock.now(),
+        timestamp: endpoint.clock.now(),
     };
     let first = first.text(room);
-    let client = TalkClient::new(TalkDoor::from_ref(app), &talk, subscription, &RoomFrames);
+    let client = TalkClient::new(
+        TalkDoor::from_ref(endpoint),
+        &talk,
+        subscription,
+        &RoomFrames,
+    );
     Ok((client.with_actions(query.actions.as_deref()), first))
 }
 

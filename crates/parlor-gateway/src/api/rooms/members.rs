@@ -88,6 +88,7 @@ pub(crate) async fn accept_room_invitation(
     responses(
         (status = 204, description = "It no longer gives a seat."),
         (status = 403, description = "`not_owner`"),
+        (status = 422, description = "`impossible` (it is a chat)"),
         IdErrors, RoomErrors,
     ))]
 pub(crate) async fn revoke_room_invitation(

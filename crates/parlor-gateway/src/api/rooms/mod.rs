@@ -6,12 +6,14 @@ pub(crate) mod members;
 pub(crate) mod operations;
 
 use crate::access::Viewer;
-use crate::api::talk::door::TalkPath;
+use crate::api::talk::door::{TalkDoor, TalkPath};
+use crate::api::talk::lines::{LinesQuery, next_cursor};
 use crate::api::talk::options::RoomRequest;
-use crate::api::talk::requests::RoomLinesQuery;
 use crate::api::talk::shapes::{LastWords, RoomList, RoomShape};
+use crate::api::{cursor, limit};
 use crate::auth::Person;
-use crate::extract::{JsonBody, Query};
+use crate::described::IntoParams;
+use crate::extract::{JsonBody, LenientQuery, Query};
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -21,8 +23,11 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_macros::operation;
 use parlor_model::ConversationId;
+use parlor_model::talks::room::NamedRoomLine;
+use parlor_ports::page::Page;
 use parlor_services::talk::error::TalkError;
 use parlor_talks::RoomCast;
+use serde::Deserialize;
 
 /// Make a room, or join in
 ///
@@ -63,28 +68,65 @@ pub(crate) async fn make_room(
     Ok((StatusCode::CREATED, Json(shape)))
 }
 
-/// Your rooms
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct RoomListQuery {
+    /// True: list your chats too, after the rooms.
+    chats: Option<bool>,
+    /// Maximum number of items. Without any of these parameters, all rooms are on one page.
+    #[param(minimum = 1, maximum = 200, default = 50)]
+    limit: Option<u32>,
+    /// The `nextCursor` of the previous page, asked for with the same `chats`.
+    cursor: Option<String>,
+}
+
+/// Your rooms, or all your talks
 #[operation(get, path = "/me/rooms", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    responses((status = 200, body = RoomList, description = "All in which you have a seat.")))]
+    params(RoomListQuery),
+    responses(
+        (status = 200, body = RoomList, description = "Those in which you have a seat."),
+        (status = 400, description = "`invalid_query`, `invalid_cursor`"),
+    ))]
 pub(crate) async fn list_rooms(
     person: Person,
     State(app): State<AppState>,
+    LenientQuery(query): LenientQuery<RoomListQuery>,
 ) -> Result<Json<RoomList>, Problem> {
     let account = person.account.0;
-    let rooms = app.talks.rooms_of(account).await?;
-    let items = rooms.into_iter().map(|listed| {
-        let mut shape = RoomShape::of(&listed.talk.room, account, &app.worlds);
-        let last = listed.last;
-        shape.last = last.map(|last| LastWords::of(last.line.role, &last.from, &last.line.text));
+    let has_chats = query.chats == Some(true);
+    let after = query.cursor.as_deref().map(cursor).transpose()?;
+    let page = if has_chats || after.is_some() || query.limit.is_some() {
+        let talks = app
+            .talks
+            .talks_of(account, has_chats, after, limit(query.limit)?);
+        talks.await?
+    } else {
+        let items = app.talks.rooms_of(account).await?;
+        Page { items, next: None }
+    };
+
+    let own_name = match has_chats {
+        true => app.talks.visitor(account).await?.name,
+        false => None,
+    };
+    let items = page.items.into_iter().map(|mut listed| {
+        listed.talk.name_person(own_name.as_deref());
+        let room = &listed.talk.room;
+        let mut shape = RoomShape::of(room, account, &app.worlds);
+        shape.last = listed.last.map(|NamedRoomLine { line, .. }| {
+            LastWords::of(line.role, &room.name_at(line.seat, line.at), &line.text)
+        });
         shape
     });
-    let items = items.collect();
-    Ok(Json(RoomList { items }))
+    Ok(Json(RoomList {
+        items: items.collect(),
+        next_cursor: page.next.map(|next| next.to_string()),
+    }))
 }
 
-/// A room of yours
+/// A room or a chat of yours
 #[operation(get, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat.")),
     responses(
         (status = 200, body = RoomShape),
         (status = 404, description = "`unknown_room`"),
@@ -92,16 +134,20 @@ pub(crate) async fn list_rooms(
     ))]
 pub(crate) async fn read_room(
     person: Person,
-    State(app): State<AppState>,
-    TalkPath(_, room): TalkPath,
+    State(door): State<TalkDoor>,
+    path: TalkPath,
 ) -> Result<Json<RoomShape>, Problem> {
-    let room = app.talks.find(person.account.0, room).await?.room;
-    Ok(Json(RoomShape::of(&room, person.account.0, &app.worlds)))
+    let room = door.find(&person, path).await?.room;
+    Ok(Json(RoomShape::of(
+        &room,
+        person.account.0,
+        &door.talks.worlds,
+    )))
 }
 
 /// What became of your lines where you joined in
 #[operation(get, path = "/me/rooms/{id}/gossip", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room."), RoomLinesQuery),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), LinesQuery),
     responses(
         (status = 200, body = RoomLineList, description = "What characters told others of your lines."),
         (status = 404, description = "`unknown_room`"),
@@ -110,17 +156,20 @@ pub(crate) async fn read_room(
 pub(crate) async fn room_gossip(
     person: Person,
     State(app): State<AppState>,
-    TalkPath(_, room): TalkPath,
-    Query(query): Query<RoomLinesQuery>,
+    path: TalkPath,
+    Query(query): Query<LinesQuery>,
 ) -> Result<Json<RoomLineList>, Problem> {
     let account = person.account.0;
-    let talk = app.talks.find(account, room).await?;
-    let gossip = app.talks.gossip(&talk, account, query.page()?).await?;
+    let talk = path.locate(&app.talks, &person).await?;
+    let talk = app.talks.find(account, talk).await?;
+    let page = query.page()?;
+    let gossip = app.talks.gossip(&talk, account, page).await?;
 
     let (lines, origins): (Vec<_>, Vec<_>) = gossip.into_iter().unzip();
+    let next_cursor = next_cursor(&talk.room, page, &lines);
     let lines = with_help(&app.worlds, &talk.room, account, lines).zip(origins);
     let items =
         lines.map(|(line, origin)| RoomLineShape::from(line).with_origin(origin.map(|id| id.0)));
     let items = items.collect();
-    Ok(Json(RoomLineList { items }))
+    Ok(Json(RoomLineList { items, next_cursor }))
 }

@@ -3,10 +3,11 @@
 
 use crate::api::chat::notebook::EntryList;
 use crate::api::talk::answer::AnsweredRoomLine;
+use crate::api::talk::lines::LinesQuery;
 use crate::api::talk::options::TalkWish;
 use crate::api::talk::prompt::{PromptShape, SummaryCorrection};
 use crate::api::talk::requests::{
-    AfterRoomLine, AnswerOptions, LineChange, RoomLinesQuery, RoomNewcomer, SaidRoomLine,
+    AfterRoomLine, AnswerOptions, LineChange, RoomNewcomer, SaidRoomLine,
 };
 use crate::api::talk::shapes::RoomShape;
 use crate::openapi::errors::{IdErrors, RoomErrors};
@@ -17,7 +18,7 @@ use parlor_macros::operation;
 ///
 /// Every person in a room may also choose their own `persona` here.
 #[operation(patch, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat.")),
     request_body(content = TalkWish),
     responses(
         (status = 200, body = RoomShape),
@@ -33,7 +34,7 @@ pub(crate) async fn change_room() {}
 ///
 /// Permanently deletes it, with everything that anybody said in it.
 #[operation(delete, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat.")),
     responses(
         (status = 204, description = "It is gone."),
         (status = 403, description = "`not_owner`"),
@@ -44,7 +45,7 @@ pub(crate) async fn delete_room() {}
 
 /// What you said and heard in a room
 #[operation(get, path = "/me/rooms/{id}/messages", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room."), RoomLinesQuery),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), LinesQuery),
     responses(
         (status = 200, body = RoomLineList, description = "Nothing that was said while you were away, or whispered to others."),
         (status = 404, description = "`unknown_room`"),
@@ -58,7 +59,7 @@ pub(crate) async fn room_lines() {}
 /// `id` to keep waiting. With server-sent events, each event's data is a frame of the WebSocket, and the stream ends
 /// with the last answer.
 #[operation(post, path = "/me/rooms/{id}/messages", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat.")),
     request_body(content = SaidRoomLine),
     responses(
         (status = 200, content((AnsweredRoomLine = "application/json"), (String = "text/event-stream")),
@@ -76,7 +77,7 @@ pub(crate) async fn say_in_room() {}
 ///
 /// Server-sent events; the data of each is a frame of the WebSocket. You are at the table while you read them.
 #[operation(get, path = "/me/rooms/{id}/events", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room."), AfterRoomLine),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), AfterRoomLine),
     responses(
         (status = 200, body = String, content_type = "text/event-stream", description = "The stream."),
         (status = 404, description = "`unknown_room`, `no_rooms_here`"),
@@ -90,7 +91,7 @@ pub(crate) async fn room_events() {}
 /// Your own, or a character's that was said because of you or in a room that you made. Everybody who heard it is
 /// notified.
 #[operation(patch, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the line.")),
     request_body(content = LineChange),
     responses(
         (status = 200, body = RoomLineShape),
@@ -107,7 +108,7 @@ pub(crate) async fn change_room_line() {}
 /// Its text is deleted permanently, with its copies in branches and the gossip that passed it on. Its position remains.
 /// You can delete your own lines even after you have lost your seat.
 #[operation(delete, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
         (status = 204, description = "It is gone."),
         (status = 403, description = "`not_owner`"),
@@ -119,13 +120,16 @@ pub(crate) async fn delete_room_line() {}
 
 /// Regenerate an answer in a room
 ///
-/// As in a chat. It comes as `changed` to those who heard it.
+/// It comes as `changed` to those who heard it. With `wait`, the response waits up to 25 seconds for it. After a 202, read
+/// the lines instead of repeating the request.
 #[operation(post, path = "/me/rooms/{id}/messages/{line}/regenerate", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
-    request_body(content = Option<AnswerOptions>, description = "May be empty. `stream` has no effect.",
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the line.")),
+    request_body(content = Option<AnswerOptions>, description = "May be empty. `stream` needs `wait`.",
         example = json!({"instruction": "Shorter."})),
     responses(
-        (status = 202, description = "The character is asked."),
+        (status = 200, content((AnsweredRoomLine = "application/json"), (String = "text/event-stream")),
+            description = "With `wait`: the new version is there, or none will come."),
+        (status = 202, description = "The character is asked, or is still writing."),
         (status = 403, description = "`not_owner`, `guest_lines_spent`"),
         (status = 404, description = "`unknown_line`"),
         (status = 409, description = "`out_of_bounds`"),
@@ -136,11 +140,15 @@ pub(crate) async fn regenerate_room_line() {}
 
 /// Have a character continue a line in a room
 ///
-/// As in a chat. It is written while somebody who heard it is connected, and comes to them as `changed`.
+/// It comes as `changed` to those who heard it. With `wait`, the response waits up to 25 seconds for it.
 #[operation(post, path = "/me/rooms/{id}/messages/{line}/continue", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the line.")),
+    request_body(content = Option<AnswerOptions>, description = "May be empty. `stream` needs `wait`.",
+        example = json!({"wait": false})),
     responses(
-        (status = 202, description = "The character is asked."),
+        (status = 200, content((AnsweredRoomLine = "application/json"), (String = "text/event-stream")),
+            description = "With `wait`: the line is continued, or won't be."),
+        (status = 202, description = "The character is asked, or is still writing."),
         (status = 403, description = "`not_owner`, `guest_lines_spent`"),
         (status = 404, description = "`unknown_line`"),
         (status = 422, description = "`impossible`"),
@@ -153,7 +161,7 @@ pub(crate) async fn continue_room_line() {}
 /// With the same characters and what you heard up to the line, which is answered there if it is yours. Nobody else
 /// has a seat in it.
 #[operation(post, path = "/me/rooms/{id}/messages/{line}/branch", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
         (status = 201, body = RoomShape, description = "The new room."),
         (status = 403, description = "`guest_lines_spent`"),
@@ -168,7 +176,7 @@ pub(crate) async fn branch_room() {}
 ///
 /// They say no more until somebody speaks.
 #[operation(post, path = "/me/rooms/{id}/stop", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat.")),
     responses((status = 204, description = "They have stopped."), IdErrors, RoomErrors))]
 pub(crate) async fn stop_room() {}
 
@@ -177,7 +185,7 @@ pub(crate) async fn stop_room() {}
 /// The help under your latest alarming lines is withdrawn, and the characters answer as usual again, here and in your
 /// other talks. The lines come again as `changed`. A later line can raise a new alarm.
 #[operation(post, path = "/me/rooms/{id}/false-alarm", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat.")),
     responses((status = 204, description = "The alarm is dismissed, if there was one."), IdErrors, RoomErrors))]
 pub(crate) async fn dismiss_room_alarm() {}
 
@@ -186,7 +194,7 @@ pub(crate) async fn dismiss_room_alarm() {}
 /// The lines that fitted what you had said, best first: at most 24, and none that is forgotten by now. It is kept for a
 /// talk's latest 100 answers. The list is empty for any other line, and for an answer to somebody else.
 #[operation(get, path = "/me/rooms/{id}/messages/{line}/recalled", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the answer.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the answer.")),
     responses((status = 200, body = EntryList), (status = 404, description = "`unknown_room`"), IdErrors))]
 pub(crate) async fn recalled_in_room() {}
 
@@ -194,7 +202,7 @@ pub(crate) async fn recalled_in_room() {}
 ///
 /// It is built anew, for an answer to you. A part's text is included only if you may read all of it.
 #[operation(get, path = "/me/rooms/{id}/messages/{line}/prompt", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the answer.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the answer.")),
     responses(
         (status = 200, body = PromptShape),
         (status = 404, description = "`unknown_room`, `unknown_line`, `unknown_character`, `no_rooms_here`"),
@@ -207,7 +215,7 @@ pub(crate) async fn prompt_in_room() {}
 ///
 /// Replaces the `summary` of the prompt behind this answer. Later summaries are written from your text.
 #[operation(put, path = "/me/rooms/{id}/messages/{line}/summary", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the answer.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the answer.")),
     request_body(content = SummaryCorrection),
     responses(
         (status = 204, description = "It is corrected."),
@@ -221,7 +229,7 @@ pub(crate) async fn correct_summary_in_room() {}
 ///
 /// The previous one stops working. Those who were removed may take the new one.
 #[operation(post, path = "/me/rooms/{id}/invite", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat.")),
     responses(
         (status = 200, body = RoomShape, description = "The room, with `invite` and `link`."),
         (status = 403, description = "`not_owner`"),
@@ -234,7 +242,7 @@ pub(crate) async fn renew_room_invitation() {}
 ///
 /// They know nothing of what was said without them.
 #[operation(post, path = "/me/rooms/{id}/characters", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room.")), request_body(content = RoomNewcomer),
+    params(("id" = Uuid, Path, description = "Id of the room or chat.")), request_body(content = RoomNewcomer),
     responses(
         (status = 200, body = RoomShape),
         (status = 403, description = "`not_owner`"),

@@ -1,5 +1,6 @@
 //! An answer as the body of a response.
 
+use super::door::RouteFamily;
 use super::request::{RequestConnection, RequestEvent};
 use super::stream;
 use crate::described::ToSchema;
@@ -12,7 +13,8 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use parlor_crisis::shown_help::ShownHelp;
 use parlor_model::AnswerState;
-use parlor_talks::{AwaitedAnswer, SeatRequest, TalkForm};
+use parlor_model::talks::room::NamedRoomLine;
+use parlor_talks::{AwaitedAnswer, SeatRequest};
 use serde::Serialize;
 use std::time::Duration;
 
@@ -49,7 +51,7 @@ pub(crate) struct AnsweredLine {
 /// A line of a room, and what the characters said to it.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct AnsweredRoomLine {
-    /// The line that was answered.
+    /// The line that was answered; for a regenerated or continued line, its previous state.
     line: RoomLineShape,
     /// The first of `answers`; omitted if there is none, or none yet.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -113,29 +115,32 @@ pub(crate) async fn respond(
         .find_map(|named| ShownHelp::with_line(crisis, seat.slot().seat, &named.line));
     let help = help.map(|help| help.text);
     let values = connection.client.values().await;
-    Ok((status, body(seat.form(), awaited, help, state, values)).into_response())
+    Ok((status, body(&connection, awaited, help, state, values)).into_response())
 }
 
 fn body(
-    form: TalkForm,
+    connection: &RequestConnection,
     awaited: AwaitedAnswer,
     help: Option<String>,
     state: Option<AnswerState>,
     values: ValuesShape,
 ) -> Response {
-    let named = awaited.line;
-    let line = ShownLine {
-        help,
+    let shown = |named: NamedRoomLine| ShownLine {
+        needs_name: !connection.talk.is_chat(),
         ..named.into()
     };
-    let answers: Vec<_> = awaited.answers.into_iter().map(ShownLine::from).collect();
+    let line = ShownLine {
+        help,
+        ..shown(awaited.line)
+    };
+    let answers: Vec<_> = awaited.answers.into_iter().map(shown).collect();
     let answer = answers.first().cloned();
     let message = state.map(state_in_words);
     let cause = state.and_then(AnswerState::cause);
     let state = state.map(AnswerState::general);
 
-    match form {
-        TalkForm::Chat => Json(AnsweredLine {
+    match connection.family {
+        RouteFamily::Sessions => Json(AnsweredLine {
             line: line.into(),
             answer: answer.map(Into::into),
             state,
@@ -144,7 +149,7 @@ fn body(
             values,
         })
         .into_response(),
-        TalkForm::Room => Json(AnsweredRoomLine {
+        RouteFamily::Rooms => Json(AnsweredRoomLine {
             line: line.into(),
             answer: answer.map(Into::into),
             answers: answers.into_iter().map(Into::into).collect(),

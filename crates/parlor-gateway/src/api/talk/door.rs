@@ -8,10 +8,10 @@ use crate::state::AppState;
 use axum::extract::{FromRef, FromRequestParts, MatchedPath};
 use axum::http::request::Parts;
 use parlor_accounts::Auth;
-use parlor_model::MessageId;
+use parlor_model::{ConversationId, MessageId};
 use parlor_services::talk::error::TalkResult;
 use parlor_services::talk::visitor::Visitor;
-use parlor_talks::{TalkForm, TalkRef, Talks};
+use parlor_talks::{StoredTalk, TalkForm, TalkRef, Talks};
 use tokio_util::sync::CancellationToken;
 
 /// The parts of a process that the shared handlers use. A gateway has them, and so has the role `chat-ws`.
@@ -41,24 +41,82 @@ impl TalkDoor {
     pub(crate) async fn visitor(&self, person: &Person) -> TalkResult<Visitor> {
         self.talks.visitor(person.account.0).await
     }
+
+    /// The person's talk that a path names.
+    pub(crate) async fn find(&self, person: &Person, path: TalkPath) -> TalkResult<StoredTalk> {
+        let talk = path.locate(&self.talks, person).await?;
+        let found = self.talks.find(person.account.0, talk).await?;
+        self.for_family(person, found, path.family).await
+    }
+
+    /// The shapes of rooms name everybody, so for them the person in a chat is looked up.
+    pub(crate) async fn for_family(
+        &self,
+        person: &Person,
+        mut talk: StoredTalk,
+        family: RouteFamily,
+    ) -> TalkResult<StoredTalk> {
+        if family == RouteFamily::Rooms && talk.chat.is_some() {
+            talk.name_person(self.visitor(person).await?.name.as_deref());
+        }
+        Ok(talk)
+    }
 }
 
-/// The talk that a path names. One under `/me/sessions` must be a chat, and one under `/me/rooms` a room.
-pub(crate) struct TalkPath(pub(crate) TalkForm, pub(crate) TalkRef);
+/// The family of routes that a request came by, which decides the shapes of its response. The routes of rooms serve
+/// every talk. Those of chats serve chats, also after they have become rooms.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RouteFamily {
+    Sessions,
+    Rooms,
+}
+
+impl RouteFamily {
+    pub(crate) fn of(parts: &Parts) -> Self {
+        let route = parts.extensions.get::<MatchedPath>();
+        if route.is_some_and(|route| route.as_str().contains("/rooms/")) {
+            Self::Rooms
+        } else {
+            Self::Sessions
+        }
+    }
+
+    /// The form of the talks for which these routes were made.
+    pub(crate) fn form(self) -> TalkForm {
+        match self {
+            Self::Sessions => TalkForm::Chat,
+            Self::Rooms => TalkForm::Room,
+        }
+    }
+}
+
+/// The talk that a path names.
+#[derive(Clone, Copy)]
+pub(crate) struct TalkPath {
+    pub(crate) family: RouteFamily,
+    id: ConversationId,
+}
 
 /// Like [`TalkPath`], for a path that also names one of the talk's lines.
-pub(crate) struct LinePath(
-    pub(crate) TalkForm,
-    pub(crate) TalkRef,
-    pub(crate) MessageId,
-);
+#[derive(Clone, Copy)]
+pub(crate) struct LinePath(pub(crate) TalkPath, pub(crate) MessageId);
 
-fn form_in(parts: &Parts) -> TalkForm {
-    let route = parts.extensions.get::<MatchedPath>();
-    if route.is_some_and(|route| route.as_str().starts_with("/me/rooms/")) {
-        TalkForm::Room
-    } else {
-        TalkForm::Chat
+impl TalkPath {
+    /// The talk in the form that its path suggests.
+    pub(crate) fn named(self) -> TalkRef {
+        TalkRef::new(self.id, self.family.form())
+    }
+
+    /// The talk in the form in which it is stored.
+    pub(crate) async fn locate(self, talks: &Talks, person: &Person) -> TalkResult<TalkRef> {
+        talks.locate(person.account.0, self.named()).await
+    }
+
+    fn parse(parts: &Parts, id: &str) -> Result<Self, Problem> {
+        Ok(Self {
+            family: RouteFamily::of(parts),
+            id: parse_id(id)?,
+        })
     }
 }
 
@@ -67,8 +125,7 @@ impl<S: Send + Sync> FromRequestParts<S> for TalkPath {
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let Path(talk) = Path::<String>::from_request_parts(parts, state).await?;
-        let form = form_in(parts);
-        Ok(Self(form, TalkRef::new(parse_id(&talk)?, form)))
+        Self::parse(parts, &talk)
     }
 }
 
@@ -77,8 +134,6 @@ impl<S: Send + Sync> FromRequestParts<S> for LinePath {
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let Path((talk, line)) = Path::<(String, String)>::from_request_parts(parts, state).await?;
-        let form = form_in(parts);
-        let talk = TalkRef::new(parse_id(&talk)?, form);
-        Ok(Self(form, talk, parse_id(&line)?))
+        Ok(Self(TalkPath::parse(parts, &talk)?, parse_id(&line)?))
     }
 }

@@ -1,15 +1,15 @@
 //! The handlers that are mounted under both `/me/sessions` and `/me/rooms`. Where the two paths were released with
-//! different behaviour, a handler matches on the form of the talk.
+//! different behaviour, a handler matches on the family of its route.
 //!
 //! `chat/operations.rs` and `rooms/operations.rs` document them for each path.
 
 use super::answer::respond;
-use super::door::{LinePath, TalkDoor, TalkPath};
+use super::door::{LinePath, RouteFamily, TalkDoor, TalkPath};
+use super::lines::shown_to;
 use super::options::TalkWish;
 use super::request::RequestConnection;
 use super::requests::{
-    AfterLine, AfterRoomLine, AnswerOptions, LineChange, RoomLinesQuery, RoomNewcomer,
-    SaidRoomLine, last_line,
+    AfterLine, AfterRoomLine, AnswerOptions, LineChange, RoomNewcomer, SaidRoomLine, last_line,
 };
 use super::room_frames::said;
 use super::shapes::{RoomShape, SessionShape};
@@ -17,140 +17,92 @@ use super::stream;
 use crate::auth::Person;
 use crate::extract::{JsonBody, Query};
 use crate::problem::Problem;
-use crate::responses::turns::{file_turn, list_turn};
 use crate::ws::client_frame::{regeneration, typed};
-use crate::ws::line::{LineList, LineShape, RoomLineList, RoomLineShape, ShownLine, with_help};
+use crate::ws::line::{LineShape, RoomLineShape};
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
-use parlor_model::talks::room::NamedRoomLine;
 use parlor_model::{LineEdit, MessageId};
 use parlor_services::rooms::LastLine;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
-use parlor_talks::{LinePage, SeatRequest, StoredTalk, TalkForm, TalkRef};
-use uuid::Uuid;
+use parlor_talks::{SeatRequest, StoredTalk, TalkForm};
 
 async fn command(
     door: &TalkDoor,
     person: &Person,
-    talk: TalkRef,
+    path: TalkPath,
     command: TalkCommand,
 ) -> Result<TalkOutcome, Problem> {
+    let talk = path.locate(&door.talks, person).await?;
     let visitor = door.visitor(person).await?;
     Ok(door.talks.command(&visitor, talk, command).await?)
 }
 
 /// A talk as JSON, as this person sees it.
-async fn talk_json(
+pub(crate) async fn talk_json(
     door: &TalkDoor,
     person: &Person,
     talk: StoredTalk,
+    family: RouteFamily,
 ) -> Result<Response, Problem> {
     let worlds = &door.talks.worlds;
-    Ok(match talk.chat {
-        Some(chat) => {
+    let talk = door.for_family(person, talk, family).await?;
+    Ok(match (family, talk.chat) {
+        (RouteFamily::Rooms, _) => {
+            Json(RoomShape::of(&talk.room, person.account.0, worlds)).into_response()
+        }
+        (RouteFamily::Sessions, Some(chat)) => {
             let name = door.visitor(person).await?.name;
             Json(SessionShape::of(chat, worlds, name.as_deref())).into_response()
         }
-        None => Json(RoomShape::of(&talk.room, person.account.0, worlds)).into_response(),
+        (RouteFamily::Sessions, None) => {
+            let shape = SessionShape::of_former_chat(&talk.room, worlds);
+            Json(shape.ok_or_else(Problem::internal)?).into_response()
+        }
     })
 }
 
 pub(crate) async fn change(
     person: Person,
     State(door): State<TalkDoor>,
-    TalkPath(_, talk): TalkPath,
+    path: TalkPath,
     JsonBody(request): JsonBody<TalkWish>,
 ) -> Result<Response, Problem> {
     let account = person.account.0;
+    let talk = path.locate(&door.talks, &person).await?;
     if request == TalkWish::default() {
         door.talks.find(account, talk).await?;
         return Err(TalkWish::nothing_to_change());
     }
     let change = request.into_change(&door.talks, account).await?;
     let changed = door.talks.change(account, talk, change).await?;
-    talk_json(&door, &person, changed).await
+    talk_json(&door, &person, changed, path.family).await
 }
 
 pub(crate) async fn delete(
     person: Person,
     State(door): State<TalkDoor>,
-    TalkPath(_, talk): TalkPath,
+    path: TalkPath,
 ) -> Result<StatusCode, Problem> {
+    let talk = path.locate(&door.talks, &person).await?;
     door.talks.delete(person.account.0, talk).await?;
     Ok(StatusCode::NO_CONTENT)
-}
-
-pub(crate) async fn lines(
-    person: Person,
-    State(door): State<TalkDoor>,
-    TalkPath(_, talk): TalkPath,
-    Query(query): Query<RoomLinesQuery>,
-) -> Result<Response, Problem> {
-    let talk = door.talks.find(person.account.0, talk).await?;
-    lines_json(&door, &talk, person.account.0, query.page()?).await
-}
-
-/// Lines with the help and the marks that this reader sees beside them.
-async fn shown_to(
-    door: &TalkDoor,
-    talk: &StoredTalk,
-    reader: Uuid,
-    lines: Vec<NamedRoomLine>,
-) -> Result<Vec<ShownLine>, Problem> {
-    let reasons = door.talks.withheld_reasons(talk, reader, &lines).await?;
-    Ok(with_help(&door.talks.worlds, &talk.room, reader, lines)
-        .zip(reasons)
-        .map(|(line, withheld)| ShownLine { withheld, ..line })
-        .collect())
-}
-
-/// A page of what `reader` has said and heard in a talk.
-pub(crate) async fn lines_json(
-    door: &TalkDoor,
-    talk: &StoredTalk,
-    reader: Uuid,
-    page: LinePage,
-) -> Result<Response, Problem> {
-    let mut _turn = list_turn().await;
-    let lines = match door.talks.lines_unless_large(talk, reader, page).await? {
-        Some(lines) => lines,
-        None => {
-            drop(_turn);
-            _turn = file_turn().await;
-            door.talks.lines(talk, reader, page).await?
-        }
-    };
-
-    let is_full = lines.len() == page.limit as usize;
-    let next_after = lines.last().filter(|_| is_full).map(|last| last.line.order);
-
-    let lines = shown_to(door, talk, reader, lines).await?.into_iter();
-    Ok(match talk.form() {
-        TalkForm::Chat => {
-            let items = lines.map(LineShape::from).collect();
-            Json(LineList { items, next_after }).into_response()
-        }
-        TalkForm::Room => {
-            let items = lines.map(RoomLineShape::from).collect();
-            Json(RoomLineList { items }).into_response()
-        }
-    })
 }
 
 pub(crate) async fn say(
     person: Person,
     State(door): State<TalkDoor>,
-    TalkPath(form, talk): TalkPath,
+    path: TalkPath,
     headers: HeaderMap,
     JsonBody(body): JsonBody<SaidRoomLine>,
 ) -> Result<Response, Problem> {
     let id = body.id.map(MessageId);
     let line = typed(body.content, id, body.actions, door.text_bytes_max)?;
     let mut request = line.into_request(&*door.talks.ids);
-    // A chat ignores `to` and `whisper`, like any other field that it doesn't have.
-    if form == TalkForm::Room {
+    // A chat and its routes ignore `to` and `whisper`.
+    let talk = path.locate(&door.talks, &person).await?;
+    if path.family == RouteFamily::Rooms && talk.form == Some(TalkForm::Room) {
         request = said(request, body.to.as_ref(), body.whisper.as_ref())?;
     }
     if let SeatRequest::Line(line) = &mut request {
@@ -159,7 +111,8 @@ pub(crate) async fn say(
 
     let is_streamed = stream::is_wanted(body.stream, &headers);
     let now = door.auth.clock.now();
-    let connection = RequestConnection::to(door, &person, talk, None, is_streamed).await?;
+    let connection =
+        RequestConnection::to(door, &person, (talk, path.family), None, is_streamed).await?;
     let request = match request {
         SeatRequest::Line(event) if body.narration == Some(true) => {
             let seat = &connection.client.subscription.seat;
@@ -174,66 +127,67 @@ pub(crate) async fn say(
 pub(crate) async fn events(
     person: Person,
     State(door): State<TalkDoor>,
-    TalkPath(form, talk): TalkPath,
+    path: TalkPath,
     strict: Result<Query<AfterLine>, Problem>,
     Query(query): Query<AfterRoomLine>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let after = match form {
-        TalkForm::Chat => strict?.0.after.map(|id| LastLine::Id(MessageId(id))),
-        TalkForm::Room => query.after.as_deref().map(last_line),
+    let after = match path.family {
+        RouteFamily::Sessions => strict?.0.after.map(|id| LastLine::Id(MessageId(id))),
+        RouteFamily::Rooms => query.after.as_deref().map(last_line),
     };
     let after = stream::last_event(&headers).map(LastLine::Id).or(after);
-    let connection = RequestConnection::to(door, &person, talk, after, true).await?;
+    let talk = path.locate(&door.talks, &person).await?;
+    let connection = RequestConnection::to(door, &person, (talk, path.family), after, true).await?;
     Ok(stream::respond(connection, None))
 }
 
 pub(crate) async fn stop(
     person: Person,
     State(door): State<TalkDoor>,
-    TalkPath(_, talk): TalkPath,
+    path: TalkPath,
 ) -> Result<StatusCode, Problem> {
-    command(&door, &person, talk, TalkCommand::Stop).await?;
+    command(&door, &person, path, TalkCommand::Stop).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 pub(crate) async fn dismiss_alarm(
     person: Person,
     State(door): State<TalkDoor>,
-    TalkPath(_, talk): TalkPath,
+    path: TalkPath,
 ) -> Result<StatusCode, Problem> {
-    command(&door, &person, talk, TalkCommand::FalseAlarm).await?;
+    command(&door, &person, path, TalkCommand::FalseAlarm).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 pub(crate) async fn change_line(
     person: Person,
     State(door): State<TalkDoor>,
-    LinePath(form, talk, line): LinePath,
+    LinePath(path, line): LinePath,
     JsonBody(change): JsonBody<LineChange>,
 ) -> Result<Response, Problem> {
     let edit = TalkCommand::Edit(line, change.edit(door.text_bytes_max)?);
-    let TalkOutcome::Changed(line) = command(&door, &person, talk, edit).await? else {
+    let TalkOutcome::Changed(line) = command(&door, &person, path, edit).await? else {
         return Err(Problem::internal());
     };
 
     let reader = person.account.0;
-    let talk = door.talks.find(reader, talk.id.into()).await?;
+    let talk = door.find(&person, path).await?;
     let shown = shown_to(&door, &talk, reader, vec![line]).await?.pop();
     let shown = shown.ok_or_else(Problem::internal)?;
-    Ok(match form {
-        TalkForm::Chat => Json(LineShape::from(shown)).into_response(),
-        TalkForm::Room => Json(RoomLineShape::from(shown)).into_response(),
+    Ok(match path.family {
+        RouteFamily::Sessions => Json(LineShape::from(shown)).into_response(),
+        RouteFamily::Rooms => Json(RoomLineShape::from(shown)).into_response(),
     })
 }
 
 pub(crate) async fn delete_line(
     person: Person,
     State(door): State<TalkDoor>,
-    LinePath(_, talk, line): LinePath,
+    LinePath(path, line): LinePath,
 ) -> Result<StatusCode, Problem> {
     let delete = TalkCommand::Edit(line, LineEdit::Delete);
-    command(&door, &person, talk, delete).await?;
+    command(&door, &person, path, delete).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -248,7 +202,7 @@ pub(crate) async fn regenerate(
         .as_ref()
         .ok()
         .and_then(|JsonBody(options)| options.instruction.as_ref());
-    let task = regeneration(path.2, instruction)?;
+    let task = regeneration(path.1, instruction)?;
     rewrite(door, &person, path, task, (&headers, body)).await
 }
 
@@ -259,50 +213,52 @@ pub(crate) async fn continue_line(
     headers: HeaderMap,
     body: Result<JsonBody<AnswerOptions>, Problem>,
 ) -> Result<Response, Problem> {
-    let task = TalkCommand::Continue(path.2);
+    let task = TalkCommand::Continue(path.1);
     rewrite(door, &person, path, task, (&headers, body)).await
 }
 
-/// Asks a character to write. A chat responds with the result, whereas a room responds at once and needs no body.
+/// Asks a character to write. The routes of chats respond with the result. Those of rooms respond at once and need no
+/// body, unless they are asked to wait.
 async fn rewrite(
     door: TalkDoor,
     person: &Person,
-    LinePath(form, talk, _): LinePath,
+    LinePath(path, _): LinePath,
     task: TalkCommand,
     (headers, body): (&HeaderMap, Result<JsonBody<AnswerOptions>, Problem>),
 ) -> Result<Response, Problem> {
-    if form == TalkForm::Room {
-        command(&door, person, talk, task).await?;
+    let is_asked_to_wait = body.as_ref().is_ok_and(|body| body.0.wait == Some(true));
+    if path.family == RouteFamily::Rooms && !is_asked_to_wait {
+        command(&door, person, path, task).await?;
         return Ok(StatusCode::ACCEPTED.into_response());
     }
 
     let is_streamed = stream::is_wanted(body?.0.stream, headers);
-    let connection = RequestConnection::to(door, person, talk, None, is_streamed).await?;
+    let talk = path.locate(&door.talks, person).await?;
+    let connection =
+        RequestConnection::to(door, person, (talk, path.family), None, is_streamed).await?;
     respond(connection, SeatRequest::Command(task), is_streamed).await
 }
 
 pub(crate) async fn branch(
     person: Person,
     State(door): State<TalkDoor>,
-    LinePath(form, talk, line): LinePath,
+    LinePath(path, line): LinePath,
 ) -> Result<(StatusCode, Response), Problem> {
-    let outcome = command(&door, &person, talk, TalkCommand::Branch(line)).await?;
+    let outcome = command(&door, &person, path, TalkCommand::Branch(line)).await?;
     let TalkOutcome::Branched(branch) = outcome else {
         return Err(Problem::internal());
     };
-    let made = door
-        .talks
-        .find(person.account.0, TalkRef::new(branch, form));
-    let made = talk_json(&door, &person, made.await?).await?;
+    let made = door.talks.find(person.account.0, branch.into()).await?;
+    let made = talk_json(&door, &person, made, path.family).await?;
     Ok((StatusCode::CREATED, made))
 }
 
 pub(crate) async fn invite(
     person: Person,
     State(door): State<TalkDoor>,
-    TalkPath(_, talk): TalkPath,
+    path: TalkPath,
 ) -> Result<Json<RoomShape>, Problem> {
-    let (room, code) = door.talks.invite(person.account.0, talk).await?;
+    let (room, code) = door.talks.invite(person.account.0, path.named()).await?;
     let shape = RoomShape::of(&room, person.account.0, &door.talks.worlds);
     Ok(Json(shape.with_invitation(code)))
 }
@@ -310,10 +266,13 @@ pub(crate) async fn invite(
 pub(crate) async fn bring(
     person: Person,
     State(door): State<TalkDoor>,
-    TalkPath(_, talk): TalkPath,
+    path: TalkPath,
     JsonBody(newcomer): JsonBody<RoomNewcomer>,
 ) -> Result<Json<RoomShape>, Problem> {
     let owner = person.account.0;
-    let room = door.talks.bring(owner, talk, &newcomer.character).await?;
+    let room = door
+        .talks
+        .bring(owner, path.named(), &newcomer.character)
+        .await?;
     Ok(Json(RoomShape::of(&room, owner, &door.talks.worlds)))
 }

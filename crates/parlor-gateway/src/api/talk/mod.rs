@@ -7,6 +7,7 @@ pub(crate) mod client;
 pub(crate) mod door;
 pub(crate) mod encoder;
 pub(crate) mod handlers;
+pub(crate) mod lines;
 pub(crate) mod options;
 pub(crate) mod prompt;
 pub(crate) mod request;

@@ -83,8 +83,9 @@ pub(crate) async fn prompt_behind(
     person: Person,
     viewer: Viewer,
     State(app): State<AppState>,
-    LinePath(_, talk, answer): LinePath,
+    LinePath(path, answer): LinePath,
 ) -> Result<Json<PromptShape>, Problem> {
+    let talk = path.locate(&app.talks, &person).await?;
     let is_operator = viewer.operate().is_ok();
     let view = app
         .talks
@@ -95,9 +96,10 @@ pub(crate) async fn prompt_behind(
 pub(crate) async fn correct_summary(
     person: Person,
     State(app): State<AppState>,
-    LinePath(_, talk, answer): LinePath,
+    LinePath(path, answer): LinePath,
     JsonBody(correction): JsonBody<SummaryCorrection>,
 ) -> Result<StatusCode, Problem> {
+    let talk = path.locate(&app.talks, &person).await?;
     app.talks
         .correct_summary(person.account.0, talk, answer, &correction.text)
         .await?;

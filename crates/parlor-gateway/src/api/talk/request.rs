@@ -1,7 +1,7 @@
 //! A connection to a talk that lasts for one request.
 
 use super::client::TalkClient;
-use super::door::TalkDoor;
+use super::door::{RouteFamily, TalkDoor};
 use super::encoder::{ChatFrames, FrameSet};
 use super::room_frames::RoomFrames;
 use crate::auth::Person;
@@ -10,7 +10,7 @@ use parlor_accounts::SignInWatch;
 use parlor_model::talks::room::Room;
 use parlor_services::rooms::LastLine;
 use parlor_services::talk::connection::TalkUpdate;
-use parlor_talks::{AwaitedAnswer, SubscriptionEvent, TalkForm, TalkRef};
+use parlor_talks::{AwaitedAnswer, SubscriptionEvent, TalkRef};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::sleep;
@@ -20,6 +20,7 @@ pub(crate) struct RequestConnection {
     pub(crate) client: TalkClient,
     /// The state of the talk when the connection was made.
     pub(super) talk: Arc<Room>,
+    pub(super) family: RouteFamily,
     /// True if the connection is not waiting for an answer. It then ends when its token expires.
     pub(super) is_endless: bool,
     signed_in: SignInWatch,
@@ -37,7 +38,7 @@ impl RequestConnection {
     pub(crate) async fn to(
         door: TalkDoor,
         person: &Person,
-        talk: TalkRef,
+        (talk, family): (TalkRef, RouteFamily),
         after: Option<LastLine>,
         pieces: bool,
     ) -> Result<Self, Problem> {
@@ -47,14 +48,15 @@ impl RequestConnection {
         // This runs in its own task, so that a request that is cancelled halfway doesn't leak a subscription.
         let opening = tokio::spawn(async move {
             let (talk, subscription) = door.talks.subscribe(visitor, talk, after, pieces).await?;
-            let frames: &dyn FrameSet = match subscription.seat.form() {
-                TalkForm::Chat => ChatFrames::ALL,
-                TalkForm::Room => &RoomFrames,
+            let frames: &dyn FrameSet = match family {
+                RouteFamily::Sessions => ChatFrames::ALL,
+                RouteFamily::Rooms => &RoomFrames,
             };
             Ok(Self {
                 signed_in: door.auth.watch(&person),
                 client: TalkClient::new(door, &talk, subscription, frames),
                 talk,
+                family,
                 is_endless: false,
             })
         });

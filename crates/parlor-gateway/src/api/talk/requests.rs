@@ -1,12 +1,10 @@
 //! The bodies and queries of the shared handlers.
 
-use crate::api::limit;
 use crate::described::{IntoParams, ToSchema};
 use crate::problem::Problem;
 use crate::ws::client_frame::checked;
 use parlor_model::LineEdit;
 use parlor_services::rooms::LastLine;
-use parlor_talks::LinePage;
 use serde::Deserialize;
 use serde_json::Value;
 use uuid::Uuid;
@@ -68,6 +66,8 @@ impl LineChange {
 pub(crate) struct AnswerOptions {
     /// True: server-sent events, as with `Accept: text/event-stream`.
     pub(crate) stream: Option<bool>,
+    /// True: a route of rooms waits for the answer, as one of chats always does.
+    pub(crate) wait: Option<bool>,
     /// Only when regenerating: what the model should do in this one version, such as "shorter".
     #[schema(value_type = Option<String>, max_length = 1000)]
     pub(crate) instruction: Option<serde_json::Value>,
@@ -79,28 +79,6 @@ pub(crate) struct AnswerOptions {
 pub(crate) struct RoomNewcomer {
     /// Slug, id or name of a character of the room's world.
     pub(crate) character: String,
-}
-
-#[derive(Debug, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
-pub(crate) struct RoomLinesQuery {
-    /// The earliest with a greater order than this.
-    after: Option<u32>,
-    /// The latest with a smaller order than this.
-    before: Option<u32>,
-    /// Maximum number of items.
-    #[param(minimum = 1, maximum = 200, default = 50)]
-    limit: Option<u32>,
-}
-
-impl RoomLinesQuery {
-    pub(crate) fn page(&self) -> Result<LinePage, Problem> {
-        Ok(LinePage {
-            after: self.after,
-            before: self.before,
-            limit: limit(self.limit)?,
-        })
-    }
 }
 
 #[derive(Debug, Deserialize, IntoParams)]

@@ -5,7 +5,7 @@ use crate::api::pictures::thumbnail_url;
 use crate::described::ToSchema;
 use crate::ws::line::RoomLineShape;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::room::{Room, RoomMember};
+use parlor_model::talks::room::{CHARACTER_SEAT, Room, RoomMember, TalkOptions};
 use parlor_model::talks::session::character_id;
 use parlor_model::text::without_invisible;
 use parlor_model::{ConversationStatus, Session, SpeakerRole};
@@ -116,6 +116,37 @@ impl SessionShape {
         }
     }
 
+    /// A room that began as a chat, with the character that it had then. `None` if it never had one.
+    pub(crate) fn of_former_chat(room: &Room, worlds: &Worlds) -> Option<Self> {
+        let character = room.member(CHARACTER_SEAT)?.character.as_ref()?;
+        let is_connected = room.person(room.owner).is_some_and(RoomMember::is_present);
+        let session = Session {
+            id: room.id,
+            world: room.world.clone(),
+            character: character.slug.clone(),
+            address: character.slug.clone(),
+            owner: room.owner,
+            username: String::new(),
+            title: Some(room.state.title.clone()),
+            status: match is_connected {
+                true => ConversationStatus::Active,
+                false => ConversationStatus::Closed,
+            },
+            lines: room.state.lines,
+            created_at: room.created_at,
+            updated_at: room.updated_at,
+            ended_at: (!is_connected).then_some(room.updated_at),
+            branched_from: Vec::new(),
+            options: TalkOptions::default(),
+        };
+
+        let world = worlds.hosting(room);
+        Some(Self {
+            options: TalkOptionsShape::of_room(room, room.owner, world.as_deref()),
+            ..Self::with_greeting(session, worlds, None)
+        })
+    }
+
     /// The name that the session's owner sees for lines with this role.
     pub(crate) fn speaker(&self, role: SpeakerRole) -> &str {
         match role {
@@ -158,7 +189,7 @@ pub(crate) struct RoomShape {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     world_closed: bool,
-    /// The title shown in lists.
+    /// The title shown in lists. That of a chat is empty before anything was said.
     title: String,
     /// Name of the place at which its owner joined in.
     #[schema(required = true)]
@@ -284,9 +315,13 @@ impl RoomMemberShape {
 
 /// Somebody's rooms.
 #[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct RoomList {
-    /// Most recently active first.
+    /// The rooms, most recently active first, and then any chats, newest first.
     pub(crate) items: Vec<RoomShape>,
+    /// Pass it as `cursor` to get the next page; null on the last page.
+    #[schema(required = true)]
+    pub(crate) next_cursor: Option<String>,
 }
 
 /// A room with all that a person heard in it.

@@ -21,6 +21,11 @@ impl Room {
         self.revision == 0
     }
 
+    /// True for a room that a chat has become. One that was stored without that mark is known by the chat's lines.
+    pub fn began_as_chat(&self) -> bool {
+        self.state.was_chat || self.state.confided_through > 0
+    }
+
     /// True for a line from the time when this room was a chat.
     pub fn is_from_chat(&self, line: &RoomLine) -> bool {
         line.order <= self.state.confided_through || self.state.confided_answer == Some(line.id)

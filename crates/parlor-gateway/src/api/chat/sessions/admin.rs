@@ -2,10 +2,8 @@
 //! never with the content.
 
 use super::{LastLines, ListQuery, list};
-use crate::api::chat::operations::LinesQuery;
-use crate::api::talk::door::TalkDoor;
-use crate::api::talk::handlers::lines_json;
-use crate::api::talk::requests::RoomLinesQuery;
+use crate::api::talk::door::{RouteFamily, TalkDoor};
+use crate::api::talk::lines::{LinesQuery, lines_json};
 use crate::api::talk::shapes::SessionList;
 use crate::auth::Admin;
 use crate::extract::{Id, Path, Query};
@@ -74,14 +72,14 @@ pub(crate) async fn messages_of(
     Admin(admin): Admin,
     State(door): State<TalkDoor>,
     Id(id): Id<ConversationId>,
-    Query(query): Query<RoomLinesQuery>,
+    Query(query): Query<LinesQuery>,
 ) -> Result<Response, Problem> {
     let session = door.talks.load(TalkRef::new(id, TalkForm::Chat)).await?;
     let session = session.ok_or_else(|| {
         Problem::not_found("unknown_session", format!("there is no session {id}"))
     })?;
     let owner = session.room.owner;
-    let lines = lines_json(&door, &session, owner, query.page()?).await?;
+    let lines = lines_json(&door, &session, owner, query.page()?, RouteFamily::Sessions).await?;
     tracing::warn!(admin = %admin.account, account = %owner, session = %id,
         "an administrator looked at what was said in somebody's session");
     Ok(lines)

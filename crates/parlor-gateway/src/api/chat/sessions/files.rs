@@ -65,7 +65,7 @@ pub(crate) struct ChatExportQuery {
 pub(crate) async fn export_session(
     person: Person,
     State(door): State<TalkDoor>,
-    TalkPath(_, talk): TalkPath,
+    path: TalkPath,
     Query(query): Query<ChatExportQuery>,
 ) -> Result<Response, Problem> {
     let owner = door.visitor(&person).await?;
@@ -76,7 +76,7 @@ pub(crate) async fn export_session(
     let file = ChatDownload {
         talks: door.talks,
         owner,
-        chat: talk.id,
+        chat: path.named().id,
         format,
     };
     let (

@@ -1,0 +1,128 @@
+//! Lists the lines of a talk, a page at a time.
+
+use super::door::{RouteFamily, TalkDoor, TalkPath};
+use crate::api::{cursor, limit};
+use crate::auth::Person;
+use crate::described::IntoParams;
+use crate::extract::Query;
+use crate::problem::Problem;
+use crate::responses::turns::{file_turn, list_turn};
+use crate::ws::line::{LineList, LineShape, RoomLineList, RoomLineShape, ShownLine, with_help};
+use axum::Json;
+use axum::extract::State;
+use axum::response::{IntoResponse, Response};
+use parlor_model::talks::room::{NamedRoomLine, Room};
+use parlor_ports::page::Cursor;
+use parlor_talks::{LinePage, StoredTalk};
+use serde::Deserialize;
+use uuid::Uuid;
+
+/// The major part of a cursor whose pages go on to later lines, and of one whose pages go back to earlier ones.
+const FORWARDS: i64 = 0;
+const BACKWARDS: i64 = 1;
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct LinesQuery {
+    /// Only lines with a greater order than this.
+    after: Option<u32>,
+    /// Only lines with a smaller order than this. Without `after`, the pages begin with the latest and go back.
+    before: Option<u32>,
+    /// Maximum number of items.
+    #[param(minimum = 1, maximum = 200, default = 50)]
+    limit: Option<u32>,
+    /// The `nextCursor` of the previous page.
+    cursor: Option<String>,
+}
+
+impl LinesQuery {
+    pub(crate) fn page(&self) -> Result<LinePage, Problem> {
+        let mut page = LinePage {
+            after: self.after,
+            before: self.before,
+            limit: limit(self.limit)?,
+        };
+        if let Some(Cursor { major, minor }) = self.cursor.as_deref().map(cursor).transpose()? {
+            let order = Some(u32::try_from(minor).unwrap_or(u32::MAX));
+            match major {
+                BACKWARDS => page.before = order,
+                _ => page.after = order,
+            }
+        }
+        Ok(page)
+    }
+}
+
+/// The cursor for the page that follows these lines of a talk, if there may be one.
+pub(crate) fn next_cursor(talk: &Room, page: LinePage, lines: &[NamedRoomLine]) -> Option<String> {
+    let first = lines.first()?.line.order;
+    let last = lines.last()?.line.order;
+    let (major, order, has_more) = match (page.after, page.before) {
+        (None, Some(_)) => (BACKWARDS, first, first > 1),
+        _ => (FORWARDS, last, last < talk.state.lines),
+    };
+
+    let minor = order.into();
+    (has_more && lines.len() == page.limit as usize).then(|| Cursor { major, minor }.to_string())
+}
+
+pub(crate) async fn lines(
+    person: Person,
+    State(door): State<TalkDoor>,
+    path: TalkPath,
+    Query(query): Query<LinesQuery>,
+) -> Result<Response, Problem> {
+    let talk = door.find(&person, path).await?;
+    lines_json(&door, &talk, person.account.0, query.page()?, path.family).await
+}
+
+/// Lines with the help and the marks that this reader sees beside them.
+pub(super) async fn shown_to(
+    door: &TalkDoor,
+    talk: &StoredTalk,
+    reader: Uuid,
+    lines: Vec<NamedRoomLine>,
+) -> Result<Vec<ShownLine>, Problem> {
+    let reasons = door.talks.withheld_reasons(talk, reader, &lines).await?;
+    Ok(with_help(&door.talks.worlds, &talk.room, reader, lines)
+        .zip(reasons)
+        .map(|(line, withheld)| ShownLine { withheld, ..line })
+        .collect())
+}
+
+/// A page of what `reader` has said and heard in a talk.
+pub(crate) async fn lines_json(
+    door: &TalkDoor,
+    talk: &StoredTalk,
+    reader: Uuid,
+    page: LinePage,
+    family: RouteFamily,
+) -> Result<Response, Problem> {
+    let mut _turn = list_turn().await;
+    let lines = match door.talks.lines_unless_large(talk, reader, page).await? {
+        Some(lines) => lines,
+        None => {
+            drop(_turn);
+            _turn = file_turn().await;
+            door.talks.lines(talk, reader, page).await?
+        }
+    };
+
+    let is_full = lines.len() == page.limit as usize;
+    let next_after = lines.last().filter(|_| is_full).map(|last| last.line.order);
+    let next_cursor = next_cursor(&talk.room, page, &lines);
+
+    let lines = shown_to(door, talk, reader, lines).await?.into_iter();
+    Ok(match family {
+        RouteFamily::Sessions => Json(LineList {
+            items: lines.map(LineShape::from).collect(),
+            next_after,
+            next_cursor,
+        })
+        .into_response(),
+        RouteFamily::Rooms => {
+            let items = lines.map(RoomLineShape::from).collect();
+            Json(RoomLineList { items, next_cursor }).into_response()
+        }
+    })
+}
