@@ -76,7 +76,8 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(playthroughs::read_playthrough, playthroughs::start_over))
         .routes(routes!(playthroughs::save_playthrough, playthroughs::delete_save))
         .routes(routes!(playthroughs::load_save))
-        .routes(routes!(playthroughs::backend::save_for_player))
+        .routes(routes!(playthroughs::backend::saves_of_player))
+        .routes(routes!(playthroughs::backend::save_for_player, playthroughs::backend::delete_save_of_player))
         .routes(routes!(playthroughs::backend::load_for_player))
         // Conversations and messages
         .routes(routes!(conversations::start))

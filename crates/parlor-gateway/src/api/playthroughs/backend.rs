@@ -1,6 +1,6 @@
-//! Lets a game's backend save and load for a player with its own key.
+//! Lets a game's backend list, save, load and delete for a player with its own key.
 
-use super::json::{LoadedShape, SaveRequest, SaveShape};
+use super::json::{LoadedShape, SaveList, SaveRequest, SaveShape};
 use super::record_use;
 use crate::access::Viewer;
 use crate::api::facts::players::player_in_path;
@@ -10,9 +10,61 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
-use axum::http::HeaderMap;
+use axum::http::{HeaderMap, StatusCode};
 use parlor_macros::operation;
 use parlor_ports::playthroughs::NewSave;
+
+/// A player's saves
+///
+/// Needs a backend's key or an administrator.
+#[operation(get, path = "/api/worlds/{world}/players/{player}/saves", tag = "worlds", security(("bearer" = [])),
+    params(
+        ("world" = String, Path, description = "Slug of the world."),
+        ("player" = String, Path, description = "Your backend's id of the player, or the id of their account."),
+    ),
+    responses(
+        (status = 200, body = SaveList, description = "All that they have in this world."),
+        WorldErrors,
+        (status = 403, description = "`not_admin`, `not_a_backend`"),
+        (status = 404, description = "`unknown_world`, `unknown_player`"),
+    ))]
+pub(crate) async fn saves_of_player(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path(path): Path<(String, String)>,
+    headers: HeaderMap,
+) -> Result<Json<SaveList>, Problem> {
+    let (_, player) = player_in_path(&app, viewer, &headers, &path).await?;
+    let saves = app.store.saves(player.owner, Some(&player.world)).await?;
+    let items = saves.into_iter().map(SaveShape::from).collect();
+    Ok(Json(SaveList { items }))
+}
+
+/// Delete a player's save
+///
+/// Needs a backend's key or an administrator.
+#[operation(delete, path = "/api/worlds/{world}/players/{player}/saves/{name}", tag = "worlds", security(("bearer" = [])),
+    params(
+        ("world" = String, Path, description = "Slug of the world."),
+        ("player" = String, Path, description = "Your backend's id of the player, or the id of their account."),
+        ("name" = String, Path, description = "Name of the save.", example = "before-the-gate"),
+    ),
+    responses(
+        (status = 204, description = "It is deleted."),
+        WorldErrors,
+        (status = 403, description = "`not_admin`, `not_a_backend`"),
+        (status = 404, description = "`unknown_world`, `unknown_player`, `unknown_save`"),
+    ))]
+pub(crate) async fn delete_save_of_player(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path((world, player, name)): Path<(String, String, String)>,
+    headers: HeaderMap,
+) -> Result<StatusCode, Problem> {
+    let (_, player) = player_in_path(&app, viewer, &headers, &(world, player)).await?;
+    app.talks.delete_save(&player, &name).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
 
 /// Save a player's playthrough
 ///

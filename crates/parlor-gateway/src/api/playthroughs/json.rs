@@ -33,7 +33,7 @@ pub(crate) struct PlaythroughShape {
 struct PlaythroughTalk {
     /// Its id.
     id: Uuid,
-    /// `chat` (under `/me/sessions`) or `room` (under `/me/rooms`).
+    /// `chat` or `room`. Both are under `/me/rooms`.
     kind: &'static str,
     /// Slugs of its characters.
     characters: Vec<String>,
@@ -63,6 +63,13 @@ pub(crate) struct SaveShape {
     lines: u32,
     /// Its size, which counts against the limits.
     bytes: u32,
+}
+
+/// A player's saves in one world.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct SaveList {
+    /// Newest first.
+    pub(super) items: Vec<SaveShape>,
 }
 
 /// A playthrough that has just been loaded.
