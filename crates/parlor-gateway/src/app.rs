@@ -9,7 +9,7 @@ use crate::api::{rooms, routes, v1};
 use crate::auth::{AuthService, last_use};
 use crate::document::document;
 use crate::limits::RequestLimits;
-use crate::middleware::cors::Origins;
+use crate::middleware::cors::{GamePages, Origins, admit_game_pages};
 use crate::middleware::deadline::deadline;
 use crate::middleware::drain_body::drain_body;
 use crate::middleware::guard::{HostGuard, guard};
@@ -124,10 +124,20 @@ fn all_routes(app: &AppState) -> Router {
         options.limits.waiting_for_model(),
     );
 
-    layered(router, guard, options.limits)
+    let router = layered(router, guard, options.limits)
         .merge(trials)
         .merge(chats)
-        .layer(from_fn(v1::openai_errors))
+        .layer(from_fn(v1::openai_errors));
+    let Some(cors) = origins.layer() else {
+        return router;
+    };
+
+    let pages = GamePages {
+        origins,
+        cors,
+        allowed_hosts: options.allowed_hosts.as_slice().into(),
+    };
+    router.layer(from_fn_with_state(pages, admit_game_pages))
 }
 
 /// The router of the `characters` role: serves the characters that people chat with, and none of the gateway's other

@@ -33,6 +33,10 @@ pub enum Ops {
 /// Proof that the caller may operate. A route that changes how the server runs takes this as its first extractor.
 pub(crate) struct Operator;
 
+/// Marks a request from a page on another origin that may use a player's routes.
+#[derive(Clone, Copy)]
+pub(crate) struct ForeignPage;
+
 /// Whether a request was made on this machine, and not through a proxy.
 pub(crate) struct FromHere(pub(crate) bool);
 
@@ -51,7 +55,13 @@ pub(crate) async fn check(
     allowed_hosts: &[String],
     is_admin: bool,
 ) -> Result<(), Problem> {
-    check_page(&parts.headers, allowed_hosts)?;
+    if is_from_foreign_page(parts) || !is_own_page(&parts.headers, allowed_hosts) {
+        return Err(Problem::forbidden(
+            "cross_site",
+            "only this server's own pages may operate it: call from there or from outside a browser, and let \
+             a proxy pass on the header 'Host' with its port",
+        ));
+    }
     match ops {
         Ops::Open => Ok(()),
         Ops::Loopback if is_admin || is_from_here(parts).await => Ok(()),
@@ -83,9 +93,14 @@ pub(crate) async fn is_from_here(parts: &mut Parts) -> bool {
         PROXIED.iter().any(begins)
     };
     is_near
+        && !is_from_foreign_page(parts)
         && parts.version > Version::HTTP_10
         && !parts.headers.keys().any(is_proxied)
         && names(parts).all(is_local)
+}
+
+fn is_from_foreign_page(parts: &Parts) -> bool {
+    parts.extensions.get::<ForeignPage>().is_some()
 }
 
 /// The host names in a request: the one the caller used, and those of the page that made the call.
@@ -116,24 +131,16 @@ fn is_local(host: &str) -> bool {
         })
 }
 
-/// A page may only operate the server that it came from. This is stricter than the guard on all routes, which admits
-/// pages from other ports of this machine.
-fn check_page(headers: &HeaderMap, allowed_hosts: &[String]) -> Result<(), Problem> {
+/// True unless the request comes from a page that another server has sent. This is stricter than the guard on all routes,
+/// which admits pages from other ports of this machine.
+pub(crate) fn is_own_page(headers: &HeaderMap, allowed_hosts: &[String]) -> bool {
     let text = |name: &str| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
-    let own = match (text("origin"), text(header::HOST.as_str())) {
+    match (text("origin"), text(header::HOST.as_str())) {
         (Some(origin), host) => {
             let authority = origin.split_once("://").map_or("", |(_, rest)| rest);
             let is_allowed = |host: &String| authority.eq_ignore_ascii_case(host);
             Some(authority) == host || allowed_hosts.iter().any(is_allowed)
         }
         (None, _) => !matches!(text("sec-fetch-site"), Some("cross-site" | "same-site")),
-    };
-    if own {
-        return Ok(());
     }
-    Err(Problem::forbidden(
-        "cross_site",
-        "only this server's own pages may operate it: call from there or from outside a browser, and let \
-         a proxy pass on the header 'Host' with its port",
-    ))
 }

@@ -1,9 +1,15 @@
 //! CORS: the third-party pages whose scripts may call our routes. None are allowed unless the operator lists them.
 
+use crate::operator::{ForeignPage, is_own_page};
+use axum::extract::{Request, State};
 use axum::http::{Method, header};
+use axum::middleware::Next;
+use axum::response::Response;
 use std::collections::HashSet;
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
+use tower::{Layer, ServiceExt, service_fn};
 use tower_http::cors::{AllowHeaders, AllowOrigin, CorsLayer, ExposeHeaders};
 
 /// The wildcard for all origins.
@@ -36,7 +42,7 @@ impl Origins {
         });
         let layer = CorsLayer::new()
             .allow_origin(allowed)
-            .allow_methods([Method::GET, Method::POST])
+            .allow_methods([Method::GET, Method::POST, Method::PUT, Method::PATCH, Method::DELETE])
             // Clients of this API identify themselves in custom headers.
             .allow_headers(AllowHeaders::mirror_request())
             .expose_headers(ExposeHeaders::list([
@@ -47,6 +53,58 @@ impl Origins {
             .allow_private_network(true)
             .max_age(REMEMBERED);
         Some(layer)
+    }
+}
+
+/// What decides whether a request comes from a game's page on another origin.
+#[derive(Clone)]
+pub(crate) struct GamePages {
+    pub(crate) origins: Origins,
+    pub(crate) cors: CorsLayer,
+    pub(crate) allowed_hosts: Arc<[String]>,
+}
+
+/// Lets the pages of allowed origins use a player's routes. Such a request has only the rights of its token: its cookies
+/// are dropped, and it doesn't count as made on the server's machine, even if its page is served from there.
+pub(crate) async fn admit_game_pages(
+    State(pages): State<GamePages>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let headers = request.headers();
+    let origin = headers.get(header::ORIGIN).and_then(|it| it.to_str().ok());
+    let is_admitted = origin.is_some_and(|origin| pages.origins.allow(origin))
+        && !is_own_page(headers, &pages.allowed_hosts)
+        && headers
+            .get("sec-fetch-site")
+            .is_none_or(|site| site != "same-origin")
+        && is_for_players(request.method(), request.uri().path());
+    if !is_admitted {
+        return next.run(request).await;
+    }
+
+    let inner = service_fn(move |mut request: Request| {
+        // Without its origin, the request passes the guards here and in other roles like that of any program.
+        for name in ["cookie", "origin", "sec-fetch-site"] {
+            request.headers_mut().remove(name);
+        }
+        request.extensions_mut().insert(ForeignPage);
+        let response = next.clone().run(request);
+        async { Ok::<_, Infallible>(response.await) }
+    });
+    let Ok(response) = pages.cors.layer(inner).oneshot(request).await;
+    response
+}
+
+/// True for a person's own routes, for renewing a token, and for reading a world and its cast.
+fn is_for_players(method: &Method, path: &str) -> bool {
+    let segments: Vec<_> = path.split('/').skip(1).collect();
+    match segments[..] {
+        ["me", ..] | ["refresh"] => true,
+        ["api", "worlds", _] | ["api", "worlds", _, "characters"] => {
+            [Method::GET, Method::OPTIONS].contains(method)
+        }
+        _ => false,
     }
 }
 

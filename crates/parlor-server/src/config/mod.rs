@@ -209,7 +209,7 @@ pub struct Settings {
     pub public_url: Option<String>,
     /// Host names that requests may use, besides `localhost` and IP addresses; `*` for any.
     pub allowed_hosts: Vec<String>,
-    /// Web pages, as `https://host`, whose scripts may ask characters over the OpenAI API; `*` for every page.
+    /// Web pages, as `https://host`, whose scripts may use the OpenAI API, and a player's routes with a token; `*` for every page.
     pub allowed_origins: Vec<String>,
     /// Networks and addresses of proxies trusted to report the client's address, in addition to private ones.
     pub trusted_proxies: Vec<String>,
