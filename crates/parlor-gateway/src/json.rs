@@ -198,7 +198,7 @@ pub struct World {
     /// One sentence about it.
     pub about: String,
     /// Who may enter: anybody (`open`) or signed-in people (`session`).
-    #[schema(value_type = String)]
+    #[schema(value_type = crate::openapi::words::WorldAccessName)]
     pub access: Access,
     /// Nothing is said while it is paused.
     pub paused: bool,
@@ -300,7 +300,7 @@ impl TalkKind {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Routing {
     /// What has an inbox: `character`, `conversation`, `place` or `shared`.
-    #[schema(value_type = String)]
+    #[schema(value_type = crate::openapi::words::InboxKindName)]
     pub inbox: InboxKind,
     /// The exchange.
     pub exchange: Exchange,
@@ -320,7 +320,7 @@ pub struct Exchange {
     pub name: String,
     /// `direct`, `topic` or `fanout`.
     #[serde(rename = "type")]
-    #[schema(value_type = String)]
+    #[schema(value_type = crate::openapi::words::ExchangeTypeName)]
     pub kind: ExchangeKind,
 }
 
@@ -509,7 +509,7 @@ pub(crate) struct Move {
     /// Their slugs, in the same order.
     pub(crate) slugs: Vec<String>,
     /// `sent` (on the way) or `arrived`.
-    #[schema(value_type = String)]
+    #[schema(value_type = crate::openapi::words::MoveStateName)]
     pub(crate) state: model::MoveState,
     /// What happened where they set out: one sentence of at most 20 words.
     pub(crate) scene: String,
@@ -522,6 +522,7 @@ pub(crate) struct Move {
     #[schema(nullable = false)]
     pub(crate) storyline: Option<StorylinePart>,
     /// Who decided: `start`, `script`, `model` or `hand`.
+    #[schema(value_type = crate::openapi::words::MoverName)]
     pub(crate) by: String,
     /// When they set out.
     pub(crate) at: DateTime<Utc>,

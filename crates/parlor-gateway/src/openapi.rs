@@ -1,6 +1,8 @@
 //! The parts of the OpenAPI document that don't come from individual handlers.
 
 pub(crate) mod errors;
+#[cfg(test)]
+pub(crate) mod words;
 
 use crate::auth::COOKIE;
 use crate::json;
@@ -14,6 +16,9 @@ use utoipa::openapi::{
     Schema, SchemaFormat, Type,
 };
 use utoipa_axum::router::UtoipaMethodRouter;
+
+/// A body is required unless its description begins with these words. An empty one reads as `{}`.
+const OPTIONAL_BODY: &str = "May be empty.";
 
 /// The title, the tags, and schemas that no operation refers to.
 #[cfg(test)]
@@ -119,9 +124,12 @@ fn complete_operation(operation: &mut Operation, method: &Method, path: &str) {
     add_problem_bodies(operation);
     describe_responses(operation);
     add_common(operation);
-    // An empty body reads as `{}` everywhere.
     if let Some(RefOr::T(body)) = &mut operation.request_body {
-        body.required = Some(Required::False);
+        let description = body.description.as_deref().unwrap_or_default();
+        body.required = Some(match description.starts_with(OPTIONAL_BODY) {
+            true => Required::False,
+            false => Required::True,
+        });
         body.content.iter_mut().for_each(mark_file);
     }
 }

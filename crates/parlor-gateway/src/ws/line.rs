@@ -29,7 +29,7 @@ macro_rules! line_shape {
             /// Its position in the talk, from 1. In a room, the lines that you did not hear count too.
             order: u32,
             /// `user` or `ai`.
-            #[schema(value_type = String, example = "ai")]
+            #[schema(value_type = crate::json::SpeakerRole)]
             role: SpeakerRole,
             /// The words.
             content: String,
@@ -123,7 +123,7 @@ line_shape! {
         /// `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
         /// Frames and exports don't have this field.
         #[serde(skip_serializing_if = "Option::is_none")]
-        #[schema(value_type = Option<String>)]
+        #[schema(value_type = Option<crate::openapi::words::WithheldReasonName>)]
         withheld: [Option<WithheldReason>],
     }
 }
@@ -165,7 +165,7 @@ line_shape! {
         /// `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
         /// Frames and exports don't have this field.
         #[serde(skip_serializing_if = "Option::is_none")]
-        #[schema(value_type = Option<String>)]
+        #[schema(value_type = Option<crate::openapi::words::WithheldReasonName>)]
         withheld: [Option<WithheldReason>],
     }
 }

@@ -64,7 +64,7 @@ struct FoundTalkLine {
     line_id: Uuid,
     order: u32,
     /// `user` or `ai`.
-    #[schema(value_type = String, example = "ai")]
+    #[schema(value_type = crate::json::SpeakerRole)]
     role: SpeakerRole,
     /// Who said it.
     speaker: String,

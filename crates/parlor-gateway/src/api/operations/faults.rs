@@ -29,6 +29,7 @@ pub(crate) struct Faults {
 #[serde(rename_all = "camelCase")]
 pub(crate) struct FaultState {
     /// `delay`, `double`, `reorder`, `lose`, `cut`, `disk-full`, `slow` or `broker-away`.
+    #[schema(value_type = crate::openapi::words::FaultName)]
     kind: String,
     /// What it does.
     about: String,
@@ -72,7 +73,7 @@ pub(crate) async fn list_faults(State(app): State<AppState>) -> Json<Faults> {
 /// Replaces any fault of the same kind. It hits all worlds of this server, and ends by itself.
 #[operation(put, path = "/api/faults/{kind}", tag = "operation",
     params(("kind" = String, Path, description = "The kind, as in `GET /api/faults`.", example = "delay")),
-    request_body = FaultRequest,
+    request_body(content = FaultRequest, description = "May be empty."),
     responses(
         (status = 200, body = Faults, description = "It is on."),
         (status = 404, description = "`unknown_fault`"),

@@ -118,7 +118,7 @@ pub(crate) async fn change_model_limits(
 ///
 /// Asks the provider for the model's context size, price and parameters, which costs nothing.
 #[operation(post, path = "/api/model/estimate", tag = "operation",
-    request_body = EstimateRequest,
+    request_body(content = EstimateRequest, description = "May be empty."),
     responses(
         (status = 200, body = AnswerEstimate, description = "Under the limits in force."),
         ConnectErrors, OperatorErrors,

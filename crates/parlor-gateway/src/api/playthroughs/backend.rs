@@ -75,7 +75,7 @@ pub(crate) async fn delete_save_of_player(
         ("player" = String, Path, description = "Your backend's id of the player, or the id of their account."),
         ("name" = String, Path, description = "A name of your choice, of up to 80 characters.", example = "before-the-gate"),
     ),
-    request_body(content = SaveRequest),
+    request_body(content = SaveRequest, description = "May be empty."),
     responses(
         (status = 200, body = SaveShape, description = "It is saved."),
         WorldErrors,

@@ -34,6 +34,7 @@ struct PlaythroughTalk {
     /// Its id.
     id: Uuid,
     /// `chat` or `room`. Both are under `/me/rooms`.
+    #[schema(value_type = crate::json::TalkKind)]
     kind: &'static str,
     /// Slugs of its characters.
     characters: Vec<String>,

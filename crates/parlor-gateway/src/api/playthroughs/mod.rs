@@ -118,7 +118,7 @@ pub(crate) async fn start_over(
         ("world" = String, Path, description = "Slug of the world."),
         ("name" = String, Path, description = "A name of your choice, of up to 80 characters.", example = "before-the-gate"),
     ),
-    request_body(content = SaveRequest),
+    request_body(content = SaveRequest, description = "May be empty."),
     responses(
         (status = 200, body = SaveShape, description = "It is saved."),
         (status = 403, description = "`data_reserved`"),

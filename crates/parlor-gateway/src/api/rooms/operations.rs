@@ -124,7 +124,7 @@ pub(crate) async fn delete_room_line() {}
 /// the lines instead of repeating the request.
 #[operation(post, path = "/me/rooms/{id}/messages/{line}/regenerate", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the line.")),
-    request_body(content = Option<AnswerOptions>, description = "May be empty. `stream` needs `wait`.",
+    request_body(content = AnswerOptions, description = "May be empty. `stream` needs `wait`.",
         example = json!({"instruction": "Shorter."})),
     responses(
         (status = 200, content((AnsweredRoomLine = "application/json"), (String = "text/event-stream")),
@@ -143,7 +143,7 @@ pub(crate) async fn regenerate_room_line() {}
 /// It comes as `changed` to those who heard it. With `wait`, the response waits up to 25 seconds for it.
 #[operation(post, path = "/me/rooms/{id}/messages/{line}/continue", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the line.")),
-    request_body(content = Option<AnswerOptions>, description = "May be empty. `stream` needs `wait`.",
+    request_body(content = AnswerOptions, description = "May be empty. `stream` needs `wait`.",
         example = json!({"wait": false})),
     responses(
         (status = 200, content((AnsweredRoomLine = "application/json"), (String = "text/event-stream")),

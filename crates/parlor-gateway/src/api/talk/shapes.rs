@@ -46,7 +46,7 @@ pub(crate) struct SessionShape {
     #[schema(required = true)]
     pub(crate) title: Option<String>,
     /// ACTIVE while somebody is connected, else CLOSED.
-    #[schema(value_type = String, example = "CLOSED")]
+    #[schema(value_type = crate::json::ConversationStatus)]
     status: ConversationStatus,
     /// Lines said.
     pub(crate) lines: u32,
@@ -275,7 +275,7 @@ pub(crate) struct RoomMemberShape {
     /// Nobody else in the room has it.
     name: String,
     /// `user` or `ai`.
-    #[schema(value_type = String)]
+    #[schema(value_type = crate::json::SpeakerRole)]
     role: SpeakerRole,
     /// Slug of the character; null for a person.
     #[schema(required = true)]
@@ -351,7 +351,7 @@ impl ExportedRoom {
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub(crate) struct LastWords {
     /// `user` or `ai`.
-    #[schema(value_type = String, example = "ai")]
+    #[schema(value_type = crate::json::SpeakerRole)]
     role: SpeakerRole,
     /// Who said it.
     from: String,

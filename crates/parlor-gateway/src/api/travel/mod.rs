@@ -74,7 +74,7 @@ pub(crate) struct JourneyQuery {
     /// Slug of the world. Defaults to the first world with places.
     world: Option<String>,
     /// `latest` (the world's run) or `all` (those before it as well; `run` tells them apart).
-    #[param(default = "latest")]
+    #[param(inline, value_type = Option<crate::openapi::words::RunsName>, default = "latest")]
     runs: Option<String>,
     /// The `nextCursor` of the previous page.
     #[serde(alias = "after")]

@@ -123,7 +123,7 @@ pub(crate) async fn discard_draft(
 /// The parts that build on a redone one are redone too. For operators.
 #[operation(post, path = "/api/drafts/{world}/run", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world that the draft becomes.", example = "three-lighthouse-keepers")),
-    request_body = DraftingRunRequest,
+    request_body(content = DraftingRunRequest, description = "May be empty."),
     responses(
         (status = 200, body = Drafting),
         (status = 404, description = "`unknown_world_file`"),

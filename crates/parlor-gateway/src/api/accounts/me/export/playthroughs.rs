@@ -48,7 +48,7 @@ struct ExportedSavedLine {
     #[schema(required = true)]
     character: Option<String>,
     /// `user` or `ai`.
-    #[schema(value_type = String, example = "ai")]
+    #[schema(value_type = crate::json::SpeakerRole)]
     role: SpeakerRole,
     /// The words.
     content: String,
