@@ -163,6 +163,8 @@ pub struct ChatPrompt {
     pub personas: Vec<PromptPersona>,
     /// The other characters at the table, each with what everybody knows of them.
     pub company: Vec<PromptPersona>,
+    /// In a mystery: the rest of the cast, in the same form.
+    pub absent_cast: Vec<PromptPersona>,
     /// True if the line will be whispered.
     pub is_whisper: bool,
     /// True if lines that were said aloud are left out, because a listener must not learn them.

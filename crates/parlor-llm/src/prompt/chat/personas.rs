@@ -1,7 +1,7 @@
 //! Tells a model who the others in a talk are.
 
 use super::ChatLayout;
-use crate::prompt::{authored, data};
+use crate::prompt::{authored, data, words};
 use crate::tokens::head;
 use parlor_model::text::nameless::NAMELESS;
 
@@ -11,22 +11,32 @@ const PERSONAS_SHARE: usize = 4;
 const COMPANY_SHARE: usize = 10;
 
 impl ChatLayout<'_> {
-    /// Introduces the other characters at the table.
+    /// Introduces the other characters at the table, and then those whom the speaker knows from elsewhere.
     pub(super) fn company(&self) -> String {
         let company = &self.chat.company;
-        let share = self.limits.context_tokens_max as usize / COMPANY_SHARE / company.len().max(1);
-        let rows = company
-            .iter()
-            .filter(|other| !other.description.is_empty())
-            .map(|other| {
-                let words = data::quoted(&other.description, &self.names);
-                format!(
-                    "What everybody knows of {}: \"{}\"",
-                    data::name(&other.name),
-                    head(&words, share)
-                )
-            });
-        Vec::from_iter(rows).join("\n")
+        let absent = &self.chat.absent_cast;
+        let count = company.len() + absent.len();
+        let share = self.limits.context_tokens_max as usize / COMPANY_SHARE / count.max(1);
+
+        let described = company.iter().chain(absent);
+        let described = described.filter(|other| !other.description.is_empty());
+        let introductions = described.map(|other| {
+            let words = data::quoted(&other.description, &self.names);
+            format!(
+                "What everybody knows of {}: \"{}\"",
+                data::name(&other.name),
+                head(&words, share)
+            )
+        });
+
+        let names: Vec<_> = absent.iter().map(|other| data::name(&other.name)).collect();
+        let absence = (!names.is_empty()).then(|| {
+            format!(
+                "Not in this talk, but known to you: {}.",
+                words::list(&names)
+            )
+        });
+        Vec::from_iter(absence.into_iter().chain(introductions)).join("\n")
     }
 
     /// Returns the descriptions, and whether any had to be cut.

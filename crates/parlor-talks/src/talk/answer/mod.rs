@@ -101,6 +101,7 @@ impl Answerer {
             prompt.order += history.unread;
             let chat = prompt.chat.get_or_insert_default();
             chat.company = turn::company(context, &runtime, dice);
+            chat.absent_cast = turn::absent_cast(context, &world, dice);
             self.add_zone(chat, context.account_at(context.turn.asker))
                 .await?;
         }

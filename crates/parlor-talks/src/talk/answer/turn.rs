@@ -8,7 +8,10 @@ use parlor_model::talks::story_date::StoryCalendar;
 use parlor_model::{ChatTask, Dice, Name, SpeakerRole};
 use parlor_runtime::WorldRuntime;
 use parlor_world::prompt::PromptPersona;
-use parlor_world::{Prompt, Purpose, World};
+use parlor_world::{Character, Prompt, Purpose, World};
+
+/// How many absent suspects a prompt introduces.
+const ABSENT_CAST_MAX: usize = 20;
 
 /// The greeting comes before the first line, since people see it there and answer it.
 pub(super) fn heard_talk<'a>(
@@ -134,20 +137,43 @@ pub(super) fn company(
     runtime: &WorldRuntime,
     dice: Dice,
 ) -> Vec<PromptPersona> {
-    let player = context.player();
     context
         .room
         .present()
         .filter(|member| member.seat != context.turn.speaker)
         .filter_map(|member| character_at(runtime, context.room, member))
-        .map(|other| {
-            let macros = other.macros(player.as_slice(), Some(context.room.id.0), dice);
-            PromptPersona {
-                name: other.name.clone(),
-                description: other.introduction(&macros),
-            }
-        })
+        .map(|other| introduced(context, &other, dice))
         .collect()
+}
+
+/// The people of a mystery know each other, so a suspect is also told of those who are not at the table.
+pub(super) fn absent_cast(
+    context: &TurnContext<'_>,
+    world: &World,
+    dice: Dice,
+) -> Vec<PromptPersona> {
+    let is_present = |one: &Character| {
+        let mut present = context.room.present();
+        present.any(|member| {
+            member
+                .character
+                .as_ref()
+                .is_some_and(|it| it.slug == one.slug)
+        })
+    };
+    let cast = world.plot.mystery.iter().flat_map(|_| world.public_cast());
+    cast.filter(|other| other.owner.is_none() && !is_present(other))
+        .take(ABSENT_CAST_MAX)
+        .map(|other| introduced(context, other, dice))
+        .collect()
+}
+
+fn introduced(context: &TurnContext<'_>, other: &Character, dice: Dice) -> PromptPersona {
+    let macros = other.macros(context.player().as_slice(), Some(context.room.id.0), dice);
+    PromptPersona {
+        name: other.name.clone(),
+        description: other.introduction(&macros),
+    }
 }
 
 /// The one member whom a person chose for a line that they said aloud, if there were several and the line doesn't name them.
