@@ -118,6 +118,9 @@ pub(crate) struct CaseDevice {
     phrases: TextsByLanguage,
     #[serde(default)]
     fallbacks: TextsByLanguage,
+    /// By language: what the shielded suspect says to the notes that destroy their defence.
+    #[serde(default)]
+    pub(crate) exposed: BTreeMap<String, String>,
 }
 
 /// Something that the model invents, so that the device fits the story.
@@ -203,6 +206,17 @@ mod tests {
                     );
                 }
             }
+        }
+    }
+
+    #[test]
+    fn every_device_that_shields_somebody_has_their_reaction_in_each_language() {
+        for (name, device) in DEVICES.iter() {
+            let languages = device.twist().map(|_| device.phrases.keys());
+            assert!(
+                device.exposed.keys().eq(languages.into_iter().flatten()),
+                "{name}"
+            );
         }
     }
 

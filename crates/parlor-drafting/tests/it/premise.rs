@@ -37,7 +37,7 @@ async fn each_suspect_knows_their_own_motive_and_has_a_reply_to_it() {
             .plot
             .facts
             .all()
-            .find(|fact| fact.replies.contains_key(&one.slug))
+            .find(|fact| !fact.is_secret() && fact.replies.contains_key(&one.slug))
             .unwrap();
         assert!(one.is_in(&motive.accuses) && one.persona.contains(&motive.text));
     }

@@ -33,8 +33,8 @@ struct CaseNote {
     opened_by: Vec<String>,
     clears: Vec<usize>,
     accuses: Option<usize>,
-    /// What the accused says to it.
-    reply: Option<String>,
+    /// A suspect whom it concerns, and what they say to it.
+    reply: Option<(usize, String)>,
 }
 
 pub(super) struct CaseNotes<'a> {
@@ -117,6 +117,7 @@ impl<'a> CaseNotes<'a> {
             None => self.bystander(&Vec::from_iter(cast.roles.values().copied())),
         };
         let twist = cast.device().twist();
+        let shielded = cast.roles.get(&DeviceRole::Shielded).copied();
         let (words, is_fallback) = wording.of_device(cast, &note.id);
 
         // The halves of a contradiction name nobody, not even their teller.
@@ -136,7 +137,10 @@ impl<'a> CaseNotes<'a> {
         if is_twist {
             let cornered = wording.field(DraftPart::Suspect(teller), "cornered").text;
             worded.says = worded.says.map(|says| format!("{cornered} {says}"));
-            worded.accuses = cast.roles.get(&DeviceRole::Shielded).copied();
+            worded.accuses = shielded;
+        }
+        if let Some(shielded) = shielded.filter(|_| !note.opened_by.is_empty()) {
+            worded.reply = Some((shielded, self.reaction_to_exposure(cast, shielded)));
         }
 
         self.notes.push(CaseNote {
@@ -153,6 +157,16 @@ impl<'a> CaseNotes<'a> {
             clears: note.clears.iter().map(|role| cast.roles[role]).collect(),
             ..worded
         });
+    }
+
+    /// It is the same for the culprit and for an innocent. A language without phrases of its own gets a general one.
+    fn reaction_to_exposure(&self, cast: &CastDevice, shielded: usize) -> String {
+        let wording = self.wording;
+        let own = cast.device().exposed.get(&wording.draft.brief.language);
+        own.cloned().unwrap_or_else(|| {
+            let cornered = wording.field(DraftPart::Suspect(shielded), "cornered").text;
+            format!("{cornered} {}", wording.phrase("note-exposed", &[]))
+        })
     }
 
     /// The time, the means, the discovery, and some observations that lead nowhere.
@@ -212,12 +226,8 @@ impl<'a> CaseNotes<'a> {
         note.is_fallback = motive.is_fallback;
         note.teller = Some(wording.plan.informers[suspect]);
         note.accuses = Some(suspect);
-        note.reply = Some(
-            wording
-                .field(DraftPart::Suspect(suspect), "hurt")
-                .text
-                .to_owned(),
-        );
+        let hurt = wording.field(DraftPart::Suspect(suspect), "hurt");
+        note.reply = Some((suspect, hurt.text.to_owned()));
     }
 
     /// Gives a suspect whereabouts and a habit unless a device has, so that having them gives nothing away.
@@ -382,9 +392,9 @@ impl<'a> CaseNotes<'a> {
         }
         if let Some(accused) = note.accuses {
             out.list("accuses", [&slugs[accused]]);
-            if let Some(reply) = &note.reply {
-                out.set("replies", inline([(&slugs[accused], reply)]));
-            }
+        }
+        if let Some((suspect, reply)) = &note.reply {
+            out.set("replies", inline([(&slugs[*suspect], reply)]));
         }
     }
 }
