@@ -146,6 +146,8 @@ pub(crate) struct DeviceNote {
     /// `None` if a bystander tells it.
     pub(crate) teller: Option<DeviceRole>,
     pub(crate) topic: Option<NoteTopic>,
+    /// In place of a topic: those among which the seed chooses. It is told after the teller's own answer there.
+    pub(crate) aside_on: Vec<NoteTopic>,
     pub(crate) after: Option<String>,
     pub(crate) covers: Option<String>,
     /// One note, or two that contradict each other. It is a secret unless this is empty.

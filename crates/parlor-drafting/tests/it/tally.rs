@@ -27,6 +27,8 @@ pub(crate) struct CaseTally {
     cases: usize,
     structures: BTreeMap<BTreeSet<String>, usize>,
     guesses: BTreeMap<(&'static str, &'static str), usize>,
+    /// How many contradictions each pair of buttons has given.
+    buttons: BTreeMap<[String; 2], usize>,
 }
 
 pub(crate) fn devices_of(draft: &DraftedWorld) -> BTreeSet<String> {
@@ -48,6 +50,15 @@ fn is_reached_by_clicking(world: &World, fact: &Fact) -> bool {
             .all(|id| is_reached_by_clicking(world, world.plot.facts.get(*id).unwrap()))
 }
 
+/// The button that gets a note. All follow-ups count as one, and so do the questions that name the victim.
+fn button_of(note: &Fact) -> String {
+    let question = note.question.text.as_deref().unwrap();
+    match note.question.after.is_empty() {
+        true => Vec::from_iter(question.split(' ').take(4)).join(" "),
+        false => "a follow-up".to_owned(),
+    }
+}
+
 impl CaseTally {
     pub(crate) fn add(&mut self, draft: &DraftedWorld, world: &World) {
         self.cases += 1;
@@ -59,6 +70,11 @@ impl CaseTally {
             .filter_map(|fact| fact.contradiction())
             .collect();
         assert!((2..=3).contains(&pairs.len()));
+        for pair in &pairs {
+            let mut buttons = pair.map(|id| button_of(facts.get(id).unwrap()));
+            buttons.sort();
+            *self.buttons.entry(buttons).or_default() += 1;
+        }
         for id in pairs.concat() {
             let text = &facts.get(id).unwrap().text;
             assert!(
@@ -99,6 +115,13 @@ impl CaseTally {
             "{} structures, the commonest {commonest} times; right guesses: {:?}",
             self.structures.len(),
             self.guesses
+        );
+        let contradictions: usize = self.buttons.values().sum();
+        println!("{contradictions} contradictions: {:?}", self.buttons);
+        assert!(
+            self.buttons
+                .values()
+                .all(|given| given * 3 <= contradictions)
         );
         assert!(commonest * 10 <= self.cases);
         assert!(self.guesses.values().all(|right| right * 3 <= self.cases));

@@ -23,6 +23,8 @@ struct CaseNote {
     /// `None` if everybody knows it.
     teller: Option<usize>,
     topic: Option<NoteTopic>,
+    /// True if it doesn't answer its topic's question, but is mentioned afterwards.
+    is_aside: bool,
 
     /// Replaces the topic's usual question.
     question: Option<String>,
@@ -147,7 +149,8 @@ impl<'a> CaseNotes<'a> {
             key: cast.key_of(&note.id),
             is_fallback,
             teller: Some(teller).filter(|_| note.topic != Some(NoteTopic::When)),
-            topic: note.topic,
+            topic: note.topic.or_else(|| self.topic_of_aside(cast, note)),
+            is_aside: !note.aside_on.is_empty(),
             device: Some(cast.name.clone()),
             question: Some(wording.of_device(cast, "question").0)
                 .filter(|question| note.topic == Some(NoteTopic::More) && !question.is_empty()),
@@ -157,6 +160,14 @@ impl<'a> CaseNotes<'a> {
             clears: note.clears.iter().map(|role| cast.roles[role]).collect(),
             ..worded
         });
+    }
+
+    /// The halves of contradictions are spread over the topics, so that no pair of buttons gives them away.
+    fn topic_of_aside(&self, cast: &CastDevice, note: &DeviceNote) -> Option<NoteTopic> {
+        let dice = Dice::new(self.wording.draft.brief.seed, Uuid::nil());
+        dice.roll(&cast.key_of(&note.id))
+            .pick(&note.aside_on)
+            .copied()
     }
 
     /// It is the same for the culprit and for an innocent. A language without phrases of its own gets a general one.
@@ -233,11 +244,9 @@ impl<'a> CaseNotes<'a> {
     /// Gives a suspect whereabouts and a habit unless a device has, so that having them gives nothing away.
     fn add_background(&mut self, suspect: usize) {
         let wording = self.wording;
-        if !self
-            .notes
-            .iter()
-            .any(|note| note.teller == Some(suspect) && note.topic == Some(NoteTopic::Where))
-        {
+        if !self.notes.iter().any(|note| {
+            note.teller == Some(suspect) && note.topic == Some(NoteTopic::Where) && !note.is_aside
+        }) {
             let place = wording.entry(DraftPart::Places, "room", suspect);
             let words = wording.variant("no-alibi", suspect, &[("place", place.text)]);
             self.notes.push(CaseNote {
@@ -341,7 +350,11 @@ impl<'a> CaseNotes<'a> {
 
     pub(super) fn write(&self, out: &mut TomlLines) {
         out.comment("The notes. Their ids are shuffled, because a player's program can read them.");
-        for note in &self.notes {
+
+        // Of two notes on one topic, a suspect tells the earlier one first.
+        let mut notes: Vec<_> = self.notes.iter().collect();
+        notes.sort_by_key(|note| note.is_aside);
+        for note in notes {
             self.write_note(out.comment(&note.key), note);
         }
     }
