@@ -181,7 +181,8 @@ fn still_open(form: &PartForm, accepted: &FieldValues) -> Option<PartForm> {
     if !listed.is_empty() {
         open.task += &format!(" These are taken: {}.", listed.join("; "));
     }
-    (!open.fields.is_empty()).then_some(open)
+    let is_needed = open.fields.iter().any(|field| !field.is_optional);
+    is_needed.then_some(open)
 }
 
 fn prompt_tokens_max(form: &PartForm) -> usize {

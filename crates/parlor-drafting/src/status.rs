@@ -4,6 +4,9 @@ use crate::draft::DraftedWorld;
 use crate::part::DraftPart;
 use parlor_services::world_drafter::{DraftCost, DraftPartStatus, DraftState, DraftStatus};
 
+const MOVED_CRIME: &str = "your idea was changed: in a drafted mystery the crime happens unseen at eleven at night, \
+                           because the clues depend on that";
+
 impl DraftedWorld {
     /// `expected` is what the parts that are due will cost, if that is known.
     pub fn status(&self, is_running: bool, expected: Option<DraftCost>) -> DraftStatus {
@@ -25,6 +28,7 @@ impl DraftedWorld {
             seed: brief.seed,
             state,
             waiting: None,
+            notice: self.conflicts_with_frame().then_some(MOVED_CRIME),
             stopped_because: self
                 .stopped_because
                 .clone()

@@ -49,6 +49,8 @@ pub struct DraftStatus {
     pub stopped_because: Option<String>,
     /// Says why a running draft is waiting for its model's provider, if it is.
     pub waiting: Option<String>,
+    /// Says how the draft departs from its author's idea, if it does.
+    pub notice: Option<&'static str>,
     pub parts: Vec<DraftPartStatus>,
     /// What the parts that are not done will cost; `None` without a model.
     pub expected: Option<DraftCost>,

@@ -134,11 +134,24 @@ impl DraftedWorld {
 
     /// A draft of format 1 has only the place.
     pub(crate) fn premise_and_place(&self) -> String {
-        ["premise", "about"]
-            .map(|key| self.value(DraftPart::Setting, key))
-            .join(" ")
-            .trim()
-            .to_owned()
+        let place = self.value(DraftPart::Setting, "about");
+        match self.premise() {
+            premise if premise == place => place.to_owned(),
+            premise => format!("{premise} {place}").trim().to_owned(),
+        }
+    }
+
+    /// The story as players read it. It is retold with the crime if the author's version doesn't fit the frame.
+    pub(crate) fn premise(&self) -> &str {
+        match self.value(DraftPart::Crime, "retold") {
+            "" => self.value(DraftPart::Setting, "premise"),
+            retold => retold,
+        }
+    }
+
+    /// True if the author's story has the crime happen by day, or before witnesses.
+    pub(crate) fn conflicts_with_frame(&self) -> bool {
+        self.value(DraftPart::Setting, "fits") == "no"
     }
 
     /// The name of the character with this number.
@@ -211,7 +224,7 @@ impl DraftedWorld {
         let mut kept = Vec::new();
         let mut fallbacks = Vec::new();
         for field in &form.fields {
-            if fields.contains_key(&field.key) {
+            if fields.contains_key(&field.key) || field.is_optional {
                 continue;
             }
 

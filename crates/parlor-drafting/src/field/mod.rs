@@ -54,6 +54,8 @@ pub(crate) struct FormField {
     pub(crate) fallbacks: Vec<String>,
     /// False if it must differ from all other fields of the draft.
     pub(crate) may_repeat: bool,
+    /// True if no call is made for it alone. It is left out if the model gives nothing usable.
+    pub(crate) is_optional: bool,
     /// Lower-case words of which it must have one, unless there are none.
     pub(crate) required: Vec<String>,
     /// Lower-case words that it must not have.
@@ -79,6 +81,7 @@ impl FormField {
             ),
             kind,
             fallbacks: Vec::new(),
+            is_optional: false,
             required: Vec::new(),
             forbidden: Vec::new(),
             stale: TermSet::default(),

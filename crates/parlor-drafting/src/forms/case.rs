@@ -11,7 +11,7 @@ const CRIMES: &[&str] = &["murder", "theft", "sabotage"];
 
 impl FormWriter<'_> {
     pub(super) fn crime(&self) -> PartForm {
-        let fields = vec![
+        let mut fields = vec![
             FormField::new(
                 "crime",
                 FieldKind::Choice(CRIMES),
@@ -40,6 +40,13 @@ impl FormWriter<'_> {
             )
             .or(self.fallbacks("scene", 0, &[])),
         ];
+
+        if self.draft.conflicts_with_frame() {
+            let ask = "the story in one or two full sentences, changed so that the crime happened last night with nobody \
+                       watching. Name no hour, and keep all other details";
+            let retold = FormField::new("retold", FieldKind::Paragraph, ask);
+            fields.push(retold.or(vec![self.place().to_owned()]).repeatable());
+        }
         self.form(
             &self.idea_and_place(),
             "A crime was committed there last night.",

@@ -308,7 +308,7 @@ impl FormWriter<'_> {
 
     /// What every call is told: the person's own sentence, or what the model has made of their story, and the place.
     fn premise(&self) -> String {
-        if self.passages.is_empty() {
+        if self.passages.is_empty() && !self.draft.conflicts_with_frame() {
             self.idea_and_place()
         } else {
             self.draft.premise_and_place()

@@ -4,7 +4,7 @@ use super::{FormWriter, SUMMARY_TOKENS_MAX};
 use crate::field::{FieldKind, FormField};
 use crate::form::PartForm;
 use crate::language;
-use crate::phrasebook::capitalised;
+use crate::phrasebook::{DraftPattern, capitalised};
 use parlor_llm::tokens::head;
 use parlor_model::text::words;
 use parlor_ranking::TermSet;
@@ -51,7 +51,7 @@ impl FormWriter<'_> {
 
     pub(super) fn setting(&self) -> PartForm {
         let title = capitalised(&self.draft.brief.name.as_str().replace('-', " "));
-        let fields = vec![
+        let mut fields = vec![
             FormField::new("title", FieldKind::Phrase, "a title of two to five words")
                 .or(vec![title])
                 .repeatable(),
@@ -63,7 +63,17 @@ impl FormWriter<'_> {
             .or(self.fallbacks("about", 0, &[])),
             self.premise_field(),
         ];
-        self.form(&self.idea(), "Name the story, and set the scene.", fields)
+
+        let mut task = "Name the story, and set the scene.".to_owned();
+        if self.draft.pattern() == DraftPattern::Devices {
+            task += " In this game, the crime happens unseen at eleven at night, and is discovered in the morning.";
+            let ask = "no if the story says that the crime happens at another time or while people watch, otherwise yes";
+            fields.push(FormField {
+                is_optional: true,
+                ..FormField::new("fits", FieldKind::Choice(&["yes", "no"]), ask)
+            });
+        }
+        self.form(&self.idea(), &task, fields)
     }
 
     /// The person's own words stand in if the model loses their details, such as a year.

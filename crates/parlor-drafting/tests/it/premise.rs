@@ -62,3 +62,47 @@ async fn the_first_call_names_the_language_of_a_short_text_and_the_draft_can_sti
         assert!(session.draft.brief.is_like(&wished, true));
     }
 }
+
+#[tokio::test]
+async fn a_crime_by_day_is_moved_to_the_night_everywhere_and_the_author_is_told() {
+    let wish = DraftWish {
+        source: "a judge is poisoned on live television at three in the afternoon".to_owned(),
+        ..mystery(1)
+    };
+    let mut session = Session::new(&wish, &[Good]);
+    let text = session.text().await;
+    let world = checked(&text);
+
+    assert!(!text.contains("afternoon"), "{text}");
+    let briefing = &world.plot.mystery.as_ref().unwrap().briefing;
+    assert!(briefing.starts_with("Last night the judge"), "{briefing}");
+    let notice = session.draft.status(false, None).notice;
+    assert!(notice.unwrap().contains("your idea was changed"));
+
+    let mut fitting = Session::new(&mystery(1), &[Good]);
+    fitting.text().await;
+    assert_eq!(fitting.draft.status(false, None).notice, None);
+}
+
+#[tokio::test]
+async fn a_shielded_suspect_has_a_reply_to_each_note_that_destroys_their_defence() {
+    for (seed, language) in (0..10).zip(["en", "de", "es", "fr", "ja"].iter().cycle()) {
+        let wish = DraftWish {
+            language: Some((*language).to_owned()),
+            ..mystery(seed)
+        };
+        let world = checked(&Session::new(&wish, &[Good]).text().await);
+        let mystery = world.plot.mystery.as_ref().unwrap();
+
+        for id in &mystery.evidence[1].notes {
+            let note = world.plot.facts.get(*id).unwrap();
+            assert!(note.replies.contains_key(&mystery.culprit), "{}", note.text);
+        }
+        let secrets = world.plot.facts.all().filter(|fact| fact.is_secret());
+        let mut reacting = secrets.flat_map(|fact| fact.replies.keys());
+        assert!(
+            reacting.any(|one| *one != mystery.culprit),
+            "only the culprit reacts"
+        );
+    }
+}

@@ -90,6 +90,13 @@ fn good_value(key: &str, request: &ModelRequest, roll: &mut Roll) -> String {
         }
         .to_owned(),
         "premise" => format!("It is {}", prompt.split('"').nth(1).unwrap()),
+        "fits" => if prompt.contains("afternoon") {
+            "no"
+        } else {
+            "yes"
+        }
+        .to_owned(),
+        "retold" => format!("Last night the judge of the {one} was poisoned."),
         "portrait" | "quirk" => format!("The {one} is {ask}"),
         "room" | "scene" => format!("in the {one}"),
         "thing" | "object" => format!("a {one} {two}"),

@@ -53,7 +53,7 @@
 
     await worlds.changed();
     casts.forget();
-    if (isNew && !next.hidesSolution) router.go(editorPath(name), { replace: true });
+    if (isNew && !next.hidesSolution && !next.notice) router.go(editorPath(name), { replace: true });
   }
 
   async function attempt(request: Promise<Drafting>): Promise<void> {
@@ -99,6 +99,7 @@
     <p>{kindOf(draft)}</p>
     <progress aria-label="Parts that are done" max={draft.parts.length} value={doneOf(draft)}></progress>
     <p role="status">{stateOf(draft)}</p>
+    {#if draft.notice}<p>{sentence(draft.notice)}</p>{/if}
     <p class="soft">
       It has taken {costOf(draft.spent)}.
       {#if draft.expected}The rest needs about {costOf(draft.expected)}.{/if}

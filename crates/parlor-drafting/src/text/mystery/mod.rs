@@ -144,8 +144,7 @@ fn mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_
     let draft = wording.draft;
     let culprit = wording.plan.culprit;
     let portrait = wording.field(DraftPart::Scene, "portrait");
-    let opening = ["premise", "about"]
-        .map(|key| draft.value(DraftPart::Setting, key))
+    let opening = [draft.premise(), draft.value(DraftPart::Setting, "about")]
         .into_iter()
         .find(|text| !text.is_empty());
     let briefing = format!(

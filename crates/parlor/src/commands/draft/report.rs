@@ -80,6 +80,9 @@ pub(super) fn written(status: &DraftStatus, files: &DraftFiles) -> anyhow::Resul
     {
         say(&proved)?;
     }
+    if let Some(notice) = status.notice {
+        say(notice)?;
+    }
 
     let plain = status
         .parts

@@ -104,6 +104,10 @@ pub(crate) struct Drafting {
     /// Why it has stopped. It is also null if the server was stopped.
     #[schema(required = true)]
     stopped_because: Option<String>,
+    /// How the draft departs from your idea; omitted if it doesn't.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    notice: Option<&'static str>,
     /// Present while a running draft waits for a provider that is busy or can't be reached. It says why.
     #[serde(skip_serializing_if = "Option::is_none")]
     waiting: Option<String>,
@@ -194,6 +198,7 @@ impl From<DraftStatus> for Drafting {
                 DraftState::Done => DraftingState::Done,
             },
             stopped_because: status.stopped_because,
+            notice: status.notice,
             waiting: status.waiting,
             parts: status.parts.into_iter().map(Into::into).collect(),
             expected: status.expected.map(Into::into),
