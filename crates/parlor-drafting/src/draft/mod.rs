@@ -224,7 +224,7 @@ impl DraftedWorld {
         let mut kept = Vec::new();
         let mut fallbacks = Vec::new();
         for field in &form.fields {
-            if fields.contains_key(&field.key) || field.is_optional {
+            if fields.contains_key(&field.key) {
                 continue;
             }
 
@@ -235,6 +235,9 @@ impl DraftedWorld {
             if let Some(old) = old.and_then(|old| self.accept(part, field, old, &fields)) {
                 fields.insert(field.key.clone(), old);
                 kept.push(field.key.clone());
+                continue;
+            }
+            if field.is_optional {
                 continue;
             }
 

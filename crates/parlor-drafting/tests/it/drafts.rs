@@ -299,7 +299,7 @@ async fn a_redo_that_gives_nothing_usable_keeps_the_earlier_words() {
     assert_eq!(session.text().await, before);
     assert_eq!(
         session.draft.status(false, None).parts[0].kept,
-        ["title", "about", "premise"]
+        ["title", "about", "premise", "fits"]
     );
 }
 
