@@ -6,8 +6,9 @@
 use super::authored;
 use crate::tokens::head;
 use parlor_cards::lore::{Lore, LorePlace};
-use parlor_cards::{Card, MacroValues};
+use parlor_cards::{Card, MacroAllowance, MacroValues};
 use parlor_world::{Character, Prompt};
+use std::borrow::Cow;
 
 /// Token limit for each of the author's instructions and the scenario, among characters.
 const AUTHOR_TOKENS_MAX: usize = 256;
@@ -30,7 +31,7 @@ impl SpeakerTexts {
     pub(super) fn of(prompt: &Prompt, fitting: &[Lore]) -> Self {
         let Some(card) = &prompt.speaker.card else {
             return Self {
-                persona: authored::text(prompt, &prompt.speaker.persona),
+                persona: authored::text(prompt, &filled_persona(prompt)),
                 ..Self::default()
             };
         };
@@ -43,12 +44,11 @@ impl SpeakerTexts {
         };
 
         let mut persona: Vec<_> = lore(&[LorePlace::BeforeDescription]).collect();
-        match own_persona(&prompt.speaker, card) {
-            Some(own) => persona.push(own),
-            None => {
-                persona.extend(card.description(&macros));
-                persona.extend(card.personality(&macros));
-            }
+        if has_own_persona(&prompt.speaker, card) {
+            persona.push(filled_persona(prompt).into_owned());
+        } else {
+            persona.extend(card.description(&macros));
+            persona.extend(card.personality(&macros));
         }
         persona.extend(lore(&[LorePlace::AfterDescription, LorePlace::Personality]));
 
@@ -75,10 +75,22 @@ impl SpeakerTexts {
     }
 }
 
-/// The world file's persona for a character with a card. It takes precedence over the card's.
-fn own_persona(speaker: &Character, card: &Card) -> Option<String> {
-    let is_own = !speaker.persona.is_empty() && speaker.persona != card.persona();
-    is_own.then(|| speaker.persona.clone())
+/// True if the world file has a persona for a character with a card. It takes precedence over the card's.
+fn has_own_persona(speaker: &Character, card: &Card) -> bool {
+    !speaker.persona.is_empty() && speaker.persona != card.persona()
+}
+
+/// The world file's persona, with its macros expanded.
+fn filled_persona(prompt: &Prompt) -> Cow<'_, str> {
+    let persona = &prompt.speaker.persona;
+    if !persona.contains("{{") {
+        return persona.into();
+    }
+    let macros = MacroValues {
+        allowance: MacroAllowance::of(persona.len()),
+        ..prompt.macro_values()
+    };
+    macros.fill("persona", persona).into()
 }
 
 /// Cards may embed the program's own instructions. Those are left out, as the prompt already has them.

@@ -184,12 +184,18 @@ impl ChatLayout<'_> {
         ))
     }
 
-    /// People can see their own texts in a prompt even if they may not read the card, so their macros can't quote it.
+    /// People can see their own texts in a prompt even if they may not read the card, so their macros can't quote it, or
+    /// read a hidden value.
     fn macros_for_people(&self) -> MacroValues {
-        MacroValues {
+        let mut macros = MacroValues {
             shared: None,
             ..self.prompt.macro_values()
+        };
+        let values = self.prompt.plot.iter().map(|plot| &plot.values);
+        for (name, value) in values.flat_map(|values| values.rules.shown(values.known.clone())) {
+            macros.shared_mut().fix_variable(name, value.to_string());
         }
+        macros
     }
 
     /// Says which line to answer, when others have been said since.
