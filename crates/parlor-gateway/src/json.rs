@@ -216,6 +216,14 @@ pub struct World {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub mystery: Option<MysteryShape>,
+    /// True if it shows its players values, which `GET /me/playthroughs/{world}` has; omitted otherwise.
+    #[serde(
+        rename = "hasValues",
+        default,
+        skip_serializing_if = "std::ops::Not::not"
+    )]
+    #[schema(required = false)]
+    pub has_values: bool,
     /// The first lines of a talk need no account: see `POST /guests`.
     pub guests: bool,
     /// How people talk with its characters; null if they can't.
@@ -634,6 +642,7 @@ impl World {
             guests: world.visiting.guests,
             talk: TalkKind::of(world),
             mystery: MysteryShape::of(world),
+            has_values: world.plot.values.iter().any(|(_, rule)| !rule.is_hidden),
             rooms: matches!(Rooms::of(world), Ok(Some(_))),
             routing: Routing {
                 inbox: routing.inbox,

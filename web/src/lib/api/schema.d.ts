@@ -2367,6 +2367,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/worlds/{world}/players/{player}/saves": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * A player's saves
+         * @description Needs a backend's key or an administrator.
+         */
+        get: operations["saves_of_player"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/worlds/{world}/players/{player}/saves/{name}": {
         parameters: {
             query?: never;
@@ -2381,7 +2401,11 @@ export interface paths {
          */
         put: operations["save_for_player"];
         post?: never;
-        delete?: never;
+        /**
+         * Delete a player's save
+         * @description Needs a backend's key or an administrator.
+         */
+        delete: operations["delete_save_of_player"];
         options?: never;
         head?: never;
         patch?: never;
@@ -2425,6 +2449,31 @@ export interface paths {
         options?: never;
         head?: never;
         patch?: never;
+        trace?: never;
+    };
+    "/api/worlds/{world}/players/{player}/values": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * A player's values
+         * @description Needs a backend's key or an administrator.
+         */
+        get: operations["player_values"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        /**
+         * Set a player's values
+         * @description The others stay as they are. An answer may change a value at any time, so to add to one, send what you have read as
+         *     `expected`. Needs a backend's key or an administrator.
+         */
+        patch: operations["set_player_values"];
         trace?: never;
     };
     "/api/worlds/{world}/quarrels": {
@@ -2934,7 +2983,7 @@ export interface paths {
         };
         /**
          * Your playthrough of a world
-         * @description Its date, its talks and its saves. `/me/cases/{world}` has what you have found out.
+         * @description Its date, its values, its talks and its saves. `/me/cases/{world}` has what you have found out.
          */
         get: operations["read_playthrough"];
         put?: never;
@@ -2997,7 +3046,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Your rooms */
+        /** Your rooms, or all your talks */
         get: operations["list_rooms"];
         put?: never;
         /**
@@ -3039,7 +3088,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A room of yours */
+        /** A room or a chat of yours */
         get: operations["read_room"];
         put?: never;
         post?: never;
@@ -3261,7 +3310,7 @@ export interface paths {
         put?: never;
         /**
          * Have a character continue a line in a room
-         * @description As in a chat. It is written while somebody who heard it is connected, and comes to them as `changed`.
+         * @description It comes as `changed` to those who heard it. With `wait`, the response waits up to 25 seconds for it.
          */
         post: operations["continue_room_line"];
         delete?: never;
@@ -3322,7 +3371,8 @@ export interface paths {
         put?: never;
         /**
          * Regenerate an answer in a room
-         * @description As in a chat. It comes as `changed` to those who heard it.
+         * @description It comes as `changed` to those who heard it. With `wait`, the response waits up to 25 seconds for it. After a 202, read
+         *     the lines instead of repeating the request.
          */
         post: operations["regenerate_room_line"];
         delete?: never;
@@ -4055,7 +4105,7 @@ export interface components {
             /** @description What they are called; the username if they chose no name. */
             name: string;
             /** @description `user` or `admin`. */
-            role: string;
+            role: components["schemas"]["AccountRoleName"];
             /** @description The name that they sign in with. */
             username: string;
             /** @description The time zone in which characters count their days. Absent if none is known; they use UTC then. */
@@ -4081,6 +4131,8 @@ export interface components {
              */
             zone?: string | null;
         };
+        /** @enum {string} */
+        AccountRoleName: "user" | "admin";
         /**
          * @description Whom you accuse.
          * @example {
@@ -4093,7 +4145,7 @@ export interface components {
             /** @description The `id` of one of your notes for each question in the mystery's `evidence`, in their order. */
             evidence?: string[];
         };
-        /** @description Something that a character does. Parlor carries out nothing. */
+        /** @description Something that a character does. Parlor makes its declared change of values, and your program carries out the rest. */
         ActionShape: {
             /** @description They fit its parameters. */
             arguments: Record<string, never>;
@@ -4107,6 +4159,8 @@ export interface components {
             /** @description One of the world's actions. */
             name: string;
         };
+        /** @enum {string} */
+        ActivityName: "available" | "meditating";
         /** @description The result of adding a card to one's own characters. */
         AddedCard: {
             /** @description The character. */
@@ -4116,6 +4170,8 @@ export interface components {
             /** @description Which parts of the card are not used, and why. */
             warnings: string[];
         };
+        /** @enum {string} */
+        AnswerCauseName: "bad_key" | "unknown_model" | "no_credit" | "rate_limited" | "bad_request" | "filtered" | "line_filtered" | "prompt_filtered" | "out_of_bounds";
         /** @description The size and cost of a typical answer, once a talk or its past is long enough to fill the prompt. */
         AnswerEstimate: {
             /**
@@ -4153,6 +4209,8 @@ export interface components {
              */
             tokensOut: number;
         };
+        /** @enum {string} */
+        AnswerStateName: "writing" | "slow" | "stopped" | "broken_off" | "cut_off" | "too_slow" | "refused" | "unavailable" | "out_of_budget";
         /**
          * @description How to write and deliver the answer.
          * @example {
@@ -4164,44 +4222,34 @@ export interface components {
             instruction?: string | null;
             /** @description True: server-sent events, as with `Accept: text/event-stream`. */
             stream?: boolean | null;
+            /** @description True: a route of rooms waits for the answer, as one of chats always does. */
+            wait?: boolean | null;
         };
         /** @description A line and the character's answer. */
         AnsweredLine: {
             answer?: components["schemas"]["LineShape"] | null;
-            /**
-             * @description The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
-             *     `bad_request`; or, for a provider's content filter, `filtered`, `line_filtered` or `prompt_filtered`.
-             */
-            cause?: string | null;
+            cause?: components["schemas"]["AnswerCauseName"] | null;
             /** @description The line that was answered; for a regenerated or continued line, its previous state. */
             line: components["schemas"]["LineShape"];
             /** @description The same in a sentence for the person. */
             message?: string | null;
-            /**
-             * @description Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `cut_off`, `too_slow`, `refused`,
-             *     `unavailable` or `out_of_budget`.
-             */
-            state?: string | null;
+            state?: components["schemas"]["AnswerStateName"] | null;
+            /** @description Your values afterwards; omitted if the world shows its players none. */
+            values?: components["schemas"]["ValuesShape"];
         };
         /** @description A line of a room, and what the characters said to it. */
         AnsweredRoomLine: {
             answer?: components["schemas"]["RoomLineShape"] | null;
             /** @description The answers, and what characters said to those; oldest first. Empty if no character felt addressed. */
             answers: components["schemas"]["RoomLineShape"][];
-            /**
-             * @description The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
-             *     `bad_request`; or, for a provider's content filter, `filtered`, `line_filtered` or `prompt_filtered`.
-             */
-            cause?: string | null;
-            /** @description The line that was answered. */
+            cause?: components["schemas"]["AnswerCauseName"] | null;
+            /** @description The line that was answered; for a regenerated or continued line, its previous state. */
             line: components["schemas"]["RoomLineShape"];
             /** @description The same in a sentence for the person. */
             message?: string | null;
-            /**
-             * @description Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `cut_off`, `too_slow`, `refused`,
-             *     `unavailable` or `out_of_budget`.
-             */
-            state?: string | null;
+            state?: components["schemas"]["AnswerStateName"] | null;
+            /** @description Your values afterwards; omitted if the world shows its players none. */
+            values?: components["schemas"]["ValuesShape"];
         };
         /**
          * @description One of a backend's users.
@@ -4373,8 +4421,7 @@ export interface components {
         BotAsk: {
             /** @description List the items after this name or cursor. */
             after?: string | null;
-            /** @description A timeline by `time` or by `interest`. */
-            by?: string | null;
+            by?: components["schemas"]["TimelineOrderName"] | null;
             /**
              * Format: uuid
              * @description In this conversation.
@@ -4412,11 +4459,7 @@ export interface components {
             to?: string | null;
             /** @description About what. */
             topic?: string | null;
-            /**
-             * @description The kind of request: `register`, `list`, `inboxes`, `renew`, `leave`, `open`, `say`, `post`, `reply`, `repost`,
-             *     `like`, `follow`, `unfollow`, `feed`, `profile`, `posts`, `replies`, `timeline` or `trends`.
-             */
-            type?: string | null;
+            type?: components["schemas"]["BotRequestName"] | null;
             /** @description Slug of the world. Defaults to the first world with bots. */
             world?: string | null;
         };
@@ -4432,6 +4475,8 @@ export interface components {
             /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
+        /** @enum {string} */
+        BotRequestName: "register" | "list" | "inboxes" | "renew" | "leave" | "open" | "say" | "post" | "reply" | "repost" | "like" | "follow" | "unfollow" | "feed" | "profile" | "posts" | "replies" | "timeline" | "trends";
         /** @description What a world may spend and has spent today. */
         Budget: {
             /** @description Requests. */
@@ -4774,11 +4819,8 @@ export interface components {
             tags: string[];
             /** @description The URL of a small version of their picture; null if there is none. */
             thumbnail: string | null;
-            /**
-             * @description `public`, `unlisted` or `private`.
-             * @example public
-             */
-            visibility: string;
+            /** @description `public`, `unlisted` or `private`. */
+            visibility: components["schemas"]["VisibilityName"];
             /** @description Slug of the world. */
             world: string;
         };
@@ -4901,7 +4943,7 @@ export interface components {
              */
             preselect?: boolean;
             /** @description `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`. */
-            provider: string;
+            provider: components["schemas"]["ProviderName"];
             /**
              * @description The ID of the workspace, for a key of Anthropic's that is not tied to one. An empty text means none. If it and
              *     `key` are left out, the one that is kept for this address is used.
@@ -4977,7 +5019,7 @@ export interface components {
         /** @description A companion. */
         Creature: {
             /** @description `available` or `meditating`. */
-            activity: string;
+            activity: components["schemas"]["ActivityName"];
             /**
              * Format: date-time
              * @description When its meditation ends.
@@ -5049,7 +5091,7 @@ export interface components {
             /** @description Its name at the provider. */
             model: string;
             /** @description `gemini`, `openai`, `anthropic` or `ollama`. */
-            provider: string;
+            provider: components["schemas"]["ProviderName"];
         };
         /** @description What one world asked of one model on one day. */
         DayUsage: {
@@ -5208,6 +5250,8 @@ export interface components {
             /** @description Why it does not. */
             why: string | null;
         };
+        /** @enum {string} */
+        DifficultyName: "easy" | "normal" | "hard";
         /**
          * @description A world that a language model drafts, or has drafted.
          * @example {
@@ -5245,6 +5289,8 @@ export interface components {
             mystery: boolean;
             /** @description The slug of its world. */
             name: string;
+            /** @description How the draft departs from your idea; omitted if it doesn't. */
+            notice?: string;
             /** @description Its parts, in the order in which they are filled in. */
             parts: components["schemas"]["DraftingPart"][];
             /**
@@ -5437,11 +5483,8 @@ export interface components {
              * @description The present version. Send it with a change, so that the change overwrites no other.
              */
             version: number;
-            /**
-             * @description `public`, `unlisted` or `private`.
-             * @example private
-             */
-            visibility: string;
+            /** @description `public`, `unlisted` or `private`. */
+            visibility: components["schemas"]["VisibilityName"];
         };
         /**
          * @description A change to one entry. What is left out stays.
@@ -5497,8 +5540,10 @@ export interface components {
             /** @description Its name. */
             name: string;
             /** @description `direct`, `topic` or `fanout`. */
-            type: string;
+            type: components["schemas"]["ExchangeTypeName"];
         };
+        /** @enum {string} */
+        ExchangeTypeName: "direct" | "topic" | "fanout";
         /** @description An attempt to win a runaway back. */
         ExportedAttempt: {
             /**
@@ -5517,7 +5562,7 @@ export interface components {
              */
             companion: string;
             /** @description The difficulty after the attempt: `easy`, `normal` or `hard`. */
-            difficulty: string;
+            difficulty: components["schemas"]["DifficultyName"];
             /** @description The `Idempotency-Key` of the request. */
             key: string;
             /**
@@ -5556,7 +5601,7 @@ export interface components {
         /** @description A companion. */
         ExportedCompanion: {
             /** @description `available` or `meditating`. */
-            activity: string;
+            activity: components["schemas"]["ActivityName"];
             /**
              * Format: date-time
              * @description When it came, or came back.
@@ -5662,11 +5707,8 @@ export interface components {
              * @description How often it was changed; omitted if it never was.
              */
             revision?: number | null;
-            /**
-             * @description `user` or `ai`.
-             * @example ai
-             */
-            role: string;
+            /** @description `user` or `ai`. */
+            role: components["schemas"]["SpeakerRole"];
             /**
              * @description The facts that the character has told with it, and that were new to a listener: each by its `id` in the
              *     world file, or else by its UUID.
@@ -5678,7 +5720,10 @@ export interface components {
             unmatched?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
-            /** @description Ids of the actions that were withdrawn when it was regenerated. */
+            /**
+             * @description Ids of the actions that were withdrawn when it was regenerated. An action that changes values is also
+             *     withdrawn when another version is chosen, or the line is deleted.
+             */
             withdrawn?: string[];
         };
         /** @description Who somebody is in their talks. */
@@ -5699,6 +5744,8 @@ export interface components {
         ExportedPlaythrough: {
             /** @description The words of the facts that the game gave them as text. */
             givenFacts: string[];
+            /** @description The values that the world shows them; omitted if there are none, and while the world is closed. */
+            values?: components["schemas"]["ValuesShape"];
             /** @description Slug of the world. */
             world: string;
         };
@@ -5719,7 +5766,7 @@ export interface components {
             /** @description Slug of the character that it is a copy of. */
             character: string;
             /** @description How hard it is to win it back: `easy`, `normal` or `hard`. */
-            difficulty: string;
+            difficulty: components["schemas"]["DifficultyName"];
             /**
              * Format: uuid
              * @description Its id.
@@ -5759,11 +5806,8 @@ export interface components {
             character: string | null;
             /** @description The words. */
             content: string;
-            /**
-             * @description `user` or `ai`.
-             * @example ai
-             */
-            role: string;
+            /** @description `user` or `ai`. */
+            role: components["schemas"]["SpeakerRole"];
             /**
              * Format: date-time
              * @description When it was said.
@@ -5805,7 +5849,7 @@ export interface components {
              */
             persona?: string;
             /** @description `short`, `medium` or `long`; left out if no length of reply was chosen. */
-            replyLength?: string;
+            replyLength?: components["schemas"]["ReplyLengthName"];
             /** @description It recalls no other talk, and is recalled in none. Left out if that isn't so. */
             separate?: boolean;
             /** @description Whether it is a story; left out if that was not chosen. */
@@ -5871,6 +5915,8 @@ export interface components {
             /** @description False if no character is to know it. */
             on: boolean;
         };
+        /** @enum {string} */
+        FaultName: "delay" | "double" | "reorder" | "lose" | "cut" | "disk-full" | "slow" | "broker-away";
         /**
          * @description The settings of a fault; all are optional.
          * @example {
@@ -5895,7 +5941,7 @@ export interface components {
             /** @description How long it holds a message. */
             by?: string | null;
             /** @description `delay`, `double`, `reorder`, `lose`, `cut`, `disk-full`, `slow` or `broker-away`. */
-            kind: string;
+            kind: components["schemas"]["FaultName"];
             /** @description It is on now. */
             on: boolean;
             /**
@@ -5950,7 +5996,7 @@ export interface components {
             /** @description The names of its models. */
             models: string[];
             /** @description The provider to connect it as. */
-            provider: string;
+            provider: components["schemas"]["ProviderName"];
             /** @description `Ollama`, `LM Studio` or `llama.cpp`. */
             title: string;
         };
@@ -5973,11 +6019,8 @@ export interface components {
             lineId: string;
             /** Format: int32 */
             order: number;
-            /**
-             * @description `user` or `ai`.
-             * @example ai
-             */
-            role: string;
+            /** @description `user` or `ai`. */
+            role: components["schemas"]["SpeakerRole"];
             /** @description Who said it. */
             speaker: string;
             /**
@@ -6019,20 +6062,14 @@ export interface components {
             slug: string;
             /** @description True if a new chat with them is a story rather than real life, unless it is begun with another `story`. */
             story: boolean;
-            /**
-             * @description How a language model writes for them: `roleplay` or `line`.
-             * @example roleplay
-             */
-            style: string;
+            /** @description How a language model writes for them: `roleplay` or `line`. */
+            style: components["schemas"]["StyleName"];
             /** @description Who they are, for a language model, as the owner wrote it; only for the owner. */
             system_prompt?: string | null;
             /** @description The URL of a small version of their picture; null if there is none. */
             thumbnail: string | null;
-            /**
-             * @description Who may see and talk with them: `public`, `unlisted` or `private`.
-             * @example public
-             */
-            visibility: string;
+            /** @description Who may see and talk with them: `public`, `unlisted` or `private`. */
+            visibility: components["schemas"]["VisibilityName"];
             /** @description Slug of the world. */
             world: string;
             /** @description True if their world is closed, so that only their owner can meet them, whatever their `visibility`. */
@@ -6108,8 +6145,12 @@ export interface components {
              */
             id: string;
             /** @description `program` (a refresh token) or `browser` (a cookie). */
-            kind: string;
+            kind: components["schemas"]["GrantKindName"];
         };
+        /** @enum {string} */
+        GrantKindName: "program" | "browser";
+        /** @enum {string} */
+        GrantTypeName: "password" | "refresh_token";
         /** @description What a guest may still do. */
         Guest: {
             /**
@@ -6288,7 +6329,7 @@ export interface components {
              */
             deliveredPerSecond: number;
             /** @description What has an inbox in this world: `character`, `conversation`, `place` or `shared`. */
-            kind: string;
+            kind: components["schemas"]["InboxKindName"];
             /** @description Queue or topic. */
             name: string;
             /**
@@ -6309,6 +6350,8 @@ export interface components {
             /** @description Slug of its world. */
             world: string;
         };
+        /** @enum {string} */
+        InboxKindName: "character" | "conversation" | "place" | "shared";
         /** @description A message with everything known about its delivery. */
         InspectedMessage: {
             /** @description All that was sent, those who overheard it last. */
@@ -6383,11 +6426,8 @@ export interface components {
             content: string;
             /** @description Who said it. */
             from: string;
-            /**
-             * @description `user` or `ai`.
-             * @example ai
-             */
-            role: string;
+            /** @description `user` or `ai`. */
+            role: components["schemas"]["SpeakerRole"];
         };
         /** @description How long replies took, in milliseconds; null without replies. */
         LatencyMs: {
@@ -6534,6 +6574,8 @@ export interface components {
              * @description Pass it as `after` to get the next page; null on the last page.
              */
             nextAfter: number | null;
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
+            nextCursor: string | null;
         };
         /** @description One line of a session. */
         LineShape: {
@@ -6547,7 +6589,10 @@ export interface components {
             deleted?: boolean | null;
             /** @description True if a fallback dialect wrote it instead of the character's own. */
             fallback: boolean;
-            /** @description The name that you had when you said it, if you have changed your persona since. */
+            /**
+             * @description The name that you had when you said it, if you have changed your persona since. Once the chat has become a room,
+             *     every line has its speaker's name.
+             */
             from?: string | null;
             /** @description True if its prompt had neither some earlier lines of the talk nor a summary of them. */
             gap?: boolean;
@@ -6570,11 +6615,8 @@ export interface components {
              * @description How often it was changed; omitted if it never was.
              */
             revision?: number | null;
-            /**
-             * @description `user` or `ai`.
-             * @example ai
-             */
-            role: string;
+            /** @description `user` or `ai`. */
+            role: components["schemas"]["SpeakerRole"];
             /**
              * Format: date-time
              * @description When it was said.
@@ -6591,14 +6633,12 @@ export interface components {
             unmatched?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
-            /** @description Ids of the actions that were withdrawn when it was regenerated. */
-            withdrawn?: string[];
             /**
-             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `filtered`,
-             *     `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
-             *     Frames and exports don't have this field.
+             * @description Ids of the actions that were withdrawn when it was regenerated. An action that changes values is also
+             *     withdrawn when another version is chosen, or the line is deleted.
              */
-            withheld?: string | null;
+            withdrawn?: string[];
+            withheld?: components["schemas"]["WithheldReasonName"] | null;
         };
         /** @description One page of a list. */
         List_BundledWorld: {
@@ -6797,6 +6837,8 @@ export interface components {
                 mystery: boolean;
                 /** @description The slug of its world. */
                 name: string;
+                /** @description How the draft departs from your idea; omitted if it doesn't. */
+                notice?: string;
                 /** @description Its parts, in the order in which they are filled in. */
                 parts: components["schemas"]["DraftingPart"][];
                 /**
@@ -6849,7 +6891,7 @@ export interface components {
                  */
                 deliveredPerSecond: number;
                 /** @description What has an inbox in this world: `character`, `conversation`, `place` or `shared`. */
-                kind: string;
+                kind: components["schemas"]["InboxKindName"];
                 /** @description Queue or topic. */
                 name: string;
                 /**
@@ -6944,7 +6986,7 @@ export interface components {
                 /** @description The place that they are bound for (display name), where `to` is only on the way there; else null. */
                 boundFor: string | null;
                 /** @description Who decided: `start`, `script`, `model` or `hand`. */
-                by: string;
+                by: components["schemas"]["MoverName"];
                 /** @description Who goes (display names). Nobody at the start of a group. */
                 characters: string[];
                 /** @description The outcome. */
@@ -6975,7 +7017,7 @@ export interface components {
                 /** @description Their slugs, in the same order. */
                 slugs: string[];
                 /** @description `sent` (on the way) or `arrived`. */
-                state: string;
+                state: components["schemas"]["MoveStateName"];
                 /** @description The storyline of which the scene is a part; left out if it stands alone. */
                 storyline?: components["schemas"]["StorylinePart"];
                 /** @description To where (display name). */
@@ -7015,7 +7057,7 @@ export interface components {
                  */
                 id: string;
                 /** @description `runaway`, `recovered` or `rare_event`. */
-                kind: string;
+                kind: components["schemas"]["NotificationKindName"];
                 /**
                  * Format: date-time
                  * @description When it was read; null: not yet.
@@ -7090,7 +7132,7 @@ export interface components {
                  */
                 id: string;
                 /** @description `post`, `reply`, or `repost` (passed on word for word). */
-                kind: string;
+                kind: components["schemas"]["PostKindName"];
                 /**
                  * Format: int32
                  * @description How many like it. For a repost, this count and the next two are the original's.
@@ -7176,7 +7218,7 @@ export interface components {
                 /** @description True if a supervisor can stop and start it. */
                 supervised: boolean;
                 /** @description Its desired state: `running` or `stopped`. */
-                wanted: string;
+                wanted: components["schemas"]["WantedStateName"];
                 /** @description Slugs of the worlds that it serves. */
                 worlds: string[];
             }[];
@@ -7200,7 +7242,7 @@ export interface components {
                  */
                 creatureId: string;
                 /** @description `easy`, `normal` or `hard`. */
-                difficulty: string;
+                difficulty: components["schemas"]["DifficultyName"];
                 /** @description Its name. */
                 name: string;
                 /**
@@ -7227,7 +7269,7 @@ export interface components {
             /** @description The items. */
             items: {
                 /** @description Where the topic comes from: `topic` (the pool), `absence` (you were missed), `rare_event`. */
-                about: string;
+                about: components["schemas"]["TopicSourceName"];
                 /**
                  * Format: int32
                  * @description Coins that were found.
@@ -7302,6 +7344,8 @@ export interface components {
             data: unknown;
             /** @description The talks under their new ids: first the chats and then the rooms, each oldest first. */
             talks: components["schemas"]["PlaythroughTalk"][];
+            /** @description Omitted if the world has none that you may see. */
+            values?: components["schemas"]["ValuesShape"];
         };
         /**
          * @description Username and password, as the password grant of OAuth 2 sends them. With `grant_type` set to
@@ -7312,8 +7356,7 @@ export interface components {
          *     }
          */
         Login: {
-            /** @description `password` (the default) or `refresh_token`. */
-            grant_type?: string | null;
+            grant_type?: components["schemas"]["GrantTypeName"] | null;
             /** @description Their password. */
             password?: string;
             /** @description With `grant_type=refresh_token`: the refresh token. */
@@ -7556,7 +7599,7 @@ export interface components {
         /** @description Why no model can be connected. */
         ModelObstacle: {
             /** @description `model_is_set`, `roles_apart` or `recording`. */
-            code: string;
+            code: components["schemas"]["ObstacleName"];
             /** @description The reason and the remedy, for people. */
             detail: string;
         };
@@ -7659,7 +7702,7 @@ export interface components {
             /** @description The place that they are bound for (display name), where `to` is only on the way there; else null. */
             boundFor: string | null;
             /** @description Who decided: `start`, `script`, `model` or `hand`. */
-            by: string;
+            by: components["schemas"]["MoverName"];
             /** @description Who goes (display names). Nobody at the start of a group. */
             characters: string[];
             /** @description The outcome. */
@@ -7690,7 +7733,7 @@ export interface components {
             /** @description Their slugs, in the same order. */
             slugs: string[];
             /** @description `sent` (on the way) or `arrived`. */
-            state: string;
+            state: components["schemas"]["MoveStateName"];
             /** @description The storyline of which the scene is a part; left out if it stands alone. */
             storyline?: components["schemas"]["StorylinePart"];
             /** @description To where (display name). */
@@ -7717,6 +7760,10 @@ export interface components {
             /** @description Slug or name of the place. */
             to?: string;
         };
+        /** @enum {string} */
+        MoveStateName: "sent" | "arrived";
+        /** @enum {string} */
+        MoverName: "start" | "script" | "model" | "hand";
         /** @description A case to solve; see `/me/cases/{world}`. */
         MysteryShape: {
             /** @description What a player knows at the start. */
@@ -7810,8 +7857,7 @@ export interface components {
              * @description The id of the persona that you appear as. Without one, you are your default persona, or else yourself.
              */
             persona?: string | null;
-            /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
-            reply_length?: string | null;
+            reply_length?: components["schemas"]["ReplyLengthName"] | null;
             /** @description True: it recalls no other talk, and is recalled in none. This can be changed later. */
             separate?: boolean | null;
             /**
@@ -7866,7 +7912,7 @@ export interface components {
              */
             id: string;
             /** @description `runaway`, `recovered` or `rare_event`. */
-            kind: string;
+            kind: components["schemas"]["NotificationKindName"];
             /**
              * Format: date-time
              * @description When it was read; null: not yet.
@@ -7875,6 +7921,8 @@ export interface components {
             /** @description The sentence. */
             text: string;
         };
+        /** @enum {string} */
+        NotificationKindName: "runaway" | "recovered" | "rare_event";
         /** @description One of the greetings of a character's card. */
         NumberedGreeting: {
             /** @description Pass it as a talk's `greeting`; 0 is the card's first message. */
@@ -7882,6 +7930,8 @@ export interface components {
             /** @description The words, to the caller. */
             text: string;
         };
+        /** @enum {string} */
+        ObstacleName: "model_is_set" | "roles_apart" | "recording";
         /** @description The open worlds. */
         OpenWorlds: {
             /**
@@ -8194,6 +8244,25 @@ export interface components {
              */
             trust: number | null;
         };
+        /**
+         * @description The values to set. Nothing is set unless the player has those in `expected`.
+         * @example {
+         *       "values": {
+         *         "coins": 9
+         *       },
+         *       "expected": {
+         *         "coins": 6
+         *       }
+         *     }
+         */
+        PlayerValueChange: {
+            expected?: components["schemas"]["ValuesShape"];
+            values: components["schemas"]["ValuesShape"];
+        };
+        /** @description All of a player's values, the hidden ones too. */
+        PlayerValueList: {
+            values: components["schemas"]["ValuesShape"];
+        };
         /** @description One player's state in one world. */
         PlaythroughShape: {
             /**
@@ -8205,6 +8274,8 @@ export interface components {
             saves: components["schemas"]["SaveShape"][];
             /** @description Most recently active first. */
             talks: components["schemas"]["PlaythroughTalk"][];
+            /** @description Omitted if the world shows its players none. */
+            values?: components["schemas"]["ValuesShape"];
         };
         /** @description A talk of a playthrough. */
         PlaythroughTalk: {
@@ -8215,8 +8286,8 @@ export interface components {
              * @description Its id.
              */
             id: string;
-            /** @description `chat` (under `/me/sessions`) or `room` (under `/me/rooms`). */
-            kind: string;
+            /** @description `chat` or `room`. Both are under `/me/rooms`. */
+            kind: components["schemas"]["TalkKind"];
             /**
              * Format: uuid
              * @description After loading: the id that it had when it was saved.
@@ -8260,7 +8331,7 @@ export interface components {
              */
             id: string;
             /** @description `post`, `reply`, or `repost` (passed on word for word). */
-            kind: string;
+            kind: components["schemas"]["PostKindName"];
             /**
              * Format: int32
              * @description How many like it. For a repost, this count and the next two are the original's.
@@ -8284,6 +8355,8 @@ export interface components {
             /** @description The words. */
             text: string;
         };
+        /** @enum {string} */
+        PostKindName: "post" | "reply" | "repost";
         /**
          * @description Why a request was not carried out (RFC 9457).
          * @example {
@@ -8387,6 +8460,8 @@ export interface components {
         ProviderModels: {
             items: string[];
         };
+        /** @enum {string} */
+        ProviderName: "gemini" | "openai" | "anthropic" | "ollama";
         /**
          * @description A provider, and how to get in.
          * @example {
@@ -8399,7 +8474,7 @@ export interface components {
             /** @description If it is left out, the key that the server has for this very address is used. */
             key?: string | null;
             /** @description `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`. */
-            provider: string;
+            provider: components["schemas"]["ProviderName"];
             /**
              * @description The ID of the workspace, for a key of Anthropic's that is not tied to one. An empty text means none. If it and
              *     `key` are left out, the one that is kept for this address is used.
@@ -8422,6 +8497,8 @@ export interface components {
             /** @description What they were talking about at the time of the first of these. */
             topic: string | null;
         };
+        /** @enum {string} */
+        ReachName: "public" | "network" | "machine" | "unknown";
         /**
          * @description Whether all dependencies are available.
          * @example {
@@ -8443,8 +8520,10 @@ export interface components {
             /** @description Which role answers. */
             role: string;
             /** @description `ready` or `unready`. */
-            status: string;
+            status: components["schemas"]["ReadinessName"];
         };
+        /** @enum {string} */
+        ReadinessName: "ready" | "unready";
         /** @description An embedding model. */
         RecallModel: {
             /** @description The host that receives the lines. */
@@ -8524,6 +8603,8 @@ export interface components {
             /** @description 3 to 64 letters, digits and `. _ - @ +`; unique, ignoring case. */
             username?: string;
         };
+        /** @enum {string} */
+        ReplyLengthName: "auto" | "short" | "medium" | "long";
         /**
          * @description A process of a role.
          * @example {
@@ -8579,7 +8660,7 @@ export interface components {
             /** @description True if a supervisor can stop and start it. */
             supervised: boolean;
             /** @description Its desired state: `running` or `stopped`. */
-            wanted: string;
+            wanted: components["schemas"]["WantedStateName"];
             /** @description Slugs of the worlds that it serves. */
             worlds: string[];
         };
@@ -8603,6 +8684,8 @@ export interface components {
         RoomLineList: {
             /** @description Oldest first. */
             items: components["schemas"]["RoomLineShape"][];
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
+            nextCursor: string | null;
         };
         /** @description A line of a room. */
         RoomLineShape: {
@@ -8654,11 +8737,8 @@ export interface components {
              * @description How often it was changed; omitted if it never was.
              */
             revision?: number | null;
-            /**
-             * @description `user` or `ai`.
-             * @example ai
-             */
-            role: string;
+            /** @description `user` or `ai`. */
+            role: components["schemas"]["SpeakerRole"];
             /**
              * Format: int32
              * @description Their seat.
@@ -8684,19 +8764,19 @@ export interface components {
             versions?: string[] | null;
             /** @description Only they heard it. */
             whisper: boolean;
-            /** @description Ids of the actions that were withdrawn when it was regenerated. */
-            withdrawn?: string[];
             /**
-             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `filtered`,
-             *     `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
-             *     Frames and exports don't have this field.
+             * @description Ids of the actions that were withdrawn when it was regenerated. An action that changes values is also
+             *     withdrawn when another version is chosen, or the line is deleted.
              */
-            withheld?: string | null;
+            withdrawn?: string[];
+            withheld?: components["schemas"]["WithheldReasonName"] | null;
         };
         /** @description Somebody's rooms. */
         RoomList: {
-            /** @description Most recently active first. */
+            /** @description The rooms, most recently active first, and then any chats, newest first. */
             items: components["schemas"]["RoomShape"][];
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
+            nextCursor: string | null;
         };
         /** @description A person or a character with a seat. */
         RoomMemberShape: {
@@ -8717,7 +8797,7 @@ export interface components {
             /** @description They hear what is said at the table. */
             present: boolean;
             /** @description `user` or `ai`. */
-            role: string;
+            role: components["schemas"]["SpeakerRole"];
             /**
              * Format: int32
              * @description Tells members apart.
@@ -8777,8 +8857,7 @@ export interface components {
             persona?: string | null;
             /** @description Join those who are at the place of this slug. */
             place?: string | null;
-            /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
-            reply_length?: string | null;
+            reply_length?: components["schemas"]["ReplyLengthName"] | null;
             /** @description True: it recalls no other talk, and is recalled in none. This can be changed later. */
             separate?: boolean | null;
             /**
@@ -8819,7 +8898,7 @@ export interface components {
             members: components["schemas"]["RoomMemberShape"][];
             /** @description Name of the place at which its owner joined in. */
             place: string | null;
-            /** @description The title shown in lists. */
+            /** @description The title shown in lists. That of a chat is empty before anything was said. */
             title: string;
             /**
              * Format: date-time
@@ -8843,7 +8922,7 @@ export interface components {
             /** @description The exchange. */
             exchange: components["schemas"]["Exchange"];
             /** @description What has an inbox: `character`, `conversation`, `place` or `shared`. */
-            inbox: string;
+            inbox: components["schemas"]["InboxKindName"];
             /** @description Template of the routing key. */
             key: string;
             /** @description Template of the queue or topic. */
@@ -8880,7 +8959,7 @@ export interface components {
              */
             creatureId: string;
             /** @description `easy`, `normal` or `hard`. */
-            difficulty: string;
+            difficulty: components["schemas"]["DifficultyName"];
             /** @description Its name. */
             name: string;
             /**
@@ -8948,11 +9027,16 @@ export interface components {
             /** @description Who alone hears it, in the form of `to`; or true for those in `to`. */
             whisper?: unknown;
         };
+        /** @description A player's saves in one world. */
+        SaveList: {
+            /** @description Newest first. */
+            items: components["schemas"]["SaveShape"][];
+        };
         /**
          * @description What is saved besides the playthrough.
          * @example {
          *       "data": {
-         *         "coins": 3
+         *         "place": "cellar"
          *       }
          *     }
          */
@@ -9079,11 +9163,8 @@ export interface components {
              * @description Lines said.
              */
             lines: number;
-            /**
-             * @description ACTIVE while somebody is connected, else CLOSED.
-             * @example CLOSED
-             */
-            status: string;
+            /** @description ACTIVE while somebody is connected, else CLOSED. */
+            status: components["schemas"]["ConversationStatus"];
             /** @description The URL of the character's thumbnail, if they have a picture. */
             thumbnail?: string;
             /** @description What it is about; null before anything was said. */
@@ -9132,7 +9213,7 @@ export interface components {
              * @description `public` if the setting `public_url` is set, `network` if the server listens in its machine's networks, `machine` if
              *     it listens only on that machine, and otherwise `unknown`.
              */
-            reach: string;
+            reach: components["schemas"]["ReachName"];
         };
         /** @description What there is to see. Both are null if something is already going on, or nothing can begin. */
         Sight: {
@@ -9336,6 +9417,8 @@ export interface components {
             /** @description The storyline's title. */
             title: string;
         };
+        /** @enum {string} */
+        StyleName: "roleplay" | "line";
         /**
          * @description Your own text for the summary of a story.
          * @example {
@@ -9410,7 +9493,7 @@ export interface components {
         /** @description A conversation among somebody's companions. */
         Talk: {
             /** @description Where the topic comes from: `topic` (the pool), `absence` (you were missed), `rare_event`. */
-            about: string;
+            about: components["schemas"]["TopicSourceName"];
             /**
              * Format: int32
              * @description Coins that were found.
@@ -9489,7 +9572,7 @@ export interface components {
              */
             persona?: string;
             /** @description `short`, `medium` or `long`; left out if no length of reply was chosen. */
-            reply_length?: string;
+            reply_length?: components["schemas"]["ReplyLengthName"];
             /** @description It recalls no other talk, and is recalled in none. Left out if that isn't so. */
             separate?: boolean;
             /**
@@ -9546,8 +9629,7 @@ export interface components {
              *     chooses their own.
              */
             persona?: string | null;
-            /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
-            reply_length?: string | null;
+            reply_length?: components["schemas"]["ReplyLengthName"] | null;
             /** @description True: it recalls no other talk, and is recalled in none. False undoes that, also for what has been said. */
             separate?: boolean | null;
             /**
@@ -9584,6 +9666,8 @@ export interface components {
             /** @description Null if it answered with nothing that a character could say. */
             reply: string | null;
         };
+        /** @enum {string} */
+        TimelineOrderName: "time" | "interest";
         /**
          * @description What keeps a program signed in (RFC 6749, section 5.1).
          * @example {
@@ -9611,6 +9695,8 @@ export interface components {
             /** @description The characters for whom anything is offered. */
             topics: components["schemas"]["CharacterTopics"][];
         };
+        /** @enum {string} */
+        TopicSourceName: "topic" | "absence" | "rare_event";
         /**
          * @description A word or a topic that is being talked about.
          * @example {
@@ -9699,7 +9785,7 @@ export interface components {
              */
             expires_at: string;
             /** @description `user` or `admin` */
-            role: string;
+            role: components["schemas"]["AccountRoleName"];
             /**
              * Format: uuid
              * @description Id of the account.
@@ -9718,6 +9804,20 @@ export interface components {
             /** @description The access token. Defaults to the one in `Authorization`. */
             token?: string | null;
         };
+        /** @description A flag or a whole number. */
+        ValueShape: boolean | number;
+        /**
+         * @description A player's values by name.
+         * @example {
+         *       "coins": 6,
+         *       "has_room": false
+         *     }
+         */
+        ValuesShape: {
+            [key: string]: components["schemas"]["ValueShape"];
+        };
+        /** @enum {string} */
+        VisibilityName: "public" | "unlisted" | "private";
         /** @description A place that a character visited recently. */
         VisitedPlace: {
             /** Format: date-time */
@@ -9760,12 +9860,7 @@ export interface components {
              *     visibility stays as it is.
              */
             restore?: number | null;
-            /**
-             * @description How a language model writes for them: `roleplay` (with paragraphs and *actions*) or `line` (about one spoken
-             *     line). Defaults to `roleplay`.
-             * @example roleplay
-             */
-            style?: string | null;
+            style?: components["schemas"]["StyleName"] | null;
             /** @description Who they are and how they talk, for a language model; at most 20,000 characters. */
             system_prompt?: string | null;
             text?: components["schemas"]["CardTextShape"] | null;
@@ -9774,11 +9869,7 @@ export interface components {
              * @description In a change: the `version` that was edited. If the character has been saved since, nothing is changed.
              */
             version?: number | null;
-            /**
-             * @description Who may see and talk with them: `public`, `unlisted` or `private`. Defaults to `private`.
-             * @example private
-             */
-            visibility?: string | null;
+            visibility?: components["schemas"]["VisibilityName"] | null;
             /**
              * @description A whole card of version 3, as `POST /api/characters/read-card` gives it. It replaces the character's card, and
              *     the other fields are applied to it. Its name, likes, owner, visibility and dialect are not taken.
@@ -9799,6 +9890,10 @@ export interface components {
             pinned?: boolean | null;
             text: string;
         };
+        /** @enum {string} */
+        WantedStateName: "running" | "stopped";
+        /** @enum {string} */
+        WithheldReasonName: "taken_back" | "removed" | "hidden" | "filtered" | "forgotten" | "rewound" | "private";
         /** @description Somebody who knows it, with the line from which they learned it. */
         WitnessShape: {
             /**
@@ -9861,10 +9956,12 @@ export interface components {
              * @description Which of these it is: `world`, `session` or `room`. Or `fact`: then its audience are the first witnesses, and one
              *     from the world file has the time 1970-01-01.
              */
-            talk: string;
+            talk: components["schemas"]["WitnessedTalkName"];
             /** @description The words. */
             text: string;
         };
+        /** @enum {string} */
+        WitnessedTalkName: "world" | "session" | "room" | "fact";
         /**
          * @description A world.
          * @example {
@@ -9910,13 +10007,15 @@ export interface components {
             /** @description One sentence about it. */
             about: string;
             /** @description Who may enter: anybody (`open`) or signed-in people (`session`). */
-            access: string;
+            access: components["schemas"]["WorldAccessName"];
             /** @description `GET` paths that start a conversation. */
             aliases: string[];
             /** @description Slugs of the characters that the caller may see. */
             characters: string[];
             /** @description The first lines of a talk need no account: see `POST /guests`. */
             guests: boolean;
+            /** @description True if it shows its players values, which `GET /me/playthroughs/{world}` has; omitted otherwise. */
+            hasValues?: boolean;
             /** @description The longest line that a person may say, in bytes of UTF-8. */
             lineBytesMax: number;
             /** @description The caller may pause it, set its pace and close its conversations. */
@@ -9956,6 +10055,8 @@ export interface components {
             /** @description Its display name. */
             title: string;
         };
+        /** @enum {string} */
+        WorldAccessName: "open" | "session";
         /**
          * @description A file that was added to a world.
          * @example {
@@ -10483,7 +10584,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["BotAsk"];
             };
@@ -11059,7 +11160,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["Wanted"];
             };
@@ -11192,7 +11293,7 @@ export interface operations {
             cookie?: never;
         };
         /** @description The card; its content type is ignored. */
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/octet-stream": string;
             };
@@ -11452,7 +11553,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["Wanted"];
             };
@@ -11584,7 +11685,7 @@ export interface operations {
                  * @description `png` converts the picture if necessary, `json` leaves it out, and `lorebook` gives only the lorebook.
                  * @example png
                  */
-                format?: string;
+                format?: "png" | "json" | "lorebook";
             };
             header?: never;
             path: {
@@ -11874,7 +11975,7 @@ export interface operations {
             cookie?: never;
         };
         /** @description The picture's file. */
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/octet-stream": string;
             };
@@ -12244,7 +12345,7 @@ export interface operations {
             cookie?: never;
         };
         /** @description The card; its content type is ignored. */
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/octet-stream": string;
             };
@@ -12350,7 +12451,7 @@ export interface operations {
             cookie?: never;
         };
         /** @description The card; its content type is ignored. */
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/octet-stream": string;
             };
@@ -12456,7 +12557,7 @@ export interface operations {
             cookie?: never;
         };
         /** @description The lorebook; its content type is ignored. */
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/octet-stream": string;
             };
@@ -12566,7 +12667,7 @@ export interface operations {
                  * @description The order among equally good matches: `recent`, which is the default, or `name`.
                  * @example name
                  */
-                order?: string;
+                order?: "recent" | "name";
                 /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
                 /** @description Page size, 1 to 200. Defaults to 50. */
@@ -12649,7 +12750,7 @@ export interface operations {
                 /** @description Slug of the world. Defaults to the first world with places. */
                 world?: string;
                 /** @description `latest` (the world's run) or `all` (those before it as well; `run` tells them apart). */
-                runs?: string;
+                runs?: ("latest" | "all") & Record<string, never>;
                 /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
                 /** @description Maximum number of items. */
@@ -12819,7 +12920,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["FirstCompanion"];
             };
@@ -13862,7 +13963,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["Team"];
             };
@@ -14487,7 +14588,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["DeadLetterChoice"];
             };
@@ -14601,7 +14702,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["DeadLetterChoice"];
             };
@@ -14807,7 +14908,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["DraftingRequest"];
             };
@@ -14977,7 +15078,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["DraftingRequest"];
             };
@@ -15434,6 +15535,7 @@ export interface operations {
             };
             cookie?: never;
         };
+        /** @description May be empty. */
         requestBody?: {
             content: {
                 "application/json": components["schemas"]["DraftingRunRequest"];
@@ -15856,6 +15958,7 @@ export interface operations {
             };
             cookie?: never;
         };
+        /** @description May be empty. */
         requestBody?: {
             content: {
                 "application/json": components["schemas"]["FaultRequest"];
@@ -16238,7 +16341,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["RoomInvitation"];
             };
@@ -16479,7 +16582,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["ConnectRequest"];
             };
@@ -16732,6 +16835,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
+        /** @description May be empty. */
         requestBody?: {
             content: {
                 "application/json": components["schemas"]["EstimateRequest"];
@@ -16893,7 +16997,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["LimitValues"];
             };
@@ -16998,7 +17102,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["ProviderRequest"];
             };
@@ -17159,7 +17263,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["RecallSwitch"];
             };
@@ -17264,7 +17368,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["ConnectRequest"];
             };
@@ -17958,12 +18062,14 @@ export interface operations {
     messages_of: {
         parameters: {
             query?: {
-                /** @description Only lines after this order. */
+                /** @description Only lines with a greater order than this. */
                 after?: number;
-                /** @description Only lines before this order; without `after`, the latest of them. */
+                /** @description Only lines with a smaller order than this. Without `after`, the pages begin with the latest and go back. */
                 before?: number;
-                /** @description Page size, 1 to 200. Defaults to 50. */
+                /** @description Maximum number of items. */
                 limit?: number;
+                /** @description The `nextCursor` of the previous page. */
+                cursor?: string;
             };
             header?: never;
             path: {
@@ -17983,7 +18089,7 @@ export interface operations {
                     "application/json": components["schemas"]["LineList"];
                 };
             };
-            /** @description `invalid_id`, `invalid_query`, `unknown_field` */
+            /** @description `invalid_cursor`, `invalid_id`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -18285,7 +18391,7 @@ export interface operations {
                  * @description `time`: the latest posts of those they follow. `interest`: the recommender's choice from everybody's posts.
                  *     Defaults to what the world's bots use.
                  */
-                by?: string;
+                by?: "time" | "interest";
                 /** @description The `nextCursor` of the previous page. A timeline by interest has only one page. */
                 cursor?: string;
                 /** @description Maximum number of items. */
@@ -18384,7 +18490,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["BackendUser"];
             };
@@ -18798,7 +18904,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["NewWorldRequest"];
             };
@@ -19007,7 +19113,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["WorldFileUpdate"];
             };
@@ -19395,7 +19501,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["CardTextShape"];
             };
@@ -19515,7 +19621,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["WorldDraftRequest"];
             };
@@ -19629,7 +19735,7 @@ export interface operations {
                  * @description `card`, `lorebook` or `picture`.
                  * @example card
                  */
-                kind: string;
+                kind: "card" | "lorebook" | "picture";
                 /** @description For a picture: the slug of its character. */
                 character?: string;
             };
@@ -19644,7 +19750,7 @@ export interface operations {
             cookie?: never;
         };
         /** @description The file; its content type is ignored. */
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/octet-stream": string;
             };
@@ -19755,7 +19861,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["WorldTrialRequest"];
             };
@@ -20025,14 +20131,14 @@ export interface operations {
                  *     Default: `replace` if the server has lost the file of this very world, and otherwise `beside`.
                  * @example ask
                  */
-                ifTaken?: string;
+                ifTaken?: "replace" | "beside" | "ask";
             };
             header?: never;
             path?: never;
             cookie?: never;
         };
         /** @description The file; its content type is ignored. */
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/octet-stream": string;
             };
@@ -20255,7 +20361,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["WorldChange"];
             };
@@ -21299,7 +21405,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["NewFact"];
             };
@@ -22025,7 +22131,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["MoveRequest"];
             };
@@ -22154,7 +22260,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["OwnLifeRequest"];
             };
@@ -22431,7 +22537,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["PlayerDate"];
             };
@@ -22627,7 +22733,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["FactGift"];
             };
@@ -22748,7 +22854,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["FactSwitch"];
             };
@@ -22923,6 +23029,85 @@ export interface operations {
             };
         };
     };
+    saves_of_player: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /** @description Your backend's id of the player, or the id of their account. */
+                player: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All that they have in this world. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SaveList"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin`, `not_a_backend`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_player`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     save_for_player: {
         parameters: {
             query?: never;
@@ -22940,6 +23125,7 @@ export interface operations {
             };
             cookie?: never;
         };
+        /** @description May be empty. */
         requestBody?: {
             content: {
                 "application/json": components["schemas"]["SaveRequest"];
@@ -23029,6 +23215,88 @@ export interface operations {
             };
             /** @description `too_fast` */
             429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_save_of_player: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /** @description Your backend's id of the player, or the id of their account. */
+                player: string;
+                /**
+                 * @description Name of the save.
+                 * @example before-the-gate
+                 */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is deleted. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin`, `not_a_backend`, `cross_site`, `csrf`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_player`, `unknown_save`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -23166,7 +23434,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["PlayerStanding"];
             };
@@ -23243,6 +23511,213 @@ export interface operations {
                 };
             };
             /** @description `invalid_trust` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    player_values: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /** @description Your backend's id of the player, or the id of their account. */
+                player: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All that the world declares. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PlayerValueList"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin`, `not_a_backend`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_player`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    set_player_values: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /** @description Your backend's id of the player, or the id of their account. */
+                player: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PlayerValueChange"];
+            };
+        };
+        responses: {
+            /** @description All values afterwards. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PlayerValueList"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin`, `not_a_backend`, `cross_site`, `csrf`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_player`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `values_changed`, with the player's `values` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_value` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -23781,7 +24256,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["Login"];
                 "application/x-www-form-urlencoded": components["schemas"]["Login"];
@@ -24101,7 +24576,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["AccountChange"];
             };
@@ -24298,7 +24773,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["Accusation"];
             };
@@ -24471,7 +24946,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["CheckInWish"];
             };
@@ -24885,7 +25360,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["MemoryChange"];
             };
@@ -25219,7 +25694,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["NewEntry"];
             };
@@ -25448,7 +25923,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["EntryChange"];
             };
@@ -25571,7 +26046,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["NewPassword"];
             };
@@ -25683,7 +26158,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["OwnPassword"];
             };
@@ -25842,7 +26317,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["PersonaDraft"];
             };
@@ -26052,7 +26527,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["PersonaDraft"];
             };
@@ -26265,7 +26740,7 @@ export interface operations {
             cookie?: never;
         };
         /** @description The picture's file. */
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/octet-stream": string;
             };
@@ -26621,6 +27096,7 @@ export interface operations {
             };
             cookie?: never;
         };
+        /** @description May be empty. */
         requestBody?: {
             content: {
                 "application/json": components["schemas"]["SaveRequest"];
@@ -26910,20 +27386,36 @@ export interface operations {
     };
     list_rooms: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description True: list your chats too, after the rooms. */
+                chats?: boolean;
+                /** @description Maximum number of items. Without any of these parameters, all rooms are on one page. */
+                limit?: number;
+                /** @description The `nextCursor` of the previous page, asked for with the same `chats`. */
+                cursor?: string;
+            };
             header?: never;
             path?: never;
             cookie?: never;
         };
         requestBody?: never;
         responses: {
-            /** @description All in which you have a seat. */
+            /** @description Those in which you have a seat. */
             200: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content: {
                     "application/json": components["schemas"]["RoomList"];
+                };
+            };
+            /** @description `invalid_query`, `invalid_cursor`, `invalid_cursor`, `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
             /** @description `invalid_token`, `sign_in_required` */
@@ -26971,7 +27463,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["RoomRequest"];
             };
@@ -27103,7 +27595,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["RoomInvitation"];
             };
@@ -27224,7 +27716,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
             };
             cookie?: never;
@@ -27301,7 +27793,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
             };
             cookie?: never;
@@ -27385,12 +27877,12 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["TalkWish"];
             };
@@ -27511,12 +28003,12 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["RoomNewcomer"];
             };
@@ -27640,7 +28132,7 @@ export interface operations {
             };
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
             };
             cookie?: never;
@@ -27726,7 +28218,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
             };
             cookie?: never;
@@ -27817,16 +28309,18 @@ export interface operations {
     room_gossip: {
         parameters: {
             query?: {
-                /** @description The earliest with a greater order than this. */
+                /** @description Only lines with a greater order than this. */
                 after?: number;
-                /** @description The latest with a smaller order than this. */
+                /** @description Only lines with a smaller order than this. Without `after`, the pages begin with the latest and go back. */
                 before?: number;
                 /** @description Maximum number of items. */
                 limit?: number;
+                /** @description The `nextCursor` of the previous page. */
+                cursor?: string;
             };
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
             };
             cookie?: never;
@@ -27842,7 +28336,7 @@ export interface operations {
                     "application/json": components["schemas"]["RoomLineList"];
                 };
             };
-            /** @description `invalid_id`, `invalid_query`, `unknown_field` */
+            /** @description `invalid_cursor`, `invalid_id`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -27903,7 +28397,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
             };
             cookie?: never;
@@ -28057,6 +28551,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `impossible` (it is a chat) */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `too_fast` */
             429: {
                 headers: {
@@ -28202,7 +28705,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["RoomPresence"];
             };
@@ -28321,16 +28824,18 @@ export interface operations {
     room_lines: {
         parameters: {
             query?: {
-                /** @description The earliest with a greater order than this. */
+                /** @description Only lines with a greater order than this. */
                 after?: number;
-                /** @description The latest with a smaller order than this. */
+                /** @description Only lines with a smaller order than this. Without `after`, the pages begin with the latest and go back. */
                 before?: number;
                 /** @description Maximum number of items. */
                 limit?: number;
+                /** @description The `nextCursor` of the previous page. */
+                cursor?: string;
             };
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
             };
             cookie?: never;
@@ -28346,7 +28851,7 @@ export interface operations {
                     "application/json": components["schemas"]["RoomLineList"];
                 };
             };
-            /** @description `invalid_id`, `invalid_query`, `unknown_field` */
+            /** @description `invalid_cursor`, `invalid_id`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -28407,12 +28912,12 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["SaidRoomLine"];
             };
@@ -28543,7 +29048,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
                 /** @description Id of the line. */
                 line: string;
@@ -28595,6 +29100,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `out_of_bounds` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
                 headers: {
@@ -28638,14 +29152,14 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
                 /** @description Id of the line. */
                 line: string;
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["LineChange"];
             };
@@ -28689,6 +29203,15 @@ export interface operations {
             };
             /** @description `unknown_line`, `no_rooms_here`, `unknown_room` */
             404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `out_of_bounds` */
+            409: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -28766,7 +29289,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
                 /** @description Id of the line. */
                 line: string;
@@ -28881,23 +29404,43 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
                 /** @description Id of the line. */
                 line: string;
             };
             cookie?: never;
         };
-        requestBody?: never;
+        /** @description May be empty. `stream` needs `wait`. */
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "wait": false
+                 *     }
+                 */
+                "application/json": components["schemas"]["AnswerWish"];
+            };
+        };
         responses: {
-            /** @description The character is asked. */
+            /** @description With `wait`: the line is continued, or won't be. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AnsweredRoomLine"];
+                    "text/event-stream": string;
+                };
+            };
+            /** @description The character is asked, or is still writing. */
             202: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content?: never;
             };
-            /** @description `invalid_id` */
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -28926,6 +29469,24 @@ export interface operations {
             };
             /** @description `unknown_line`, `no_rooms_here`, `unknown_room` */
             404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -28985,7 +29546,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
                 /** @description Id of the answer. */
                 line: string;
@@ -29082,7 +29643,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
                 /** @description Id of the answer. */
                 line: string;
@@ -29161,14 +29722,14 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
                 /** @description Id of the line. */
                 line: string;
             };
             cookie?: never;
         };
-        /** @description May be empty. `stream` has no effect. */
+        /** @description May be empty. `stream` needs `wait`. */
         requestBody?: {
             content: {
                 /**
@@ -29176,11 +29737,21 @@ export interface operations {
                  *       "instruction": "Shorter."
                  *     }
                  */
-                "application/json": components["schemas"]["AnswerWish"] | null;
+                "application/json": components["schemas"]["AnswerWish"];
             };
         };
         responses: {
-            /** @description The character is asked. */
+            /** @description With `wait`: the new version is there, or none will come. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AnsweredRoomLine"];
+                    "text/event-stream": string;
+                };
+            };
+            /** @description The character is asked, or is still writing. */
             202: {
                 headers: {
                     [name: string]: unknown;
@@ -29216,6 +29787,15 @@ export interface operations {
             };
             /** @description `unknown_line`, `no_rooms_here`, `unknown_room` */
             404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `out_of_bounds` */
+            409: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -29293,14 +29873,14 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
                 /** @description Id of the answer. */
                 line: string;
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["SummaryCorrection"];
             };
@@ -29419,7 +29999,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the room. */
+                /** @description Id of the room or chat. */
                 id: string;
             };
             cookie?: never;
@@ -29668,7 +30248,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["NewSession"];
             };
@@ -29799,7 +30379,7 @@ export interface operations {
             cookie?: never;
         };
         /** @description The chat's file; its content type is ignored. */
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/octet-stream": string;
             };
@@ -29928,7 +30508,7 @@ export interface operations {
             cookie?: never;
         };
         /** @description The chat's file; its content type is ignored. */
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/octet-stream": string;
             };
@@ -30120,7 +30700,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["TalkWish"];
             };
@@ -30246,7 +30826,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["RoomNewcomer"];
             };
@@ -30740,12 +31320,14 @@ export interface operations {
     session_messages: {
         parameters: {
             query?: {
-                /** @description Only lines after this order. */
+                /** @description Only lines with a greater order than this. */
                 after?: number;
-                /** @description Only lines before this order; without `after`, the latest of them. */
+                /** @description Only lines with a smaller order than this. Without `after`, the pages begin with the latest and go back. */
                 before?: number;
-                /** @description Page size, 1 to 200. Defaults to 50. */
+                /** @description Maximum number of items. */
                 limit?: number;
+                /** @description The `nextCursor` of the previous page. */
+                cursor?: string;
             };
             header?: never;
             path: {
@@ -30765,7 +31347,7 @@ export interface operations {
                     "application/json": components["schemas"]["LineList"];
                 };
             };
-            /** @description `invalid_id`, `invalid_query`, `unknown_field` */
+            /** @description `invalid_cursor`, `invalid_id`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -30831,7 +31413,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["SaidLine"];
             };
@@ -31014,6 +31596,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `out_of_bounds` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
                 headers: {
@@ -31064,7 +31655,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["LineChange"];
             };
@@ -31108,6 +31699,15 @@ export interface operations {
             };
             /** @description `unknown_line`, `no_talks_here`, `unknown_session` */
             404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `out_of_bounds` */
+            409: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -31675,6 +32275,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `out_of_bounds` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `body_too_large` */
             413: {
                 headers: {
@@ -31752,7 +32361,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["SummaryCorrection"];
             };
@@ -32412,7 +33021,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["Refresh"];
             };
@@ -32508,7 +33117,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["Register"];
             };
@@ -32764,7 +33373,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["PageSignIn"];
             };
@@ -32955,7 +33564,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: {
+        requestBody: {
             content: {
                 "application/json": components["schemas"]["Login"];
                 "application/x-www-form-urlencoded": components["schemas"]["Login"];

@@ -4,7 +4,7 @@ import { blankEntry, splitAtCommas, tokensOf } from './lore';
 import { combine } from './versions';
 
 const entry = (content: string) => ({ ...blankEntry(), content });
-const base = { ...blankText(), name: 'Orla', likes: [], visibility: 'private', lore: [entry('gull'), entry('lamp')] };
+const base = { ...blankText(), name: 'Orla', likes: [], visibility: 'private' as const, lore: [entry('gull'), entry('lamp')] };
 
 it.each([
   ['apple, pear,red fruit, ', ['apple', 'pear', 'red fruit']],

@@ -21,7 +21,7 @@ const fetchPage = (query: Query): Promise<Found> => ask(client.GET('/api/charact
 export async function fetchCreatures(world: string): Promise<CharacterSummary[]> {
   const { companions } = await ask(client.GET('/api/chatroom/moods', { params: { query: { world } } }));
   noteAlike(companions);
-  const plain = { world, about: '', creator: '', tags: [], visibility: 'private', own: false, thumbnail: null };
+  const plain = { world, about: '', creator: '', tags: [], visibility: 'private' as const, own: false, thumbnail: null };
   return companions.map(({ creatureId, character, name }) => ({ ...plain, id: creatureId, companion: creatureId, slug: character, name, label: name }));
 }
 

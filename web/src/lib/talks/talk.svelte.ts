@@ -21,7 +21,7 @@ export const LINES_PAGE = 200;
 export const ORDER_MAX = 2 ** 31 - 1;
 const RETRY_MS = 2_000;
 /** Error codes that refer to a command, not to an unsent line. */
-const COMMAND_ERRORS = ['unknown_line', 'impossible', 'not_owner'];
+const COMMAND_ERRORS = ['unknown_line', 'impossible', 'not_owner', 'out_of_bounds'];
 
 /** The parts of a talk that the server doesn't have. */
 export interface Unsent {

@@ -30,6 +30,7 @@
   import GuestNote from './GuestNote.svelte';
   import Lines from './Lines.svelte';
   import PersonaButton from './PersonaButton.svelte';
+  import PlayerValues from './PlayerValues.svelte';
   import RoomHead from './RoomHead.svelte';
   import SeatsPanel from './seats/SeatsPanel.svelte';
   import TableState from './seats/TableState.svelte';
@@ -141,6 +142,7 @@
       <p class="over" role="status">This character is gone. You can read the talk, but not continue it.</p>
     {:else}
       <Composer {talk} {label} {isHeld} bind:showsMenu onsay={sayTyped}>
+        {#if company.world?.hasValues}<PlayerValues {talk} world={company.world.name} />{/if}
         {#if caseWorld}<TypedAccusation world={caseWorld} {talk} found={found.value} />{/if}
         {#if caseWorld && !isHeld && !showsMenu}<Questions world={caseWorld} found={found.value} {suspects} bind:addressee onask={put} />{/if}
         {#if !caseWorld && !isHeld && !showsMenu}<Topics {talk} onask={say} />{/if}

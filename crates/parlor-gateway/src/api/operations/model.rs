@@ -114,6 +114,7 @@ pub(crate) struct FoundProvider {
     /// `Ollama`, `LM Studio` or `llama.cpp`.
     title: String,
     /// The provider to connect it as.
+    #[schema(value_type = crate::openapi::words::ProviderName)]
     provider: String,
     address: String,
     /// The names of its models.

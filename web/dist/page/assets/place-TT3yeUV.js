@@ -1,1 +1,0 @@
-import{mt as e}from"./index-CIH8cA1T.js";var t=e(()=>({left:null}));export{t};
