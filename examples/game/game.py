@@ -1,6 +1,6 @@
-"""A text game on Parlor: buy something from the shopkeeper, and get past the guard. README.md says how to run it.
+"""A text game on Parlor: get a bed at the Drowned Goose. docs/game.md explains it step by step.
 
-The characters only say what they do. The game keeps the purse, decides what comes of it, and tells them.
+Parlor keeps the purse and the story. The game keeps only the bag, which it fills from the characters' actions.
 """
 
 import json
@@ -10,19 +10,17 @@ import urllib.error
 import urllib.parse
 import urllib.request
 import uuid
-from dataclasses import asdict, dataclass, field
 from typing import Any
 
 ADDRESS = sys.argv[1] if len(sys.argv) > 1 else "http://127.0.0.1:8000"
 KEY = os.environ.get("PARLOR_KEY", "").strip()
-PLAYER = os.environ.get("PLAYER", "traveller")
-PLAYTHROUGH = "/me/playthroughs/keep"
-PRICES = {"pie": 2, "lantern": 5}
-PLACES = {"shop": "odda", "door": "bram"}
-HELP = """You want to get into the castle. Type one of these words, or anything else to say it:
-  shop, door    go there
+USER = os.environ.get("PLAYER", "traveller")
+PLAYER = f"/api/worlds/tavern/players/{urllib.parse.quote(USER, safe='')}"
+HELP = """You need a bed for the night. Type one of these words, or anything else to say it:
+  maud, bram    turn to the innkeeper, or to the old man by the fire
   search        look around
-  knock         hammer on the door
+  sleep         go upstairs
+  again, undo   have the last answer written again, or delete it
   save, load    keep this moment, or go back to it"""
 
 
@@ -30,12 +28,8 @@ class Refused(Exception):
     """Parlor has refused a request. The message says why."""
 
 
-def send(method: str, path: str, body: Any = None, bearer: str = "", once: str = "") -> Any:
-    headers = {"Content-Type": "application/json"}
-    if bearer:
-        headers["Authorization"] = f"Bearer {bearer}"
-    if once:
-        headers["Idempotency-Key"] = once
+def send(method: str, path: str, bearer: str, body: Any = None) -> Any:
+    headers = {"Content-Type": "application/json", "Authorization": f"Bearer {bearer}"}
     data = None if body is None else json.dumps(body).encode()
 
     try:
@@ -44,126 +38,113 @@ def send(method: str, path: str, body: Any = None, bearer: str = "", once: str =
     except urllib.error.HTTPError as refusal:
         raise Refused(json.load(refusal)["detail"]) from None
     except urllib.error.URLError:
-        sys.exit(f"nobody answers at {ADDRESS}: run parlor up examples/game/keep.toml --no-start")
-
-
-def sign_in() -> str:
-    """Returns the player's token. Without a key, the player gets a new account each time."""
-    if KEY:
-        return str(send("POST", "/api/tokens", {"user": PLAYER}, KEY)["access_token"])
-    account = {"username": f"traveller-{uuid.uuid4().hex[:8]}", "password": uuid.uuid4().hex}
-    send("POST", "/register", account)
-    return str(send("POST", "/login", account)["access_token"])
-
-
-@dataclass
-class State:
-    """What the game keeps itself. It goes into a save together with what Parlor keeps."""
-
-    place: str = "shop"
-    coins: int = 3
-    bag: list[str] = field(default_factory=list)
+        sys.exit(f"nobody answers at {ADDRESS}: run parlor up examples/game/tavern.toml")
 
 
 class Game:
     def __init__(self) -> None:
-        self.token = sign_in()
-        self.state = State()
-        self.is_inside = False
+        self.token = send("POST", "/api/tokens", KEY, {"user": USER})["access_token"]
+        send("DELETE", "/me/playthroughs/tavern", self.token)
+        room = send("POST", "/me/rooms", self.token, {"world": "tavern", "characters": ["maud", "bram"]})
+        self.lines = f"/me/rooms/{room['id']}/messages"
 
-        send("DELETE", PLAYTHROUGH, bearer=self.token)
-        self.talks: dict[str, str] = {
-            who: send("POST", "/me/sessions", {"world": "keep", "character": who}, self.token)["id"]
-            for who in PLACES.values()
-        }
+        self.facing = "maud"
+        self.bag: dict[str, str] = {}  # What the player carries, by the id of the action that gave it.
+        self.last_answer: Any = None
+        self.is_asleep = False
 
-    def say(self, words: str) -> None:
-        # Without a pie, no words make the guard open the door: he isn't offered that action.
-        possible = ["sell", "open_door"] if "pie" in self.state.bag else ["sell"]
-        self.exchange({"content": words, "actions": possible})
+    def say(self, words: str, is_event: bool = False) -> None:
+        line = {"id": str(uuid.uuid4()), "content": words, "to": self.facing, "narration": is_event}
+        reply = send("POST", self.lines, self.token, line)
+        while reply.get("state") in ("writing", "slow"):
+            reply = send("POST", self.lines, self.token, line)  # With the same id, this only waits.
+        self.show(reply)
 
-    def knock(self) -> None:
-        self.state.place = "door"
-        self.exchange({"content": "The traveller hammers on the door.", "narration": True, "actions": ["fine"]})
+    def show(self, reply: Any) -> None:
+        for answer in reply["answers"]:
+            print(f"{answer['from']}: {answer['content']}")
+            self.carry_out(answer)
+            self.last_answer = answer
+        if "message" in reply:
+            print(f"({reply['message']})")
 
-    def exchange(self, line: dict[str, Any]) -> None:
-        """Sends a line or an event to the character who is here, and carries out what they do."""
-        who = PLACES[self.state.place]
-        path = f"/me/sessions/{self.talks[who]}/messages"
-        line["id"] = str(uuid.uuid4())
-        reply = send("POST", path, line, self.token)
-        while "answer" not in reply and reply.get("state") in ("writing", "slow"):
-            reply = send("POST", path, line, self.token)  # With the same id, this only waits.
+    def carry_out(self, line: Any) -> None:
+        for action in line.get("actions", []):
+            if action["name"] == "rent_bed":
+                self.bag[action["id"]] = "key"
+        for withdrawn in line.get("withdrawn", []):
+            self.bag.pop(withdrawn, None)
 
-        answer = reply.get("answer") or {"content": reply["message"]}
-        print(f"{who.title()}: {answer['content']}")
-        for action in answer.get("actions", []):
-            outcome = self.carry_out(action["name"], action["arguments"])
-            print(f"  * {outcome}")
-            fact = {"text": outcome, "talk": self.talks[who]}
-            send("POST", "/api/worlds/keep/facts", fact, KEY or self.token, once=action["id"])
+    def again(self) -> None:
+        self.show(send("POST", f"{self.lines}/{self.last_answer['id']}/regenerate", self.token, {"wait": True}))
 
-    def carry_out(self, name: str, arguments: dict[str, str]) -> str:
-        state = self.state
-        if name == "open_door":
-            self.is_inside = True
-            return "Bram takes the pie, and the door swings open."
-        if name == "fine":
-            state.coins = max(0, state.coins - 2)
-            return "Bram has fined the traveller for the noise."
-
-        item = arguments["item"]
-        if state.coins < PRICES[item]:
-            return f"The traveller can't pay for the {item}."
-        state.coins -= PRICES[item]
-        state.bag.append(item)
-        return f"The traveller has paid for the {item}."
+    def undo(self) -> None:
+        send("DELETE", f"{self.lines}/{self.last_answer['id']}", self.token)
+        page = send("GET", f"{self.lines}?after={self.last_answer['order'] - 1}&limit=1", self.token)
+        self.carry_out(page["items"][0])
+        self.last_answer = None
 
     def search(self) -> None:
-        if self.state.place != "door" or "letter" in self.state.bag:
+        values = send("GET", f"{PLAYER}/values", KEY)["values"]
+        if values["found_purse"] or "purse" not in send("GET", f"{PLAYER}/facts", KEY)["known"]:
             print("You find nothing.")
             return
-        # Only the game can give a fact. From now on, Bram tells his secret when he is asked.
-        player = urllib.parse.quote(PLAYER, safe="")
-        letter = send("POST", f"/api/worlds/keep/players/{player}/facts", {"id": "letter"}, KEY)
-        self.state.bag.append("letter")
-        print(f"You find a letter. {letter['text']}")
+
+        change = {"values": {"coins": values["coins"] + 5, "found_purse": True}, "expected": values}
+        send("PATCH", f"{PLAYER}/values", KEY, change)
+        print("You find a purse with five coins.")
+        self.say("The traveller lifts the hearthstone, and pockets a purse.", is_event=True)
+
+    def sleep(self) -> None:
+        self.is_asleep = "key" in self.bag.values()
+        print("You sleep like a stone." if self.is_asleep else "Every door upstairs is locked.")
 
     def save(self) -> None:
-        send("PUT", f"{PLAYTHROUGH}/saves/quick", {"data": asdict(self.state)}, self.token)
+        send("PUT", f"{PLAYER}/saves/quick", KEY, {"data": self.bag})
         print("Saved.")
 
     def load(self) -> None:
-        loaded = send("POST", f"{PLAYTHROUGH}/saves/quick/load", bearer=self.token)
-        self.state = State(**loaded["data"])
-        self.talks = {talk["characters"][0]: talk["id"] for talk in loaded["talks"]}
+        loaded = send("POST", f"{PLAYER}/saves/quick/load", KEY)
+        self.bag = loaded["data"]
+        self.lines = f"/me/rooms/{loaded['talks'][0]['id']}/messages"
+        self.last_answer = None
         print("Loaded.")
 
+    def status(self) -> str:
+        values = send("GET", "/me/playthroughs/tavern", self.token)["values"]
+        return ", ".join([self.facing, f"{values['coins']} coins", *self.bag.values()])
+
     def play(self, words: str) -> None:
-        commands = {"search": self.search, "knock": self.knock, "save": self.save, "load": self.load}
-        if words in PLACES:
-            self.state.place = words
+        commands = {command.__name__: command for command in (self.search, self.sleep, self.save, self.load)}
+        revisions = {"again": self.again, "undo": self.undo}
+        if words in ("maud", "bram"):
+            self.facing = words
         elif words in commands:
             commands[words]()
+        elif words in revisions and self.last_answer is None:
+            print("There is no answer to change.")
+        elif words in revisions:
+            revisions[words]()
         elif words:
             self.say(words)
 
 
 def main() -> None:
+    if not KEY:
+        sys.exit("the game needs its key: export PARLOR_KEY=$(parlor key create --people --name tavern)")
     try:
         game = Game()
     except Refused as refusal:
         sys.exit(str(refusal))
 
     print(HELP)
-    while not game.is_inside:
+    while not game.is_asleep:
         try:
-            game.play(input(f"[{game.state.place}, {game.state.coins} coins] ").strip())
+            game.play(input(f"[{game.status()}] ").strip())
         except Refused as refusal:
             print(refusal)
         except EOFError:
             return
-    print("You are in.")
 
 
 if __name__ == "__main__":

@@ -20,12 +20,14 @@ pub struct Signed {
 }
 
 impl Signed {
+    pub const PASSWORD: &str = "a long walk by the sea 77";
+
     /// Creates an account and signs in to it.
     ///
     /// # Panics
     /// The server refuses.
     pub async fn up(api: &Api, username: &str) -> Self {
-        let password = "a long walk by the sea 77";
+        let password = Self::PASSWORD;
         let wish = json!({ "username": username, "name": "Ann", "password": password });
         let request = api.request(Method::POST, "/register").json(&wish);
         Api::send(request).await.expect(201);

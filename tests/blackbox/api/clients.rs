@@ -23,6 +23,15 @@ ann = AuthenticatedClient(sys.argv[1], tokens.access_token)
 session = begin_session.sync(client=ann, body=models.NewSession(character="tony-stark"))
 said = say.sync(session.id, client=ann, body=models.SaidLine(content="I keep bees."))
 anew = regenerate_line.sync(session.id, said.answer.id, client=ann, body=models.AnswerWish())
+
+from parlor_client.api.rooms import regenerate_room_line, room_lines
+anew = regenerate_room_line.sync(session.id, said.answer.id, client=ann, body=models.AnswerWish(wait=True))
+assert room_lines.sync(session.id, client=ann).items[0].role is models.SpeakerRole.USER
+try:
+    say.sync(session.id, client=ann)
+    sys.exit("a required body could be left out")
+except TypeError:
+    pass
 print(len(anew.answer.versions), read_memory.sync("tony-stark", client=ann).told)
 "#;
 
@@ -39,6 +48,6 @@ async fn a_generated_python_client_talks() {
         python(&dir, GENERATE_AND_TALK, &[&chat.api.base])
             .await
             .trim(),
-        "2 ['I keep bees.']"
+        "3 ['I keep bees.']"
     );
 }

@@ -1,13 +1,11 @@
 //! What characters do, and how a game learns of it.
 
 use super::{Detective, INES, TONY, id_in, start};
-use crate::accounts::guests::bundled;
 use crate::with_model::{ModelChat, text};
-use parlor_blackbox::{Api, Receiver, Setting, Socket, ended, until};
+use parlor_blackbox::{Api, Receiver, Setting, Socket, until};
 use parlor_fake_provider::{Fault, RecordedRequest};
 use parlor_model::generation::client::ToolCall;
 use serde_json::{Value, json};
-use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU16, Ordering};
 
@@ -196,48 +194,4 @@ async fn an_action_outlives_a_kill_before_its_delivery() {
     };
     until("the webhook has it", || async { !delivered().is_empty() }).await;
     assert_eq!(delivered(), [actions]);
-}
-
-#[tokio::test]
-async fn the_example_game_can_be_won_without_a_model() {
-    let examples = concat!(env!("CARGO_MANIFEST_DIR"), "/../examples/game");
-    let (dir, _server, api) = bundled(&format!("{examples}/keep.toml"), &[]).await;
-    let moves = dir.path().join("moves");
-    std::fs::write(
-        &moves,
-        "door\nWho is Ysolde?\nsave\nsearch\nWho is Ysolde?\nknock\nload\nWho is Ysolde?\nOpen the door!\nshop\nA lantern, please.\nA pie, then.\ndoor\nOpen up.\n",
-    )
-    .unwrap();
-    let mut create_key = parlor_blackbox::command(dir.path());
-    create_key.args(["key", "create", "--people", "--data-dir=."]);
-    let key = ended(create_key).await.well();
-
-    let mut game = Command::new("sh");
-    game.args([
-        "-c",
-        r#"python3 "$0/game.py" "$1" < "$2""#,
-        examples,
-        &api.base,
-    ])
-    .arg(moves)
-    .env("PARLOR_KEY", key);
-    let played = ended(game).await.well();
-    let expected = [
-        "You find a letter",
-        "She is the baker",
-        "fined the traveller",
-        "1 coins",
-        "Loaded",
-        "has had his supper",
-        "can't pay for the lantern",
-        "paid for the pie",
-        "You are in.",
-    ];
-    assert!(
-        expected
-            .map(|words| played.find(words).expect(&played))
-            .is_sorted(),
-        "{played}"
-    );
-    assert_eq!(played.matches("She is the baker").count(), 1, "{played}");
 }

@@ -239,7 +239,7 @@ async fn narration_and_own_actions_are_remembered_in_this_talk_and_in_later_ones
     ann.say(&talk, "Thanks.").await;
     assert!(
         chat.last_prompt()
-            .contains("- give (item: key), when you said")
+            .contains("- You called the action give (item: key), when you said")
     );
     let later = ann.prompt_of(&chat, TONY).await;
     assert!(

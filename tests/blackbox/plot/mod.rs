@@ -7,6 +7,8 @@ mod mystery;
 mod saves;
 pub(crate) mod solutions;
 mod steering;
+mod tavern;
+mod values;
 
 use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Answer, Api, Setting, Signed};

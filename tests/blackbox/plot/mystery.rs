@@ -251,6 +251,10 @@ async fn a_model_must_tell_what_a_move_has_earned_and_is_told_not_to_repeat_it()
 
     // This model answers without telling anything.
     let answer = text(&ann.say(&ines, &topic).await["content"]);
+    assert!(
+        chat.last_prompt()
+            .contains("Not in this talk, but known to you: Tony Stark")
+    );
     let flood = "The mill flooded on Tuesday.";
     assert!(
         answer.starts_with("Answer") && answer.ends_with(flood),

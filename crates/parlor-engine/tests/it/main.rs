@@ -16,3 +16,4 @@ mod stage;
 mod step;
 mod travel;
 mod treatment;
+mod values;

@@ -306,3 +306,17 @@ fn a_solution_collects_its_evidence_and_a_lie_that_can_be_missed_is_none() {
             .starts_with("/mystery/evidence/0/notes")
     );
 }
+
+#[test]
+fn a_case_that_depends_on_values_is_not_called_proved() {
+    let proof = proof(&[
+        ("{ trust = 0.4 }", "{ values = { bribed = true } }"),
+        ("[mystery]", "values.bribed.start = false\n[mystery]"),
+    ]);
+    assert!(proof.solution.is_none() && proof.flaws.is_empty());
+    let note = proof.notes.concat();
+    assert!(
+        note.contains("can't follow values") && note.contains("'cellar'"),
+        "{note}"
+    );
+}

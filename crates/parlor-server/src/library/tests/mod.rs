@@ -8,7 +8,20 @@ use std::time::Duration;
 use tempfile::TempDir;
 use tokio::sync::Notify;
 
-const GAME: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/game/keep.toml");
+const GAME: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../../examples/game/tavern.toml"
+);
+
+/// An action with an argument, to be added to [`GAME`].
+const SELL: &str = r#"
+[[actions]]
+name = "sell"
+description = "Sell the traveller what they have asked for."
+by = ["maud"]
+parameters = { type = "object", properties = { item = { type = "string" } } }
+rules = [{ when = ["pie"], arguments = { item = "pie" }, says = "Mind, it's hot." }]
+"#;
 
 async fn start(directory: &TempDir, world: &str) -> Parlor {
     let builder = Parlor::builder(directory.path()).world(world);
@@ -134,7 +147,9 @@ async fn a_dialect_is_told_the_talk_and_the_facts_and_its_character_acts() {
     let directory = tempfile::tempdir().unwrap();
     let requests = Arc::new(parking_lot::Mutex::new(Vec::new()));
     let seen = requests.clone();
-    let builder = Parlor::builder(directory.path()).world(GAME);
+    let world = directory.path().join("tavern.toml");
+    std::fs::write(&world, std::fs::read_to_string(GAME).unwrap() + SELL).unwrap();
+    let builder = Parlor::builder(directory.path()).world(world.to_str().unwrap());
     let builder = builder.dialect("voice", move |request| {
         seen.lock().push(request);
         async { Ok("Hm.".to_owned()) }
@@ -142,27 +157,27 @@ async fn a_dialect_is_told_the_talk_and_the_facts_and_its_character_acts() {
     let parlor = builder.start().await.unwrap();
     let talks = parlor.talks();
     let ann = talks.person("1", "Ann").await.unwrap();
-    let chat = ann.begin_chat("keep", "odda", NewTalk::default().note("It is late."));
+    let chat = ann.begin_chat("tavern", "maud", NewTalk::default().note("It is late."));
     let chat = chat.await.unwrap();
     let facts_after = async |line| {
         chat.say(line).await.unwrap();
         let request: DialectRequest = requests.lock().pop().unwrap();
-        assert_eq!((&*request.world, request.talk), ("keep", Some(chat.id())));
+        assert_eq!((&*request.world, request.talk), ("tavern", Some(chat.id())));
         assert_eq!(request.note, "It is late.");
         Vec::from_iter(request.facts.into_iter().map(|fact| fact.text))
     };
 
     let bridge = "The bridge has fallen.".to_owned();
-    let fact = talks.post_fact("keep", &bridge, &["odda"]).await.unwrap();
+    let fact = talks.post_fact("tavern", &bridge, &["maud"]).await.unwrap();
     talks
-        .post_fact("keep", "Only Bram knows this.", &["bram"])
+        .post_fact("tavern", "Only Bram knows this.", &["bram"])
         .await
         .unwrap();
     chat.narrate("A crow lands.").await.unwrap();
     let facts = facts_after("Good evening.").await;
     assert!(facts.contains(&bridge) && facts.contains(&"A crow lands.".to_owned()));
     assert!(!facts.concat().contains("Only Bram"), "{facts:?}");
-    assert_eq!(talks.withdraw_fact("keep", fact).await, Ok(true));
+    assert_eq!(talks.withdraw_fact("tavern", fact).await, Ok(true));
     assert!(!facts_after("Well then.").await.contains(&bridge));
 
     let answers = chat.say("A pie, please.").await.unwrap();
@@ -199,8 +214,10 @@ async fn start_moody(directory: &TempDir) -> (Parlor, Arc<Notify>) {
 
 async fn chat_and_room(parlor: &Parlor) -> [TalkHandle; 2] {
     let ann = parlor.talks().person("1", "Ann").await.unwrap();
-    let chat = ann.begin_chat("keep", "odda", NewTalk::default()).await;
-    let room = ann.begin_room("keep", &["odda"], NewTalk::default()).await;
+    let chat = ann.begin_chat("tavern", "maud", NewTalk::default()).await;
+    let room = ann
+        .begin_room("tavern", &["maud"], NewTalk::default())
+        .await;
     [chat.unwrap(), room.unwrap()]
 }
 
@@ -275,16 +292,16 @@ async fn a_guest_reads_a_shared_story_and_can_leave() {
     let (parlor, _) = start_moody(&directory).await;
     let [talk, _] = chat_and_room(&parlor).await;
     talk.say("Rex.").await.unwrap();
-    assert_eq!(talk.members().await.unwrap(), ["Odda", "Ann"]);
+    assert_eq!(talk.members().await.unwrap(), ["Maud", "Ann"]);
 
     let bob = parlor.talks().person("2", "Bob").await.unwrap();
     let bobs = bob.accept(&talk.invite().await.unwrap()).await.unwrap();
     talk.share_story().await.unwrap();
     assert_eq!(texts(&bobs.lines().await.unwrap()), ["Rex.", "So: Rex."]);
-    assert_eq!(bobs.members().await.unwrap(), ["Odda", "Ann", "Bob"]);
+    assert_eq!(bobs.members().await.unwrap(), ["Maud", "Ann", "Bob"]);
 
     bobs.leave().await.unwrap();
-    assert_eq!(talk.members().await.unwrap(), ["Odda", "Ann"]);
+    assert_eq!(talk.members().await.unwrap(), ["Maud", "Ann"]);
 }
 
 #[tokio::test]

@@ -1,0 +1,183 @@
+//! What a world file may say about values, and how a player's values follow the versions of a line.
+
+use chrono::DateTime;
+use parlor_check::load;
+use parlor_model::talks::plot::{
+    DeclaredChange, LinePlot, PlayerValues, PlotMark, StoryValue, TakenAction, ValueRules,
+    ValuedLine,
+};
+use parlor_model::talks::room::RoomLine;
+use parlor_model::{ActionId, ConversationId, LineEdit, MessageId};
+use parlor_world::vocabulary::Vocabulary;
+use serde_json::{Value, json};
+use uuid::Uuid;
+
+const TALK: ConversationId = ConversationId(Uuid::nil());
+const PURSE: &str = "values = { coins = { start = 6, min = 0 }, lit = { start = false } }\n";
+
+fn rules_of(plot: &str) -> Result<ValueRules, String> {
+    let source = format!(
+        "world.name = \"inn\"\ncharacters = [{{ name = \"Maud\" }}, {{ name = \"Bram\" }}]\n{plot}"
+    );
+    let world = load(&source, "inn.toml", &Vocabulary::default(), &|_| {
+        Err(String::new())
+    });
+    world
+        .map(|world| world.plot.values.clone())
+        .map_err(|problems| problems.to_string())
+}
+
+#[test]
+fn each_mistake_about_values_is_reported_with_its_remedy() {
+    let action = |keys: &str| {
+        format!("{PURSE}actions = [{{ name = \"sell\", description = \"Sell.\", {keys} }}]")
+    };
+    for (plot, remedy) in [
+        ("values.coins.start = 1.5".to_owned(), "a smaller unit"),
+        (
+            "values.coins = { start = 1, min = 2 }".to_owned(),
+            "from min to max",
+        ),
+        (
+            "values.lit = { start = true, max = 1 }".to_owned(),
+            "a flag has no bounds",
+        ),
+        ("values.'my/coins'.start = 1".to_owned(), "such as has_room"),
+        (action("change = { coin = 1 }"), "coins"),
+        (
+            action("change = { coins = \"-2 * price\" }"),
+            "the whole number that is added",
+        ),
+        (action("change = { lit = 1 }"), "true or false"),
+        (action("only_if.values.coins = 5"), "{ min = 5 }"),
+        (
+            action("only_if.values.coins = { min = 5, most = 6 }"),
+            "{ min = 5 }",
+        ),
+    ] {
+        let problems = rules_of(&plot).unwrap_err();
+        assert!(problems.contains(remedy), "{plot}: {problems}");
+    }
+}
+
+struct Purse {
+    rules: ValueRules,
+    values: PlayerValues,
+    actions: u32,
+}
+
+impl Purse {
+    fn new() -> Self {
+        Self {
+            rules: rules_of(PURSE).unwrap(),
+            values: PlayerValues::default(),
+            actions: 0,
+        }
+    }
+
+    fn now(&self) -> Value {
+        json!(self.values.current(&self.rules))
+    }
+
+    fn follow(&mut self, line: RoomLine) -> RoomLine {
+        let lines = [ValuedLine::in_room(TALK, &line)];
+        self.values = self.values.following(lines, &self.rules).unwrap();
+        line
+    }
+
+    /// Adds an action to the latest version of a line.
+    fn act(&mut self, mut line: RoomLine, change: Value) -> RoomLine {
+        self.actions += 1;
+        line.changes
+            .add_plot(LinePlot(vec![PlotMark::Action(TakenAction {
+                id: ActionId(Uuid::from_u128(self.actions.into())),
+                talk: TALK,
+                character: "maud".parse().unwrap(),
+                name: "sell".to_owned(),
+                arguments: json!({"for": "Ann"}),
+                revision: 0,
+                withdrawn_in: None,
+                change: Some(DeclaredChange {
+                    values: serde_json::from_value(change).unwrap(),
+                    version: None,
+                }),
+            })]));
+        self.follow(line)
+    }
+
+    fn say(&mut self, change: Value) -> RoomLine {
+        let at = DateTime::from_timestamp(self.actions.into(), 0).unwrap();
+        self.act(
+            RoomLine::narration(MessageId(Uuid::nil()), "There.".to_owned(), at),
+            change,
+        )
+    }
+
+    fn edit(&mut self, line: &RoomLine, edit: &LineEdit) -> RoomLine {
+        self.follow(line.edited(edit).unwrap())
+    }
+}
+
+#[test]
+fn every_kept_version_brings_its_own_change_back_however_often_it_is_chosen() {
+    let mut purse = Purse::new();
+    let mut line = purse.say(json!({"coins": 0}));
+    for version in 1..30 {
+        let added = line.edited(&LineEdit::Add(version.to_string())).unwrap();
+        line = purse.act(added, json!({"coins": version}));
+    }
+
+    for version in (0..20).cycle().step_by(7).take(500) {
+        line = purse.edit(&line, &LineEdit::Choose(version));
+        assert_eq!(purse.now()["coins"], 6 + line.text.parse::<i64>().unwrap());
+    }
+    assert!(line.changes.plot.actions().count() < 250);
+
+    let deleted = purse.edit(&line, &LineEdit::Delete);
+    assert_eq!(purse.now()["coins"], 6);
+    assert!(!json!(deleted).to_string().contains("Ann"));
+}
+
+#[test]
+fn undoing_a_change_after_the_game_has_set_the_values_moves_a_number_and_leaves_a_flag() {
+    let mut purse = Purse::new();
+    let sale = purse.say(json!({"coins": -4, "lit": true}));
+    purse.values.set("coins", StoryValue::Number(10));
+    purse.values.set("lit", StoryValue::Flag(true));
+    assert_eq!(purse.now(), json!({"coins": 10, "lit": true}));
+
+    purse.edit(&sale, &LineEdit::Delete);
+    assert_eq!(purse.now(), json!({"coins": 14, "lit": true}));
+}
+
+#[test]
+fn old_changes_still_count_when_they_can_no_longer_be_undone() {
+    let mut purse = Purse::new();
+    let first = purse.say(json!({"coins": 1, "lit": true}));
+    for _ in 0..1_000 {
+        purse.say(json!({"coins": 1}));
+    }
+    purse.edit(&first, &LineEdit::Delete);
+    assert_eq!(purse.now(), json!({"coins": 1_007, "lit": true}));
+}
+
+#[test]
+fn a_value_that_a_changed_file_has_left_beyond_its_bound_can_only_move_towards_it() {
+    let mut purse = Purse::new();
+    purse.say(json!({"coins": 20}));
+    let rules = rules_of("values.coins = { start = 0, max = 10 }").unwrap();
+    let values = purse.values.current(&rules);
+    assert_eq!(json!(values), json!({"coins": 26}));
+
+    let add = |coins| {
+        rules.changed(
+            &values,
+            &[("coins".to_owned(), StoryValue::Number(coins))].into(),
+        )
+    };
+    assert!(add(-1).is_ok());
+    assert_eq!(
+        add(1).unwrap_err().to_string(),
+        "coins would be 27, and can't go above 10"
+    );
+}
