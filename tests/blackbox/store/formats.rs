@@ -30,6 +30,7 @@
 //! From format 28 on gwen has a separate chat, whose first line she has amended.
 //! From format 29 on a provider's filter has rejected hedda's first line.
 //! From format 30 on ida has a chat with a character whose home is the built-in one.
+//! From format 31 on jonna has bought an ale in the example's tavern.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -160,6 +161,32 @@ async fn the_facts_and_moves_of_a_stored_world_are_there() {
     let journey = api.get("/api/characters/harry/journey").await.expect(200);
     let first = &journey["items"][0];
     assert_eq!(first["id"], "4cd84b5e-ca4e-5af3-99c8-ca65fd93acbb");
+}
+
+#[tokio::test]
+async fn a_stored_change_of_values_is_there_and_can_be_undone() {
+    let dir = unpacked("format-31");
+    fs::copy(
+        stored("../../examples/game/tavern.toml"),
+        dir.path().join("tavern.toml"),
+    )
+    .unwrap();
+    let up = "up tavern.toml --quiet --listen=127.0.0.1:0";
+    let mut server = Server::start("format-31", parlor(&dir, up));
+    let api = server.ready().await.api().await;
+    let jonna = signed_in(&api, "jonna").await;
+    let coins = async || {
+        jonna.get(&api, "/me/playthroughs/tavern").await.expect(200)["values"]["coins"].take()
+    };
+    assert_eq!(coins().await, 5);
+
+    let chat = jonna.get(&api, "/me/sessions").await.expect(200)["items"][0]["id"].take();
+    let sale = first_chat(&api, "jonna").await[1]["id"].take();
+    let path = format!("/me/rooms/{}/messages/{}", text(&chat), text(&sale));
+    Api::send(api.request(Method::DELETE, &path).bearer_auth(&jonna.token))
+        .await
+        .expect(204);
+    assert_eq!(coins().await, 6);
 }
 
 #[tokio::test]

@@ -12,6 +12,7 @@ pub(crate) mod entry_points;
 mod invited;
 mod kills;
 mod lines;
+mod one_family;
 pub(crate) mod options;
 pub(crate) mod personas;
 mod prompt_view;
