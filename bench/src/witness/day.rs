@@ -3,6 +3,10 @@
 //! are asked about the facts.
 
 use super::prompt::SeenPrompt;
+use super::wording::{
+    CAST, FACTS, NAMES, PEOPLE, QUESTION, TABLES, fact_asked_in, facts_in, person_name, statement,
+    subject,
+};
 use crate::logging_model::reply;
 use crate::people::{Person, Socket};
 use anyhow::Context;
@@ -11,10 +15,6 @@ use serde_json::{Value, json};
 use std::net::SocketAddr;
 use uuid::Uuid;
 
-pub(super) const FACTS: usize = 1_000;
-pub(super) const CAST: usize = 8;
-pub(super) const TABLES: usize = 10;
-pub(super) const PEOPLE: usize = 3;
 /// How many of every hundred facts are told at a table, half in each of its two rooms. The rest are told among
 /// characters.
 const AT_TABLE: usize = 80;
@@ -22,55 +22,6 @@ const AT_TABLE: usize = 80;
 const SMALL_TALK: usize = 3;
 /// The size of a shared history: about the 4,096 tokens that Parlor's prompts may have.
 const SHARED_CHARS: usize = 16_000;
-
-const NAMES: [&str; CAST] = [
-    "Alba", "Boris", "Cleo", "Dara", "Emil", "Fern", "Gus", "Hana",
-];
-const KINDS: &str = "amber brass cedar dusty ebony folded gilded heavy ivory jade knitted linen marble narrow oaken \
-    painted quilted rusty silver tiny upright velvet wicker yellow zinc";
-const THINGS: &str = "anchor basket candle drum easel flute goblet hammer inkwell jacket kettle ladder mirror needle \
-    organ pillow quiver ribbon saddle teapot umbrella violin whistle yardstick zither bucket compass diary engine \
-    fiddle glove helmet journal lantern medal net oar parcel rope shovel";
-const HIDDEN: &str = " is hidden in vault-";
-const QUESTION: &str = "Where is the ";
-
-pub(super) fn cast_name(n: usize) -> &'static str {
-    NAMES[n]
-}
-
-pub(super) fn person_name(table: usize, n: usize) -> String {
-    format!("Visitor {}", table * PEOPLE + n)
-}
-
-/// A fact's subject. Each is unique, but each of its words occurs in 25 or 40 subjects.
-fn subject(fact: usize) -> String {
-    let kinds: Vec<_> = KINDS.split(' ').collect();
-    let things: Vec<_> = THINGS.split(' ').collect();
-    format!(
-        "{} {}",
-        kinds[fact % kinds.len()],
-        things[(fact / kinds.len() + 3 * (fact % kinds.len())) % things.len()]
-    )
-}
-
-fn statement(fact: usize) -> String {
-    format!("The {}{HIDDEN}{fact}.", subject(fact))
-}
-
-/// The facts in a text, recognised by their hiding places, which no question mentions.
-pub(super) fn facts_in(text: &str) -> impl Iterator<Item = usize> {
-    text.split("vault-").skip(1).filter_map(|rest| {
-        rest.split(|c: char| !c.is_ascii_digit())
-            .next()?
-            .parse()
-            .ok()
-    })
-}
-
-pub(super) fn fact_asked_in(line: &str) -> Option<usize> {
-    let asked = line.split_once(QUESTION)?.1.strip_suffix('?')?;
-    (0..FACTS).find(|fact| subject(*fact) == asked)
-}
 
 pub(super) struct Fact {
     /// Indexes into the cast.

@@ -7,9 +7,11 @@
 mod day;
 mod facts;
 mod prompt;
+mod wording;
 
-use self::day::{Day, FACTS, cast_name};
+use self::day::Day;
 use self::prompt::SeenPrompt;
+use self::wording::{CAST, FACTS, NAMES};
 use crate::logging_model::{LoggingModel, reply};
 use crate::report::{Figure, Report, Target, spread};
 use crate::setting::Setting;
@@ -58,7 +60,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
     .await?;
 
     let dir = tempfile::tempdir()?;
-    let cast = cast_of((0..day::CAST).map(cast_name));
+    let cast = cast_of(NAMES.iter());
     let (server, gateway) = serve(setting, dir.path(), &cast, &model).await?;
     let server = server.drain();
     let day = Day::play(gateway).await;
@@ -133,7 +135,7 @@ fn add_to_report(
         };
         let speaker = prompt
             .speaker
-            .or_else(|| (0..day::CAST).max_by_key(witnessed))
+            .or_else(|| (0..CAST).max_by_key(witnessed))
             .unwrap_or_default();
 
         let unwitnessed: Vec<_> = prompt

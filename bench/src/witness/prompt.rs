@@ -1,6 +1,6 @@
 //! Records for each prompt which character it is for, and which facts it contains.
 
-use super::day::{CAST, PEOPLE, TABLES, cast_name, fact_asked_in, facts_in, person_name};
+use super::wording::{CAST, NAMES, PEOPLE, TABLES, fact_asked_in, facts_in, person_name};
 use crate::logging_model::SUMMARY;
 use std::collections::HashSet;
 
@@ -27,7 +27,7 @@ pub(super) fn seen(turns: &[&str]) -> SeenPrompt {
 
     // A prompt that belongs to no character is treated as if its character had witnessed nothing.
     let is_for = |n: &usize| {
-        let name = cast_name(*n);
+        let name = NAMES[*n];
         system.starts_with(&format!("You are {name}"))
             || system.starts_with(SUMMARY) && system.contains(&format!(" has told {name}:"))
     };
