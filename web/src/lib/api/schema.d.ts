@@ -12749,8 +12749,8 @@ export interface operations {
             query?: {
                 /** @description Slug of the world. Defaults to the first world with places. */
                 world?: string;
-                /** @description `latest` (the world's run) or `all` (those before it as well; `run` tells them apart). */
-                runs?: ("latest" | "all") & Record<string, never>;
+                /** @description `latest` (the world's run, which is the default) or `all` (those before it as well; `run` tells them apart). */
+                runs?: "latest" | "all";
                 /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
                 /** @description Maximum number of items. */

@@ -73,8 +73,8 @@ pub(crate) async fn places(
 pub(crate) struct JourneyQuery {
     /// Slug of the world. Defaults to the first world with places.
     world: Option<String>,
-    /// `latest` (the world's run) or `all` (those before it as well; `run` tells them apart).
-    #[param(inline, value_type = Option<crate::openapi::words::RunsName>, default = "latest")]
+    /// `latest` (the world's run, which is the default) or `all` (those before it as well; `run` tells them apart).
+    #[param(inline, value_type = Option<crate::openapi::words::RunsName>)]
     runs: Option<String>,
     /// The `nextCursor` of the previous page.
     #[serde(alias = "after")]
