@@ -4,8 +4,8 @@ use crate::draft::DraftedWorld;
 use crate::part::DraftPart;
 use parlor_services::world_drafter::{DraftCost, DraftPartStatus, DraftState, DraftStatus};
 
-const MOVED_CRIME: &str = "your idea was changed: in a drafted mystery the crime happens unseen at eleven at night, \
-                           because the clues depend on that";
+const MOVED_CRIME: &str = "your idea was changed: in a drafted mystery the crime happens unseen at night, because \
+                           the clues depend on that";
 
 impl DraftedWorld {
     /// `expected` is what the parts that are due will cost, if that is known.

@@ -44,7 +44,7 @@ impl FormWriter<'_> {
         if self.draft.conflicts_with_frame() {
             let ask = "the story in one or two full sentences, changed so that the crime happened last night with nobody \
                        watching. Name no hour, and keep all other details";
-            let retold = FormField::new("retold", FieldKind::Paragraph, ask);
+            let retold = FormField::new("retold", FieldKind::Paragraph, ask).unlike(&self.idea());
             fields.push(retold.or(vec![self.place().to_owned()]).repeatable());
         }
         self.form(
