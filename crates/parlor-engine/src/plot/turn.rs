@@ -57,10 +57,17 @@ impl PlotTurn<'_> {
         };
         let answer = self.said.zip(inquiry.as_ref());
         let answer = answer.and_then(|(said, inquiry)| answer_to(said, inquiry, interview, prompt));
+        // A model needs no instruction for this, because its prompt describes the cast.
+        let introduction = match &answer {
+            Some(SuspectAnswer::Introduces(other)) => {
+                Some(format!("{}? {}", other.name, other.about))
+            }
+            _ => None,
+        };
         let (asked, owes_fact, reaction) = match answer {
             Some(SuspectAnswer::Tells { known, is_owed }) => (Some(known), is_owed, None),
             Some(SuspectAnswer::Reacts(it)) => (None, false, Some(it.in_prompt(mind, prompt))),
-            None => (None, false, None),
+            Some(SuspectAnswer::Introduces(_)) | None => (None, false, None),
         };
         let (reaction, words_of_reaction) = reaction.unzip();
         let asked_id = asked.as_ref().map(|asked| asked.fact.id);
@@ -106,7 +113,8 @@ impl PlotTurn<'_> {
             scripted_words: words_of_rule
                 .map(str::to_owned)
                 .or(asked.as_ref().map(KnownFact::scripted))
-                .or(words_of_reaction.flatten()),
+                .or(words_of_reaction.flatten())
+                .or(introduction),
             scripted_call,
             reaction: reaction.filter(|_| rule.is_none()),
             owes_fact,

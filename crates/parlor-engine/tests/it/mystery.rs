@@ -435,6 +435,37 @@ fn a_contradiction_is_put_in_either_order_or_in_ones_own_words_and_explained_onc
 }
 
 #[test]
+fn a_note_that_has_drawn_an_admission_gets_the_reply_to_that_admission() {
+    let mut ann = Player::new(
+        r#"}, { text = "Vera Ashby has a duplicate.", known_by = ["vera"], secret = true, replies.vera = "A key is no crime.", tell_if = { contradiction = ["glove", "key"] }"#,
+    );
+    ann.say("ben", "What about the glove?");
+    ann.say("ray", "Is the terrace key missing?");
+    ann.say("vera", GLOVE);
+    assert_ne!(ann.answer("vera", KEY), "A key is no crime.");
+
+    ann.say("vera", &format!("{GLOVE} {KEY}"));
+    assert_eq!(ann.answer("vera", KEY), "A key is no crime.");
+}
+
+#[test]
+fn a_script_says_who_another_suspect_is_unless_the_line_is_about_more() {
+    let mut ann = Player::new("");
+    for line in [
+        "Who is Ben Stubbs?",
+        "What do you think of Ben?",
+        "Tell me about the butler.",
+    ] {
+        assert_eq!(
+            ann.answer("vera", line),
+            "Ben Stubbs? The butler. He hears a lot.",
+            "{line}"
+        );
+    }
+    assert_eq!(ann.answer("vera", "Does Ben play chess?"), "");
+}
+
+#[test]
 fn two_notes_in_a_row_are_not_the_players_own_words() {
     assert_eq!(
         manor_with("")

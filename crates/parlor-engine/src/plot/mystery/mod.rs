@@ -19,6 +19,7 @@ use super::asking::{AskingWay, Inquiry};
 use super::mind::{FactMind, KnownFact};
 use super::names::SuspectNames;
 use crate::treatment::Treatment;
+use parlor_ranking::TermSet;
 use parlor_world::Character;
 use parlor_world::plot::{Fact, Quotations, ReactionKind};
 use parlor_world::prompt::PromptFactKind;
@@ -34,6 +35,8 @@ pub(super) enum SuspectAnswer<'a> {
         is_owed: bool,
     },
     Reacts(SuspectReaction<'a>),
+    /// The line asks about another character, and about nothing else.
+    Introduces(&'a Character),
 }
 
 pub(super) struct SuspectReaction<'a> {
@@ -91,9 +94,7 @@ impl<'a> Interview<'a, '_> {
         }
         match self.by_words(line, inquiry) {
             answer @ Some(SuspectAnswer::Tells { .. }) => answer,
-            Some(SuspectAnswer::Reacts(_)) | None if !offered.is_empty() => {
-                Some(self.nothing_new(offered.iter()).into())
-            }
+            _ if !offered.is_empty() => Some(self.nothing_new(offered.iter()).into()),
             answer => answer,
         }
     }
@@ -146,6 +147,7 @@ impl<'a> Interview<'a, '_> {
             let has_more = match &answer {
                 SuspectAnswer::Tells { .. } => true,
                 SuspectAnswer::Reacts(reaction) => reaction.reply.is_some(),
+                SuspectAnswer::Introduces(_) => false,
             };
             let is_used_up = best.is_some_and(|(_, known)| !self.is_news(known));
             if has_more || !(has_own_answer || is_question && is_used_up) {
@@ -156,8 +158,24 @@ impl<'a> Interview<'a, '_> {
             return None;
         }
 
-        let asked = firsthand.iter().map(|(_, known)| known);
-        (best.is_some() || inquiry.asks_for_any_news()).then(|| self.nothing_new(asked).into())
+        if best.is_some() || inquiry.asks_for_any_news() {
+            let asked = firsthand.iter().map(|(_, known)| known);
+            return Some(self.nothing_new(asked).into());
+        }
+        self.asked_about(line, inquiry)
+            .map(SuspectAnswer::Introduces)
+    }
+
+    /// The other character whom a line names, if it has no subject but them.
+    fn asked_about(self, line: &str, inquiry: &Inquiry) -> Option<&'a Character> {
+        let world = self.mind.world;
+        world.public_cast().map(Arc::as_ref).find(|other| {
+            let rest = inquiry.subjects.without(&TermSet::of(&other.about));
+            other.slug != self.mind.me.slug
+                && !other.about.is_empty()
+                && rest.term_count() == 0
+                && SuspectNames::of(world, other).are_in(line)
+        })
     }
 
     fn is_general_question(self, line: &str) -> bool {
@@ -207,6 +225,11 @@ impl<'a> Interview<'a, '_> {
         // A reply that was written for a lie, or for a secret that was still hidden, no longer fits.
         let is_outdated = matches!(kind, ReactionKind::ExposedLie | ReactionKind::NothingNew);
         let reply = note.replies.get(&me.slug).filter(|_| !is_outdated);
+        // A note that has drawn an admission gets the same reply as that admission.
+        let admitted = needing.iter().filter(|_| kind == ReactionKind::NothingNew);
+        let reply = reply.or(admitted
+            .filter_map(|it| it.replies.get(&me.slug))
+            .next_back());
         SuspectAnswer::Reacts(SuspectReaction {
             kind,
             reply: reply.map(String::as_str),

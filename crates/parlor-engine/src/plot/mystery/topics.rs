@@ -99,7 +99,7 @@ impl OpenTopics<'_> {
         };
         match interview.answer(line, &Inquiry::of(line, mind))? {
             SuspectAnswer::Tells { known, .. } => Some(known),
-            SuspectAnswer::Reacts(_) => None,
+            SuspectAnswer::Reacts(_) | SuspectAnswer::Introduces(_) => None,
         }
     }
 
