@@ -17,6 +17,12 @@ pub trait RecallScope {
     /// True if the character has witnessed the line, and everybody who now listens may hear it.
     fn may_recall(&self, found: FoundLine<'_>) -> bool;
 
+    /// False rules a line out of a search before it is read. `number` counts the lines that were added to its index
+    /// before it. This must be true for every line that may be recalled.
+    fn is_candidate(&self, _source: usize, _number: usize) -> bool {
+        true
+    }
+
     /// True if what was just said names the line's speaker.
     fn is_by_somebody_named(&self, _found: FoundLine<'_>) -> bool {
         false

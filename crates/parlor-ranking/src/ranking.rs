@@ -130,7 +130,8 @@ impl<'a> Past<'a> {
     }
 
     /// Returns the best lines that may be recalled. A repeated text is returned once.
-    fn best(&self, scored: Vec<ScoredSlot>) -> Vec<(f32, FoundLine<'a>)> {
+    fn best(&self, mut scored: Vec<ScoredSlot>) -> Vec<(f32, FoundLine<'a>)> {
+        scored.retain(|one| self.scope.is_candidate(one.source, one.slot as usize));
         let mut heap = BinaryHeap::from(scored);
         let mut texts = HashSet::default();
         let found = std::iter::from_fn(|| heap.pop()).filter_map(|one| {

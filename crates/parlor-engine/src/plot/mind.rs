@@ -197,11 +197,13 @@ impl<'a> FactMind<'a> {
 
     /// The facts that the asking person has learned, latest first.
     pub(super) fn known_to_asker(self) -> impl Iterator<Item = &'a Arc<Fact>> {
-        let learned = self
-            .listeners
-            .first()
-            .map_or(&[][..], |asker| asker.case.learned());
-        learned.iter().rev().filter_map(move |id| self.fact(*id))
+        let learned = self.learned_by_asker().iter();
+        learned.rev().filter_map(move |id| self.fact(*id))
+    }
+
+    fn learned_by_asker(self) -> &'a [FactId] {
+        let asker = self.listeners.first();
+        asker.map_or(&[], |asker| asker.case.learned())
     }
 
     /// The facts that the character has witnessed, whether or not it may tell them: the events, latest first, and then
@@ -230,7 +232,8 @@ impl<'a> FactMind<'a> {
         fresh: Vec<KnownFact>,
     ) -> Vec<KnownFact> {
         let books: Vec<_> = self.books().collect();
-        let recalled = FactBook::relevant(&books, cue, &|fact| self.kind_of(fact).is_some());
+        let is_known = |fact: &Fact| self.kind_of(fact).is_some();
+        let recalled = FactBook::relevant(&books, self.me, self.learned_by_asker(), cue, &is_known);
         let (recalled_authored, recalled_events) = authored_and_events(&recalled);
         let (authored, events) = authored_and_events(witnessed);
 

@@ -99,10 +99,7 @@ impl FactBook {
 
     /// The facts of which the character is a first witness, oldest first.
     pub fn witnessed_by(&self, me: &Character) -> Vec<&Arc<Fact>> {
-        let lists = me
-            .memberships()
-            .filter_map(|member| self.by_witness.get(&member));
-        let mut positions: Vec<_> = lists.flatten().copied().collect();
+        let mut positions: Vec<_> = self.positions_for(me).collect();
         positions.sort();
         positions.dedup();
         let facts = positions
@@ -111,14 +108,39 @@ impl FactBook {
         facts.filter(|fact| fact.is_witnessed_by(me)).collect()
     }
 
-    /// The facts in these books that are relevant to a line, best first.
+    /// The positions of the facts whose witnesses include the character, in no order and with repetitions.
+    fn positions_for(&self, me: &Character) -> impl Iterator<Item = usize> {
+        let lists = me
+            .memberships()
+            .filter_map(|member| self.by_witness.get(&member));
+        lists.flatten().copied()
+    }
+
+    /// For each position, whether the character has witnessed its fact, or that is among `heard`.
+    fn candidates(&self, me: &Character, heard: &[FactId]) -> Vec<bool> {
+        let heard = heard.iter().filter_map(|id| self.by_id.get(id).copied());
+        let mut candidates = vec![false; self.facts.len()];
+        for position in self.positions_for(me).chain(heard) {
+            candidates[position] = true;
+        }
+        candidates
+    }
+
+    /// The facts in these books that are relevant to a line, best first. Only those that the character has witnessed, and
+    /// those in `heard`, are put to `may_recall`.
     pub fn relevant<'a>(
         books: &[&'a Self],
+        me: &Character,
+        heard: &[FactId],
         cue: &RecallCue,
         may_recall: &dyn Fn(&Fact) -> bool,
     ) -> Vec<&'a Arc<Fact>> {
         let indexes: Vec<_> = books.iter().map(|book| &book.index).collect();
-        let scope = FactScope { books, may_recall };
+        let scope = FactScope {
+            books,
+            candidates: Vec::from_iter(books.iter().map(|book| book.candidates(me, heard))),
+            may_recall,
+        };
         let found = Past::new(&indexes, &scope).relevant(cue);
         found
             .into_iter()
@@ -129,6 +151,8 @@ impl FactBook {
 
 struct FactScope<'a, 'b> {
     books: &'b [&'a FactBook],
+    /// By book and position.
+    candidates: Vec<Vec<bool>>,
     may_recall: &'b dyn Fn(&Fact) -> bool,
 }
 
@@ -139,6 +163,10 @@ impl<'a> FactScope<'a, '_> {
 }
 
 impl RecallScope for FactScope<'_, '_> {
+    fn is_candidate(&self, source: usize, number: usize) -> bool {
+        self.candidates[source][number]
+    }
+
     fn may_recall(&self, found: FoundLine<'_>) -> bool {
         self.fact(found).is_some_and(|fact| (self.may_recall)(fact))
     }
