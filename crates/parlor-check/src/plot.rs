@@ -9,7 +9,7 @@ use super::cast::CheckedCast;
 use super::context::CheckContext;
 use parlor_crisis::CrisisHelp;
 use parlor_model::FactId;
-use parlor_model::talks::plot::{CastCircle, CircleMember};
+use parlor_model::talks::plot::{CastCircle, CircleMember, ValueRules};
 use parlor_model::talks::story_date::StoryDate;
 use parlor_model::text::spelling::{shorten, suggest};
 use parlor_ranking::TermRun;
@@ -61,10 +61,15 @@ pub(super) fn check(
 
     let mut facts = FactBook::default();
     facts.extend(phrases, check.facts().into_iter().map(Arc::new));
+    let values = check.values();
+    let actions = check.actions();
+    let conditions = actions
+        .iter()
+        .map(|action| (action.name.clone(), action.only_if.values.clone()));
     WorldPlot {
         facts,
-        values: check.values(),
-        actions: check.actions(),
+        values: ValueRules::new(values, conditions.collect()),
+        actions,
         mystery: file
             .mystery
             .as_ref()

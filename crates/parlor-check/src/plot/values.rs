@@ -1,17 +1,20 @@
 //! Checks `[values]`, and the conditions and changes that name them.
 
 use super::PlotCheck;
-use parlor_model::talks::plot::{STORY_NUMBER_MAX, StoryValue, ValueMap, ValueRule, ValueRules};
+use parlor_model::talks::plot::{
+    STORY_NUMBER_MAX, StoryValue, ValueCondition, ValueConditions, ValueMap, ValueRule,
+};
 use parlor_model::text::spelling::{shorten, suggest};
-use parlor_world::plot::ValueCondition;
 use parlor_world::plot::tables::ValueTable;
 use serde_json::{Map, Value};
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 const NAME_CHARS_MAX: usize = 40;
+const WIDER_BOUNDS: &str = "change this number, or the value's min or max under [values]";
 
 impl PlotCheck<'_> {
-    pub(super) fn values(&self) -> ValueRules {
+    pub(super) fn values(&self) -> BTreeMap<String, ValueRule> {
         let rules = self.file.values.iter().filter_map(|(name, table)| {
             let at = pointer("/values", name);
             if !is_value_name(name) {
@@ -23,7 +26,7 @@ impl PlotCheck<'_> {
             }
             Some((name.clone(), self.value_rule(table, &at)?))
         });
-        ValueRules::new(rules.collect())
+        rules.collect()
     }
 
     fn value_rule(&self, table: &ValueTable, at: &str) -> Option<ValueRule> {
@@ -88,6 +91,14 @@ impl PlotCheck<'_> {
                 };
                 self.context.report_with_help(&at, message, help);
             }
+
+            let bounds = self.bounds_of(name);
+            if let Some(StoryValue::Number(by)) = change
+                && by.unsigned_abs() > bounds.end().abs_diff(*bounds.start())
+            {
+                let message = format!("this change would always break a bound of '{name}'");
+                self.context.report_with_help(&at, message, WIDER_BOUNDS);
+            }
             Some((name.clone(), change?))
         });
         changes.collect()
@@ -97,7 +108,7 @@ impl PlotCheck<'_> {
         &self,
         written: &Map<String, Value>,
         at: &str,
-    ) -> Vec<(String, ValueCondition)> {
+    ) -> ValueConditions {
         let conditions = written.iter().filter_map(|(name, written)| {
             let at = pointer(at, name);
             let (condition, kind, help) = match self.start_of(name, &at)? {
@@ -116,9 +127,22 @@ impl PlotCheck<'_> {
                 let message = format!("this is no condition on the {kind} '{name}'");
                 self.context.report_with_help(&at, message, help);
             }
+
+            let bounds = self.bounds_of(name);
+            if let Some(ValueCondition::Within(wanted)) = &condition
+                && (wanted.start() > bounds.end() || wanted.end() < bounds.start())
+            {
+                let message = format!("'{name}' can never meet this condition");
+                self.context.report_with_help(&at, message, WIDER_BOUNDS);
+            }
             Some((name.clone(), condition?))
         });
-        conditions.collect()
+        ValueConditions(conditions.collect())
+    }
+
+    fn bounds_of(&self, name: &str) -> RangeInclusive<i64> {
+        let table = &self.file.values[name];
+        range_of(table.min, table.max)
     }
 }
 

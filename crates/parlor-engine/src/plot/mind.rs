@@ -47,7 +47,7 @@ impl PlotListener {
     /// True if the person meets a condition apart from its contradiction.
     pub(super) fn meets_rest_of(&self, condition: &PersonCondition) -> bool {
         condition.trust <= self.trust
-            && condition.accepts(&self.values)
+            && condition.values.first_unmet(&self.values).is_none()
             && condition.knows.iter().all(|fact| {
                 self.case.knows(*fact)
                     || condition

@@ -49,6 +49,11 @@ fn each_mistake_about_values_is_reported_with_its_remedy() {
             "the whole number that is added",
         ),
         (action("change = { lit = 1 }"), "true or false"),
+        (action("only_if.values.coins.max = -1"), "can never meet"),
+        (
+            action("change.coins = 11").replace("min = 0", "min = 0, max = 10"),
+            "always break a bound",
+        ),
         (action("only_if.values.coins = 5"), "{ min = 5 }"),
         (
             action("only_if.values.coins = { min = 5, most = 6 }"),
@@ -136,6 +141,32 @@ fn every_kept_version_brings_its_own_change_back_however_often_it_is_chosen() {
     let deleted = purse.edit(&line, &LineEdit::Delete);
     assert_eq!(purse.now()["coins"], 6);
     assert!(!json!(deleted).to_string().contains("Ann"));
+}
+
+#[test]
+fn a_version_comes_back_only_while_the_values_meet_the_condition_of_its_action() {
+    let once = "actions = [{ name = 'sell', description = 'Sell.', only_if.values.lit = false }]";
+    let mut purse = Purse {
+        rules: rules_of(&format!("{PURSE}{once}")).unwrap(),
+        ..Purse::new()
+    };
+    let reward = json!({"coins": 100, "lit": true});
+    let first = purse.say(reward.clone());
+    let first = purse.edit(&first, &LineEdit::Add("No.".to_owned()));
+    let second = purse.say(reward);
+
+    let chosen = first.edited(&LineEdit::Choose(0)).unwrap();
+    let refused = purse
+        .values
+        .following([ValuedLine::in_room(TALK, &chosen)], &purse.rules);
+    assert_eq!(
+        refused.unwrap_err().to_string(),
+        "lit no longer allows the action sell"
+    );
+
+    purse.edit(&second, &LineEdit::Delete);
+    purse.follow(chosen);
+    assert_eq!(purse.now(), json!({"coins": 106, "lit": true}));
 }
 
 #[test]

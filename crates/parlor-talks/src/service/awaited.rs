@@ -50,6 +50,8 @@ enum AnswerSign {
         slot: TalkSlot,
         /// The turns that were seen pending, whose ids their lines will have.
         expected: Vec<MessageId>,
+        /// True if the last status said that an answer's words were discarded. Its turn may be taken again.
+        is_discarded: bool,
     },
 }
 
@@ -102,8 +104,12 @@ impl AwaitedAnswer {
         talk: &Room,
         asked: AskedLine,
     ) -> PortResult<Self> {
-        let expected = Vec::from_iter(asked.next);
-        let mut awaited = Self::new(talk.named(asked.line), AnswerSign::Turns { slot, expected });
+        let sign = AnswerSign::Turns {
+            slot,
+            expected: Vec::from_iter(asked.next),
+            is_discarded: false,
+        };
+        let mut awaited = Self::new(talk.named(asked.line), sign);
         awaited.follow_turns(store).await?;
         Ok(awaited)
     }
@@ -134,7 +140,12 @@ impl AwaitedAnswer {
             &TalkUpdate::Status { state, is_over } => {
                 self.state = Some(state);
                 // In a room it may be another's answer that is over, or one of several.
-                self.is_over = is_over && !matches!(self.sign, AnswerSign::Turns { .. });
+                match &mut self.sign {
+                    AnswerSign::Turns { is_discarded, .. } => {
+                        *is_discarded = is_over && state == AnswerState::Stopped;
+                    }
+                    _ => self.is_over = is_over,
+                }
                 self.look(store).await;
             }
             _ => {}
@@ -166,7 +177,12 @@ impl AwaitedAnswer {
 
     /// Reads which of a room's lines follow from the line, and whether any more will.
     async fn follow_turns(&mut self, store: &dyn TalkRecords) -> PortResult<()> {
-        let AnswerSign::Turns { slot, expected } = &mut self.sign else {
+        let AnswerSign::Turns {
+            slot,
+            expected,
+            is_discarded,
+        } = &mut self.sign
+        else {
             return Ok(());
         };
         let Some(room) = store.room(slot.talk).await? else {
@@ -187,6 +203,10 @@ impl AwaitedAnswer {
             }
         }
         if found.pending.is_empty() {
+            let is_said = |turn: &MessageId| self.answers.iter().any(|one| one.line.id == *turn);
+            if *is_discarded && !self.answers.is_empty() && expected.iter().all(is_said) {
+                self.state = None;
+            }
             self.end();
         }
         Ok(())

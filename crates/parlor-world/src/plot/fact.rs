@@ -4,13 +4,12 @@ use crate::Character;
 use chrono::{DateTime, Utc};
 use parlor_crisis::CrisisHelp;
 use parlor_model::talks::plot::{
-    CastCircle, Playthrough, PlaythroughFact, PostedFact, StoryValue, ValueMap,
+    CastCircle, Playthrough, PlaythroughFact, PostedFact, ValueConditions,
 };
 use parlor_model::text::spelling::shorten;
 use parlor_model::{FactId, Slug};
 use parlor_ranking::{TermRun, TermSet};
 use std::collections::BTreeMap;
-use std::ops::RangeInclusive;
 use std::sync::OnceLock;
 
 #[derive(Debug, Clone)]
@@ -75,25 +74,7 @@ pub struct PersonCondition {
     pub knows: Vec<FactId>,
     /// Two of the facts in `knows`, which they must put to the character in one line.
     pub contradiction: Option<[FactId; 2]>,
-    pub values: Vec<(String, ValueCondition)>,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ValueCondition {
-    Flag(bool),
-    Within(RangeInclusive<i64>),
-}
-
-impl PersonCondition {
-    /// True if a person with these values meets its part about values.
-    pub fn accepts(&self, values: &ValueMap) -> bool {
-        let holds = |(name, wanted): &(String, ValueCondition)| match (wanted, values.get(name)) {
-            (ValueCondition::Flag(wanted), Some(StoryValue::Flag(flag))) => wanted == flag,
-            (ValueCondition::Within(range), Some(StoryValue::Number(it))) => range.contains(it),
-            _ => false,
-        };
-        self.values.iter().all(holds)
-    }
+    pub values: ValueConditions,
 }
 
 impl Fact {
@@ -190,7 +171,7 @@ impl Fact {
 
     /// True for a secret whose condition reads a value.
     pub fn needs_values(&self) -> bool {
-        matches!(&self.secrecy, FactSecrecy::Until(condition) if !condition.values.is_empty())
+        matches!(&self.secrecy, FactSecrecy::Until(condition) if !condition.values.0.is_empty())
     }
 
     /// The id by which programs know it: the one in the world file, or else its UUID.

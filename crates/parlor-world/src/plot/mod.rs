@@ -17,7 +17,7 @@ pub use self::accusation::AccusationRefusal;
 pub use self::action::{ActionRule, WorldAction};
 pub use self::book::FactBook;
 pub use self::circle::CircleNames;
-pub use self::fact::{Fact, FactQuestion, FactSecrecy, PersonCondition, ValueCondition};
+pub use self::fact::{Fact, FactQuestion, FactSecrecy, PersonCondition};
 pub use self::question::derived_question;
 pub use self::reaction::ReactionKind;
 pub use parlor_crisis::quotations::Quotations;

@@ -46,7 +46,7 @@ impl PromptValues {
     /// What the speaker is told about a bound that an action would break.
     pub fn explain(&self, broken: &BrokenBound) -> String {
         match self.known.contains_key(&broken.name) {
-            true => broken.reason(),
+            true => broken.reason.clone(),
             false => "it is not possible now".to_owned(),
         }
     }

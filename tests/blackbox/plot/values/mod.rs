@@ -32,6 +32,12 @@ name = "toll"
 description = "Take a toll."
 change = { coins = -3 }
 
+[[actions]]
+name = "reward"
+description = "Pay the reward."
+only_if = { values = { lit = false } }
+change = { coins = 1, lit = true }
+
 [[facts]]
 text = "The vault is behind the painting."
 known_by = ["tony-stark"]
@@ -137,6 +143,36 @@ async fn the_actions_of_one_answer_must_keep_the_bounds_together() {
         correction.contains("Not done: coins would be -1"),
         "{correction}"
     );
+}
+
+#[tokio::test]
+async fn a_reward_that_a_flag_guards_is_paid_once_by_answers_at_once_and_within_one() {
+    let (chat, game, ann) = shop(Setting::Embedded).await;
+    let mut talks = Vec::new();
+    for with in [&[TONY][..], &[TONY, INES], &[INES, TONY]] {
+        talks.push(format!("{}/messages", ann.talk(with).await));
+    }
+
+    chat.provider.set_latency(Duration::from_millis(500));
+    chat.provider
+        .call_with(|asked| match is_offered(asked, "reward") {
+            true => vec![call("reward")],
+            false => Vec::new(),
+        });
+    let claims = talks
+        .iter()
+        .map(|talk| ann.post(talk, json!({"content": "My reward."})));
+    for reply in futures::future::join_all(claims).await {
+        assert_eq!(reply.expect(200)["state"], Value::Null);
+    }
+    assert_eq!(game.values_of("ann").await["coins"], 7);
+
+    let bob = game.player("bob").await;
+    chat.provider.set_latency(Duration::ZERO);
+    chat.provider
+        .call_with(|_| vec![call("sell"), call("reward")]);
+    bob.say(&bob.talk(&[TONY]).await, "Both, please.").await;
+    assert_eq!(game.values_of("bob").await["coins"], 2);
 }
 
 #[tokio::test]

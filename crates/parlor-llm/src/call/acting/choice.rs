@@ -67,11 +67,19 @@ impl<'a> ActionChoice<'a> {
             return Err(format!("you can do at most {ACTIONS_MAX} things at once"));
         }
         if let Some(plot) = &self.prompt.plot {
-            let changed = plot.values.rules.changed(&self.values, &action.change);
+            let rules = &plot.values.rules;
+            let allowed = rules.allow(&action.name, &self.values);
+            let changed = allowed.and_then(|()| rules.changed(&self.values, &action.change));
             self.values = changed.map_err(|broken| plot.values.explain(&broken))?;
         }
         self.taken.push(chosen);
         Ok(())
+    }
+
+    /// True if Parlor carries this action out, and not only another program.
+    pub(super) fn changes_values(&self, name: &str) -> bool {
+        let mut actions = self.prompt.actions().iter();
+        actions.any(|action| action.name == name && !action.change.is_empty())
     }
 
     pub(super) fn has_wrong_calls(&self) -> bool {

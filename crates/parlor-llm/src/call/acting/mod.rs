@@ -21,6 +21,7 @@ const TOOLS_HINT: &str =
 const REACTION_HINT: &str =
     "\nTo do something, call its tool. You may speak, act, or both. Words alone do nothing.\n";
 const ACCEPTED: &str = "Passed on. You will learn what comes of it. Do not call it again.";
+const DONE: &str = "Done, once. Do not call it again.";
 
 impl Call<'_> {
     /// Offers the actions as tools. An invalid call is sent back once for correction, and a model that has only called
@@ -121,8 +122,11 @@ fn turn_with_results(said: &Utterance, choice: &mut ActionChoice<'_>, round: u32
                 "{}".clone_into(&mut call.arguments);
             }
 
-            let result =
-                result.map_or_else(|why| format!("Not done: {why}."), |()| ACCEPTED.to_owned());
+            let result = match result {
+                Ok(()) if choice.changes_values(&call.name) => DONE.to_owned(),
+                Ok(()) => ACCEPTED.to_owned(),
+                Err(why) => format!("Not done: {why}."),
+            };
             ToolUse { call, result }
         });
     PromptTurn {

@@ -125,23 +125,29 @@ impl PlayerValues {
     /// Returns the values after the changes that these revisions of lines have made and withdrawn.
     ///
     /// # Errors
-    /// Fails if the result breaks a bound.
+    /// Fails if the result breaks a bound, or if an action is taken whose condition the values no longer meet.
     pub fn following<'a>(
         &self,
         lines: impl IntoIterator<Item = ValuedLine<'a>>,
         rules: &ValueRules,
     ) -> Result<Self, BrokenBound> {
         let mut after = self.clone();
+        let mut taken = Vec::new();
         for line in lines {
             for (action, change) in line.own_changes() {
                 if action.withdrawn_in.is_some() {
                     after.undo(action.id);
                 } else if action.revision == line.changes.revision {
-                    after.count(action.id, line.at, change, rules);
+                    after.undo(action.id);
+                    taken.push((action, line.at, change));
                 }
             }
         }
 
+        for (action, at, change) in taken {
+            rules.allow(&action.name, &after.current(rules))?;
+            after.count(action.id, at, change, rules);
+        }
         rules.check(&self.current(rules), &after.current(rules))?;
         Ok(after)
     }
@@ -158,7 +164,6 @@ impl PlayerValues {
                 .insert(name.clone(), self.base_of(name, rule.start));
         }
 
-        self.undo(action);
         let place = self.changes.partition_point(|earlier| earlier.at <= at);
         let change = change.clone();
         self.changes

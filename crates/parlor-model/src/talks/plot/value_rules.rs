@@ -1,4 +1,4 @@
-//! The values that a world declares, and their bounds.
+//! The values that a world declares, their bounds, and the conditions on them.
 
 use super::CastCircle;
 use crate::talks::story_value::{StoryValue, ValueMap};
@@ -17,40 +17,90 @@ pub struct ValueRule {
     pub is_hidden: bool,
 }
 
-/// A world's values by name. Cheap to clone.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct ValueRules(Arc<BTreeMap<String, ValueRule>>);
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ValueCondition {
+    Flag(bool),
+    Within(RangeInclusive<i64>),
+}
 
-/// The reason why a change is refused. Its text is for the player, so it says nothing about a hidden value.
+/// What values must be, by their names.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ValueConditions(pub Vec<(String, ValueCondition)>);
+
+/// All that limits a player's values in one world. Cheap to clone.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ValueRules {
+    by_name: Arc<BTreeMap<String, ValueRule>>,
+    /// What the `only_if` of each action says about values.
+    by_action: Arc<BTreeMap<String, ValueConditions>>,
+}
+
+/// The reason why a change is refused: a value's bound, or an action's condition. Its text is for the player, so it says
+/// nothing about a hidden value.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BrokenBound {
     pub name: String,
-    pub would_be: i64,
-    pub bound: i64,
-    pub is_hidden: bool,
+    /// For somebody who knows the value.
+    pub reason: String,
+    is_hidden: bool,
+}
+
+impl ValueConditions {
+    /// The name of the first value that isn't as it must be.
+    pub fn first_unmet(&self, values: &ValueMap) -> Option<&str> {
+        let holds = |name: &String, wanted: &ValueCondition| match (wanted, values.get(name)) {
+            (ValueCondition::Flag(wanted), Some(StoryValue::Flag(flag))) => wanted == flag,
+            (ValueCondition::Within(range), Some(StoryValue::Number(it))) => range.contains(it),
+            _ => false,
+        };
+        let unmet = self.0.iter().find(|(name, wanted)| !holds(name, wanted));
+        unmet.map(|(name, _)| name.as_str())
+    }
 }
 
 impl ValueRules {
-    pub fn new(rules: BTreeMap<String, ValueRule>) -> Self {
-        Self(Arc::new(rules))
+    pub fn new(
+        by_name: BTreeMap<String, ValueRule>,
+        by_action: BTreeMap<String, ValueConditions>,
+    ) -> Self {
+        Self {
+            by_name: Arc::new(by_name),
+            by_action: Arc::new(by_action),
+        }
     }
 
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.by_name.is_empty()
     }
 
     pub fn get(&self, name: &str) -> Option<&ValueRule> {
-        self.0.get(name)
+        self.by_name.get(name)
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (&String, &ValueRule)> {
-        self.0.iter()
+        self.by_name.iter()
     }
 
     /// The values that the player may see.
     pub fn shown(&self, mut values: ValueMap) -> ValueMap {
         values.retain(|name, _| self.get(name).is_some_and(|rule| !rule.is_hidden));
         values
+    }
+
+    /// Checks that a player with these values meets an action's condition on them.
+    ///
+    /// # Errors
+    /// Fails with the first value that doesn't.
+    pub fn allow(&self, action: &str, values: &ValueMap) -> Result<(), BrokenBound> {
+        let conditions = self.by_action.get(action);
+        let Some(name) = conditions.and_then(|conditions| conditions.first_unmet(values)) else {
+            return Ok(());
+        };
+        Err(BrokenBound {
+            name: name.to_owned(),
+            reason: format!("{name} no longer allows the action {action}"),
+            is_hidden: self.get(name).is_some_and(|rule| rule.is_hidden),
+        })
     }
 
     /// Returns the values after an action's change.
@@ -78,10 +128,10 @@ impl ValueRules {
 
             let bound = would_be.clamp(*rule.range.start(), *rule.range.end());
             if would_be < bound.min(was) || would_be > bound.max(was) {
+                let side = if would_be < bound { "below" } else { "above" };
                 return Err(BrokenBound {
                     name: name.clone(),
-                    would_be,
-                    bound,
+                    reason: format!("{name} would be {would_be}, and can't go {side} {bound}"),
                     is_hidden: rule.is_hidden,
                 });
             }
@@ -90,25 +140,11 @@ impl ValueRules {
     }
 }
 
-impl BrokenBound {
-    /// The reason, for somebody who knows the value.
-    pub fn reason(&self) -> String {
-        let Self {
-            name,
-            would_be,
-            bound,
-            ..
-        } = self;
-        let side = if would_be < bound { "below" } else { "above" };
-        format!("{name} would be {would_be}, and can't go {side} {bound}")
-    }
-}
-
 impl fmt::Display for BrokenBound {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.is_hidden {
-            true => f.write_str("it would break a bound of the game"),
-            false => f.write_str(&self.reason()),
+            true => f.write_str("it would break a rule of the game"),
+            false => f.write_str(&self.reason),
         }
     }
 }
