@@ -198,7 +198,7 @@ pub struct World {
     /// One sentence about it.
     pub about: String,
     /// Who may enter: anybody (`open`) or signed-in people (`session`).
-    #[schema(value_type = crate::openapi::words::WorldAccessName)]
+    #[schema(value_type = crate::word_sets::WorldAccessName)]
     pub access: Access,
     /// Nothing is said while it is paused.
     pub paused: bool,
@@ -308,7 +308,7 @@ impl TalkKind {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Routing {
     /// What has an inbox: `character`, `conversation`, `place` or `shared`.
-    #[schema(value_type = crate::openapi::words::InboxKindName)]
+    #[schema(value_type = crate::word_sets::InboxKindName)]
     pub inbox: InboxKind,
     /// The exchange.
     pub exchange: Exchange,
@@ -328,7 +328,7 @@ pub struct Exchange {
     pub name: String,
     /// `direct`, `topic` or `fanout`.
     #[serde(rename = "type")]
-    #[schema(value_type = crate::openapi::words::ExchangeTypeName)]
+    #[schema(value_type = crate::word_sets::ExchangeTypeName)]
     pub kind: ExchangeKind,
 }
 
@@ -517,7 +517,7 @@ pub(crate) struct Move {
     /// Their slugs, in the same order.
     pub(crate) slugs: Vec<String>,
     /// `sent` (on the way) or `arrived`.
-    #[schema(value_type = crate::openapi::words::MoveStateName)]
+    #[schema(value_type = crate::word_sets::MoveStateName)]
     pub(crate) state: model::MoveState,
     /// What happened where they set out: one sentence of at most 20 words.
     pub(crate) scene: String,
@@ -530,7 +530,7 @@ pub(crate) struct Move {
     #[schema(nullable = false)]
     pub(crate) storyline: Option<StorylinePart>,
     /// Who decided: `start`, `script`, `model` or `hand`.
-    #[schema(value_type = crate::openapi::words::MoverName)]
+    #[schema(value_type = crate::word_sets::MoverName)]
     pub(crate) by: String,
     /// When they set out.
     pub(crate) at: DateTime<Utc>,

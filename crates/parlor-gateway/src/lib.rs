@@ -61,6 +61,7 @@ mod uploads;
 pub mod usage;
 mod web;
 pub mod webhooks;
+mod word_sets;
 mod ws;
 
 pub use api::bonds::{BondsEvery, BondsRequest, WorldBonds};

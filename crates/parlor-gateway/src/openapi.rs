@@ -2,8 +2,6 @@
 
 pub(crate) mod errors;
 #[cfg(test)]
-pub(crate) mod words;
-
 use crate::auth::COOKIE;
 use crate::json;
 use crate::problem::{PROBLEM_JSON, Problem};

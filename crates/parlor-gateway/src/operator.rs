@@ -1,9 +1,9 @@
 //! Who may operate the server: do things that affect everybody, such as stopping roles and pausing worlds.
 
-use crate::middleware::guard::host_of;
 use crate::problem::Problem;
 use axum::extract::{ConnectInfo, FromRequestParts};
 use axum::http::request::Parts;
+use axum::http::uri::Authority;
 use axum::http::{HeaderMap, HeaderName, Version, header};
 use std::convert::Infallible;
 use std::net::{IpAddr, SocketAddr};
@@ -129,6 +129,14 @@ fn is_local(host: &str) -> bool {
             let address = address.to_canonical();
             address.is_loopback() || address.is_unspecified()
         })
+}
+
+/// The host of `host:port`, `[::1]:port` or `host`. Anything else is returned whole, so it matches no host.
+pub(crate) fn host_of(authority: &str) -> &str {
+    match authority.parse::<Authority>() {
+        Ok(parsed) if !authority.contains('@') => &authority[..parsed.host().len()],
+        _ => authority,
+    }
 }
 
 /// True unless the request comes from a page that another server has sent. This is stricter than the guard on all routes,

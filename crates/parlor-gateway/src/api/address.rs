@@ -20,7 +20,7 @@ const VIRTUAL_INTERFACES: [&str; 10] = [
 pub(crate) struct SharedAddress {
     /// `public` if the setting `public_url` is set, `network` if the server listens in its machine's networks, `machine` if
     /// it listens only on that machine, and otherwise `unknown`.
-    #[schema(value_type = crate::openapi::words::ReachName)]
+    #[schema(value_type = crate::word_sets::ReachName)]
     reach: AddressReach,
     /// What a link for others begins with, the most likely first.
     origins: Vec<String>,

@@ -8,9 +8,9 @@
 //!   So any request that starts or changes something is refused if it comes from a foreign page.
 
 use crate::middleware::cors::Origins;
+use crate::operator::host_of;
 use crate::problem::{Problem, excerpt};
 use axum::extract::{Request, State};
-use axum::http::uri::Authority;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
@@ -126,14 +126,6 @@ fn is_foreign_address(host: &str) -> bool {
     let bare = host.trim_start_matches('[').trim_end_matches(']');
     bare.parse::<IpAddr>()
         .is_ok_and(|address| !address.to_canonical().is_loopback())
-}
-
-/// The host of `host:port`, `[::1]:port` or `host`. Anything else is returned whole, so it matches no host.
-pub(crate) fn host_of(authority: &str) -> &str {
-    match authority.parse::<Authority>() {
-        Ok(parsed) if !authority.contains('@') => &authority[..parsed.host().len()],
-        _ => authority,
-    }
 }
 
 /// Refuses requests that fail the checks, and adds the security headers to every response.

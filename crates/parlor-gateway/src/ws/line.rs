@@ -123,7 +123,7 @@ line_shape! {
         /// `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
         /// Frames and exports don't have this field.
         #[serde(skip_serializing_if = "Option::is_none")]
-        #[schema(value_type = Option<crate::openapi::words::WithheldReasonName>)]
+        #[schema(value_type = Option<crate::word_sets::WithheldReasonName>)]
         withheld: [Option<WithheldReason>],
     }
 }
@@ -165,7 +165,7 @@ line_shape! {
         /// `forgotten`, `rewound` or `private`. With the first four it can be restored, and with the last shared.
         /// Frames and exports don't have this field.
         #[serde(skip_serializing_if = "Option::is_none")]
-        #[schema(value_type = Option<crate::openapi::words::WithheldReasonName>)]
+        #[schema(value_type = Option<crate::word_sets::WithheldReasonName>)]
         withheld: [Option<WithheldReason>],
     }
 }

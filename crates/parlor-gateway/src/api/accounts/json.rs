@@ -28,7 +28,7 @@ pub(crate) struct Account {
     #[schema(required = true)]
     pub(crate) chosen_name: Option<String>,
     /// `user` or `admin`.
-    #[schema(value_type = crate::openapi::words::AccountRoleName)]
+    #[schema(value_type = crate::word_sets::AccountRoleName)]
     pub(crate) role: &'static str,
     /// What they can spend.
     pub(crate) coins: u64,
@@ -110,7 +110,7 @@ pub(crate) struct Grant {
     /// Its id.
     pub(crate) id: Uuid,
     /// `program` (a refresh token) or `browser` (a cookie).
-    #[schema(value_type = crate::openapi::words::GrantKindName)]
+    #[schema(value_type = crate::word_sets::GrantKindName)]
     pub(crate) kind: &'static str,
     /// The browser or program that they signed in with, if it identified itself.
     #[schema(required = true, example = "Firefox on Linux")]

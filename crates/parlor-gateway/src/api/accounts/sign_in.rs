@@ -89,7 +89,7 @@ pub(crate) struct Login {
     /// Their password.
     password: String,
     /// `password` (the default) or `refresh_token`.
-    #[schema(value_type = Option<crate::openapi::words::GrantTypeName>)]
+    #[schema(value_type = Option<crate::word_sets::GrantTypeName>)]
     grant_type: Option<String>,
     /// With `grant_type=refresh_token`: the refresh token.
     refresh_token: Option<String>,
@@ -192,7 +192,7 @@ pub(crate) struct Valid {
     /// The name that they sign in with.
     username: String,
     /// `user` or `admin`
-    #[schema(value_type = crate::openapi::words::AccountRoleName)]
+    #[schema(value_type = crate::word_sets::AccountRoleName)]
     role: &'static str,
     /// When it expires.
     expires_at: DateTime<Utc>,

@@ -43,7 +43,7 @@ pub(crate) struct BotAsk {
     /// The kind of request: `register`, `list`, `inboxes`, `renew`, `leave`, `open`, `say`, `post`, `reply`, `repost`,
     /// `like`, `follow`, `unfollow`, `feed`, `profile`, `posts`, `replies`, `timeline` or `trends`.
     #[serde(rename = "type")]
-    #[schema(value_type = Option<crate::openapi::words::BotRequestName>)]
+    #[schema(value_type = Option<crate::word_sets::BotRequestName>)]
     kind: Option<String>,
     /// Slug of the world. Defaults to the first world with bots.
     world: Option<String>,
@@ -68,7 +68,7 @@ pub(crate) struct BotAsk {
     /// An id of your own: a post that is sent again with it is stored only once.
     id: Option<Uuid>,
     /// A timeline by `time` or by `interest`.
-    #[schema(value_type = Option<crate::openapi::words::TimelineOrderName>)]
+    #[schema(value_type = Option<crate::word_sets::TimelineOrderName>)]
     by: Option<String>,
     /// List the items after this name or cursor.
     after: Option<String>,

@@ -57,10 +57,10 @@ pub(crate) struct GalleryCharacter {
     /// All that a talk with them can open with.
     greetings: Vec<NumberedGreeting>,
     /// Who may see and talk with them: `public`, `unlisted` or `private`.
-    #[schema(value_type = crate::openapi::words::VisibilityName)]
+    #[schema(value_type = crate::word_sets::VisibilityName)]
     visibility: Visibility,
     /// How a language model writes for them: `roleplay` or `line`.
-    #[schema(value_type = crate::openapi::words::StyleName)]
+    #[schema(value_type = crate::word_sets::StyleName)]
     style: Style,
     /// True if a new chat with them is a story rather than real life, unless it is begun with another `story`.
     story: bool,

@@ -46,7 +46,7 @@ pub(crate) struct Talk {
     /// What it is about.
     pub(crate) topic: String,
     /// Where the topic comes from: `topic` (the pool), `absence` (you were missed), `rare_event`.
-    #[schema(value_type = crate::openapi::words::TopicSourceName)]
+    #[schema(value_type = crate::word_sets::TopicSourceName)]
     pub(crate) about: String,
     /// They fell out.
     pub(crate) conflict: bool,
@@ -191,7 +191,7 @@ pub(crate) struct Runaway {
     /// When it ran away.
     pub(crate) ran_at: DateTime<Utc>,
     /// `easy`, `normal` or `hard`.
-    #[schema(value_type = crate::openapi::words::DifficultyName)]
+    #[schema(value_type = crate::word_sets::DifficultyName)]
     pub(crate) difficulty: String,
     /// Chance that an attempt succeeds.
     #[schema(minimum = 0.0, maximum = 1.0)]
@@ -351,7 +351,7 @@ pub(crate) struct Creature {
     /// Conflicts that it had while already unhappy.
     pub(crate) unhappy_count: u32,
     /// `available` or `meditating`.
-    #[schema(value_type = crate::openapi::words::ActivityName)]
+    #[schema(value_type = crate::word_sets::ActivityName)]
     pub(crate) activity: String,
     /// When its meditation ends.
     #[schema(required = true)]
@@ -395,7 +395,7 @@ pub(crate) struct Notification {
     /// Its id.
     pub(crate) id: Uuid,
     /// `runaway`, `recovered` or `rare_event`.
-    #[schema(value_type = crate::openapi::words::NotificationKindName)]
+    #[schema(value_type = crate::word_sets::NotificationKindName)]
     pub(crate) kind: String,
     /// The sentence.
     pub(crate) text: String,

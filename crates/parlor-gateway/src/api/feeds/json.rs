@@ -21,7 +21,7 @@ pub(crate) struct Post {
     /// Whose feed it is on.
     pub(crate) author: String,
     /// `post`, `reply`, or `repost` (passed on word for word).
-    #[schema(value_type = crate::openapi::words::PostKindName)]
+    #[schema(value_type = crate::word_sets::PostKindName)]
     pub(crate) kind: PostKind,
     /// The words.
     pub(crate) text: String,

@@ -138,7 +138,7 @@ pub(crate) struct TimelineQuery {
     world: Option<String>,
     /// `time`: the latest posts of those they follow. `interest`: the recommender's choice from everybody's posts.
     /// Defaults to what the world's bots use.
-    #[param(inline, value_type = Option<crate::openapi::words::TimelineOrderName>)]
+    #[param(inline, value_type = Option<crate::word_sets::TimelineOrderName>)]
     by: Option<By>,
     /// The `nextCursor` of the previous page. A timeline by interest has only one page.
     #[serde(alias = "after")]

@@ -67,7 +67,7 @@ pub struct WitnessedLineShape {
     pub order: u32,
     /// Which of these it is: `world`, `session` or `room`. Or `fact`: then its audience are the first witnesses, and one
     /// from the world file has the time 1970-01-01.
-    #[schema(value_type = crate::openapi::words::WitnessedTalkName)]
+    #[schema(value_type = crate::word_sets::WitnessedTalkName)]
     pub talk: &'static str,
     /// Who said it.
     pub from: String,

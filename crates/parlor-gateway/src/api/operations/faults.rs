@@ -29,7 +29,7 @@ pub(crate) struct Faults {
 #[serde(rename_all = "camelCase")]
 pub(crate) struct FaultState {
     /// `delay`, `double`, `reorder`, `lose`, `cut`, `disk-full`, `slow` or `broker-away`.
-    #[schema(value_type = crate::openapi::words::FaultName)]
+    #[schema(value_type = crate::word_sets::FaultName)]
     kind: String,
     /// What it does.
     about: String,

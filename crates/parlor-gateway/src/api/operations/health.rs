@@ -110,7 +110,7 @@ pub(crate) struct Health {
 }))]
 pub(crate) struct Readiness {
     /// `ready` or `unready`.
-    #[schema(value_type = crate::openapi::words::ReadinessName)]
+    #[schema(value_type = crate::word_sets::ReadinessName)]
     pub(crate) status: &'static str,
     /// Which role answers.
     pub(crate) role: String,

@@ -58,7 +58,7 @@ pub(crate) struct Role {
     /// Its state.
     pub(crate) status: RoleStatus,
     /// Its desired state: `running` or `stopped`.
-    #[schema(value_type = crate::openapi::words::WantedStateName)]
+    #[schema(value_type = crate::word_sets::WantedStateName)]
     pub(crate) wanted: &'static str,
     /// True if a supervisor can stop and start it.
     pub(crate) supervised: bool,
@@ -107,7 +107,7 @@ pub(crate) struct Inbox {
     #[schema(required = true)]
     pub(crate) character: Option<String>,
     /// What has an inbox in this world: `character`, `conversation`, `place` or `shared`.
-    #[schema(value_type = crate::openapi::words::InboxKindName)]
+    #[schema(value_type = crate::word_sets::InboxKindName)]
     pub(crate) kind: InboxKind,
     /// Waiting to be delivered.
     pub(crate) ready: u64,

@@ -43,7 +43,7 @@ pub(crate) struct ModelState {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct CurrentModel {
     /// `gemini`, `openai`, `anthropic` or `ollama`.
-    #[schema(value_type = crate::openapi::words::ProviderName)]
+    #[schema(value_type = crate::word_sets::ProviderName)]
     provider: String,
     /// Its name at the provider.
     model: String,
@@ -56,7 +56,7 @@ pub(crate) struct CurrentModel {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct ModelObstacle {
     /// `model_is_set`, `roles_apart` or `recording`.
-    #[schema(value_type = crate::openapi::words::ObstacleName)]
+    #[schema(value_type = crate::word_sets::ObstacleName)]
     code: String,
     /// The reason and the remedy, for people.
     detail: String,
@@ -68,7 +68,7 @@ pub(crate) struct ModelObstacle {
 #[schema(example = json!({"provider": "openai"}))]
 pub(crate) struct ProviderRequest {
     /// `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`.
-    #[schema(value_type = crate::openapi::words::ProviderName)]
+    #[schema(value_type = crate::word_sets::ProviderName)]
     provider: String,
     /// Such as `http://gpu:8000/v1`; left out for the provider's own address.
     address: Option<String>,
@@ -85,7 +85,7 @@ pub(crate) struct ProviderRequest {
 #[schema(example = json!({"provider": "openai", "model": "gpt-6-luna"}))]
 pub(crate) struct ConnectRequest {
     /// `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`.
-    #[schema(value_type = crate::openapi::words::ProviderName)]
+    #[schema(value_type = crate::word_sets::ProviderName)]
     provider: String,
     /// Its name at the provider.
     model: String,
@@ -114,7 +114,7 @@ pub(crate) struct FoundProvider {
     /// `Ollama`, `LM Studio` or `llama.cpp`.
     title: String,
     /// The provider to connect it as.
-    #[schema(value_type = crate::openapi::words::ProviderName)]
+    #[schema(value_type = crate::word_sets::ProviderName)]
     provider: String,
     address: String,
     /// The names of its models.

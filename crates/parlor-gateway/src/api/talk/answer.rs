@@ -32,13 +32,13 @@ pub(crate) struct AnsweredLine {
     /// Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `cut_off`, `too_slow`, `refused`,
     /// `unavailable` or `out_of_budget`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<crate::openapi::words::AnswerStateName>)]
+    #[schema(value_type = Option<crate::word_sets::AnswerStateName>)]
     state: Option<AnswerState>,
     /// The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
     /// `bad_request`; or, for a provider's content filter, `filtered`, `line_filtered` or `prompt_filtered`. With `out_of_bounds`,
     /// your values have changed while a new version was written.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<crate::openapi::words::AnswerCauseName>)]
+    #[schema(value_type = Option<crate::word_sets::AnswerCauseName>)]
     cause: Option<AnswerState>,
     /// The same in a sentence for the person.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -62,13 +62,13 @@ pub(crate) struct AnsweredRoomLine {
     /// Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `cut_off`, `too_slow`, `refused`,
     /// `unavailable` or `out_of_budget`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<crate::openapi::words::AnswerStateName>)]
+    #[schema(value_type = Option<crate::word_sets::AnswerStateName>)]
     state: Option<AnswerState>,
     /// The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
     /// `bad_request`; or, for a provider's content filter, `filtered`, `line_filtered` or `prompt_filtered`. With `out_of_bounds`,
     /// your values have changed while a new version was written.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<crate::openapi::words::AnswerCauseName>)]
+    #[schema(value_type = Option<crate::word_sets::AnswerCauseName>)]
     cause: Option<AnswerState>,
     /// The same in a sentence for the person.
     #[serde(skip_serializing_if = "Option::is_none")]

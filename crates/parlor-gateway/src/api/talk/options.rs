@@ -52,7 +52,7 @@ pub(crate) struct NewSession {
     #[schema(max_length = 2000)]
     note: Option<String>,
     /// How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants.
-    #[schema(value_type = Option<crate::openapi::words::ReplyLengthName>)]
+    #[schema(value_type = Option<crate::word_sets::ReplyLengthName>)]
     reply_length: Option<ReplyLength>,
     /// The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date.
     #[schema(max_length = 80)]
@@ -99,7 +99,7 @@ pub(crate) struct RoomRequest {
     #[schema(max_length = 2000)]
     note: Option<String>,
     /// How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants.
-    #[schema(value_type = Option<crate::openapi::words::ReplyLengthName>)]
+    #[schema(value_type = Option<crate::word_sets::ReplyLengthName>)]
     reply_length: Option<ReplyLength>,
     /// The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date.
     #[schema(max_length = 80)]
@@ -139,7 +139,7 @@ pub(crate) struct TalkWish {
     #[schema(max_length = 2000)]
     pub(crate) note: Option<String>,
     /// How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants.
-    #[schema(value_type = Option<crate::openapi::words::ReplyLengthName>)]
+    #[schema(value_type = Option<crate::word_sets::ReplyLengthName>)]
     reply_length: Option<ReplyLength>,
     /// The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date.
     #[schema(max_length = 80)]
@@ -205,7 +205,7 @@ pub(crate) struct TalkOptionsShape {
     note: String,
     /// `short`, `medium` or `long`; left out if no length of reply was chosen.
     #[serde(skip_serializing_if = "ReplyLength::is_auto")]
-    #[schema(value_type = crate::openapi::words::ReplyLengthName, required = false)]
+    #[schema(value_type = crate::word_sets::ReplyLengthName, required = false)]
     reply_length: ReplyLength,
     /// The story's date; left out if none was chosen.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -290,7 +290,7 @@ pub(crate) struct ExportedSession {
     note: String,
     /// `short`, `medium` or `long`; left out if no length of reply was chosen.
     #[serde(skip_serializing_if = "ReplyLength::is_auto")]
-    #[schema(value_type = crate::openapi::words::ReplyLengthName, required = false)]
+    #[schema(value_type = crate::word_sets::ReplyLengthName, required = false)]
     reply_length: ReplyLength,
     /// The story's date; left out if none was chosen.
     #[serde(skip_serializing_if = "Option::is_none")]

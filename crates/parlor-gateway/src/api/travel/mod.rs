@@ -74,7 +74,7 @@ pub(crate) struct JourneyQuery {
     /// Slug of the world. Defaults to the first world with places.
     world: Option<String>,
     /// `latest` (the world's run, which is the default) or `all` (those before it as well; `run` tells them apart).
-    #[param(inline, value_type = Option<crate::openapi::words::RunsName>)]
+    #[param(inline, value_type = Option<crate::word_sets::RunsName>)]
     runs: Option<String>,
     /// The `nextCursor` of the previous page.
     #[serde(alias = "after")]

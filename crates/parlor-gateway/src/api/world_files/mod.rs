@@ -108,7 +108,7 @@ pub(crate) struct WorldUploadQuery {
     /// What happens if the server has or had a world of that name. `replace` makes the upload that world's next version,
     /// with all its talks and saves. `beside` gives it a number. `ask` changes nothing, and says what is stored there.
     /// Default: `replace` if the server has lost the file of this very world, and otherwise `beside`.
-    #[param(inline, value_type = Option<crate::openapi::words::IfTakenName>, example = "ask")]
+    #[param(inline, value_type = Option<crate::word_sets::IfTakenName>, example = "ask")]
     if_taken: Option<UploadChoice>,
 }
 
@@ -333,7 +333,7 @@ pub(crate) async fn try_world_draft(
 #[into_params(parameter_in = Query)]
 pub(crate) struct WorldAttachmentQuery {
     /// `card`, `lorebook` or `picture`.
-    #[param(inline, value_type = crate::openapi::words::AttachmentName, example = "card")]
+    #[param(inline, value_type = crate::word_sets::AttachmentName, example = "card")]
     kind: String,
     /// For a picture: the slug of its character.
     character: Option<String>,

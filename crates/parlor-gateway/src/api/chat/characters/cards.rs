@@ -228,7 +228,7 @@ pub(crate) async fn card_text(
 #[into_params(parameter_in = Query)]
 pub(crate) struct DownloadQuery {
     /// `png` converts the picture if necessary, `json` leaves it out, and `lorebook` gives only the lorebook.
-    #[param(inline, value_type = Option<crate::openapi::words::CardFormatName>, example = "png")]
+    #[param(inline, value_type = Option<crate::word_sets::CardFormatName>, example = "png")]
     format: Option<DownloadFormat>,
 }
 

@@ -32,11 +32,11 @@ pub(crate) struct CharacterDraft {
     /// What they like to talk about; at most 20 of at most 80 characters.
     likes: Option<Vec<String>>,
     /// Who may see and talk with them: `public`, `unlisted` or `private`. Defaults to `private`.
-    #[schema(value_type = Option<crate::openapi::words::VisibilityName>)]
+    #[schema(value_type = Option<crate::word_sets::VisibilityName>)]
     visibility: Option<Visibility>,
     /// How a language model writes for them: `roleplay` (with paragraphs and *actions*) or `line` (about one spoken
     /// line). Defaults to `roleplay`.
-    #[schema(value_type = Option<crate::openapi::words::StyleName>)]
+    #[schema(value_type = Option<crate::word_sets::StyleName>)]
     style: Option<Style>,
     /// More fields of a character card, by their names there: `personality`, `scenario`, `mes_example`,
     /// `system_prompt`, `post_history_instructions`, `alternate_greetings`, `character_book`. Others are ignored.

@@ -48,7 +48,7 @@ pub(crate) struct CharacterQuery {
     /// False for only what other people have published who are not operators, and true for all the rest.
     featured: Option<bool>,
     /// The order among equally good matches: `recent`, which is the default, or `name`.
-    #[param(inline, value_type = Option<crate::openapi::words::CastOrderName>, example = "name")]
+    #[param(inline, value_type = Option<crate::word_sets::CastOrderName>, example = "name")]
     order: Option<CastOrder>,
     /// The `nextCursor` of the previous page.
     cursor: Option<String>,
@@ -76,7 +76,7 @@ pub(crate) struct CharacterSummary {
     /// The first 12 tags of their card.
     tags: Vec<String>,
     /// `public`, `unlisted` or `private`.
-    #[schema(value_type = crate::openapi::words::VisibilityName)]
+    #[schema(value_type = crate::word_sets::VisibilityName)]
     visibility: Visibility,
     /// True for a character of the caller's own.
     own: bool,

@@ -24,7 +24,7 @@ pub(crate) struct EditableCharacter {
     /// What they like to talk about.
     likes: Vec<String>,
     /// `public`, `unlisted` or `private`.
-    #[schema(value_type = crate::openapi::words::VisibilityName)]
+    #[schema(value_type = crate::word_sets::VisibilityName)]
     visibility: Visibility,
     /// The card's texts.
     text: CardTextShape,

@@ -135,7 +135,7 @@ pub(crate) struct ExportedCompanion {
     /// Conflicts that it had while already unhappy.
     unhappy_count: u32,
     /// `available` or `meditating`.
-    #[schema(value_type = crate::openapi::words::ActivityName)]
+    #[schema(value_type = crate::word_sets::ActivityName)]
     activity: String,
     /// When its meditation ends.
     #[schema(required = true)]
@@ -205,7 +205,7 @@ pub(crate) struct ExportedRunaway {
     /// When it ran away.
     ran_at: DateTime<Utc>,
     /// How hard it is to win it back: `easy`, `normal` or `hard`.
-    #[schema(value_type = crate::openapi::words::DifficultyName)]
+    #[schema(value_type = crate::word_sets::DifficultyName)]
     difficulty: String,
     /// Attempts so far.
     attempts: u32,
@@ -239,7 +239,7 @@ pub(crate) struct ExportedAttempt {
     /// What happened, in a sentence.
     text: String,
     /// The difficulty after the attempt: `easy`, `normal` or `hard`.
-    #[schema(value_type = crate::openapi::words::DifficultyName)]
+    #[schema(value_type = crate::word_sets::DifficultyName)]
     difficulty: String,
     /// What it cost, in coins.
     price: u32,
