@@ -7,7 +7,7 @@ use parlor_world::prompt::{PromptFact, PromptFactKind, PromptPlot};
 
 /// The lists in which facts stand, in the order of the prompt.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum FactList {
+enum FactSection {
     Known,
     Hearsay,
     Kept,
@@ -15,24 +15,24 @@ enum FactList {
     Events,
 }
 
-const HEADINGS: [(FactList, &str); 5] = [
-    (FactList::Known, "What you know:"),
-    (FactList::Hearsay, "What you have only been told:"),
+const HEADINGS: [(FactSection, &str); 5] = [
+    (FactSection::Known, "What you know:"),
+    (FactSection::Hearsay, "What you have only been told:"),
     (
-        FactList::Kept,
+        FactSection::Kept,
         "Your secrets. Keep them, unless you have a strong reason to tell:",
     ),
     (
-        FactList::Admissible,
+        FactSection::Admissible,
         "Secrets that you admit if you are asked about them, whatever you have claimed:",
     ),
     (
-        FactList::Events,
+        FactSection::Events,
         "What has happened, in its order. Later events count more:",
     ),
 ];
 
-impl FactList {
+impl FactSection {
     fn of(fact: &PromptFact) -> Self {
         match fact.kind {
             PromptFactKind::Witnessed if fact.at.is_none() => Self::Known,
@@ -92,7 +92,7 @@ pub(super) fn rows(
 
     let mut rows = Vec::new();
     for (list, heading) in HEADINGS {
-        let in_list = facts.iter().filter(|fact| FactList::of(fact) == list);
+        let in_list = facts.iter().filter(|fact| FactSection::of(fact) == list);
         let mut in_list = in_list.peekable();
         rows.extend(in_list.peek().map(|_| heading.to_owned()));
         rows.extend(in_list.map(row));

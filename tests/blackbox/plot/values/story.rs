@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-const STEPS: usize = 90;
+const STEPS: u64 = 90;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Step {
@@ -128,10 +128,11 @@ impl Play {
         answers
     }
 
-    async fn take(&mut self, step: Step) {
+    async fn take(&mut self, number: u64, step: Step) {
         *self.wish.lock() = *self.dice.pick(&["sell", "sell", "pay", "pay", "nothing"]);
         let talk = self.dice.pick(&self.talks).clone();
-        let line = json!({"id": uuid::Uuid::new_v4(), "content": "Tony, what now?"});
+        let id = uuid::Uuid::from_u64_pair(1, number);
+        let line = json!({"id": id, "content": "Tony, what now?"});
         match step {
             Step::Say => drop(self.ann.post(&talk, line).await.expect(200)),
             Step::Save => self.save().await,
@@ -242,7 +243,7 @@ async fn values_agree_with_the_story(setting: Setting) {
             *play.dice.pick(&usual)
         };
         history.push(step);
-        play.take(step).await;
+        play.take(number, step).await;
         play.check(&history).await;
     }
     println!("{} changes were refused", play.refusals);
