@@ -5,13 +5,15 @@ use crate::with_model::{ModelChat, python};
 use parlor_blackbox::Setting;
 
 const GENERATE_AND_TALK: &str = r#"
-import json, pathlib, subprocess, sys
+import importlib, json, pathlib, pkgutil, subprocess, sys
 from openapi_spec_validator import validate
 validate(json.loads(pathlib.Path("openapi.json").read_text()))
 pathlib.Path("generator.yml").write_text("post_hooks: []")
 generate = "generate --path openapi.json --meta none --output-path parlor_client --config generator.yml"
 made = subprocess.run([sys.executable, "-m", "openapi_python_client", *generate.split()], capture_output=True, text=True)
 assert made.returncode == 0, made.stdout + made.stderr
+for module in pkgutil.walk_packages(["parlor_client"], "parlor_client."):
+    importlib.import_module(module.name)
 
 from parlor_client import AuthenticatedClient, Client, models
 from parlor_client.api.chat import begin_session, read_memory, regenerate_line, say

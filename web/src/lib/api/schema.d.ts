@@ -24256,10 +24256,10 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
+        /** @description It may also be sent as a form, as OAuth 2 clients do. */
         requestBody: {
             content: {
                 "application/json": components["schemas"]["Login"];
-                "application/x-www-form-urlencoded": components["schemas"]["Login"];
             };
         };
         responses: {
@@ -33564,10 +33564,10 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
+        /** @description It may also be sent as a form, as OAuth 2 clients do. */
         requestBody: {
             content: {
                 "application/json": components["schemas"]["Login"];
-                "application/x-www-form-urlencoded": components["schemas"]["Login"];
             };
         };
         responses: {

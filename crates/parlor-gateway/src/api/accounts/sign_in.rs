@@ -125,7 +125,8 @@ pub(crate) struct Tokens {
 /// A wrong password and an unknown username get the same answer, and take the same time. After too many failures the
 /// caller has to wait (`retry-after`).
 #[operation(post, path = "/login", tag = "people",
-    request_body(content((Login = "application/x-www-form-urlencoded"), (Login = "application/json"))),
+    // Given two types for a required body, the usual generator for Python writes code that can't be imported.
+    request_body(content = Login, description = "It may also be sent as a form, as OAuth 2 clients do."),
     responses(
         (status = 200, body = Tokens, description = "They are signed in."),
         (status = 400, description = "`unsupported_grant_type`"),
