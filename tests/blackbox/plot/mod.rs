@@ -52,7 +52,8 @@ async fn start(setting: Setting) -> ModelChat {
 
 /// Like [`start`], in a world whose file is changed first.
 async fn start_with(setting: Setting, change: fn(String) -> String) -> ModelChat {
-    let chat = ModelChat::start(setting, "", |world| change(world) + PLOT).await;
+    let settings = "[limits]\nlines_per_minute = 1000";
+    let chat = ModelChat::start(setting, settings, |world| change(world) + PLOT).await;
     let count = std::sync::atomic::AtomicUsize::new(0);
     chat.provider
         .reply_with(move |asked| match asked.user.split_once("Say: ") {
