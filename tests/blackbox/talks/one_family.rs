@@ -63,6 +63,10 @@ async fn with_rooms(setting: Setting, settings: &str) -> ModelChat {
 async fn routes_of_rooms_serve(ann: &Client<'_>, id: &str) {
     let talk = format!("/me/rooms/{id}");
     let lines = format!("{talk}/messages");
+    let shape = ann.get(&talk).await.expect(200);
+    let is_chat = shape["members"].as_array().unwrap().len() == 2;
+    assert_eq!(shape["chat"] == true, is_chat);
+
     let address = format!("rooms/{id}?token={}", ann.person.token);
     let mut socket = Socket::connect(&ann.chat.api.base, &address).await;
     assert!(socket.until("connection").await["members"].is_array());

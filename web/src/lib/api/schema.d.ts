@@ -8872,6 +8872,8 @@ export interface components {
         };
         /** @description A room. */
         RoomShape: components["schemas"]["TalkOptionsShape"] & {
+            /** @description True for a chat, which becomes a room when somebody else comes in; omitted otherwise. */
+            chat?: boolean;
             /**
              * Format: date-time
              * @description When it was made.

@@ -103,7 +103,7 @@ export class ChatTalk extends Talk {
     // The connection closes before the response with the invitation link arrives.
     await this.#widening?.catch(() => undefined);
     const room = this.session === null ? null : await rooms.get(this.session).catch(() => null);
-    return room && to.room(room.id);
+    return room && !room.chat ? to.room(room.id) : null;
   }
 
   protected async linesBefore(order: number, limit: number): Promise<readonly WireLine[]> {

@@ -189,6 +189,10 @@ pub(crate) struct RoomShape {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     world_closed: bool,
+    /// True for a chat, which becomes a room when somebody else comes in; omitted otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    chat: bool,
     /// The title shown in lists. That of a chat is empty before anything was said.
     title: String,
     /// Name of the place at which its owner joined in.
@@ -230,6 +234,7 @@ impl RoomShape {
         Self {
             id: room.id.0,
             world: room.world.to_string(),
+            chat: room.is_chat(),
             world_closed: world.is_none(),
             title: room.state.title.clone(),
             place: room.state.place.clone(),

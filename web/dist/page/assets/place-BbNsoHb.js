@@ -1,1 +1,0 @@
-import{mt as e}from"./index-BlXKLEQC.js";var t=e(()=>({left:null}));export{t};
