@@ -65,7 +65,7 @@ $(WEB_PACKAGES): web/package-lock.json web/.npmrc
 	cd web && npm ci
 	@touch $@
 
-package: ## Build what docs/install.md installs into target/packages: a tar, a .deb, a wheel, an image archive
+package: ## Build what docs/start/install.md installs into target/packages: a tar, a .deb, a wheel, an image archive
 	deploy/packages/build $(ARGS)
 
 # With this format, cargo shows its progress and errors as usual, but doesn't list the fifty test binaries.

@@ -5,7 +5,7 @@
 #
 # The terminal shows each scene, and the page at http://localhost:8000 shows who is where. For a language model, put
 # GEMINI_API_KEY or PARLOR_LLM into .env beside this file. The other worlds, and Kafka with a ZooKeeper, are in
-# deploy/compose: see docs/deploy/compose.md.
+# deploy/compose: see docs/run/compose.md.
 name: parlor
 
 x-role: &role

@@ -1,4 +1,4 @@
-# Builds the packages of docs/install.md on a tag, and attaches them with their checksums to its release.
+# Builds the packages of docs/start/install.md on a tag, and attaches them with their checksums to its release.
 #
 # Not tried on GitHub. The commands of the job for Linux on x86-64 have been run on Debian; the ARM, Mac and Windows
 # jobs, the upload and the release have not.

@@ -35,7 +35,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const TIMEOUT: Duration = Duration::from_secs(900);
 const MIB: f64 = 1_048_576.0;
 
-/// The tuning that docs/bots.md recommends for a crowd in one process: larger batches and large
+/// The tuning that docs/program/bots.md recommends for a crowd in one process: larger batches and large
 /// memory pages.
 const FOR_A_CROWD: [(&str, &str); 3] = [
     ("PARLOR_TUNING__PREFETCH", "4096"),

@@ -19,7 +19,7 @@ from wheel import wheel
 
 def main() -> None:
     arguments = argparse.ArgumentParser(
-        prog="deploy/packages/build", description="Makes the packages of docs/install.md."
+        prog="deploy/packages/build", description="Makes the packages of docs/start/install.md."
     )
     arguments.add_argument(
         "--out", type=Path, default=ROOT / "target/packages", metavar="DIR", help="where they go [target/packages]"

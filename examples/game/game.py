@@ -1,4 +1,4 @@
-"""A text game on Parlor: get a bed at the Drowned Goose. docs/game.md explains it step by step.
+"""A text game on Parlor: get a bed at the Drowned Goose. docs/program/game.md explains it step by step.
 
 Parlor keeps the purse and the story. The game keeps only the bag, which it fills from the characters' actions.
 """

@@ -1,4 +1,4 @@
-"""The image by itself, started as docs/install.md describes."""
+"""The image by itself, started as docs/start/install.md describes."""
 
 import unittest
 import uuid

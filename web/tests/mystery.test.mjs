@@ -137,7 +137,7 @@ test('a guest on the same machine finds every secret by clicks, saves, types an 
 });
 
 test('a player pairs two notes on a phone, and names the evidence for an accusation', async (t) => {
-  const manual = await readFile(new URL('../../docs/mysteries.md', import.meta.url), 'utf8');
+  const manual = await readFile(new URL('../../docs/worlds/mysteries.md', import.meta.url), 'utf8');
   const folder = await mkdtemp(join(tmpdir(), 'parlor-manor-'));
   t.after(() => rm(folder, { recursive: true }));
   await writeFile(join(folder, 'manor.toml'), [...manual.matchAll(/```toml\n(.*?)```/gs)].map(([, block]) => block).join('\n'));

@@ -29,7 +29,7 @@ impl ServerReport {
                 format!(
                     "{name} {version} is older than {oldest}, the oldest that Parlor is tested with"
                 ),
-                "update it: docs/deploy/servers.md lists the versions",
+                "update it: docs/run/deploying.md lists the versions",
             );
         }
         report

@@ -3,7 +3,7 @@
 #   deploy/compose/make-secrets
 #   docker compose -f deploy/compose/chatlings/compose.yaml up --build
 #
-# Then http://localhost:8000. How to begin with few people: docs/companions.md, "Going live".
+# Then http://localhost:8000. How to begin with few people: docs/worlds/mechanics.md, "Going live".
 name: parlor-chatlings
 
 x-role: &role

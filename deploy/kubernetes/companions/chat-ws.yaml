@@ -19,7 +19,7 @@ spec:
 ---
 # The WebSocket. An update loses no session: the new pod is ready first; the old one gets no new
 # connection, then closes those it has with 1001, and clients come back to another pod with `session` and
-# `after` (docs/chat.md).
+# `after` (docs/program/talks.md).
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -140,7 +140,7 @@ async fn parquet_and_csv_results_have_the_same_data() {
 
 #[tokio::test]
 async fn the_page_shows_how_to_read_graphs() {
-    let page = fs::read_to_string(root().join("docs/experiments.md")).unwrap();
+    let page = fs::read_to_string(root().join("docs/study/experiments.md")).unwrap();
     let mut blocks = page.split("```python\n").skip(1);
     let block = blocks.find(|block| block.starts_with("import networkx"));
     let script = block.unwrap().split("```").next().unwrap();

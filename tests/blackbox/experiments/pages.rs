@@ -8,8 +8,8 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-fn page(name: &str) -> String {
-    fs::read_to_string(root().join("docs").join(name)).unwrap()
+fn page() -> String {
+    fs::read_to_string(root().join("docs/study/experiments.md")).unwrap()
 }
 
 /// The code block of a page that begins with this text.
@@ -77,12 +77,12 @@ async fn the_example_reproduces_the_table_on_corrections() {
                 difference.unwrap_or_default()
             )
         });
-    assert_has(&page("experiments.md"), &rows.collect::<String>());
+    assert_has(&page(), &rows.collect::<String>());
 }
 
 #[tokio::test]
 async fn the_examples_reproduce_the_figures_on_behaviour() {
-    let page = page("experiments-behaviour.md");
+    let page = page();
     let summary = summary_of("thresholds.toml").await;
     let scales: Vec<_> = entries(&summary, "posts")
         .map(|post| figure(&post["scale"], 0))
@@ -101,7 +101,7 @@ async fn the_file_on_the_first_page_shows_an_effect() {
     let dir = tempfile::tempdir().unwrap();
     fs::write(
         dir.path().join("mine.toml"),
-        code(&page("experiments.md"), "toml", "[experiment]"),
+        code(&page(), "toml", "[experiment]"),
     )
     .unwrap();
     let args = [
@@ -164,10 +164,7 @@ async fn the_notebook_reproduces_the_table_on_true_and_false_news() {
         )
         .unwrap();
     }
-    assert_has(
-        &page("experiments-true-and-false.md"),
-        &with_package(dir.path(), NOTEBOOK).await,
-    );
+    assert_has(&page(), &with_package(dir.path(), NOTEBOOK).await);
 }
 
 /// Goes on from the script of the page.
@@ -202,7 +199,7 @@ async fn python_reads_the_texts_in_tables_unchanged() {
         example.replace("10_000", "1_000"),
     )
     .unwrap();
-    let script = code(&page("experiments.md"), "python", "import parlor") + CHECKS;
+    let script = code(&page(), "python", "import parlor") + CHECKS;
     let printed = with_package(dir.path(), &script).await;
     assert!(
         printed.contains("people.csv:9:1: 'NA' is there twice"),

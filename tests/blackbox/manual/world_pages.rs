@@ -31,7 +31,7 @@ const SERVERS_IN_MANUAL: [(&str, &str); 3] = [
 ];
 
 fn page_of(world: &str) -> String {
-    let pages = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/worlds");
+    let pages = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/start/worlds");
     std::fs::read_to_string(pages.join(format!("{world}.md"))).unwrap()
 }
 

@@ -1,5 +1,5 @@
 //! What `parlor doctor` says about broken installations of each kind, line by line, with the remedy. These are
-//! the lines that docs/troubleshooting.md sends people to.
+//! the lines that docs/run/troubleshooting.md sends people to.
 
 use parlor_blackbox::{
     Database, Ended, Scratch, Server, Setting, Signed, Socket, amqp_url, command, ended, until,
@@ -448,7 +448,7 @@ async fn the_doctor_finds_a_cache_that_is_down() {
 
 #[test]
 fn the_troubleshooting_page_matches_the_doctors_checks() {
-    let page = include_str!("../../../docs/troubleshooting.md");
+    let page = include_str!("../../../docs/run/troubleshooting.md");
     let table: Vec<_> = page
         .lines()
         .filter_map(|line| line.strip_prefix("| `")?.split_once('`'))

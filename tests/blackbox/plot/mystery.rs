@@ -272,7 +272,7 @@ async fn a_model_must_tell_what_a_move_has_earned_and_is_told_not_to_repeat_it()
 
 #[tokio::test]
 async fn the_manuals_mystery_speaks_plain_english_without_a_dialect() {
-    let manual = include_str!("../../../docs/mysteries.md");
+    let manual = include_str!("../../../docs/worlds/mysteries.md");
     let (_, rest) = manual.split_once("```toml\n").unwrap();
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("manor.toml");

@@ -63,7 +63,7 @@ fn the_code_on_the_page_is_that_of_the_example() {
     let unindented = |text: &str| Vec::from_iter(text.lines().map(str::trim_start)).join("\n");
     let example = unindented(&(read("examples/game/tavern.toml") + &read("examples/game/game.py")));
 
-    let mut shown = boxes(&read("docs/game.md"));
+    let mut shown = boxes(&read("docs/program/game.md"));
     shown.retain(|one| ["toml", "python"].contains(&one.info.as_str()));
     shown.retain(|one| !one.text.starts_with("allowed_origins"));
     assert!(shown.len() > 5);

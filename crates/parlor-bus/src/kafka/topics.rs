@@ -75,7 +75,7 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
     if !missing.is_empty() {
         let why = format!(
             "the user can neither see nor create {}: create them, and allow it Read, Write and Describe \
-             (docs/kafka.md)",
+             (docs/run/kafka.md)",
             missing.join(", ")
         );
         return Err(PortError::terminal(&context, why));

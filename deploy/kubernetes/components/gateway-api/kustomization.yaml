@@ -1,5 +1,5 @@
 # The way in by Gateway API instead of an Ingress, for clusters that have an implementation of it. It comes right after the
-# platform in an overlay's `components`. docs/deploy/minikube.md names the class of some implementations.
+# platform in an overlay's `components`. docs/run/kubernetes.md names the class of some implementations.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,4 @@
-# Amazon EKS: disks of EBS (gp3), a load balancer in front, an image from ECR. docs/deploy/eks.md says what to
+# Amazon EKS: disks of EBS (gp3), a load balancer in front, an image from ECR. docs/run/kubernetes.md says what to
 # put in the places of ACCOUNT, REGION and the host's name.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

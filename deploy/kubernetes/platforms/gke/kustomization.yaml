@@ -1,5 +1,5 @@
 # Google GKE: fast disks, a load balancer of Google's in front, an image from Artifact Registry.
-# docs/deploy/gke.md says what to put in the places of PROJECT, REGION, the host's name and the load balancer's
+# docs/run/kubernetes.md says what to put in the places of PROJECT, REGION, the host's name and the load balancer's
 # address (203.0.113.10).
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

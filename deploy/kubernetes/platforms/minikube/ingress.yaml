@@ -1,4 +1,4 @@
-# `minikube addons enable ingress`, then http://parlor.localhost (docs/deploy/minikube.md).
+# `minikube addons enable ingress`, then http://parlor.localhost (docs/run/kubernetes.md).
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

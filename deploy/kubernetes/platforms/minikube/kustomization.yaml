@@ -1,4 +1,4 @@
-# One machine: one of everything, small, and an image that was built inside it. docs/deploy/minikube.md
+# One machine: one of everything, small, and an image that was built inside it. docs/run/kubernetes.md
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

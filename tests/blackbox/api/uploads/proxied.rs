@@ -8,7 +8,7 @@ use std::path::Path;
 use std::process::Command;
 
 async fn nginx(dir: &Path, upstream: &Api) -> (Server, Api) {
-    let manual = boxes(include_str!("../../../../docs/accounts.md"));
+    let manual = boxes(include_str!("../../../../docs/run/accounts.md"));
     let recipe = &manual
         .iter()
         .find(|code| code.info == "nginx")

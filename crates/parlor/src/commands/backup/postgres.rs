@@ -92,7 +92,7 @@ fn not_installed(program: &str) -> String {
     if container::is_inside() {
         return format!(
             "{program} is not in this container: use the one in PostgreSQL's container, as \
-             docs/deploy/compose.md shows under \"Backups\""
+             docs/run/compose.md shows under \"Backups\""
         );
     }
     format!(

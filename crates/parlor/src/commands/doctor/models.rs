@@ -128,7 +128,7 @@ fn named<'w>(models: &Models, worlds: &'w [Arc<World>]) -> (Vec<ModelOfWorld<'w>
                 Err(error) => findings.push(Finding::bad(
                     CHECK,
                     format!("world '{}': {error}", world.name),
-                    "see docs/models.md, \"Models in world files\"",
+                    "see docs/play/models.md, \"Models in world files\"",
                 )),
             }
         }

@@ -1,4 +1,4 @@
-# Companions on Amazon EKS: docs/deploy/eks.md
+# Companions on Amazon EKS: docs/run/kubernetes.md
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: parlor

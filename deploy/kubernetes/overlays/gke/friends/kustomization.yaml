@@ -1,4 +1,4 @@
-# Friends on Google GKE: docs/deploy/gke.md
+# Friends on Google GKE: docs/run/kubernetes.md
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: parlor

@@ -1,4 +1,4 @@
-# Hogwarts on Google GKE: docs/deploy/gke.md
+# Hogwarts on Google GKE: docs/run/kubernetes.md
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: parlor

@@ -1,4 +1,4 @@
-# Chatlings on minikube: docs/deploy/minikube.md
+# Chatlings on minikube: docs/run/kubernetes.md
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: parlor

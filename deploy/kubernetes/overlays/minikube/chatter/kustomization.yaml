@@ -1,4 +1,4 @@
-# Chatter on minikube: docs/deploy/minikube.md
+# Chatter on minikube: docs/run/kubernetes.md
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: parlor
