@@ -31,6 +31,7 @@ pub mod opening;
 pub mod plan;
 pub mod plot;
 pub mod quarrels;
+mod rating_cache;
 pub mod rooms;
 pub mod scene;
 pub mod sentiment;

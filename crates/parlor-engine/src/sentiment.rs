@@ -2,25 +2,50 @@
 //! Sentiment Analysis of Social Media Text", ICWSM 2014). Whether the line is aimed at someone is a separate
 //! question: [`crate::treatment`].
 
+use crate::rating_cache::RatingCache;
 use std::sync::OnceLock;
 use vader_sentimental::SentimentIntensityAnalyzer;
 
 /// At most this many bytes of a line are scored: VADER's cost grows with the text, and a mood shows
 /// early.
 const SCORED_BYTES_MAX: usize = 2_000;
+/// A score is rounded to one of this many steps on each side of zero.
+const STEPS: f64 = 10_000.0;
+const SIGN_BIT: u16 = 1 << 15;
 
 /// -1.0 (all words negative) to 1.0, to four decimals as the paper's tool gives it. 0 for words
 /// that VADER's lexicon (English) doesn't know.
 pub fn score(text: &str) -> f64 {
+    static KNOWN: RatingCache = RatingCache::new();
+    let text = &text[..text.floor_char_boundary(SCORED_BYTES_MAX)];
+    from_bits(KNOWN.get_or(text, || to_bits(compound(text))))
+}
+
+fn compound(text: &str) -> f64 {
     static ANALYZER: OnceLock<SentimentIntensityAnalyzer<'static>> = OnceLock::new();
     let analyzer = ANALYZER.get_or_init(SentimentIntensityAnalyzer::new);
-    let end = text.floor_char_boundary(SCORED_BYTES_MAX);
-    let compound = analyzer.polarity_scores(&text[..end]).compound;
+    let compound = analyzer.polarity_scores(text).compound;
     if compound.is_finite() {
-        (compound.clamp(-1.0, 1.0) * 10_000.0).round() / 10_000.0
+        compound.clamp(-1.0, 1.0)
     } else {
         0.0
     }
+}
+
+/// Rounds a score. The sign has a bit of its own, because stored lines tell -0.0 from 0.0.
+fn to_bits(score: f64) -> u16 {
+    let steps = (score.abs() * STEPS).round() as u16;
+    steps
+        | if score.is_sign_negative() {
+            SIGN_BIT
+        } else {
+            0
+        }
+}
+
+fn from_bits(bits: u16) -> f64 {
+    let size = f64::from(bits & !SIGN_BIT) / STEPS;
+    if bits & SIGN_BIT == 0 { size } else { -size }
 }
 
 #[cfg(test)]
@@ -36,6 +61,13 @@ mod tests {
     }
 
     proptest::proptest! {
+        #[test]
+        fn a_cached_score_has_four_decimals_and_keeps_its_sign(score in proptest::prop_oneof![-1.0..=1.0, -1e-4..1e-4]) {
+            let score: f64 = score;
+            let rounded = (score * 10_000.0).round() / 10_000.0;
+            proptest::prop_assert_eq!(from_bits(to_bits(score)).to_bits(), rounded.to_bits());
+        }
+
         #[test]
         fn any_text_has_a_score_in_range(text in "\\PC{0,3000}") {
             let score = score(&text);

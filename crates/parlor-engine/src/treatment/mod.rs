@@ -8,16 +8,19 @@
 //! A line is split into sentences and clauses. A clause counts if all of it is understood: "you are an idiot,
 //! honestly" counts, "when you are useless" does not. `languages/en.toml` documents the file format.
 
-mod cache;
 mod language;
 mod line;
 mod pattern;
 mod reading;
 
+use crate::rating_cache::RatingCache;
 use language::Languages;
 use line::TokenizedLine;
 use parlor_model::Message;
 use reading::LineReading;
+
+/// In a cached [`Conduct`], the bits below this one hold the treatment.
+const APOLOGY_BIT: u16 = 0b100;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Treatment {
@@ -51,12 +54,36 @@ impl Conduct {
     }
 
     pub(crate) fn of_line(line: &Message) -> Self {
-        let of = |listener: &str| {
-            cache::or_read(&line.text, listener, || Self::of(&line.text, listener))
-        };
         match line.to.as_slice() {
-            [one] => of(one),
-            many => of(&many.join(" ")),
+            [one] => Self::cached(&line.text, one),
+            many => Self::cached(&line.text, &many.join(" ")),
+        }
+    }
+
+    fn cached(text: &str, listener: &str) -> Self {
+        static KNOWN: RatingCache = RatingCache::new();
+        Self::from_bits(KNOWN.get_or((text, listener), || Self::of(text, listener).to_bits()))
+    }
+
+    fn to_bits(self) -> u16 {
+        let treatment = match self.treatment {
+            None => 0,
+            Some(Treatment::Hostile) => 1,
+            Some(Treatment::Polite) => 2,
+            Some(Treatment::Kind) => 3,
+        };
+        treatment | if self.is_apology { APOLOGY_BIT } else { 0 }
+    }
+
+    fn from_bits(bits: u16) -> Self {
+        Self {
+            treatment: match bits & !APOLOGY_BIT {
+                0 => None,
+                1 => Some(Treatment::Hostile),
+                2 => Some(Treatment::Polite),
+                _ => Some(Treatment::Kind),
+            },
+            is_apology: bits & APOLOGY_BIT != 0,
         }
     }
 }
@@ -99,4 +126,24 @@ fn is_shouted(text: &str) -> bool {
         small += usize::from(letter.is_lowercase());
     }
     text.contains(['!', '！']) || capitals > small.max(1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_conduct_is_the_same_after_caching() {
+        use Treatment::{Hostile, Kind, Polite};
+
+        for treatment in [None, Some(Hostile), Some(Polite), Some(Kind)] {
+            for is_apology in [false, true] {
+                let conduct = Conduct {
+                    treatment,
+                    is_apology,
+                };
+                assert_eq!(Conduct::from_bits(conduct.to_bits()), conduct);
+            }
+        }
+    }
 }
