@@ -58,7 +58,7 @@ use parlor_ranking::{Embedding, RecallCue};
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::{ChatModel, Embedder, MemoryRoom};
 use parlor_telemetry::metric;
-use parlor_world::prompt::PromptMemories;
+use parlor_world::prompt::{HistoryStart, PromptMemories};
 use parlor_world::{Prompt, World};
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -168,6 +168,10 @@ impl TalkMemory {
         prompt.chat.get_or_insert_default().memories = PromptMemories {
             tokens_max: world.memory.tokens_max,
             zone,
+            history_start: HistoryStart {
+                line: room.lines_out_of_sight,
+                history_tokens: room.history_tokens,
+            },
             ..memories
         };
 

@@ -104,6 +104,8 @@ pub struct MemoryRoom {
     pub lines_out_of_sight: usize,
     /// How many more will soon be dropped, because the history is nearly full.
     pub lines_leaving: usize,
+    /// The tokens that the history may have.
+    pub history_tokens: usize,
     /// The tokens that are left for memories. `relevant_tokens` is the share for those that change from line to line.
     pub tokens: usize,
     pub relevant_tokens: usize,

@@ -76,7 +76,8 @@ pub(crate) struct ChatLayout<'a> {
     history_tokens: usize,
     /// The tokens that are kept for the summary of the lines before the history.
     story_room: usize,
-    /// The tokens of each of the prompt's lines.
+    /// How many of the oldest lines don't fit, and the tokens of each of the others.
+    lines_out_of_sight: usize,
     line_tokens: Vec<usize>,
     overflow: Option<PersonaOverflow>,
     is_overfull: bool,
@@ -88,9 +89,9 @@ pub(crate) struct ChatLayout<'a> {
 impl<'a> ChatLayout<'a> {
     pub(crate) fn new(prompt: &'a Prompt, limits: &'a PromptLimits) -> Self {
         let mut layout = Self::of_required_parts(prompt, limits);
-        layout.line_tokens = layout.costs_from(0).collect();
         layout.fit_optional_parts();
         layout.reserve_story_room();
+        layout.trim_history();
         layout
     }
 
@@ -127,6 +128,7 @@ impl<'a> ChatLayout<'a> {
             required_tokens: 0,
             history_tokens: 0,
             story_room: 0,
+            lines_out_of_sight: 0,
             line_tokens: Vec::new(),
             overflow: None,
             is_overfull: false,
@@ -241,8 +243,8 @@ impl<'a> ChatLayout<'a> {
     /// The tokens of the first line, if it is the character's own.
     fn greeting_tokens(&self) -> usize {
         let first = self.prompt.memory.first();
-        let is_own = first.is_some_and(|line| line.from == self.prompt.speaker.name);
-        if is_own { self.line_tokens[0] } else { 0 }
+        let own = first.filter(|line| line.from == self.prompt.speaker.name);
+        own.map_or(0, |line| self.cost(0, line))
     }
 
     /// Returns what is left of `room` after a client's parts. The lines to answer always keep their room.
@@ -263,9 +265,9 @@ impl<'a> ChatLayout<'a> {
         lines.map(|(index, line)| self.cost(index, line))
     }
 
-    /// The tokens of the lines from the one with this index on.
-    fn tokens_from(&self, first: usize) -> usize {
-        self.line_tokens.iter().skip(first).sum()
+    /// The tokens of the lines that fit.
+    fn tokens_in_sight(&self) -> usize {
+        self.line_tokens.iter().sum()
     }
 
     /// The tokens reserved for the parts that vary from prompt to prompt.
@@ -293,9 +295,17 @@ impl<'a> ChatLayout<'a> {
         NOTE_TOKENS + cue + reminder + note + self.memory_tokens + lore + self.plot_tokens()
     }
 
-    /// How many of the oldest lines don't fit.
-    fn lines_out_of_sight(&self) -> usize {
-        self.trimming().first_kept(&self.line_tokens)
+    /// Drops the oldest lines until the others fit. Lines that were dropped from a history of the same size before
+    /// aren't counted again.
+    fn trim_history(&mut self) {
+        let start = self.chat.memories.history_start;
+        let is_same_size = start.history_tokens == self.history_tokens;
+        let first = if is_same_size { start.line } else { 0 };
+
+        let mut costs: Vec<_> = self.costs_from(first).collect();
+        let dropped = self.trimming().first_kept(&costs);
+        self.lines_out_of_sight = first + dropped;
+        self.line_tokens = costs.split_off(dropped);
     }
 
     /// Only a stored talk has a summary, which keeps the story of a large block.
@@ -497,7 +507,7 @@ impl<'a> ChatLayout<'a> {
     }
 
     pub(super) fn build(mut self) -> FittedRequest {
-        self.report.memory_dropped = self.lines_out_of_sight();
+        self.report.memory_dropped = self.lines_out_of_sight;
         let memories = self.memories();
         self.report.recalled_dropped = memories.dropped;
 

@@ -41,12 +41,21 @@ pub struct PromptStory {
     pub privacy: Option<Privacy>,
 }
 
+/// The first of a prompt's lines that fits into a history of a certain size.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct HistoryStart {
+    pub line: usize,
+    pub history_tokens: usize,
+}
+
 #[derive(Debug, Clone, Default)]
 pub struct PromptMemories {
     /// The operator's token limit for all memories together.
     pub tokens_max: Option<u32>,
     /// The time zone of the person who asks, if it is known.
     pub zone: Option<Tz>,
+    /// Where the history began when the memories were chosen. Later layouts needn't count the lines before that.
+    pub history_start: HistoryStart,
     /// A model's summary of the person.
     pub summary: String,
     /// True if the person has played personas, so that the summary and the notebook may be about several people.

@@ -62,7 +62,7 @@ impl<'a> DatedLines<'a> {
 
     /// Adds lines in order, and stops at the first that doesn't fit in `room`. Returns false if it stopped early.
     fn fill(&mut self, lines: impl IntoIterator<Item = &'a RecalledLine>, room: usize) -> bool {
-        let told = self.layout.narration_from(self.layout.lines_out_of_sight());
+        let told = self.layout.narration_from(self.layout.lines_out_of_sight);
         let is_told = |line: &RecalledLine| {
             line.is_narration && line.is_from_here && told.contains(&&line.text)
         };
@@ -130,13 +130,11 @@ impl<'a> DatedLines<'a> {
 
 impl ChatLayout<'_> {
     pub(crate) fn memory_room(&self) -> MemoryRoom {
-        let lines_out_of_sight = self.lines_out_of_sight();
-        let tokens = self.room_beside(self.tokens_from(lines_out_of_sight));
+        let tokens = self.room_beside(self.tokens_in_sight());
         MemoryRoom {
-            lines_out_of_sight,
-            lines_leaving: self
-                .trimming()
-                .lines_leaving(&self.line_tokens[lines_out_of_sight..]),
+            lines_out_of_sight: self.lines_out_of_sight,
+            lines_leaving: self.trimming().lines_leaving(&self.line_tokens),
+            history_tokens: self.history_tokens,
             tokens,
             relevant_tokens: tokens.min(self.question_tokens()),
         }
@@ -145,7 +143,7 @@ impl ChatLayout<'_> {
     /// Returns the tokens that the context has free for memories next to a history of this many tokens.
     fn free_beside(&self, history: usize) -> usize {
         // Until a talk needs a summary, memories may use its room.
-        let is_short = self.chat.memories.story.text.is_empty() && self.lines_out_of_sight() == 0;
+        let is_short = self.chat.memories.story.text.is_empty() && self.lines_out_of_sight == 0;
         let spare = if is_short { self.story_room } else { 0 };
         let room = self.memory_tokens + spare + self.history_tokens.saturating_sub(history);
         room.saturating_sub(HEADINGS_TOKENS)
@@ -205,12 +203,12 @@ impl ChatLayout<'_> {
 
     /// Returns the tokens that the system text has for remembered lines, next to a summary of this many tokens. A
     /// history that has outgrown the context is repeatedly trimmed and grows again, so it keeps its whole budget.
-    fn standing_room(&self, first: usize, summary: usize) -> usize {
-        let used = self.tokens_from(first);
+    fn standing_room(&self, summary: usize) -> usize {
+        let used = self.tokens_in_sight();
         let mut steps = HISTORY_STEPS
             .into_iter()
             .map(|percent| self.history_tokens * percent / 100);
-        let step = steps.find(|step| first == 0 && used <= *step);
+        let step = steps.find(|step| self.lines_out_of_sight == 0 && used <= *step);
         let spare = self.question_room_beside(step.unwrap_or(self.history_tokens));
         let spare =
             spare.saturating_sub(self.question_tokens() + SUMMARY_TOKENS_USUAL + TURN_TOKENS);
@@ -251,7 +249,7 @@ impl ChatLayout<'_> {
             !memories.whole.is_empty() && may_fit && standing.fill(&memories.whole, left);
         if !is_whole {
             standing = DatedLines::new(self);
-            let standing_room = self.standing_room(room.lines_out_of_sight, estimate(&summary));
+            let standing_room = self.standing_room(estimate(&summary));
             standing.fill(&memories.standing, standing_room.min(left));
             // A long line may appear twice, because a different part of it may be relevant.
             let mut placed: HashSet<_> = standing
@@ -262,7 +260,7 @@ impl ChatLayout<'_> {
             let others = others.filter(|line| placed.insert((line.key, &line.text)));
             let others: Vec<_> = others.collect();
             let free = self
-                .question_room_beside(self.tokens_from(room.lines_out_of_sight))
+                .question_room_beside(self.tokens_in_sight())
                 .saturating_sub(taken + standing.tokens);
             let tokens = self.relevant_tokens(&others).min(free);
             relevant.fill(others, tokens);

@@ -88,7 +88,7 @@ impl ChatLayout<'_> {
         parts.extend(self.today().map(situation));
         parts.extend(memories);
         parts.extend(
-            self.facts(self.lines_out_of_sight())
+            self.facts(self.lines_out_of_sight)
                 .into_iter()
                 .map(of(PromptPartKind::Facts)),
         );
