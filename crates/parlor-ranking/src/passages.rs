@@ -35,7 +35,10 @@ fn end_of_passage(text: &str) -> usize {
 pub(super) fn excerpt(text: &str, numbers: &[usize]) -> String {
     let mut excerpt = String::new();
     let mut is_in_gap = false;
-    for (number, passage) in passages(text).enumerate() {
+    let mut bytes_read = 0;
+    let needed = numbers.iter().max().map_or(0, |last| last + 1);
+    for (number, passage) in passages(text).take(needed).enumerate() {
+        bytes_read += passage.len();
         let is_wanted = numbers.contains(&number);
         if is_wanted {
             excerpt.push_str(passage);
@@ -43,6 +46,10 @@ pub(super) fn excerpt(text: &str, numbers: &[usize]) -> String {
             excerpt.push_str("… ");
         }
         is_in_gap = !is_wanted;
+    }
+
+    if bytes_read < text.len() {
+        excerpt.push('…');
     }
     excerpt.trim_end().to_owned()
 }

@@ -135,6 +135,7 @@ fn only_the_matching_part_of_a_long_post_is_quoted() {
         quote.contains("marzipan") && quote.starts_with('…') && quote.len() < 700,
         "{quote}"
     );
+    assert!(quote.ends_with('…'), "{quote}");
 }
 
 #[test]
