@@ -275,9 +275,8 @@ impl SessionReader<'_> {
         }
 
         // Cache them for the next line, unless that needs more than the cache holds. An unavailable cache logs its own error.
-        let latest = lines[lines.len().saturating_sub(LINES_MAX as usize)..].to_vec();
-        if !latest.is_empty() && span.lines() <= LINES_MAX {
-            let latest = BTreeMap::from([(session, latest)]);
+        if !lines.is_empty() && span.lines() <= LINES_MAX {
+            let latest = BTreeMap::from([(session, lines.clone())]);
             let _ = self.parts.cache.add_lines(&latest).await;
         }
         Ok(lines)
