@@ -229,8 +229,12 @@ impl Dialect for DialectWithFallback {
         if self.is_silent(prompt) {
             return self.fall_back(prompt, false).await;
         }
-        let said = in_time(prompt, self.dialect().speak(prompt)).await;
-        self.settle(prompt, said).await
+        let is_scripted = matches!(self.first, FirstChoice::Scripted(_));
+        match in_time(prompt, self.dialect().speak(prompt)).await {
+            Ok(said) if is_scripted && !said.is_filtered => Ok(scripted_line(prompt, said)),
+            // Boxed, or the future of every scripted line would be several times as large.
+            said => Box::pin(self.settle(prompt, said)).await,
+        }
     }
 
     fn is_slow(&self) -> bool {
