@@ -58,7 +58,7 @@ pub struct Travel {
     /// What can happen in a single scene, and to whom.
     #[schemars(length(max = 2000))]
     pub incidents: Vec<IncidentTable>,
-    /// Stories that go on over several moves. They begin only in moves that the rules decide.
+    /// Stories that go on over several moves. A model retells their scenes, but doesn't decide their moves.
     #[schemars(length(max = 200))]
     pub storylines: Vec<StorylineTable>,
 }

@@ -275,13 +275,13 @@ pub struct Limits {
     pub tokens_per_person_day: Option<u64>,
     /// The maximum cost of one person's tokens per day, according to `prices`.
     pub cost_per_person_day: Option<f64>,
-    /// The maximum number of characters that one account has in a world. Operators have no quota.
+    /// The maximum number of characters that one account has in all worlds together. Operators have no quota.
     pub characters_per_person: u32,
     /// The maximum size of those characters' cards, without pictures, in MiB.
     pub card_mib_per_person: u32,
     /// The maximum size of their pictures, in MiB.
     pub picture_mib_per_person: u32,
-    /// The maximum size of the cards of all accounts in a world together, in MiB. Every process holds them in memory. Unless
+    /// The maximum size of the cards of all accounts in all worlds together, in MiB. Every process holds them in memory. Unless
     /// it is set, it is 32 times `card_mib_per_person`, and at least 128.
     pub card_mib_for_everybody: Option<u32>,
     /// The same for their pictures, which stay in the store. Unless it is set, it is 32 times `picture_mib_per_person`, and

@@ -1,6 +1,6 @@
 //! Decides when the file is rewritten. Writers wait meanwhile, for a time that grows with the file's size.
 //!
-//! `docs/run/accounts.md` promises these times.
+//! `docs/reference/operations.md` promises these times.
 
 use std::time::Duration;
 

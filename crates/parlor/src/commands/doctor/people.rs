@@ -21,7 +21,7 @@ use uuid::Uuid;
 
 /// Any sixteen bytes will do: the server's answer to the key is not checked (RFC 6455, 1.3).
 const UPGRADE_KEY: &str = "dGhlIHNhbXBsZSBub25jZQ==";
-/// Close codes of chat-ws, as documented in docs/program/talks.md.
+/// Close codes of chat-ws, as documented in docs/reference/frames.md.
 const UNAUTHORIZED: u16 = 4401;
 const NOT_FOUND: u16 = 4404;
 /// The first byte of an unfragmented close frame. The frame is unmasked, so its code follows the length.
@@ -207,7 +207,7 @@ async fn chat_ws(client: &Client, base: &str, token: Option<&str>) -> Finding {
                 Some(code) => format!("{base} closes the WebSocket with {code}"),
                 None => format!("{base} opens a WebSocket and says nothing"),
             },
-            "see its log; docs/program/talks.md says what the code means",
+            "see its log; docs/reference/frames.md says what the code means",
         ),
     }
 }
