@@ -13,6 +13,15 @@ pub(crate) const SUMMARY: &str = "You keep a summary of ";
 /// The same number as all-MiniLM-L6-v2.
 const DIMENSIONS: usize = 384;
 
+/// Puts a reply into the frame that Parlor asks for if the request is for a summary. Without it, Parlor would ask again
+/// and then give up, which is not what a benchmark should measure.
+pub(crate) fn in_requested_frame(request: &Value, reply: String) -> String {
+    match request["messages"][0]["content"].as_str() {
+        Some(system) if system.starts_with(SUMMARY) => format!("<summary>{reply}</summary>"),
+        _ => reply,
+    }
+}
+
 /// It also serves fake embeddings, which are deterministic for each text but meaningless.
 pub(crate) struct LoggingModel {
     pub(crate) url: String,
@@ -27,13 +36,7 @@ impl LoggingModel {
         let complete = move |Json(request): Json<Value>| async move {
             let turns = request["messages"].as_array().into_iter().flatten();
             let turns: Vec<_> = turns.filter_map(|turn| turn["content"].as_str()).collect();
-            let mut text = answer(&turns);
-            if turns
-                .first()
-                .is_some_and(|system| system.starts_with(SUMMARY))
-            {
-                text = format!("<summary>{text}</summary>");
-            }
+            let text = in_requested_frame(&request, answer(&turns));
             respond(&text, request["stream"] == true)
         };
         let app = Router::new()

@@ -6,6 +6,7 @@ mod order;
 
 pub(crate) use self::order::AnswerOrder;
 
+use crate::logging_model::in_requested_frame;
 use crate::part::{self, RunningPart};
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
@@ -90,6 +91,7 @@ async fn complete(State(shared): State<Arc<Shared>>, Json(request): Json<Value>)
     shared.running.fetch_sub(1, Ordering::Relaxed);
 
     let text = format!("{TOOK}{} microseconds.", started.elapsed().as_micros());
+    let text = in_requested_frame(&request, text);
     if request["stream"] == true {
         let chars = text.len();
         return events::streamed(text, chars, Duration::ZERO);
