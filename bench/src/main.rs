@@ -152,6 +152,9 @@ struct Options {
     /// Record them even if some are worse; say why in the changelog
     #[arg(long, requires = "release")]
     accept_worse: bool,
+    /// Measure nothing, but put the figures of --out into bench/README.md and bench/latest.json
+    #[arg(long, conflicts_with_all = ["only", "against"])]
+    write_page: bool,
     #[command(subcommand)]
     part: Option<Part>,
 }
@@ -187,6 +190,10 @@ async fn main() -> anyhow::Result<()> {
         Some(Part::Relay { model, gather }) => return raw::relay::run(&model, gather).await,
         Some(Part::Busy) => return processors::keep_busy(),
         None => {}
+    }
+
+    if options.write_page {
+        return report::page::write(&options.out, Path::new("bench"));
     }
 
     let program = find_program(&options.parlor)?;

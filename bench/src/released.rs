@@ -68,7 +68,7 @@ impl Released {
             }
 
             let then = self.0.get(&figure.name)?;
-            let is_comparable = then.machine == machine || PORTABLE.contains(&figure.unit);
+            let is_comparable = then.machine == machine || PORTABLE.contains(&&*figure.unit);
             let noise = if figure.name.contains("p99") {
                 NOISE_OF_P99
             } else {

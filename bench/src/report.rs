@@ -1,12 +1,14 @@
 //! The measured figures, as Markdown for people and as JSON for scripts.
 
-mod headlines;
+pub(crate) mod page;
+mod tables;
 
 use anyhow::Context;
 use chrono::{DateTime, Utc};
 use parlor_model::Clock;
 use parlor_sandbox::Spread;
 use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 use std::fmt::Write as _;
 use std::path::Path;
 
@@ -25,7 +27,7 @@ impl From<Spread> for Runs {
 }
 
 /// What a figure must reach.
-#[derive(Debug, Clone, Copy, Serialize)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) enum Target {
     /// At least this.
@@ -44,13 +46,13 @@ impl Target {
 }
 
 /// One line of the report.
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Figure {
     /// What was measured.
     pub(crate) name: String,
     /// Unit of `runs`.
-    pub(crate) unit: &'static str,
+    pub(crate) unit: Cow<'static, str>,
     /// The measurements.
     pub(crate) runs: Runs,
     /// The measurements of an earlier build that ran in turns with this one.
@@ -79,7 +81,7 @@ impl Figure {
     pub(crate) fn new(name: impl Into<String>, unit: &'static str, runs: Spread) -> Self {
         Self {
             name: name.into(),
-            unit,
+            unit: unit.into(),
             runs: runs.into(),
             earlier: None,
             target: None,
@@ -90,8 +92,8 @@ impl Figure {
 
     fn target_in_words(&self) -> Option<String> {
         Some(match self.target? {
-            Target::AtLeast(least) => format!("≥ {}", with_unit(least, self.unit)),
-            Target::AtMost(most) => format!("≤ {}", with_unit(most, self.unit)),
+            Target::AtLeast(least) => format!("≥ {}", with_unit(least, &self.unit)),
+            Target::AtMost(most) => format!("≤ {}", with_unit(most, &self.unit)),
         })
     }
 
@@ -126,7 +128,7 @@ impl Figure {
 }
 
 /// All figures of one run.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Report {
     at: DateTime<Utc>,
@@ -137,7 +139,11 @@ pub(crate) struct Report {
 
 impl Report {
     pub(crate) fn new(clock: &dyn Clock) -> Self {
-        let words: Vec<_> = std::env::args().skip(1).collect();
+        let mut words: Vec<_> = std::env::args().skip(1).collect();
+        // The script adds this option itself.
+        if words.first().is_some_and(|word| word == "--parlor") {
+            words.drain(..2);
+        }
         Self {
             at: clock.now(),
             command: format!("bench/run {}", words.join(" "))
@@ -146,6 +152,12 @@ impl Report {
             machine: machine(),
             figures: Vec::new(),
         }
+    }
+
+    /// Reads what [`Self::write`] has written.
+    fn read(path: &Path) -> anyhow::Result<Self> {
+        let read = || anyhow::Ok(serde_json::from_slice(&std::fs::read(path)?)?);
+        read().with_context(|| format!("'{}' can't be read", path.display()))
     }
 
     /// Adds a figure, and prints it so that a long run can be followed.
@@ -163,7 +175,7 @@ impl Report {
         std::fs::write(path, json).with_context(|| format!("'{}' can't be written", path.display()))
     }
 
-    /// Every figure with its spread, and then the table that the README opens with.
+    /// Every figure with its spread, and then the tables of the README.
     pub(crate) fn markdown(&self) -> String {
         let mut text = format!(
             "{} · {} · `{}`\n\n| figure | median | spread | target | |\n| --- | ---: | ---: | ---: | --- |\n",
@@ -175,7 +187,7 @@ impl Report {
             // Writing to a string can't fail.
             let _ = writeln!(text, "{}", row(figure));
         }
-        text + "\n" + &headlines::table(&self.figures)
+        text + "\n" + &tables::render(&self.figures)
     }
 }
 
@@ -202,7 +214,12 @@ fn row(figure: &Figure) -> String {
     )
 }
 
-pub(crate) fn with_unit(value: f64, unit: &str) -> String {
+pub(crate) fn with_unit(mut value: f64, unit: &str) -> String {
+    // A count is exact, but the later digits of a large rate are noise.
+    if unit.ends_with("/s") && value >= 1_000.0 {
+        let step = 10_f64.powf(value.log10().floor() - 2.0);
+        value = (value / step).round() * step;
+    }
     format!("{} {unit}", short(value)).trim_end().to_owned()
 }
 
@@ -248,6 +265,8 @@ mod tests {
         assert_eq!(short(1_234_567.0), "1,234,567");
         assert_eq!(short(12.345), "12.3");
         assert_eq!(short(0.5), "0.50");
+        assert_eq!(with_unit(82_072.0, "messages/s"), "82,100 messages/s");
+        assert_eq!(with_unit(82_072.0, "lines"), "82,072 lines");
     }
 
     #[test]

@@ -95,7 +95,7 @@ pub(crate) fn table(figures: &[Figure]) -> String {
             let [then, now] = [figure.earlier?, figure.runs].map(|runs| {
                 format!(
                     "{} ({} to {})",
-                    with_unit(runs.median, figure.unit),
+                    with_unit(runs.median, &figure.unit),
                     with_unit(runs.min, ""),
                     with_unit(runs.max, "")
                 )

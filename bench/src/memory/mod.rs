@@ -43,7 +43,7 @@ pub(crate) async fn measure(
     options: &MemoryOptions,
 ) -> anyhow::Result<()> {
     let folder = options.locomo.as_ref();
-    let folder = folder.context("memory needs --locomo DIR: see \"Memory\" in bench/README.md")?;
+    let folder = folder.context("memory needs --locomo DIR: see \"memory\" in bench/methods.md")?;
     let pasts = locomo::read(folder)?;
     if !options.no_quality {
         quality::measure(
