@@ -102,7 +102,7 @@ enum Item {
 #[derive(Debug, Parser)]
 #[command(name = "parlor-bench", version)]
 struct Options {
-    /// What to measure [default: everything]
+    /// What to measure [default: all but those that say otherwise]
     #[arg(long, value_delimiter = ',', value_name = "ITEM,..")]
     only: Vec<Item>,
     /// Baseline and measurement take turns this many times

@@ -93,6 +93,7 @@ impl Figure {
     fn target_in_words(&self) -> Option<String> {
         Some(match self.target? {
             Target::AtLeast(least) => format!("≥ {}", with_unit(least, &self.unit)),
+            Target::AtMost(0.0) => "0".to_owned(),
             Target::AtMost(most) => format!("≤ {}", with_unit(most, &self.unit)),
         })
     }
