@@ -217,8 +217,11 @@ fn row(figure: &Figure) -> String {
 
 pub(crate) fn with_unit(mut value: f64, unit: &str) -> String {
     // A count is exact, but the later digits of a large rate are noise.
-    if unit.ends_with("/s") && value >= 1_000.0 {
-        let step = 10_f64.powf(value.log10().floor() - 2.0);
+    if unit.ends_with("/s") && value >= 1_000.0 && value.is_finite() {
+        let mut step = 10.0;
+        while value >= step * 1_000.0 {
+            step *= 10.0;
+        }
         value = (value / step).round() * step;
     }
     format!("{} {unit}", short(value)).trim_end().to_owned()
