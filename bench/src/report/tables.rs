@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn an_item_without_a_row_is_named_as_left_out() {
+    fn only_unmeasured_benchmarks_are_listed_as_left_out() {
         let figures = [Figure::new(
             "start to first character line",
             "ms",

@@ -43,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_is_rated_only_once() {
+    fn a_repeated_line_gets_its_cached_rating() {
         static CACHE: RatingCache = RatingCache::new();
 
         for rating in [0, 1, u16::MAX] {

@@ -133,7 +133,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_conduct_is_the_same_after_caching() {
+    fn every_conduct_is_unchanged_after_encoding_and_decoding() {
         use Treatment::{Hostile, Kind, Polite};
 
         for treatment in [None, Some(Hostile), Some(Polite), Some(Kind)] {

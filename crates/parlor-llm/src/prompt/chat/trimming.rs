@@ -95,7 +95,7 @@ mod tests {
     proptest! {
         // A later layout of the same prompt counts only the lines that the first one kept.
         #[test]
-        fn trimming_the_kept_lines_again_drops_none(costs in prop::collection::vec(1..5_000_usize, 0..100), has_large_blocks: bool) {
+        fn trimming_an_already_trimmed_history_drops_no_more_lines(costs in prop::collection::vec(1..5_000_usize, 0..100), has_large_blocks: bool) {
             let trimming = Trimming { budget: 4_000, has_large_blocks };
             let first = trimming.first_kept(&costs);
             prop_assert_eq!(trimming.first_kept(&costs[first..]), 0);
