@@ -108,7 +108,8 @@ impl<'a> ModelCall<'a> {
         mut sink: Option<&mut dyn ReplySink>,
     ) -> Result<Reply, AttemptError> {
         let client = self.client;
-        let gate = &self.client.gate;
+        let gate = &client.gate;
+        let model = client.transport.model.model();
         let breaker_open = |wait| {
             let what = "has failed too often, so it is not called for a while";
             let error = client.error(ModelFault::BreakerOpen, what);
@@ -118,14 +119,15 @@ impl<'a> ModelCall<'a> {
             return Err(breaker_open(wait).into());
         }
 
-        if self.request.is_optional && !gate.queue.admit_optional() {
+        if self.request.is_optional && !gate.queue.admit_optional(model) {
             let what = "has a rate limit, which is kept for answers for now";
             let error = client.error(ModelFault::RateLimited, what);
             return Err(error.into());
         }
 
         let entered = Instant::now();
-        let slot = gate.queue.enter(self.request.rank).await.map_err(|wait| {
+        let slot = gate.queue.enter(model, self.request.rank).await;
+        let slot = slot.map_err(|wait| {
             let what = "has asked for a long pause; ask less often, or raise the quota";
             client
                 .error(ModelFault::RateLimited, what)
@@ -210,9 +212,10 @@ impl<'a> ModelCall<'a> {
     /// True if a person's call has hit a rate limit that less important calls may have used up. Those calls are
     /// now paused, so waiting helps.
     fn is_crowded_out(&self, error: &ModelError) -> bool {
+        let model = self.client.transport.model.model();
         error.kind == ModelFault::RateLimited
             && self.request.rank == CallRank::Person
-            && self.client.gate.queue.has_served_others()
+            && self.client.gate.queue.has_served_others(model)
     }
 
     fn time_used(&self) -> Duration {

@@ -2,6 +2,8 @@
 //!
 //! A request that has been sent can't be overtaken. So background calls are held here until the server has room for
 //! them, and a person's call does not have to queue at the server.
+//!
+//! The provider's models share its slots, but each has its own rate limit, which holds back only its own calls.
 
 mod capacity;
 mod rate;
@@ -10,7 +12,7 @@ use super::model::CallRank;
 use capacity::ServerCapacity;
 use parking_lot::Mutex;
 use rate::RateLimitPause;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Notify;
@@ -28,13 +30,29 @@ struct QueueState {
     slots: usize,
     /// `None` if the server is trusted to have all the slots.
     capacity: Option<ServerCapacity>,
-    rate: RateLimitPause,
     kept_free_until: Instant,
     last_number: u64,
-    /// The waiting calls. Only the first is ever woken, and it wakes the next when it leaves.
-    waiting: BTreeMap<(CallRank, u64), Arc<Notify>>,
+    models: HashMap<String, ModelQueue>,
     /// In the order in which they were sent.
     sent: BTreeMap<u64, CallUnderWay>,
+}
+
+/// The order in which calls are sent: by rank, and then by arrival.
+type QueueKey = (CallRank, u64);
+
+struct ModelQueue {
+    rate: RateLimitPause,
+    /// The waiting calls. Only the first is ever woken, and it wakes the next when it leaves.
+    waiting: BTreeMap<QueueKey, Arc<Notify>>,
+    under_way: usize,
+}
+
+impl ModelQueue {
+    /// The first waiting call, unless the rate limit holds it back.
+    fn next_call(&self, now: Instant) -> Option<QueueKey> {
+        let first = self.waiting.keys().next().copied();
+        first.filter(|(rank, _)| *rank == CallRank::Person || self.rate.until(*rank) <= now)
+    }
 }
 
 struct CallUnderWay {
@@ -56,26 +74,30 @@ impl CallQueue {
         Self(Mutex::new(QueueState {
             slots: slots.max(1),
             capacity: measures.then(|| ServerCapacity::new(now)),
-            rate: RateLimitPause::new(now),
             kept_free_until: now,
             last_number: 0,
-            waiting: BTreeMap::new(),
+            models: HashMap::new(),
             sent: BTreeMap::new(),
         }))
     }
 
     /// Waits for a slot. If a rate limit lasts too long to wait for, fails with its remaining time.
-    pub(super) async fn enter(&self, rank: CallRank) -> Result<CallSlot<'_>, Duration> {
-        let place = QueuePlace::take(self, rank);
+    pub(super) async fn enter<'a>(
+        &'a self,
+        model: &'a str,
+        rank: CallRank,
+    ) -> Result<CallSlot<'a>, Duration> {
+        let place = QueuePlace::take(self, model, rank);
         loop {
             let now = Instant::now();
             let paused_until = {
                 let mut state = self.0.lock();
-                match state.turn_of(place.key, now) {
+                match state.turn_of(model, place.key, now) {
                     QueueTurn::Now => {
                         return Ok(CallSlot {
                             queue: self,
-                            number: state.send(rank, now),
+                            model,
+                            number: state.send(model, rank, now),
                             rank,
                             sent_at: now,
                         });
@@ -93,14 +115,16 @@ impl CallQueue {
     }
 
     /// Returns false if a rate limit leaves no room for an optional call.
-    pub(super) fn admit_optional(&self) -> bool {
-        let state = &mut *self.0.lock();
-        state.rate.admit_optional(state.sent.len(), Instant::now())
+    pub(super) fn admit_optional(&self, model: &str) -> bool {
+        let mut state = self.0.lock();
+        let own = state.model(model);
+        own.rate.admit_optional(own.under_way, Instant::now())
     }
 
     /// True if optional calls, or a world's background calls, may have used up a rate limit.
-    pub(super) fn has_served_others(&self) -> bool {
-        self.0.lock().rate.has_served_others(Instant::now())
+    pub(super) fn has_served_others(&self, model: &str) -> bool {
+        let mut state = self.0.lock();
+        state.model(model).rate.has_served_others(Instant::now())
     }
 }
 
@@ -110,17 +134,32 @@ impl QueueState {
         self.last_number
     }
 
-    fn turn_of(&mut self, key: (CallRank, u64), now: Instant) -> QueueTurn {
+    fn model(&mut self, name: &str) -> &mut ModelQueue {
+        let new = || ModelQueue {
+            rate: RateLimitPause::new(Instant::now()),
+            waiting: BTreeMap::new(),
+            under_way: 0,
+        };
+        self.models.entry(name.to_owned()).or_insert_with(new)
+    }
+
+    fn turn_of(&mut self, model: &str, key: QueueKey, now: Instant) -> QueueTurn {
         let (rank, _) = key;
         let under_way = self.sent.len();
-        if self.waiting.keys().next() != Some(&key) || under_way >= self.slots {
+        let models = self.models.values();
+        let next = models.filter_map(|one| one.next_call(now)).min();
+        let own = self.model(model);
+        let is_first = own.waiting.keys().next() == Some(&key);
+        let paused_until = own.rate.until(rank);
+
+        if !is_first || next.is_some_and(|next| next < key) || under_way >= self.slots {
             return QueueTurn::AfterAnother;
         }
         if rank == CallRank::Person {
             return QueueTurn::Now;
         }
 
-        let from = self.rate.until(rank).max(self.kept_free_until);
+        let from = paused_until.max(self.kept_free_until);
         if from > now {
             return QueueTurn::At(from);
         }
@@ -133,14 +172,17 @@ impl QueueState {
         }
     }
 
-    fn send(&mut self, rank: CallRank, now: Instant) -> u64 {
+    fn send(&mut self, model: &str, rank: CallRank, now: Instant) -> u64 {
         let number = self.next_number();
         let call = CallUnderWay {
             has_begun: false,
             due_since: now,
         };
         self.sent.insert(number, call);
-        self.rate.sent(rank, now);
+
+        let own = self.model(model);
+        own.under_way += 1;
+        own.rate.sent(rank, now);
         number
     }
 
@@ -148,8 +190,10 @@ impl QueueState {
         self.slots == 1 || self.capacity.as_ref().is_some_and(ServerCapacity::is_one)
     }
 
+    /// Wakes the first waiting call of each model.
     fn wake_first(&self) {
-        if let Some(wake) = self.waiting.values().next() {
+        let models = self.models.values();
+        for wake in models.filter_map(|model| model.waiting.values().next()) {
             wake.notify_one();
         }
     }
@@ -158,24 +202,30 @@ impl QueueState {
 /// A place in the queue, which is given up when it is dropped.
 struct QueuePlace<'a> {
     queue: &'a CallQueue,
-    key: (CallRank, u64),
+    model: &'a str,
+    key: QueueKey,
     wake: Arc<Notify>,
 }
 
 impl<'a> QueuePlace<'a> {
-    fn take(queue: &'a CallQueue, rank: CallRank) -> Self {
+    fn take(queue: &'a CallQueue, model: &'a str, rank: CallRank) -> Self {
         let mut state = queue.0.lock();
         let key = (rank, state.next_number());
         let wake = Arc::new(Notify::new());
-        state.waiting.insert(key, wake.clone());
-        Self { queue, key, wake }
+        state.model(model).waiting.insert(key, wake.clone());
+        Self {
+            queue,
+            model,
+            key,
+            wake,
+        }
     }
 }
 
 impl Drop for QueuePlace<'_> {
     fn drop(&mut self) {
         let mut state = self.queue.0.lock();
-        state.waiting.remove(&self.key);
+        state.model(self.model).waiting.remove(&self.key);
         state.wake_first();
     }
 }
@@ -183,6 +233,7 @@ impl Drop for QueuePlace<'_> {
 /// The right to have one request under way, until it is dropped.
 pub(super) struct CallSlot<'a> {
     queue: &'a CallQueue,
+    model: &'a str,
     number: u64,
     rank: CallRank,
     sent_at: Instant,
@@ -206,7 +257,8 @@ impl CallSlot<'_> {
     /// Records that the provider has rate-limited the request. `first_pause` is the initial pause if the provider
     /// specifies none.
     pub(super) fn limited(&self, retry_after: Option<Duration>, first_pause: Duration) {
-        let rate = &mut self.queue.0.lock().rate;
+        let mut state = self.queue.0.lock();
+        let rate = &mut state.model(self.model).rate;
         rate.limited(retry_after, first_pause, Instant::now());
     }
 
@@ -241,13 +293,14 @@ impl Drop for CallSlot<'_> {
     fn drop(&mut self) {
         let now = Instant::now();
         let state = &mut *self.queue.0.lock();
+        state.model(self.model).under_way -= 1;
         let call = state.sent.remove(&self.number);
         if call.is_some_and(|call| call.has_begun) {
             let later = state.sent.range_mut(self.number..);
             for (_, call) in later.filter(|(_, call)| !call.has_begun) {
                 call.due_since = now;
             }
-            state.rate.answered(now);
+            state.model(self.model).rate.answered(now);
             if let Some(capacity) = &mut state.capacity {
                 capacity.ended(self.sent_at, now);
             }

@@ -1,4 +1,4 @@
-//! The response to a provider's rate limit. All calls except people's are paused. After that, while people are active,
+//! The response to a model's rate limit. All calls except people's are paused. After that, while people are active,
 //! the worlds' background calls use at most half of the rate that the provider had granted. Optional calls are
 //! made only while all calls together stay below that half.
 

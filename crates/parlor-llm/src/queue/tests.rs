@@ -6,6 +6,7 @@ use tokio::sync::Semaphore;
 use tokio::time::sleep;
 
 const SECOND: Duration = Duration::from_secs(1);
+const MODEL: &str = "chat";
 
 /// A server that accepts every request, and works on a few.
 struct BusyServer {
@@ -27,7 +28,7 @@ impl BusyServer {
     /// How long the call waited for a worker.
     async fn ask(&self, rank: CallRank) -> Duration {
         let asked = Instant::now();
-        let slot = self.queue.enter(rank).await.unwrap();
+        let slot = self.queue.enter(MODEL, rank).await.unwrap();
         let working = async {
             let _worker = self.workers.acquire().await;
             let waited = asked.elapsed();
@@ -82,7 +83,7 @@ async fn a_quick_server_with_room_soon_gets_many_calls_at_once() {
 #[tokio::test(start_paused = true)]
 async fn a_rate_limit_pauses_the_world_and_leaves_half_to_people() {
     let queue = CallQueue::new(64, false);
-    let enter = async |rank| queue.enter(rank).await.unwrap();
+    let enter = async |rank| queue.enter(MODEL, rank).await.unwrap();
     for _ in 0..15 {
         enter(World).await.begin();
     }
@@ -97,5 +98,25 @@ async fn a_rate_limit_pauses_the_world_and_leaves_half_to_people() {
     let resumed = Instant::now();
     enter(World).await.limited(Some(3_600 * SECOND), SECOND);
     assert_eq!(resumed.elapsed(), 8 * SECOND);
-    assert!(queue.enter(World).await.is_err());
+    assert!(queue.enter(MODEL, World).await.is_err());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_rate_limit_holds_back_only_the_model_that_got_it() {
+    let queue = CallQueue::new(64, false);
+    let refused = queue.enter("embedding", Upkeep).await.unwrap();
+    refused.limited(Some(40 * SECOND), SECOND);
+    drop(refused);
+    let start = Instant::now();
+
+    assert!(!queue.admit_optional("embedding"));
+    assert!(queue.admit_optional(MODEL));
+
+    // The paused calls are the first in the queue, and have the higher rank.
+    let calls = [("embedding", Upkeep), ("embedding", Upkeep), (MODEL, World)];
+    let waits = join_all(calls.map(async |(model, rank)| {
+        queue.enter(model, rank).await.unwrap();
+        start.elapsed()
+    }));
+    assert_eq!(waits.await, [40 * SECOND, 40 * SECOND, Duration::ZERO]);
 }
