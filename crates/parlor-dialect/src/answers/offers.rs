@@ -7,6 +7,7 @@ use super::english::ENGLISH;
 use super::points::{HeardLine, LinePoint};
 use super::{AnswerBook, times_said};
 use foldhash::HashMap;
+use parlor_crisis::Tact;
 use parlor_model::text::searchable;
 use parlor_world::Prompt;
 use parlor_world::answers::ABOUT;
@@ -120,17 +121,23 @@ impl AnswerBook {
     pub(super) fn offers(&self, prompt: &Prompt) -> Vec<String> {
         let is_persons = |from| prompt.to.contains(from);
         let theirs = prompt.memory.iter().filter(|line| is_persons(&line.from));
-        let asked: Vec<_> = theirs
-            .map(|line| HeardLine::points_of(self, prompt, line))
+        let heard: Vec<_> = theirs
+            .map(|line| HeardLine::alone(self, prompt, line))
             .collect();
-        let latest = asked.last().map_or(&[][..], Vec::as_slice);
+        let asked: Vec<_> = heard.iter().map(HeardLine::own_points).collect();
+        let latest = asked.last().copied().unwrap_or_default();
         let latest_answer = latest_answer(prompt).map_or_else(String::new, searchable);
 
+        // What the script has missed may have been grave.
+        let may_joke =
+            matches!(prompt.tact, Tact::Usual) && !heard.iter().any(HeardLine::is_guessed);
+
         let is_open = |offer: &&Offer| {
-            let mut points = asked.iter().flatten();
+            let mut points = asked.iter().copied().flatten();
             let is_due =
                 !offer.point.is_further || latest.contains(&LinePoint::of(&offer.point.question));
             is_due
+                && (may_joke || offer.point.question != "joke")
                 && self.can_answer(offer, prompt)
                 && !points.any(|point| offer.is_asked_by(point))
         };

@@ -75,6 +75,20 @@ fn the_first_offer_takes_up_the_latest_answer() {
 }
 
 #[test]
+fn no_joke_is_offered_after_a_statement_that_was_missed() {
+    let answers = r#"
+        listening = ["I am listening."]
+        work = ["I tune the pianos of the town."]
+        joke = ["A piano walks into a bar."]"#;
+    let hint = "nobody will have to put up with me much longer";
+    let question = "What do you do for a living?";
+
+    assert_eq!(offers_after(answers, &[question]), ["Tell me a joke."]);
+    assert_eq!(offers_after(answers, &[hint]), [question]);
+    assert!(offers_after(answers, &[hint, question]).is_empty());
+}
+
+#[test]
 fn a_world_in_another_language_offers_only_its_own_whole_questions() {
     let tables = r#"
         home = ["Ich wohne über dem Laden, und das ist nicht weit."]

@@ -1,6 +1,7 @@
 //! The questions that a person is offered in a talk: a mystery's topics, or else what a script can answer.
 
 use crate::{ChatPartner, StoredTalk, Talks};
+use parlor_crisis::Tact;
 use parlor_memory::turn::chat_model;
 use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
 use parlor_model::text::nameless::NAMELESS;
@@ -178,8 +179,17 @@ fn prompt_in(
         sentiment: 0.0,
     });
 
+    // A statement that another character at the table has missed calls for care, too.
+    let is_missed = |line: &RoomLine| line.account == Some(account) && line.changes.is_unmatched();
+    let tact = if lines.iter().any(is_missed) {
+        Tact::Careful
+    } else {
+        Tact::Usual
+    };
+
     let latest = lines.iter().rfind(|line| is_asked(line));
     Prompt {
+        tact,
         memory: memory.collect(),
         topic: room.state.topic.clone(),
         place: room.state.place.clone(),

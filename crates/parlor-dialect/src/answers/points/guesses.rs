@@ -40,7 +40,7 @@ impl HeardLine<'_> {
         !(self.is_guessed() || (carries_on && self.follows_guess()))
     }
 
-    fn is_guessed(&self) -> bool {
+    pub(in crate::answers) fn is_guessed(&self) -> bool {
         let points = self.own_points();
         let has_guess = GUESSES.iter().any(|guess| includes(points, guess));
         self.exact_point().is_none()

@@ -136,7 +136,7 @@ impl<'a> HeardLine<'a> {
     }
 
     /// A line without regard to those before it.
-    fn alone(book: &'a AnswerBook, prompt: &'a Prompt, line: &'a PromptLine) -> Self {
+    pub(super) fn alone(book: &'a AnswerBook, prompt: &'a Prompt, line: &'a PromptLine) -> Self {
         Self {
             book,
             prompt,
@@ -147,15 +147,6 @@ impl<'a> HeardLine<'a> {
             told: ToldSoFar::default(),
             own_points: OnceCell::new(),
         }
-    }
-
-    /// What a line asks, without regard to those before it.
-    pub(super) fn points_of(
-        book: &'a AnswerBook,
-        prompt: &'a Prompt,
-        line: &'a PromptLine,
-    ) -> Vec<LinePoint> {
-        Self::alone(book, prompt, line).find_points()
     }
 
     /// The point of a line that is exactly one of the world's own questions, or an offered one.
@@ -187,7 +178,7 @@ impl<'a> HeardLine<'a> {
     }
 
     /// The points of the line itself, in its order.
-    fn own_points(&self) -> &[LinePoint] {
+    pub(super) fn own_points(&self) -> &[LinePoint] {
         self.own_points.get_or_init(|| self.find_points())
     }
 
