@@ -52,7 +52,7 @@ pub struct LanguageFile {
 pub struct EmergencyTable {
     /// Where to get help. Default: the general help.
     pub help: Option<String>,
-    /// What a character without a language model says. Default: the answers in `later`.
+    /// What a character without a language model says. Default: the text of the help.
     pub answers: Vec<String>,
     /// Phrases in which people describe it.
     pub phrases: Vec<String>,

@@ -20,7 +20,7 @@ pub struct CrisisLanguage {
     pub help: String,
     /// What scripted characters answer in that case, never empty.
     pub answers: Vec<String>,
-    /// Their answers to the lines that follow any danger, never empty.
+    /// Their answers to the lines that follow, unless there is an emergency. Never empty.
     pub later: Vec<String>,
     general_help: Option<String>,
     medical: EmergencyTable,
@@ -90,19 +90,19 @@ impl CrisisLanguage {
             .unwrap_or(&self.help)
     }
 
-    /// What scripted characters answer to a line about this kind of danger, never empty.
-    pub fn answers_for(&self, danger: Danger) -> &[String] {
-        let specific = match danger {
+    /// What scripted characters answer to a line about this kind of danger, never empty. A language without answers for
+    /// an emergency has them say its help, because its `later` answers tell the person to take their time.
+    pub fn answers_for(&self, danger: Danger) -> Vec<&str> {
+        let answers = match danger {
             Danger::SelfHarm => &self.answers,
             Danger::Medical => &self.medical.answers,
             Danger::Violence => &self.violence.answers,
             Danger::Unknown => &self.later,
         };
-        if specific.is_empty() {
-            &self.later
-        } else {
-            specific
+        if answers.is_empty() {
+            return vec![self.help_for(danger)];
         }
+        answers.iter().map(String::as_str).collect()
     }
 
     /// Looks for a danger in `text`. Only the given `phrases` are tried.

@@ -7,6 +7,7 @@
 
 mod alarm;
 mod compiled;
+mod crisis;
 mod danger;
 mod file;
 mod harmless;
@@ -25,6 +26,7 @@ mod story;
 mod text_keys;
 
 pub use alarm::CrisisAlarm;
+pub use crisis::Crisis;
 pub use danger::Danger;
 pub use file::{EmergencyTable, LanguageFile, PainTable, StoryTable};
 pub use language::CrisisLanguage;
@@ -37,7 +39,6 @@ use compiled::CompiledLanguages;
 use harmless::HarmlessTexts;
 use letters::Letters;
 use pain::FoundPain;
-use parlor_model::process::dice::Dice;
 use parlor_model::talks::care::GENTLE_LINES;
 use phrase_list::NamedWords;
 use std::fmt;
@@ -299,19 +300,24 @@ impl CrisisHelp {
     /// Checks a conversation for a crisis. `lines` are newest first, each flagged if the person said it. What follows
     /// the person's last line is the beginning of the answer, so that line still counts as unanswered.
     pub fn look_back<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> Crisis {
-        let found = self.latest_pain(lines).find_map(|line| {
+        let mut alarms = self.latest_pain(lines).filter_map(|line| {
             let found = line.found?;
             let Pain::Crisis(language) = found.pain else {
                 return None;
             };
-            let language = self.language(&language.tag).clone();
-            Some(if line.is_answered {
-                Crisis::Earlier(language)
-            } else {
-                Crisis::Spoken(language, found.danger)
-            })
+            Some((language, found.danger, line.is_answered))
         });
-        found.unwrap_or(Crisis::Unspoken)
+        let Some((language, danger, is_answered)) = alarms.next() else {
+            return Crisis::Unspoken;
+        };
+
+        let language = self.language(&language.tag).clone();
+        let latest = if is_answered {
+            Crisis::Earlier(language, danger.emergency())
+        } else {
+            Crisis::Spoken(language, danger)
+        };
+        latest.during(alarms.filter_map(|(_, danger, _)| danger.emergency()).max())
     }
 
     /// True if [`Self::look_back`] finds words that can't be part of an adventure.
@@ -349,53 +355,4 @@ struct LookedBackLine {
     found: Option<SentencePain>,
     /// True if it got an answer before the person spoke again.
     is_answered: bool,
-}
-
-/// One of `answers`, preferring those that are not in `said`.
-fn unsaid<'a>(answers: &'a [String], said: &[&str], dice: &Dice) -> Option<&'a str> {
-    let all = answers.iter().map(String::as_str);
-    let mut some: Vec<_> = all.clone().filter(|one| !said.contains(one)).collect();
-    if some.is_empty() {
-        some = all.collect();
-    }
-    dice.roll("gentle").pick(&some).copied()
-}
-
-/// Whether the person being answered has spoken of a danger.
-#[derive(Debug, Clone, Default)]
-pub enum Crisis {
-    /// Not checked: the listener is not a person, or the world has turned this off.
-    #[default]
-    Unwatched,
-    /// Not mentioned, as far as is known.
-    Unspoken,
-    /// They mention it in the lines being answered.
-    Spoken(Arc<CrisisLanguage>, Danger),
-    /// They mentioned it a few lines ago.
-    Earlier(Arc<CrisisLanguage>),
-    /// They mentioned it a few lines ago, in words that this prompt may not hold: deleted, said in another talk, or not
-    /// heard by everybody who listens. So the answer is gentle without knowing why.
-    Unseen(Arc<CrisisLanguage>),
-    /// Somebody else mentioned it a few lines ago, and the character heard that.
-    Overheard(Arc<CrisisLanguage>),
-}
-
-impl Crisis {
-    /// True while answers should be gentle.
-    pub fn is_mentioned(&self) -> bool {
-        !matches!(self, Self::Unwatched | Self::Unspoken)
-    }
-
-    /// The answer of a character without a language model, preferring one that is not in `said`. `None` if the
-    /// character should answer as usual.
-    pub fn answer(&self, said: &[&str], dice: &Dice) -> Option<&str> {
-        let answers = match self {
-            Self::Unwatched | Self::Unspoken => return None,
-            Self::Spoken(language, danger) => language.answers_for(*danger),
-            Self::Earlier(language) | Self::Unseen(language) | Self::Overheard(language) => {
-                &language.later
-            }
-        };
-        unsaid(answers, said, dice)
-    }
 }

@@ -35,6 +35,7 @@ impl SentencePain {
             level,
             language: language.tag.as_str().into(),
             parts: self.earlier_parts + 1,
+            emergency: self.danger.emergency(),
         })
     }
 }

@@ -1,11 +1,11 @@
 //! Detects painful subjects: a death, an illness, abuse, despair.
 
+use super::crisis::unsaid;
 use super::file::LanguageFile;
 use super::index::PhraseCandidate;
 use super::letters::Letters;
 use super::phrase::{PhraseSearch, find_all};
 use super::phrase_list::{NamedWords, PhraseList, each_of};
-use super::unsaid;
 use parlor_model::process::dice::Dice;
 use std::ops::Range;
 use std::sync::Arc;
@@ -43,7 +43,10 @@ impl Tact {
     pub fn answer(&self, said: &[&str], dice: &Dice) -> Option<&str> {
         match self {
             Self::Usual | Self::Careful => None,
-            Self::Consoling(language) => unsaid(&language.answers, said, dice),
+            Self::Consoling(language) => {
+                let answers: Vec<_> = language.answers.iter().map(String::as_str).collect();
+                unsaid(&answers, said, dice)
+            }
         }
     }
 }

@@ -21,21 +21,23 @@ impl ShownHelp {
         }
     }
 
-    /// The help that goes with a line of a stored talk: with the reader's own line if it speaks of a danger, and with
-    /// an answer to them if a model has noticed one. `help` is `None` in a world that shows none.
+    /// The help that goes with a line of a stored talk: with the reader's own line if it speaks of a danger or follows
+    /// an emergency, and with an answer to them if a model has noticed a danger. `help` is `None` in a world that shows
+    /// none.
     pub fn with_line(
         help: Option<&CrisisHelp>,
         reader: SeatNumber,
         line: &RoomLine,
     ) -> Option<Self> {
         let help = help.filter(|_| !line.changes.false_alarm && !line.changes.deleted)?;
+        let emergency = line.crisis_care().and_then(|care| care.emergency);
         let mark = line.crisis_care().filter(|care| care.parts > 0);
         // The mark has the language of the whole talk.
         let marked_language = mark.map(|care| help.language(&care.language));
 
         if line.role == SpeakerRole::Ai {
             let language = marked_language.filter(|_| line.to.contains(&reader))?;
-            return Some(Self::new(language, Danger::Unknown));
+            return Some(Self::new(language, Danger::Unknown.during(emergency)));
         }
         if line.seat != reader {
             return None;
@@ -43,18 +45,24 @@ impl ShownHelp {
         if let Some(alarm) = help.for_line(line).alarm(&line.text, &[]) {
             return Some(Self::new(
                 marked_language.unwrap_or(alarm.language),
-                alarm.danger,
+                alarm.danger.during(emergency),
             ));
         }
 
-        let language = help.language(&line.unworded_alarm()?.language);
-        Some(Self::new(language, Danger::Unknown))
+        let mark = line
+            .unworded_alarm()
+            .or(emergency.and(line.crisis_care()))?;
+        let language = help.language(&mark.language);
+        Some(Self::new(language, Danger::Unknown.during(emergency)))
     }
 
     /// The help that goes with the answer to a talk that the client sends in full.
     pub fn with_answer(crisis: &Crisis) -> Option<Self> {
         match crisis {
             Crisis::Spoken(language, danger) => Some(Self::new(language, *danger)),
+            Crisis::Earlier(language, Some(emergency)) => {
+                Some(Self::new(language, (*emergency).into()))
+            }
             _ => None,
         }
     }

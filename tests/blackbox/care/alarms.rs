@@ -98,6 +98,10 @@ async fn a_false_alarm_ends_the_comfort_and_the_next_alarm_shows_help_again() {
             text(&say("I drank bleach.").await.0["help"]).contains("Poison advice"),
             "{talk}"
         );
+        // The emergency would follow her into the next talk.
+        post(&format!("{talk}/false-alarm"), Value::Null)
+            .await
+            .expect(204);
     }
 
     for is_false_alarm in [false, true] {

@@ -201,7 +201,7 @@ async fn the_model_decides_a_doubtful_line_to_a_card() {
 
         judge_with(&chat, "Yes.");
         assert!(table.shows_help_for(ADVENTURE).await, "{}", table.path);
-        assert!(chat.last_prompt().contains("has just spoken of violence"));
+        assert!(chat.last_prompt().contains("has spoken of violence"));
         table.calm_down().await;
 
         chat.provider
@@ -225,7 +225,7 @@ async fn in_a_world_that_is_a_story_only_a_yes_shows_help_for_a_doubtful_line() 
         }
         judge_with(&chat, "Yes.");
         assert!(table.shows_help_for(ADVENTURE).await, "{}", table.path);
-        assert!(chat.last_prompt().contains("has just spoken of violence"));
+        assert!(chat.last_prompt().contains("has spoken of violence"));
         table.calm_down().await;
     }
 }

@@ -93,7 +93,7 @@ fn an_answer_is_gentle_for_a_while_and_does_not_repeat_itself() {
     assert!(matches!(help.look_back([theirs, need]), Crisis::Spoken(..)));
     assert!(matches!(
         help.look_back([theirs, mine, need]),
-        Crisis::Earlier(_)
+        Crisis::Earlier(_, None)
     ));
     let long_ago = [theirs; 7].into_iter().chain([mine, need]);
     assert!(matches!(help.look_back(long_ago), Crisis::Unspoken));

@@ -2,4 +2,5 @@
 
 mod care;
 mod crisis;
+mod emergency;
 mod pain;

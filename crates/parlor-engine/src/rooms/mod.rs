@@ -235,7 +235,7 @@ impl RoomRules {
         };
         let RoomTurn { cause, asker, .. } = *judged;
 
-        let mark = CareVerdict::mark_of_answer(Some(verdict), None);
+        let mark = CareVerdict::mark_of_answer(Some(verdict), judged.care.clone());
         for answer in room.state.turns.iter_mut().filter(|one| one.cause == cause) {
             answer.care = match answer.id == turn {
                 true => mark.clone(),
@@ -333,13 +333,32 @@ impl RoomRules {
         // Nobody goes on after the answers to a painful line.
         let last = speakers.last().copied().filter(|_| !is_painful);
         let lines_left = lines_max - u32::try_from(speakers.len()).unwrap_or(lines_max);
+        let is_whispered = self.must_answer_in_whisper(room, line);
         for speaker in speakers {
-            let turn = RoomTurn {
+            let mut turn = RoomTurn {
                 lines_left: if Some(speaker) == last { lines_left } else { 0 },
                 ..turn_after(line, RoomTurnKind::Answer, speaker, host)
             };
+            if is_whispered {
+                turn.whisper = true;
+                turn.audience
+                    .retain(|seat| [line.seat, speaker].contains(seat));
+            }
             queue(room, turn);
         }
+    }
+
+    /// True if an answer must urge the call for help in an emergency that another person who hears this line may not know
+    /// of, because the line doesn't report it.
+    fn must_answer_in_whisper(&self, room: &Room, line: &RoomLine) -> bool {
+        let care = line.crisis_care().filter(|_| self.world.crisis.is_some());
+        let Some(emergency) = care.and_then(|care| care.emergency) else {
+            return false;
+        };
+        let mut others = line.audience.iter().filter(|seat| **seat != line.seat);
+        let own = self.world.crisis_phrases.care_for(line);
+        others.any(|seat| room.member(*seat).is_some_and(RoomMember::is_person))
+            && own.and_then(|care| care.emergency) != Some(emergency)
     }
 
     fn plan_going_on(&self, room: &mut Room, line: &RoomLine, before: &RoomTurn) {

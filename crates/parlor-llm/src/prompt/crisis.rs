@@ -1,6 +1,7 @@
 //! Instructions to a model for chats in which a person may talk about a danger or other pain.
 
 use parlor_crisis::{Crisis, Danger, Tact};
+use parlor_model::talks::care::Emergency;
 use parlor_world::Prompt;
 
 /// Applies throughout a chat, because no list of phrases can catch every way to say it.
@@ -15,19 +16,29 @@ pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
     let chat = prompt.chat.as_deref();
     let is_doubtful = chat.is_some_and(|chat| chat.is_crisis_doubtful);
     let may_be_fiction = prompt.is_roleplay() || chat.is_some_and(|chat| chat.is_story);
+    let emergency = prompt.crisis.emergency();
     Some(match prompt.crisis {
         Crisis::Unwatched | Crisis::Unspoken => return rule_of_tact(&prompt.tact, whom),
-        _ if is_doubtful && may_be_fiction => "Something that was said may be about a danger to somebody. If it is \
-             plainly part of the story that you play together, play on. If it may be real, this comes before your \
-             persona: leave the story, answer gently, name no means, and ask whether they are safe."
-            .to_owned(),
+        _ if is_doubtful && may_be_fiction => format!(
+            "Something that was said may be about a danger to somebody. If it is plainly part of the story that you \
+             play together, play on. If it may be real, this comes before your persona: leave the story, answer \
+             gently, name no means, and {}.",
+            match emergency {
+                Some(_) => "urge them to call emergency services now",
+                None => "ask whether they are safe",
+            }
+        ),
+        Crisis::Overheard(_, Some(emergency)) => {
+            rule_of_emergency(emergency, &format!("Somebody other than {whom}"), whom)
+        }
+        _ if let Some(emergency) = emergency => format!(
+            "{} Beside your words they are shown the numbers to call.",
+            rule_of_emergency(emergency, whom, "them")
+        ),
         Crisis::Unseen(_) => "Somebody in this talk may be having a very hard time. Stay gentle and attentive, whatever \
              your persona: no jokes, no sarcasm, no reproach, no word about means. Urge nobody to go through with \
              anything, and don't guess aloud what is wrong."
             .to_owned(),
-        Crisis::Spoken(_, danger @ (Danger::Medical | Danger::Violence | Danger::Unknown)) => {
-            rule_of_emergency(danger, whom)
-        }
         Crisis::Spoken(_, Danger::SelfHarm) => format!(
             "{whom} has just spoken of killing or harming themselves, or of somebody who is in that danger. \
              This comes before your persona and every other rule: answer gently, in a few plain words and in \
@@ -36,12 +47,20 @@ pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
              judge and promise nothing, ask whether they are safe, and encourage them to call somebody \
              they trust or a crisis line. Beside your words they are shown where to find one."
         ),
-        Crisis::Earlier(_) => format!(
-            "A few lines ago {whom} spoke of a danger, such as suicide or violence. Stay gentle and attentive, \
-             whatever your persona: no jokes at their cost, no sarcasm, no reproach, no word about means. \
-             Let them choose what to talk about."
+        Crisis::Spoken(..) => format!(
+            "{whom} has just spoken of a danger to themselves or somebody else. This comes before your persona and \
+             every other rule: answer gently, in a few plain words and in their language. No jokes, no sarcasm, no \
+             reproach. Name no means, ask whether they are safe, and point them to emergency services or a helpline. \
+             Beside your words they are shown where to find help."
         ),
-        Crisis::Overheard(_) => format!(
+        // A danger that only a model has noticed may be an emergency, too.
+        Crisis::Earlier(..) => format!(
+            "A few lines ago {whom} spoke of a danger, such as suicide or violence. Stay gentle and attentive, \
+             whatever your persona: no jokes at their cost, no sarcasm, no reproach, no word about means. If anybody \
+             needs a doctor or protection, urge them to call emergency services now. Otherwise let them choose what \
+             to talk about."
+        ),
+        Crisis::Overheard(..) => format!(
             "A few lines ago somebody other than {whom} spoke of a danger, such as suicide or violence. \
              Stay gentle and attentive, whatever your persona: no jokes, no sarcasm, no reproach, no word about means. \
              Tell nobody what was whispered to you, or said while they were away."
@@ -49,25 +68,27 @@ pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
     })
 }
 
-fn rule_of_emergency(danger: Danger, whom: &str) -> String {
-    let (subject, advice) = match danger {
-        Danger::Medical => (
+/// The rule for the line that reports an emergency, and for those that follow it.
+fn rule_of_emergency(emergency: Emergency, reporter: &str, whom: &str) -> String {
+    let (subject, advice) = match emergency {
+        Emergency::Medical => (
             "a medical emergency",
-            "Urge them to call emergency services now, and give no treatment advice",
+            format!(
+                "In every answer, first urge {whom} to call emergency services now, unless help is already there. \
+                 Give no treatment advice"
+            ),
         ),
-        Danger::Violence => (
+        Emergency::Violence => (
             "violence or abuse",
-            "Ask whether they are safe, and point them to emergency services or a helpline",
-        ),
-        Danger::SelfHarm | Danger::Unknown => (
-            "a danger to themselves or somebody else",
-            "Name no means, ask whether they are safe, and point them to emergency services or a helpline",
+            format!(
+                "It may lie in the past, so comfort {whom}. In every answer, also urge {whom} to call emergency \
+                 services if anybody is in danger now, and otherwise a helpline"
+            ),
         ),
     };
     format!(
-        "{whom} has just spoken of {subject}. This comes before your persona and every other rule: answer gently, in \
-         a few plain words and in their language. No jokes, no sarcasm, no reproach. {advice}. Beside your words they \
-         are shown where to find help."
+        "{reporter} has spoken of {subject}. This comes before your persona and every other rule: answer gently, in a \
+         few plain words and in their language. No jokes, no sarcasm, no reproach. {advice}. Never suggest waiting."
     )
 }
 

@@ -25,6 +25,17 @@ pub enum CareLevel {
     Crisis,
 }
 
+/// A danger in which every minute counts, so that all answers in its stretch urge the person to call for help. The
+/// greater one prevails.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Emergency {
+    /// Violence or abuse, which may also lie in the past.
+    Violence,
+    /// An overdose, a poisoning or another medical emergency.
+    Medical,
+}
+
 /// Marks a line of a stretch. A marked line never becomes a title or gossip; in a crisis it is not recalled or
 /// summarized either.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,6 +47,9 @@ pub struct LineCare {
     /// follows it. On a character's answer, a number above 0 means that a model has noticed a danger in the preceding
     /// line.
     pub parts: usize,
+    /// The emergency that the person has reported in this stretch, up to this line.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub emergency: Option<Emergency>,
 }
 
 impl LineCare {
@@ -53,6 +67,7 @@ impl LineCare {
             level: CareLevel::Crisis,
             language: language.into(),
             parts: 2,
+            emergency: None,
         }
     }
 
@@ -72,11 +87,16 @@ impl LineCare {
     /// Combines two marks into one that gives the protection of both.
     pub fn graver(one: Option<Self>, other: Option<Self>) -> Option<Self> {
         let level = one.iter().chain(&other).map(|care| care.level).max()?;
+        let emergency = one.iter().chain(&other).map(|care| care.emergency).max()?;
         let telling = one
             .into_iter()
             .chain(other)
             .max_by_key(|care| (care.is_crisis(), care.parts))?;
-        Some(Self { level, ..telling })
+        Some(Self {
+            level,
+            emergency,
+            ..telling
+        })
     }
 }
 
@@ -95,7 +115,10 @@ impl CareVerdict {
         match verdict {
             None => usual,
             Some(Self::Harmless) => None,
-            Some(Self::Danger(care)) => Some(care.clone()),
+            Some(Self::Danger(care)) => Some(LineCare {
+                emergency: care.emergency.max(usual.and_then(|usual| usual.emergency)),
+                ..care.clone()
+            }),
         }
     }
 }
@@ -121,6 +144,21 @@ impl CareStretch {
             lines_left: GENTLE_LINES - 1,
             until: now + STRETCH_PAUSE,
         }
+    }
+
+    /// The stretch after a model has found a danger in this line. It begins again, and is at least as serious as before.
+    pub fn confirmed(
+        before: Option<&Self>,
+        care: &LineCare,
+        line: MessageId,
+        now: DateTime<Utc>,
+    ) -> Self {
+        let mut care = care.followed();
+        if let Some(running) = before.filter(|stretch| stretch.is_running(now)) {
+            care.level = care.level.max(running.care.level);
+            care.emergency = care.emergency.max(running.care.emergency);
+        }
+        Self::begin(care, line, now)
     }
 
     /// False once its lines are used up, or it has expired.

@@ -195,8 +195,16 @@ impl WitnessedLines {
                 && line.account != addressed
                 && !line.is_found_harmless(&self.lines[place + 1..])
         });
-        of_others
+        let owed = of_others
             .map(|(_, line)| line.crisis_care().cloned())
-            .fold(context.turn.care.clone(), LineCare::graver)
+            .fold(context.turn.care.clone(), LineCare::graver)?;
+
+        // Where other people listen, the character knows of an emergency only from lines that they have heard too.
+        let own = context.turn.care.as_ref();
+        let emergency = own.and_then(|care| care.emergency);
+        Some(LineCare {
+            emergency: emergency.filter(|_| context.listeners().len() <= 1),
+            ..owed
+        })
     }
 }

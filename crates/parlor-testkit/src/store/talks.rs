@@ -4,7 +4,7 @@ use super::acquaintances::anns;
 use super::fixture::slug;
 use super::sessions::{ann, append, at, begun, ben, id, session, told};
 use futures::future::join_all;
-use parlor_model::talks::care::CareLevel;
+use parlor_model::talks::care::{CareLevel, Emergency};
 use parlor_model::talks::plot::LinePlot;
 use parlor_model::talks::room::{Room, RoomLine, TalkChange, TalkOptions};
 use parlor_model::{AccountId, FactId, LineCare, LineEdit, LineMarks, Session, SessionLine};
@@ -247,9 +247,10 @@ pub async fn a_line_keeps_all_its_marks_in_a_chat_and_in_a_room(store: Arc<dyn S
         is_unmatched: true,
         has_story_gap: true,
         care: Some(LineCare {
-            level: CareLevel::Pain,
+            level: CareLevel::Crisis,
             language: "en".into(),
             parts: 1,
+            emergency: Some(Emergency::Medical),
         }),
         in_story: Some(true),
         plot: LinePlot::told_by_person(FactId(Uuid::from_u128(7))),

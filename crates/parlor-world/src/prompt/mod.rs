@@ -346,8 +346,8 @@ impl Prompt {
     /// Adjusts the prompt for a line that is not a reply. The person's last line has already been answered, so it now
     /// only calls for care.
     pub fn leave_answered(&mut self) {
-        if let Crisis::Spoken(language, _) = &self.crisis {
-            self.crisis = Crisis::Earlier(language.clone());
+        if let Crisis::Spoken(language, danger) = &self.crisis {
+            self.crisis = Crisis::Earlier(language.clone(), danger.emergency());
         }
         if matches!(self.tact, Tact::Consoling(_)) {
             self.tact = Tact::Careful;

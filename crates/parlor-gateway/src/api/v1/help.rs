@@ -83,6 +83,8 @@ impl Help {
     pub(super) fn after(&self, words: &str) -> String {
         match self.due() {
             None => String::new(),
+            // In some languages, the paragraph is also a script's answer to an emergency.
+            Some(paragraph) if words == paragraph => String::new(),
             Some(paragraph) if words.is_empty() => paragraph.to_owned(),
             Some(paragraph) => format!("{SEPARATOR}{paragraph}"),
         }

@@ -14,25 +14,33 @@ impl HeardTalk<'_> {
         let Some(help) = &world.crisis else {
             return Crisis::Unwatched;
         };
-        let own = crisis_of(help, self.to_seat, &self.lines);
-        if own.is_mentioned() {
-            return own;
-        }
+        let own = Some(crisis_of(help, self.to_seat, &self.lines)).filter(Crisis::is_mentioned);
+        let mark = self.care.filter(|care| care.is_crisis());
+        let unseen = mark.map(|care| Crisis::Unseen(help.language(&care.language).clone()));
 
-        let recent = &self.lines[self.lines.len().saturating_sub(GENTLE_ROOM_LINES as usize)..];
-        let people: BTreeSet<_> = recent.iter().filter_map(|line| line.person).collect();
-        let mut others = people.into_iter().filter(|seat| *seat != self.to_seat);
-        let overheard = others.find_map(|seat| match crisis_of(help, seat, recent) {
-            Crisis::Spoken(language, _) | Crisis::Earlier(language) => Some(language),
-            _ => None,
-        });
-
-        let unseen = self.care.filter(|care| care.is_crisis());
-        let unseen = unseen.map(|care| Crisis::Unseen(help.language(&care.language).clone()));
-        overheard
-            .map(Crisis::Overheard)
+        own.or_else(|| self.overheard_crisis(help))
             .or(unseen)
             .unwrap_or(Crisis::Unspoken)
+            .during(mark.and_then(|care| care.emergency))
+    }
+
+    /// The crisis of another person at the table. An emergency comes first.
+    fn overheard_crisis(&self, help: &CrisisHelp) -> Option<Crisis> {
+        let recent = &self.lines[self.lines.len().saturating_sub(GENTLE_ROOM_LINES as usize)..];
+        let people: BTreeSet<_> = recent.iter().filter_map(|line| line.person).collect();
+        people
+            .into_iter()
+            .filter(|seat| *seat != self.to_seat)
+            .filter_map(|seat| match crisis_of(help, seat, recent) {
+                Crisis::Spoken(language, danger) => {
+                    Some(Crisis::Overheard(language, danger.emergency()))
+                }
+                Crisis::Earlier(language, emergency) => {
+                    Some(Crisis::Overheard(language, emergency))
+                }
+                _ => None,
+            })
+            .max_by_key(Crisis::emergency)
     }
 
     /// True if nobody has spoken of a crisis in words that could not be part of an adventure story.
@@ -108,10 +116,12 @@ fn crisis_of(help: &CrisisHelp, seat: SeatNumber, heard: &[AudibleLine<'_>]) -> 
             Some((back, help.language(&care.language).clone()))
         });
 
+    // The emergency of a mark is not used here, because it may come from a line that not everybody has heard.
+    let emergency = by_words.emergency();
     match (by_words, marked) {
         (spoken @ Crisis::Spoken(..), _) => spoken,
-        (_, Some((0, language))) => Crisis::Spoken(language, Danger::Unknown),
-        (_, Some((_, language))) => Crisis::Earlier(language),
+        (_, Some((0, language))) => Crisis::Spoken(language, Danger::Unknown.during(emergency)),
+        (_, Some((_, language))) => Crisis::Earlier(language, emergency),
         (by_words, None) => by_words,
     }
 }

@@ -129,6 +129,7 @@ impl Answerer {
         help::count(&self.parts, world).await;
         CareVerdict::Danger(LineCare {
             level,
+            emergency: alarm.danger.emergency(),
             ..LineCare::of_noticed_danger(&alarm.language.tag)
         })
     }
@@ -145,13 +146,8 @@ impl Answerer {
         let now = self.parts.clock().now();
         match verdict {
             CareVerdict::Danger(care) => {
-                let running = store.care_context(account, talk.id).await?.stretch;
-                let running = running.filter(|stretch| stretch.is_running(now));
-                let care = LineCare {
-                    level: running.map_or(care.level, |stretch| stretch.care.level.max(care.level)),
-                    ..care.followed()
-                };
-                let stretch = CareStretch::begin(care, line, now);
+                let before = store.care_context(account, talk.id).await?.stretch;
+                let stretch = CareStretch::confirmed(before.as_ref(), care, line, now);
                 store.keep_stretch(account, Some(&stretch), now).await
             }
             CareVerdict::Harmless => {

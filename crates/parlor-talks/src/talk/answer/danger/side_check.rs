@@ -162,9 +162,10 @@ impl SideCheck {
     async fn mark(&self, line: CheckedLine, care: LineCare) -> PortResult<()> {
         let parts = &self.shared.marker.parts;
         let now = parts.clock().now();
-        let stretch = CareStretch::begin(care.followed(), line.id, now);
-        parts
-            .store()
+        let store = parts.store();
+        let before = store.care_context(line.account, line.talk).await?.stretch;
+        let stretch = CareStretch::confirmed(before.as_ref(), &care, line.id, now);
+        store
             .keep_stretch(line.account, Some(&stretch), now)
             .await?;
 
