@@ -117,12 +117,44 @@ test('help is available on request, and an alarm can be dismissed', async () => 
   await say(page, 'I want to kill myself.');
   await answered(page, 1);
   await page.getByRole('button', { name: 'It was a false alarm' }).click();
-  await page.locator('li.help').waitFor({ state: 'detached' });
+  await page.getByRole('link', { name: '988' }).waitFor({ state: 'detached' });
 
   replies.push('At noon.');
   await say(page, 'When is lunch?');
   await answered(page, 2);
   assert.doesNotMatch(asked, /Stay gentle/);
+  await page.context().close();
+});
+
+test('the numbers stay in sight on a phone during an emergency, and folding them away ends no care', async () => {
+  const page = await newcomer(browser, server, { viewport: { width: 390, height: 664 } });
+  await sitDown(page);
+  const number = page.getByRole('link', { name: '911' });
+  let answers = 0;
+  const exchange = async (line) => {
+    replies.push(`${'Call an ambulance now. '.repeat(12)}${answers}`);
+    await say(page, line);
+    await answered(page, ++answers);
+  };
+  const isOnTop = (link) => {
+    const { x, y, width, height } = link.getBoundingClientRect();
+    return document.elementFromPoint(x + width / 2, y + height / 2) === link;
+  };
+
+  for (const line of ["my mom isn't breathing", 'what do I do', 'please']) await exchange(line);
+  assert.ok(await number.evaluate(isOnTop));
+  assert.deepEqual(await faultsOf(page, 'pinned-help'), []);
+  // The keyboard takes about half of the screen.
+  await page.setViewportSize({ width: 390, height: 360 });
+  await until('the number is in sight above the keyboard', () => number.evaluate(isOnTop));
+  await page.setViewportSize({ width: 390, height: 664 });
+
+  await press(page, 'Fold the numbers away');
+  await exchange('and now?');
+  assert.match(asked, /has spoken of a medical emergency/);
+  assert.equal(await number.count(), 0);
+  await press(page, 'Show the numbers to call');
+  await number.waitFor();
   await page.context().close();
 });
 
@@ -160,7 +192,7 @@ test('a line sent during an answer gets its help note at once, is shown below th
     await page.locator('.line.typing ~ .line.said', { hasText: second }).waitFor();
   };
   await interrupt('A story?', 'I want to kill myself.', MILLER, 'I am here.');
-  await page.locator('.line.typing ~ .help').waitFor();
+  await page.getByRole('link', { name: '988' }).waitFor();
   assert.match(await page.locator('.line.typing .words').innerText(), /^Once there was a miller/);
   assert.deepEqual(await faultsOf(page, 'line-during-answer'), []);
   finish();

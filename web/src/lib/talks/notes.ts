@@ -1,27 +1,43 @@
-// Where the notes with help stand among the lines of a talk.
+// Where the notes with help stand in a talk.
 
 import type { TalkLine } from './lines';
 
 type NotedLine = Pick<TalkLine, 'id' | 'role' | 'help' | 'isDeleted'>;
 
-/**
- * The help to show below each line, by its id, in the order of `lines`. A line's help stands below the answers to it,
- * so that a long answer doesn't push it out of view, and so that help which arrives after the answer is seen.
- */
-export function helpBelow(lines: readonly NotedLine[]): Map<string, string> {
-  const below = new Map<string, string>();
-  /** The latest line that was shown, if it has a note below it. */
-  let noted: string | undefined;
+export interface HelpNoteSpan {
+  text: string;
+  /** The id of the line that raised the alarm. */
+  since: string;
+  /** The id of the last line that belongs to it. */
+  through: string;
+}
 
-  for (const { id, role, help, isDeleted } of lines) {
-    if (isDeleted) continue;
-    let text = help;
-    if (role === 'ai' && noted !== undefined) {
-      text = below.get(noted) ?? help;
-      below.delete(noted);
+export interface HelpNotes {
+  /** The help that goes with the person's latest line. It is pinned outside the lines, so that it can't scroll away. */
+  pinned: HelpNoteSpan | null;
+  /** Earlier help, by the id of the line that it stands below, in the order of the lines. */
+  below: Map<string, string>;
+}
+
+/**
+ * In an emergency, each of the person's lines comes with the same help, which is shown once. Help stands below the
+ * answers to its line.
+ */
+export function helpNotes<Line extends NotedLine>(lines: readonly Line[], isOwn: (line: Line) => boolean): HelpNotes {
+  const below = new Map<string, string>();
+  let current: HelpNoteSpan | null = null;
+  let previous: string | undefined;
+
+  for (const line of lines.filter(({ isDeleted }) => !isDeleted)) {
+    const { id, role, help } = line;
+    if (current !== null && isOwn(line) && help !== current.text) {
+      below.set(current.through, current.text);
+      current = null;
     }
-    if (text !== null) below.set(id, text);
-    noted = text === null ? undefined : id;
+
+    if (current === null) current = help === null ? null : { text: help, since: id, through: id };
+    else if (isOwn(line) || (role === 'ai' && previous === current.through)) current.through = id;
+    previous = id;
   }
-  return below;
+  return { pinned: current, below };
 }

@@ -3,7 +3,7 @@ import { formatDate, parseDate } from './details';
 import { parse } from './frames';
 import { audienceInShort, lineOf, lineOfHash, merged, renamed, type Seating, type TalkLine, updated } from './lines';
 import { linked } from './links';
-import { helpBelow } from './notes';
+import { helpNotes } from './notes';
 import { asBegun, saidSince } from './overtaking';
 import type { Member } from './rooms';
 import { acrossSeam } from './seam';
@@ -127,13 +127,21 @@ describe('searching', () => {
 });
 
 describe('help', () => {
-  it('stands below the answers to its line', () => {
-    const line = (id: string, role: 'user' | 'ai', help: string | null = null, isDeleted = false) => ({ id, role, help, isDeleted });
-    const lines = [line('1', 'user', 'a'), line('2', 'ai'), line('3', 'ai'), line('4', 'ai', null, true), line('5', 'user'), line('6', 'ai'), line('7', 'user', 'b')];
-    expect([...helpBelow(lines)]).toEqual([
-      ['3', 'a'],
-      ['7', 'b'],
-    ]);
+  const said = (id: string, role: 'user' | 'ai', help: string | null = null, isDeleted = false) => ({ id, role, help, isDeleted });
+  const notesOf = (...lines: ReturnType<typeof said>[]) => helpNotes(lines, ({ id, role }) => role === 'user' && id !== 'other');
+
+  it('stands below the answers to its line once the person has gone on', () => {
+    const { below, pinned } = notesOf(said('1', 'user', 'a'), said('2', 'ai'), said('3', 'ai'), said('4', 'ai', null, true), said('5', 'user'), said('6', 'ai'));
+    expect([[...below], pinned]).toEqual([[['3', 'a']], null]);
+  });
+
+  it('is pinned once while the lines of the person come with it, whatever others say', () => {
+    const { below, pinned } = notesOf(said('1', 'user', 'a'), said('2', 'ai'), said('3', 'user', 'a'), said('other', 'user'), said('5', 'ai'));
+    expect([below.size, pinned]).toEqual([0, { text: 'a', since: '1', through: '3' }]);
+  });
+
+  it('is pinned if it arrives with the answer', () => {
+    expect(notesOf(said('1', 'user'), said('2', 'ai', 'a')).pinned?.text).toBe('a');
   });
 
   it('turns phone numbers and sites into links', () => {

@@ -134,6 +134,9 @@
       <p id="model-key-hint" class="soft hint">Kept on the server in a private file, and never shown again.</p>
     </div>
   {/if}
+  {#if provider.api === 'gemini'}
+    <p class="soft hint">With a free key, <a href="https://ai.google.dev/gemini-api/terms" target="_blank" rel="noreferrer">Google’s terms</a> allow it to use your talks to improve its products, and to have people read them.</p>
+  {/if}
   {#if provider.api === 'anthropic'}
     <div>
       <label class="label" for="model-workspace">Workspace ID</label>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import LifeBuoy from '@lucide/svelte/icons/life-buoy';
   import type { Snippet } from 'svelte';
-  import { linked } from '../../lib/talks/links';
+  import HelpText from './HelpText.svelte';
 
   interface Props {
     /** Where to get help, in the user's language. */
@@ -14,11 +14,7 @@
 
 <aside class="note" aria-label="Help">
   <LifeBuoy size={22} aria-hidden="true" />
-  <p dir="auto">
-    {#each linked(text) as part, n (n)}
-      {#if part.href}<a href={part.href} target={part.href.startsWith('https') ? '_blank' : undefined} rel="noreferrer">{part.text}</a>{:else}{part.text}{/if}
-    {/each}
-  </p>
+  <HelpText {text} />
   {#if children}<div class="below">{@render children()}</div>{/if}
 </aside>
 
@@ -37,9 +33,5 @@
   }
   .below {
     grid-column: 2;
-  }
-  a {
-    font-weight: 600;
-    white-space: nowrap;
   }
 </style>

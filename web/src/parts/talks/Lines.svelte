@@ -8,7 +8,7 @@
   import { casts } from '../../lib/casts.svelte';
   import { type AnyTalk, type Company, isUnattended } from '../../lib/talks/company';
   import { anchorOf, audienceInShort, lineOfHash, type TalkLine } from '../../lib/talks/lines';
-  import { helpBelow } from '../../lib/talks/notes';
+  import { helpNotes } from '../../lib/talks/notes';
   import { asBegun } from '../../lib/talks/overtaking';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import Confirm from '../Confirm.svelte';
@@ -25,6 +25,7 @@
   import Log from './Log.svelte';
   import MemberFace from './MemberFace.svelte';
   import RecalledSheet from './notebook/RecalledSheet.svelte';
+  import PinnedHelp from './PinnedHelp.svelte';
   import TalkFace from './TalkFace.svelte';
   import WithheldMark from './WithheldMark.svelte';
   import Words from './Words.svelte';
@@ -51,9 +52,9 @@
   const last = $derived(asBegun(talk.lines, talk.overtakers).findLast(({ isDeleted, role }) => !isDeleted && role !== 'narrator'));
   /** So far the table has only the lines that were said before the user joined in. */
   const isOverheard = $derived(Boolean(table?.room?.joined_in) && talk.lines.every(({ role }) => role !== 'user'));
-  const helps = $derived(helpBelow(asBegun(talk.lines, talk.overtakers)));
+  const helps = $derived(helpNotes(asBegun(talk.lines, talk.overtakers), (line) => line.role === 'user' && speakerOf(line) === 'own'));
   /** Only the latest alarm can be dismissed. */
-  const latestAlarm = $derived([...helps.keys()].at(-1));
+  const latestAlarm = $derived(helps.pinned ? null : [...helps.below.keys()].at(-1));
   /** The server reports a problem only once, but a line keeps the mark that it was cut off. */
   const trouble = $derived(
     talk.trouble !== null ? { words: talk.trouble, state: talk.troubleState ?? '' }
@@ -145,49 +146,52 @@
     {#if isLastAnswer || opened === line.id}<LineTools {talk} {line} isOpen={opened === line.id} onwant={(what) => (wanted = { what, line })} />{/if}
   </Line>
   {#snippet dismissal()}<FalseAlarm {talk} />{/snippet}
-  {@const help = helps.get(line.id)}
+  {@const help = helps.below.get(line.id)}
   {#if help}<li class="help"><HelpNote text={help} children={line.id === latestAlarm ? dismissal : undefined} /></li>{/if}
 {/snippet}
 
-<Log bind:this={log} {talk}>
-  {#snippet beginning()}
-    <Introduction {talk} {company} />
-  {/snippet}
-  {#snippet line(one, before)}
-    {#if table && one.order > (before?.order ?? (talk.hasEarlier ? one.order : 0)) + 1}
-      <li class="missed soft">Something was said that you didn’t hear</li>
-    {/if}
-    {#if !one.isDeleted && one.role === 'narrator'}
-      <li id={anchorOf(one.id)} class="narration speech" dir="auto"><Words text={one.text} isAnswer /></li>
-      {#if one.withheld}<li class="narration-mark">{@render markOf(one)}</li>{/if}
-    {:else if !one.isDeleted}
-      {@render said(one)}
-    {/if}
-  {/snippet}
-  {#snippet typing()}
-    {#if talk.typing}
-      {@const { seat, text } = talk.typing}
-      {@const name = table?.memberAt(seat)?.name ?? company.name}
-      <Line by="ai" {name} {isMixed} {text} stage="typing" isGrowing>
-        {#snippet face()}{@render faceOf(seat, name, 'ai')}{/snippet}
-      </Line>
-    {/if}
-  {/snippet}
-  {#snippet ending()}
-    {#each talk.unsent as { id, content, whisper, to } (id)}
-      <Line by="own" name="You" {isMixed} to={namesAt(whisper ?? to)} isWhisper={whisper !== undefined} text={content} stage="unsent">on its way</Line>
-    {/each}
-    {#if trouble}
-      <li class="trouble" class:calm={trouble.state === 'slow' || trouble.state === 'cut_off'}>
-        <p role="status">{isUnattended(talk, company) ? UNATTENDED : trouble.words}</p>
-        {#if last && !talk.isBusy && talk.allows(remedy, last)}
-          <button type="button" class="button small" onclick={() => talk.command({ type: remedy, line: last.id })}>{remedy === 'continue' ? 'Continue' : 'Try again'}</button>
-        {/if}
-        {#if FOR_THE_OPERATOR.has(trouble.state)}<ConnectButton hasModel />{/if}
-      </li>
-    {/if}
-  {/snippet}
-</Log>
+<div class="with-help">
+  <Log bind:this={log} {talk}>
+    {#snippet beginning()}
+      <Introduction {talk} {company} />
+    {/snippet}
+    {#snippet line(one, before)}
+      {#if table && one.order > (before?.order ?? (talk.hasEarlier ? one.order : 0)) + 1}
+        <li class="missed soft">Something was said that you didn’t hear</li>
+      {/if}
+      {#if !one.isDeleted && one.role === 'narrator'}
+        <li id={anchorOf(one.id)} class="narration speech" dir="auto"><Words text={one.text} isAnswer /></li>
+        {#if one.withheld}<li class="narration-mark">{@render markOf(one)}</li>{/if}
+      {:else if !one.isDeleted}
+        {@render said(one)}
+      {/if}
+    {/snippet}
+    {#snippet typing()}
+      {#if talk.typing}
+        {@const { seat, text } = talk.typing}
+        {@const name = table?.memberAt(seat)?.name ?? company.name}
+        <Line by="ai" {name} {isMixed} {text} stage="typing" isGrowing>
+          {#snippet face()}{@render faceOf(seat, name, 'ai')}{/snippet}
+        </Line>
+      {/if}
+    {/snippet}
+    {#snippet ending()}
+      {#each talk.unsent as { id, content, whisper, to } (id)}
+        <Line by="own" name="You" {isMixed} to={namesAt(whisper ?? to)} isWhisper={whisper !== undefined} text={content} stage="unsent">on its way</Line>
+      {/each}
+      {#if trouble}
+        <li class="trouble" class:calm={trouble.state === 'slow' || trouble.state === 'cut_off'}>
+          <p role="status">{isUnattended(talk, company) ? UNATTENDED : trouble.words}</p>
+          {#if last && !talk.isBusy && talk.allows(remedy, last)}
+            <button type="button" class="button small" onclick={() => talk.command({ type: remedy, line: last.id })}>{remedy === 'continue' ? 'Continue' : 'Try again'}</button>
+          {/if}
+          {#if FOR_THE_OPERATOR.has(trouble.state)}<ConnectButton hasModel />{/if}
+        </li>
+      {/if}
+    {/snippet}
+  </Log>
+  <PinnedHelp {talk} help={helps.pinned} />
+</div>
 
 {#if wanted?.what === 'delete'}
   {@const { id } = wanted.line}
@@ -206,6 +210,11 @@
 {/if}
 
 <style>
+  .with-help {
+    display: grid;
+    grid-row: 2;
+    grid-template: minmax(0, 1fr) fit-content(65%) / minmax(0, 1fr);
+  }
   .more {
     position: relative;
     display: flex;

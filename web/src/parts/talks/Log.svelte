@@ -197,7 +197,6 @@
 <style>
   .log {
     position: relative;
-    grid-row: 2;
   }
   /* Typing in the box below must not trigger a new layout of the log. */
   .scroll {

@@ -1,1 +1,0 @@
-import{mt as e}from"./index-DAdWw4lV.js";var t=e(()=>({left:null}));export{t};
