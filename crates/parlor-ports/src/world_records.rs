@@ -90,4 +90,15 @@ pub trait WorldRecords: Send + Sync {
 
     /// Counts the people who were told or given a fact, including those who have it only in a save.
     async fn players_knowing(&self, world: &Slug, fact: FactId) -> PortResult<u64>;
+
+    async fn people_counts(&self) -> PortResult<PeopleCounts>;
+}
+
+/// What people have in all worlds together.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct PeopleCounts {
+    /// Guests are included.
+    pub accounts: u64,
+    /// Chats and rooms.
+    pub talks: u64,
 }

@@ -9,6 +9,8 @@ use std::path::Path;
 
 /// The file that a server holds locked while it uses the embedded default.
 pub(crate) const LOCK_FILE: &str = "server.lock";
+/// Says which store the server uses.
+pub(crate) const STORE_NOTE_FILE: &str = "store-in-use.txt";
 /// The model that was connected on the page.
 pub(crate) const MODEL_FILE: &str = "model.json";
 pub(crate) const LIMITS_FILE: &str = "model-limits.json";

@@ -181,7 +181,7 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
 fn command_config(flags: &SettingsArgs) -> anyhow::Result<Config> {
     let config = Config::load(flags)?;
     telemetry::logs(&config.settings.log, config.settings.log_format, None)?;
-    config.warn_of_unknown_variables();
+    config.log_warnings();
     Ok(config)
 }
 
@@ -197,7 +197,7 @@ fn server_config(flags: &SettingsArgs, is_verbose: bool) -> anyhow::Result<Confi
     let file = settings.log_file.as_deref();
     let file = file.map(|file| LogFile::new(file, settings.log_bytes_max));
     telemetry::logs(&filter, settings.log_format, file.transpose()?)?;
-    config.warn_of_unknown_variables();
+    config.log_warnings();
     Ok(config)
 }
 

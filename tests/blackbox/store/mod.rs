@@ -6,3 +6,4 @@ mod mistakes;
 mod moving;
 mod retention;
 mod upgrade;
+mod wrong_store;

@@ -163,7 +163,8 @@ pub struct Settings {
     pub lore_scan_depth: Option<u32>,
     /// Whether a client of `/v1` gets a scripted line when the model fails. If not, it gets an error.
     pub v1_fallback: bool,
-    /// Directory for the SQLite database and the server's other files.
+    /// Directory for the SQLite database and the server's other files. Here and in all other paths, a leading `~` means
+    /// the home directory.
     pub data_dir: PathBuf,
     /// Makes a server with SQLite write as little as possible, for a memory card. This slows down a busy server.
     pub spare_disk: bool,
@@ -325,7 +326,7 @@ pub struct Config {
     pub settings: Settings,
     figment: Figment,
     env: Environment,
-    /// A warning for each variable that has Parlor's prefix but is not a setting.
+    /// What is doubtful about the settings, such as a variable that has Parlor's prefix but is not a setting.
     warnings: Vec<String>,
     /// Only set while nothing else sets `llm`.
     connected: Option<ConnectedModel>,
@@ -355,11 +356,12 @@ impl Config {
     /// layer.
     pub fn load(args: &SettingsArgs) -> anyhow::Result<Self> {
         let env = environment()?;
-        let file = match &args.config {
+        let named = args.config.as_deref().map(paths::in_home).transpose()?;
+        let file = match named {
             Some(file) if !file.is_file() => {
                 anyhow::bail!("there is no settings file '{}'", file.display())
             }
-            Some(file) => file.clone(),
+            Some(file) => file,
             None => PathBuf::from("parlor.toml"),
         };
 
@@ -426,12 +428,14 @@ impl Config {
 
     fn from_layers(
         figment: Figment,
-        env: Environment,
-        warnings: Vec<String>,
+        mut env: Environment,
+        mut warnings: Vec<String>,
     ) -> anyhow::Result<Self> {
         let mut settings: Settings = figment.extract().map_err(explain)?;
         settings.check_sampling()?;
         settings.check_paths()?;
+        warnings.extend(settings.expand_home()?);
+        paths::expand_home_in_variables(&mut env);
         settings.apply_public_url()?;
         settings.store = without_driver(&settings.store);
 
@@ -565,8 +569,8 @@ impl Config {
             .map_or("nowhere", |(_, origin)| origin)
     }
 
-    /// Logs the variables that have Parlor's prefix but are not settings.
-    pub fn warn_of_unknown_variables(&self) {
+    /// Logs what is doubtful about the settings.
+    pub fn log_warnings(&self) {
         for warning in &self.warnings {
             tracing::warn!("{warning}");
         }

@@ -1,7 +1,9 @@
-//! Checks the settings that name a file or a directory.
+//! Checks and completes the settings that name a file or a directory.
 
-use super::Settings;
+use super::{Environment, Settings};
+use anyhow::Context;
 use parlor_check::BACKSLASH_HELP;
+use std::path::{Path, PathBuf};
 
 impl Settings {
     /// Refuses a Windows path whose backslashes were taken for escapes, as in `"C:\temp"`.
@@ -24,4 +26,72 @@ impl Settings {
         }
         Ok(())
     }
+
+    /// Replaces a leading `~` in each path with the home directory. Returns a warning for each path that stays as it
+    /// is, because an earlier version has taken the `~` for the name of a folder.
+    pub(super) fn expand_home(&mut self) -> anyhow::Result<Vec<String>> {
+        let mut warnings = Vec::new();
+        self.data_dir = in_home_unless_used("data_dir", &self.data_dir, &mut warnings)?;
+        if let Some(file) = &mut self.log_file {
+            *file = in_home_unless_used("log_file", file, &mut warnings)?;
+        }
+
+        if let Some(address) = self.store.strip_prefix("sqlite:")
+            && let address = address.strip_prefix("//").unwrap_or(address)
+            && address.starts_with('~')
+        {
+            let (file, options) = address.split_at(address.find('?').unwrap_or(address.len()));
+            let file = in_home_unless_used("store", Path::new(file), &mut warnings)?;
+            self.store = format!("sqlite:{}{options}", file.display());
+        }
+        Ok(warnings)
+    }
+}
+
+/// Replaces a leading `~` in the variables that name the file of a key or a password.
+pub(super) fn expand_home_in_variables(env: &mut Environment) {
+    for (_, (value, _)) in env.iter_mut().filter(|(name, _)| name.ends_with("_FILE")) {
+        if let Ok(path) = in_home(Path::new(value)) {
+            *value = path.display().to_string();
+        }
+    }
+}
+
+/// The path with the home directory in place of a leading `~`.
+pub(super) fn in_home(path: &Path) -> anyhow::Result<PathBuf> {
+    let Ok(rest) = path.strip_prefix("~") else {
+        return Ok(path.to_owned());
+    };
+    let home = std::env::home_dir().with_context(|| {
+        format!(
+            "'{}' begins with ~, but the home directory is not known: write the full path",
+            path.display()
+        )
+    })?;
+    Ok(home.join(rest))
+}
+
+fn in_home_unless_used(
+    key: &str,
+    path: &Path,
+    warnings: &mut Vec<String>,
+) -> anyhow::Result<PathBuf> {
+    let has_data = || {
+        path.is_file()
+            || path
+                .read_dir()
+                .is_ok_and(|mut files| files.next().is_some())
+    };
+    if !path.starts_with("~") || !has_data() {
+        return in_home(path);
+    }
+
+    let used = std::path::absolute(path)?;
+    warnings.push(format!(
+        "setting '{key}': an earlier version has put its data into a folder named ~, so '{}' is still used, but only by \
+         what is started in this directory. To use the home directory, stop the server and move it to '{}'",
+        used.display(),
+        in_home(path).as_deref().unwrap_or(path).display()
+    ));
+    Ok(used)
 }

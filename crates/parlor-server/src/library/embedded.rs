@@ -78,6 +78,7 @@ impl ParlorBuilder {
         );
         parlor_llm::install_tls();
         let config = Config::embedded(&self.data_dir, &self.settings)?;
+        config.log_warnings();
         let listener = wiring::bind(config.settings.listen).await?;
         let address = listener.local_addr()?;
         let kind = ProcessKind {

@@ -13,11 +13,12 @@ use parlor_ports::cache::Cache;
 use parlor_ports::faults::FaultSwitches;
 use parlor_ports::store::Store;
 use parlor_store_sqlite::{LineRetention, Location, SqliteOptions, SqliteStore};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// The store's file in the data directory.
-const DATABASE_FILE: &str = "parlor.db";
+pub(crate) const DATABASE_FILE: &str = "parlor.db";
 /// How often a server that is not up yet is retried.
 const TRY_EVERY: Duration = Duration::from_secs(1);
 
@@ -92,6 +93,22 @@ pub fn sqlite(settings: &Settings) -> anyhow::Result<Option<SqliteOptions>> {
         ),
     };
     Ok(Some(options))
+}
+
+/// The store's file, if it has one.
+pub fn store_file(settings: &Settings) -> Option<PathBuf> {
+    match sqlite(settings).ok()??.location {
+        Location::File(path) => Some(std::path::absolute(&path).unwrap_or(path)),
+        Location::Memory => None,
+    }
+}
+
+/// Names the store in a message: by the full path of its file, or else by its address without a password.
+pub fn store_name(settings: &Settings) -> String {
+    store_file(settings).map_or_else(
+        || redact(&settings.store),
+        |file| file.display().to_string(),
+    )
 }
 
 /// Connects the bus. The embedded one keeps its dead letters in the store.

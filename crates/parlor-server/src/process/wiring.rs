@@ -8,7 +8,7 @@ use crate::process::model_slot::ModelSlot;
 use crate::process::registry::{FollowedChanges, RegistryOptions, WorldRegistry};
 use crate::process::steps::StepParts;
 use crate::process::{recording, resolve};
-use crate::{data_dir, telemetry};
+use crate::{data_dir, store_note, telemetry};
 use anyhow::{Context, bail};
 use parlor_accounts::issuer_addresses::describe_change;
 use parlor_bus::faulty::FaultyBus;
@@ -174,6 +174,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     // A store that is refused must not have been upgraded.
     let wait = settings.wait.duration();
     resolve::waiting(wait, || migrate(&*store, purpose.no_migrate)).await?;
+    store_note::write(&settings);
     let retention = resolve::waiting(wait, || config.retention_policy(&*store)).await?;
     resolve::waiting(wait, || warn_of_changed_issuer(&settings, &*store)).await?;
 

@@ -8,7 +8,9 @@ use crate::statement::statements;
 use async_trait::async_trait;
 use parlor_model::{FactId, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::world_records::{CharacterStakes, WorldOutline, WorldRecords, WorldStakes};
+use parlor_ports::world_records::{
+    CharacterStakes, PeopleCounts, WorldOutline, WorldRecords, WorldStakes,
+};
 use std::collections::BTreeMap;
 
 decode_fields! {
@@ -55,6 +57,7 @@ statements! {
             AND {l.line -> 'audience' @> to_jsonb(m.seat)|m.seat IN (SELECT value FROM json_each(l.line -> 'audience'))}
         UNION SELECT owner FROM playthroughs WHERE world = $1 AND state::text LIKE $2
         UNION SELECT owner FROM saves WHERE world = $1 AND content LIKE $2) AS players"#;
+    PEOPLE = "SELECT (SELECT count(*) FROM accounts), (SELECT count(*) FROM sessions) + (SELECT count(*) FROM rooms)";
 }
 
 #[async_trait]
@@ -72,6 +75,13 @@ impl WorldRecords for dyn Database {
     async fn put_world_outline(&self, world: &Slug, outline: &WorldOutline) -> PortResult<()> {
         let put = query!(PUT_OUTLINE, world, AsJson(outline));
         self.execute("store a world's outline", put).await
+    }
+
+    async fn people_counts(&self) -> PortResult<PeopleCounts> {
+        let (accounts, talks) = self
+            .one_row("count accounts and talks", query!(PEOPLE))
+            .await?;
+        Ok(PeopleCounts { accounts, talks })
     }
 
     async fn world_stakes(&self) -> PortResult<BTreeMap<Slug, WorldStakes>> {

@@ -112,7 +112,8 @@ pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Res
     let cache = resolve::cache(&config.settings)?;
     let access = match command {
         AccountCommand::List { .. } => StoreAccess::Read,
-        _ => StoreAccess::Write,
+        AccountCommand::Create(_) | AccountCommand::Invite { .. } => StoreAccess::Create,
+        _ => StoreAccess::Change,
     };
     let store = store_reader::open(config, access).await?;
 

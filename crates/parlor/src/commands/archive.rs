@@ -7,7 +7,7 @@
 mod file;
 mod restore;
 
-use super::open_store;
+use super::{open_or_create_store, open_store};
 use anyhow::{Context, bail, ensure};
 use chrono::{DateTime, NaiveDate, NaiveTime, Utc};
 use clap::Args;
@@ -43,7 +43,10 @@ pub(crate) struct ArchiveArgs {
 }
 
 pub(crate) async fn run(config: &Config, args: ArchiveArgs) -> anyhow::Result<ExitStatus> {
-    let store = open_store(config).await?;
+    let store = match args.restore {
+        Some(_) => open_or_create_store(config).await?,
+        None => open_store(config).await?,
+    };
     match (&args.restore, args.before) {
         (Some(file), _) => restore::run(&*store, file).await?,
         (None, Some(before)) => archive(&*store, before, &args.dir).await?,

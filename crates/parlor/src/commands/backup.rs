@@ -10,16 +10,18 @@ mod restore;
 mod transfer;
 
 use super::open_store;
+use super::store_reader::{self, StoreAccess};
 use anyhow::{Context, anyhow, bail};
 use parlor_console::ExitStatus;
 use parlor_console::output::{say, unwritable};
 use parlor_model::{Slug, SystemClock};
 use parlor_os::private;
 use parlor_ports::store::Store;
-use parlor_ports::world_records::WorldOutline;
+use parlor_ports::world_records::{PeopleCounts, WorldOutline};
 use parlor_server::backup_files;
-use parlor_server::config::{Config, Settings, redact};
+use parlor_server::config::{Config, Settings};
 use parlor_server::process::{resolve, wiring};
+use parlor_server::store_note;
 use parlor_store_sqlite::{Location, SqliteOptions};
 use parlor_world::World;
 use parlor_world_files::whereabouts::{self, MissingWorld};
@@ -57,16 +59,19 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
         bail!("'{}' is there already: name another file", file.display());
     }
 
-    let part = ScratchFile::create(with_suffix(file, ".part"))?;
-    let store = &config.settings.store;
-    match resolve::sqlite(&config.settings)? {
-        Some(options) => from_sqlite(options, &part.0).await?,
-        None => postgres::dump(store, &part.0).await?,
-    }
-    // The files come second, so that they have every world that the store refers to.
+    store_reader::check(config, StoreAccess::Read)?;
+
     let settings = &config.settings;
-    let (outlines, missing) = worlds_in(settings).await;
-    let packed = block_in_place(|| backup_files::append(&part.0, &settings.data_dir, &outlines));
+    let part = ScratchFile::create(with_suffix(file, ".part"))?;
+    match resolve::sqlite(settings)? {
+        Some(options) => from_sqlite(options, &part.0).await?,
+        None => postgres::dump(&settings.store, &part.0).await?,
+    }
+
+    // The files come second, so that they have every world that the store refers to.
+    let survey = StoreSurvey::of(settings).await;
+    let packed =
+        block_in_place(|| backup_files::append(&part.0, &settings.data_dir, &survey.outlines));
     let packed = packed.context("no backup was written")?;
     part.rename_to(file)?;
 
@@ -74,37 +79,50 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
         "{}: {} bytes of {}",
         file.display(),
         fs::metadata(file)?.len(),
-        redact(store)
+        resolve::store_name(settings)
     ))?;
-    report::backed_up(settings, &packed, &missing)?;
+    report::counts(survey.counts)?;
+    report::backed_up(settings, &packed, &survey.missing)?;
     Ok(ExitStatus::Success)
 }
 
-/// The outlines of the store's worlds, and the worlds whose files are missing. A store of another release is not upgraded,
-/// so it may have neither.
-async fn worlds_in(settings: &Settings) -> (BTreeMap<Slug, WorldOutline>, Vec<MissingWorld>) {
-    let Ok(store) = resolve::store(settings, Arc::new(SystemClock)).await else {
-        return Default::default();
-    };
-    let outlines = store.world_outlines().await;
-    let missing = MissingWorld::all(&*store, &settings.data_dir).await;
-    store.close().await;
-    (outlines.unwrap_or_default(), missing.unwrap_or_default())
+/// What a backup needs to know of its store. A store of another release is not upgraded, so any of it may be unknown.
+#[derive(Default)]
+struct StoreSurvey {
+    outlines: BTreeMap<Slug, WorldOutline>,
+    /// The worlds whose files are missing.
+    missing: Vec<MissingWorld>,
+    counts: Option<PeopleCounts>,
+}
+
+impl StoreSurvey {
+    async fn of(settings: &Settings) -> Self {
+        let Ok(store) = resolve::store(settings, Arc::new(SystemClock)).await else {
+            return Self::default();
+        };
+        let survey = Self {
+            counts: store.people_counts().await.ok(),
+            outlines: store.world_outlines().await.unwrap_or_default(),
+            missing: MissingWorld::all(&*store, &settings.data_dir)
+                .await
+                .unwrap_or_default(),
+        };
+        store.close().await;
+        survey
+    }
 }
 
 async fn from_sqlite(options: SqliteOptions, part: &Path) -> anyhow::Result<()> {
     let Location::File(path) = options.location else {
         bail!("a store in memory is gone with its process: there is nothing to back up");
     };
-    if !path.is_file() {
-        bail!("there is no database at '{}'", path.display());
-    }
     Ok(parlor_store_sqlite::backup(path, part.to_owned()).await?)
 }
 
 /// Replaces the store's contents with a backup, and resumes the conversations that were active. Without a file it
 /// only resumes them.
 pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Result<ExitStatus> {
+    store_note::check(config)?;
     let file = args.file.as_deref();
     let replace = args.replace;
     let named = args

@@ -24,7 +24,7 @@ pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<E
 
     let access = match which {
         DeadLetters::List { .. } => StoreAccess::Read,
-        _ => StoreAccess::Write,
+        _ => StoreAccess::Change,
     };
     let store = store_reader::open(config, access).await?;
 

@@ -9,6 +9,7 @@ mod storage;
 mod webhooks;
 mod world_files;
 
+use super::store_reader::{self, StoreAccess};
 use crate::running_worlds::{DEFAULT_WORLD, RunningWorlds};
 use parlor_console::ExitStatus;
 use parlor_console::http::client_for;
@@ -23,6 +24,7 @@ use parlor_ports::store::{OutboxStore, Store, StoreIdentity};
 use parlor_server::config::Config;
 use parlor_server::flags::ServerArgs;
 use parlor_server::process::resolve;
+use parlor_server::store_note;
 use parlor_world::{InboxKind, World};
 use serde::Serialize;
 use std::sync::Arc;
@@ -108,6 +110,14 @@ pub(crate) async fn run(
 ) -> anyhow::Result<ExitStatus> {
     let named = parlor_world_files::load_all(&args.worlds)?;
     let mut findings = cache(config).await;
+    if let Err(error) = store_note::check(config) {
+        findings.push(Finding::bad(
+            "store",
+            error,
+            "run this with the server's settings",
+        ));
+        return report(&findings, args.json);
+    }
     findings.extend(disk::finding(&config.settings));
     findings.extend(disk::integrity(&config.settings));
 
@@ -129,7 +139,10 @@ pub(crate) async fn run(
     }
 
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
-    let store = resolve::store(&config.settings, clock.clone()).await;
+    let store = match store_reader::check(config, StoreAccess::Read) {
+        Ok(()) => resolve::store(&config.settings, clock.clone()).await,
+        Err(error) => Err(error),
+    };
     let worlds = if named.is_empty() {
         worlds_to_examine(store.as_deref().ok(), url, &mut findings).await?
     } else {

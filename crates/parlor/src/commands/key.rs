@@ -65,7 +65,8 @@ pub(crate) struct KeyCreateArgs {
 pub(crate) async fn run(config: &Config, command: KeyCommand) -> anyhow::Result<ExitStatus> {
     let access = match command {
         KeyCommand::List { .. } => StoreAccess::Read,
-        _ => StoreAccess::Write,
+        KeyCommand::Create(_) => StoreAccess::Create,
+        KeyCommand::Revoke { .. } => StoreAccess::Change,
     };
     let store = store_reader::open(config, access).await?;
 

@@ -1,5 +1,6 @@
 //! `parlor migrate`: brings the store and the bus up to what this program expects, and exits.
 
+use super::store_reader::{self, MissingStore, StoreAccess};
 use crate::running_worlds::DEFAULT_WORLD;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
@@ -28,6 +29,18 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
     let worlds = config.settings.bus_prefix.on(worlds);
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let wait = config.settings.wait.duration();
+    let access = if args.check {
+        StoreAccess::Read
+    } else {
+        StoreAccess::Create
+    };
+    match store_reader::check(config, access) {
+        Err(error) if error.is::<MissingStore>() => {
+            say(&format!("pending: all migrations, because {error}"))?;
+            return Ok(ExitStatus::FoundProblems);
+        }
+        checked => checked?,
+    }
     let store = resolve::waiting(wait, || resolve::store(&config.settings, clock.clone())).await?;
 
     let pending = resolve::waiting(wait, || store.pending_migrations()).await?;
@@ -43,6 +56,9 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
 
     resolve::waiting(wait, || store.migrate()).await?;
     report("applied")?;
+    if store_reader::is_empty(&config.settings, &pending) {
+        store_reader::report_creation(&config.settings);
+    }
 
     let bus = resolve::waiting(wait, || {
         resolve::bus(&config.settings, &store, clock.clone())

@@ -43,17 +43,35 @@ use parlor_model::Slug;
 use parlor_model::people::account::{Account, Username};
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
+use parlor_server::process::resolve;
 use std::sync::Arc;
-use store_reader::{CommandStore, StoreAccess};
+use store_reader::{CommandStore, MissingStore, StoreAccess};
 
-/// Opens the store and brings its schema up to date.
+/// Opens a store that exists, and brings its schema up to date.
 async fn open_store(config: &Config) -> anyhow::Result<Arc<dyn Store>> {
-    Ok(store_reader::open(config, StoreAccess::Write).await?.store)
+    Ok(store_reader::open(config, StoreAccess::Change).await?.store)
+}
+
+/// Like [`open_store`], for a command that may come before a server's first start.
+async fn open_or_create_store(config: &Config) -> anyhow::Result<Arc<dyn Store>> {
+    Ok(store_reader::open(config, StoreAccess::Create).await?.store)
 }
 
 /// Opens the store for a command that changes nothing in it.
 async fn read_store(config: &Config) -> anyhow::Result<CommandStore> {
     store_reader::open(config, StoreAccess::Read).await
+}
+
+/// Like [`read_store`], for a command that can do without a store. It then says that there is none.
+async fn read_store_if_any(config: &Config) -> anyhow::Result<Option<CommandStore>> {
+    match read_store(config).await {
+        Err(error) if error.is::<MissingStore>() => {
+            let place = resolve::store_name(&config.settings);
+            eprintln!("note: there is no store at {place}, so there are no imported characters");
+            Ok(None)
+        }
+        opened => opened.map(Some),
+    }
 }
 
 /// The account that `--account` names.

@@ -13,8 +13,6 @@ use parlor_ports::PortResult;
 use parlor_ports::expiry::ExpiryCounts;
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
-use parlor_server::process::resolve;
-use parlor_store_sqlite::Location;
 use parlor_workers::retention::{RetentionWait, describe_in_force, describe_waits};
 
 #[derive(Debug, clap::Args)]
@@ -44,19 +42,9 @@ impl RetentionArgs {
 }
 
 pub(crate) async fn run(config: &Config, args: RetentionArgs) -> anyhow::Result<ExitStatus> {
-    if let Some(Location::File(path)) =
-        resolve::sqlite(&config.settings)?.map(|sqlite| sqlite.location)
-    {
-        ensure!(
-            path.exists(),
-            "there is no database at '{}': check --data-dir",
-            path.display()
-        );
-    }
-
     let confirms = args.confirm || args.confirm_clock;
     let access = if confirms {
-        StoreAccess::Write
+        StoreAccess::Change
     } else {
         StoreAccess::Read
     };

@@ -1,6 +1,6 @@
 //! `parlor seed`: creates people with companions, for testing. Nobody can sign in as one of them.
 
-use super::{named_account, open_store};
+use super::{named_account, open_or_create_store};
 use clap::Args;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
@@ -44,7 +44,7 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
     let count = usize::try_from(args.companions)?;
     let companions_of = |id| newcomers::draw_companions(&world, rules, count, Dice::new(seed, id));
 
-    let store = open_store(config).await?;
+    let store = open_or_create_store(config).await?;
     if let Some(username) = &args.account {
         let account = named_account(&*store, username).await?;
         let companions = companions_of(account.id.0);

@@ -1,5 +1,5 @@
-//! Opens the store for a command. A command that only reads never upgrades the store, because an
-//! earlier version of Parlor could not open it afterwards.
+//! Opens the store for a command, and keeps the command from succeeding on the wrong one. A command that only reads
+//! neither creates a store nor upgrades it, because an earlier version of Parlor could not open it afterwards.
 
 use anyhow::{Context, bail};
 use parlor_model::SystemClock;
@@ -7,7 +7,8 @@ use parlor_os::private;
 use parlor_ports::store::Store;
 use parlor_server::config::{Config, Settings};
 use parlor_server::process::resolve;
-use parlor_store_sqlite::{Location, backup, migrate_file};
+use parlor_server::store_note;
+use parlor_store_sqlite::{backup, migrate_file};
 use std::ops::Deref;
 use std::sync::Arc;
 use tempfile::TempDir;
@@ -29,37 +30,88 @@ impl Deref for CommandStore {
     }
 }
 
-/// Whether a command changes the store.
+/// What a command does with the store.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum StoreAccess {
     Read,
-    Write,
+    /// It changes what is stored, so it needs a store that exists.
+    Change,
+    /// It adds something, which may happen before a server's first start.
+    Create,
+}
+
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "there is no store at {0}: give this command the server's --data-dir or --store, or start a server first"
+)]
+pub(super) struct MissingStore(String);
+
+impl MissingStore {
+    pub(super) fn of(settings: &Settings) -> Self {
+        Self(resolve::store_name(settings))
+    }
+}
+
+/// Checks what can be known without opening the store, which would create a missing SQLite file.
+pub(super) fn check(config: &Config, access: StoreAccess) -> anyhow::Result<()> {
+    store_note::check(config)?;
+    let is_missing = resolve::store_file(&config.settings).is_some_and(|file| !file.exists());
+    if is_missing && access != StoreAccess::Create {
+        bail!(MissingStore::of(&config.settings));
+    }
+    Ok(())
+}
+
+/// True if no migration has been applied yet, in a store that outlives the command.
+pub(super) fn is_empty(settings: &Settings, pending: &[String]) -> bool {
+    let is_lasting = resolve::store_file(settings).is_some()
+        || resolve::sqlite(settings).is_ok_and(|sqlite| sqlite.is_none());
+    is_lasting
+        && pending
+            .first()
+            .is_some_and(|first| first.starts_with(FIRST_MIGRATION))
+}
+
+pub(super) fn report_creation(settings: &Settings) {
+    eprintln!(
+        "note: created a new store at {}. If your server has one already, repeat this command with its --data-dir or --store",
+        resolve::store_name(settings)
+    );
 }
 
 /// Opens the store. If its schema is out of date, a command that writes upgrades it, and one that only reads gets an
 /// upgraded copy of an SQLite store.
 pub(super) async fn open(config: &Config, access: StoreAccess) -> anyhow::Result<CommandStore> {
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
+    check(config, access)?;
+    let settings = &config.settings;
+    let store = resolve::store(settings, Arc::new(SystemClock)).await?;
     let pending = store.pending_migrations().await?;
+
+    let is_new = is_empty(settings, &pending);
+    if is_new && access != StoreAccess::Create {
+        store.close().await;
+        bail!(MissingStore::of(settings));
+    }
     let is_outdated = pending
         .first()
         .is_some_and(|first| !first.starts_with(FIRST_MIGRATION));
-    if access == StoreAccess::Write || !is_outdated {
+    if access != StoreAccess::Read || !is_outdated {
         store.migrate().await?;
+        if is_new {
+            report_creation(settings);
+        }
         return Ok(CommandStore { store, _copy: None });
     }
 
     store.close().await;
     let remedy = "back it up, and upgrade it with `parlor migrate`";
-    let Some(Location::File(path)) =
-        resolve::sqlite(&config.settings)?.map(|options| options.location)
-    else {
+    let Some(path) = resolve::store_file(settings) else {
         bail!(
             "the store is from an earlier version of Parlor ({}): {remedy}",
             parlor_ports::data_format::too_old()
         );
     };
-    let copy = upgraded_copy(&config.settings, path).await;
+    let copy = upgraded_copy(settings, path).await;
     copy.with_context(|| {
         format!("the store is from an earlier version of Parlor and can't be copied ({remedy})")
     })

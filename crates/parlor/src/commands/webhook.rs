@@ -50,7 +50,8 @@ pub(crate) enum WebhookCommand {
 pub(crate) async fn run(config: &Config, command: WebhookCommand) -> anyhow::Result<ExitStatus> {
     let access = match command {
         WebhookCommand::List { .. } => StoreAccess::Read,
-        _ => StoreAccess::Write,
+        WebhookCommand::Add { .. } => StoreAccess::Create,
+        WebhookCommand::Remove { .. } => StoreAccess::Change,
     };
     let store = store_reader::open(config, access).await?;
 

@@ -567,6 +567,7 @@ fn a_model_address_in_a_world_file_needs_the_operators_permission() {
 #[test]
 fn prompt_needs_a_stored_conversation() {
     let dir = dir();
+    assert!(parlor(dir.path(), &["migrate"]).status.success());
     let unknown = "5b0e2f3c-6b1e-5c53-9d0b-0d7c1a2f9f10";
     for (id, part) in [
         (unknown, "has no conversation"),
@@ -585,6 +586,7 @@ fn prompt_needs_a_stored_conversation() {
 #[test]
 fn commands_report_a_missing_world_id_or_file_and_fail() {
     let dir = dir();
+    assert!(parlor(dir.path(), &["migrate"]).status.success());
     let meant = "there is no world 'frends' (did you mean 'friends'?)";
     for (words, told) in [
         ("export --world frends", meant),

@@ -1,9 +1,10 @@
 //! Tells the operator what a backup holds, and what a restored server still needs.
 
 use parlor_console::output::{as_argument, say};
+use parlor_console::render::plural;
 use parlor_model::Slug;
 use parlor_ports::store::Store;
-use parlor_ports::world_records::WorldOutline;
+use parlor_ports::world_records::{PeopleCounts, WorldOutline};
 use parlor_server::backup_files::PackedFiles;
 use parlor_server::config::Settings;
 use parlor_server::process::opened_file;
@@ -17,6 +18,20 @@ pub(super) fn notes(notes: &[String]) {
     for note in notes {
         eprintln!("note: {note}");
     }
+}
+
+pub(super) fn counts(counts: Option<PeopleCounts>) -> anyhow::Result<()> {
+    let Some(PeopleCounts { accounts, talks }) = counts else {
+        eprintln!(
+            "note: its accounts and talks can't be counted, because the store is from another version of Parlor"
+        );
+        return Ok(());
+    };
+    say(&format!(
+        "with {accounts} account{} and {talks} talk{}",
+        plural(accounts as usize),
+        plural(talks as usize)
+    ))
 }
 
 pub(super) fn backed_up(

@@ -3,7 +3,7 @@
 
 use super::folders::{FoundCardFile, card_files};
 use super::{CardImportArgs, printable_note, read_cards, read_with};
-use crate::commands::open_store;
+use crate::commands::open_or_create_store;
 use anyhow::{anyhow, bail};
 use parlor_cards::{Card, CardError, Lorebook};
 use parlor_characters::Requester;
@@ -29,7 +29,7 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
     let books = books.map(|path| read_with(path, read_lorebook));
     let books: Vec<Lorebook> = books.collect::<anyhow::Result<_>>()?;
 
-    let store = open_store(config).await?;
+    let store = open_or_create_store(config).await?;
     let mut importer = CardImporter::new(&*store, &world);
     let mut status = ExitStatus::Success;
     let mut report = |error: anyhow::Error| {

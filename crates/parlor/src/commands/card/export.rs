@@ -2,7 +2,7 @@
 
 use super::stored::{StoredCard, StoredCards};
 use super::{CardExportArgs, read_file, read_with};
-use crate::commands::read_store;
+use crate::commands::read_store_if_any;
 use crate::running_worlds::DEFAULT_WORLD;
 use anyhow::{Context, bail};
 use parlor_cards::{Card, Media, Picture, into_png, plain_picture};
@@ -57,7 +57,9 @@ async fn from_catalogue(
     who: &str,
     world: Option<&str>,
 ) -> anyhow::Result<Option<Arc<Card>>> {
-    let store = read_store(config).await?;
+    let Some(store) = read_store_if_any(config).await? else {
+        return Ok(None);
+    };
     let stored = StoredCards::read(&*store, world).await?;
     let Some(StoredCard {
         world,

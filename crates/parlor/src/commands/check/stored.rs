@@ -1,7 +1,7 @@
 //! Says who would lose what if a world file ran with a store. Nothing in the store is changed.
 
-use crate::commands::store_reader::{self, CommandStore, StoreAccess};
-use anyhow::bail;
+use crate::commands::store_reader::{self, CommandStore, MissingStore, StoreAccess};
+use anyhow::ensure;
 use parlor_model::files::file_problem::FileProblem;
 use parlor_model::text::printable;
 use parlor_model::{Clock, SystemClock};
@@ -25,32 +25,27 @@ pub(super) async fn open(
         return Ok(None);
     }
 
-    let config = Config::load(flags);
-    let absence = config.as_ref().ok().and_then(absence_of_store);
-    let opened = match (config, absence) {
-        (_, Some(why)) if is_required => bail!(why),
-        (_, Some(_)) => return Ok(None),
-        (Ok(config), None) => store_reader::open(&config, StoreAccess::Read).await,
-        (Err(error), None) => Err(error),
+    let opened = async {
+        let config = Config::load(flags)?;
+        let sqlite = resolve::sqlite(&config.settings)?;
+        if sqlite.is_some_and(|sqlite| sqlite.location == Location::Memory) {
+            ensure!(
+                !is_required,
+                "a store in memory has nothing to lose: set --store"
+            );
+            return Ok(None);
+        }
+        store_reader::open(&config, StoreAccess::Read)
+            .await
+            .map(Some)
     };
-    match opened {
+    match opened.await {
+        Err(error) if !is_required && error.is::<MissingStore>() => Ok(None),
         Err(error) if !is_required => {
             eprintln!("note: nothing is compared with the store: {error:#}");
             Ok(None)
         }
-        opened => opened.map(Some),
-    }
-}
-
-/// Says why there is no store to compare with, if there is none.
-fn absence_of_store(config: &Config) -> Option<String> {
-    match resolve::sqlite(&config.settings).ok()??.location {
-        Location::File(path) if path.exists() => None,
-        Location::File(path) => Some(format!(
-            "there is no database at '{}': check --data-dir",
-            path.display()
-        )),
-        Location::Memory => Some("a store in memory has nothing to lose: set --store".to_owned()),
+        opened => opened,
     }
 }
 

@@ -3,29 +3,21 @@
 use super::Finding;
 use parlor_os::files;
 use parlor_server::config::Settings;
-use parlor_server::process::resolve;
-use parlor_store_sqlite::{Location, damage_in, is_in_use};
-use std::path::PathBuf;
+use parlor_server::process::resolve::store_file;
+use parlor_store_sqlite::{damage_in, is_in_use};
 
 /// The free space that a store needs: its log alone grows to about this size.
 const FREE_MB_MIN: u64 = 100;
 
-fn database(settings: &Settings) -> Option<PathBuf> {
-    match resolve::sqlite(settings).ok()??.location {
-        Location::File(path) => std::path::absolute(path).ok(),
-        Location::Memory => None,
-    }
-}
-
 /// Whether everything would run in one process with one database file, and that file doesn't exist yet.
 pub(super) fn is_new(settings: &Settings) -> bool {
-    settings.bus == "embedded" && database(settings).is_some_and(|path| !path.exists())
+    settings.bus == "embedded" && store_file(settings).is_some_and(|path| !path.exists())
 }
 
 /// Reports a problem if the server at `url` is not using the database file that these settings
 /// name.
 pub(super) fn foreign_store(settings: &Settings, url: &str) -> Option<Finding> {
-    let database = database(settings)?;
+    let database = store_file(settings)?;
     let is_unused = !database.exists() || is_in_use(&database) == Some(false);
     is_unused.then(|| {
         Finding::bad(
@@ -41,7 +33,7 @@ pub(super) fn foreign_store(settings: &Settings, url: &str) -> Option<Finding> {
 
 /// Reads the whole database file, and reports damage. `None` if there is no file.
 pub(super) fn integrity(settings: &Settings) -> Option<Finding> {
-    let database = database(settings).filter(|path| path.is_file())?;
+    let database = store_file(settings).filter(|path| path.is_file())?;
     let name = database.display();
     Some(match tokio::task::block_in_place(|| damage_in(&database)) {
         None => Finding::good("file", format!("{name} is intact")),
@@ -55,7 +47,7 @@ pub(super) fn integrity(settings: &Settings) -> Option<Finding> {
 
 /// Checks the disk. `None` if the store is on another machine's disk.
 pub(super) fn finding(settings: &Settings) -> Option<Finding> {
-    let database = database(settings)?;
+    let database = store_file(settings)?;
     let dir = database.ancestors().skip(1).find(|dir| dir.exists())?;
     let name = dir.display();
     let free = files::free_bytes(dir).ok()? / 1_000_000;

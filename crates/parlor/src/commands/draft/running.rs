@@ -2,7 +2,7 @@
 
 use super::files::DraftFiles;
 use super::report;
-use crate::commands::open_store;
+use crate::commands::open_or_create_store;
 use anyhow::Context;
 use clap::Args;
 use parlor_console::ExitStatus;
@@ -65,7 +65,7 @@ pub(super) async fn run(
     }
 
     // The store is where the daily limits are counted.
-    let store: Arc<dyn Store> = open_store(config).await?;
+    let store: Arc<dyn Store> = open_or_create_store(config).await?;
     let meter = UsageMeter::with_rules(store.clone(), clock.clone(), settings.spending_rules()?);
     let models = models::assemble(config, ModelUse::BySettings, &meter, clock)?;
     let filler =

@@ -1,7 +1,7 @@
 //! `parlor world export`.
 
 use super::WorldExportArgs;
-use crate::commands::read_store;
+use crate::commands::read_store_if_any;
 use anyhow::Context;
 use parlor_console::ExitStatus;
 use parlor_console::output::{create, say, unwritable};
@@ -14,8 +14,9 @@ use std::path::PathBuf;
 pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Result<ExitStatus> {
     let (world, mut bundle) = bundle_of(&WorldLocation::of(&args.world))?;
     let mut packed = PackedCharacters::default();
-    if !args.no_catalogue {
-        let store = read_store(config).await?;
+    if !args.no_catalogue
+        && let Some(store) = read_store_if_any(config).await?
+    {
         let with_peoples = args.with_peoples_characters;
         let filled = add_catalogue(&mut bundle, &*store, &world, with_peoples).await;
         store.close().await;

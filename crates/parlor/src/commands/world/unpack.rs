@@ -2,7 +2,7 @@
 
 use super::WorldImportArgs;
 use crate::commands::card::for_everybody;
-use crate::commands::open_store;
+use crate::commands::open_or_create_store;
 use anyhow::{Context, bail};
 use parlor_characters::importer::CardImportError;
 use parlor_console::ExitStatus;
@@ -32,7 +32,7 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
     let mut status = ExitStatus::Success;
     let mut imported = 0;
     if !args.no_catalogue && !cards.is_empty() {
-        let store = open_store(config).await?;
+        let store = open_or_create_store(config).await?;
         for character in packing::import_catalogue(&*store, &world, cards, args.force).await? {
             if report(character) {
                 imported += 1;
