@@ -1,13 +1,16 @@
 //! Tracks which sign-ins have ended. An access token is verified by its signature alone, and a connection
 //! authenticates only once, so each process follows the short list of ended sign-ins. The list is refreshed before a
-//! token is checked (at most twice a second), and while anybody is connected.
+//! token is checked (at most twice a second), and while anybody is connected. The generation of signing keys is read with
+//! it, because a new one ends all access tokens.
 
+use crate::SignedInPerson;
 use parking_lot::Mutex;
 use parlor_ports::accounts::AccountStore;
 use parlor_ports::{PortError, PortResult};
 use std::collections::HashMap;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
+use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
@@ -27,6 +30,7 @@ const REMEMBERED_MIN: usize = 1_000;
 pub(crate) struct EndedSignIns {
     store: Arc<dyn AccountStore>,
     known: Mutex<SignInSet>,
+    key_generation: watch::Sender<u64>,
     /// Held while the list is being read, so that other callers wait for that read.
     reading: tokio::sync::Mutex<()>,
 }
@@ -77,20 +81,32 @@ impl EndedSignIns {
         Self {
             store,
             known: Mutex::default(),
+            key_generation: watch::Sender::default(),
             reading: tokio::sync::Mutex::default(),
         }
     }
 
-    /// True if this sign-in has ended, in any process.
+    /// Reads the list, unless that was done a moment ago.
     ///
     /// # Errors
     /// Fails if the store is unavailable and the list has never been read. After that the cached list is used:
     /// nobody can sign out during an outage anyway.
-    pub(crate) async fn has(&self, sign_in: Uuid) -> PortResult<bool> {
+    pub(crate) async fn refresh(&self) -> PortResult<()> {
         if !self.known.lock().is_fresh() {
             self.read(true).await?;
         }
+        Ok(())
+    }
+
+    /// True if this sign-in has ended, in any process.
+    pub(crate) async fn has(&self, sign_in: Uuid) -> PortResult<bool> {
+        self.refresh().await?;
         Ok(self.known.lock().ended.contains_key(&sign_in))
+    }
+
+    /// The generation of signing keys when the list was last read.
+    pub(crate) fn key_generation(&self) -> u64 {
+        *self.key_generation.borrow()
     }
 
     /// Refreshes the list now, to pick up sign-ins that this process has just ended.
@@ -99,8 +115,13 @@ impl EndedSignIns {
         let _ = self.read(false).await;
     }
 
-    /// Watches for the end of this sign-in until the result is dropped. Its token expires after `valid_for`.
-    pub(super) fn watch(self: &Arc<Self>, sign_in: Uuid, valid_for: Duration) -> SignInWatch {
+    /// Watches for the end of a person's sign-in until the result is dropped. Their token expires after `valid_for`.
+    pub(super) fn watch(
+        self: &Arc<Self>,
+        person: &SignedInPerson,
+        valid_for: Duration,
+    ) -> SignInWatch {
+        let sign_in = person.sign_in;
         let mut known = self.known.lock();
         let connected = known.connected.entry(sign_in).or_default();
         connected.count += 1;
@@ -119,6 +140,7 @@ impl EndedSignIns {
             shared: self.clone(),
             sign_in,
             over,
+            key_generation: person.key_generation,
             began_at: Instant::now(),
             valid_for,
         }
@@ -136,7 +158,10 @@ impl EndedSignIns {
             known.next
         };
 
-        let read = self.store.ended_grants(next.unwrap_or(0));
+        let read = async {
+            let ended = self.store.ended_grants(next.unwrap_or(0)).await?;
+            Ok((ended, self.store.key_generation().await?))
+        };
         let read = timeout(READ_TIME_MAX, read).await.unwrap_or_else(|late| {
             let what = "the list of ended sign-ins can't be read";
             Err(PortError::retryable(what, late))
@@ -144,13 +169,22 @@ impl EndedSignIns {
 
         let mut known = self.known.lock();
         match read {
-            Ok(ended) => known.add(ended.ids, ended.next),
+            Ok((ended, generation)) => {
+                known.add(ended.ids, ended.next);
+                self.key_generation
+                    .send_if_modified(|known| std::mem::replace(known, generation) != generation);
+            }
             Err(error) if next.is_none() => return Err(error),
             Err(error) => tracing::debug!(%error, "using the last known list of ended sign-ins"),
         }
         known.read_at = Some(Instant::now());
         Ok(())
     }
+}
+
+/// True if a token was trusted in another generation of keys than the `current` one.
+pub(crate) fn is_revoked(trusted_in: Option<u64>, current: u64) -> bool {
+    trusted_in.is_some_and(|generation| generation != current)
 }
 
 /// Polls the list until nobody is connected any more.
@@ -174,7 +208,7 @@ async fn follow(shared: Weak<EndedSignIns>) {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SignInEnd {
     SignedOut,
-    /// The token or cookie that opened it has expired.
+    /// The token or cookie that opened it has expired, or the token's key was revoked.
     Expired,
 }
 
@@ -183,6 +217,7 @@ pub struct SignInWatch {
     shared: Arc<EndedSignIns>,
     sign_in: Uuid,
     over: CancellationToken,
+    key_generation: Option<u64>,
     began_at: Instant,
     valid_for: Duration,
 }
@@ -191,9 +226,11 @@ impl SignInWatch {
     /// Waits until the sign-in ends or its token expires. For connections that would otherwise stay open indefinitely.
     pub async fn ended(&self) -> SignInEnd {
         let left = self.valid_for.saturating_sub(self.began_at.elapsed());
+        let mut generation = self.shared.key_generation.subscribe();
         tokio::select! {
             () = self.signed_out() => SignInEnd::SignedOut,
             () = sleep(left) => SignInEnd::Expired,
+            _ = generation.wait_for(|current| is_revoked(self.key_generation, *current)) => SignInEnd::Expired,
         }
     }
 

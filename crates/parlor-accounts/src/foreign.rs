@@ -169,6 +169,7 @@ impl Auth {
         };
 
         let person = SignedInPerson {
+            key_generation: None,
             account: account.id,
             username: account.username,
             role: account.role,

@@ -23,6 +23,7 @@ mod person;
 mod secret;
 mod service;
 mod sign_up;
+mod signing;
 mod throttle;
 mod token;
 
@@ -42,7 +43,7 @@ pub use sign_up::SignUp;
 pub use token::{AUDIENCE, ISSUER, Signer, VerifiedToken, Verifier, key_set};
 
 use chrono::{DateTime, Utc};
-use ended::EndedSignIns;
+use ended::{EndedSignIns, is_revoked};
 use issuer_addresses::KnownIssuers;
 use last_use::RecentUses;
 use parking_lot::Mutex;
@@ -56,7 +57,7 @@ use uuid::Uuid;
 
 /// The minimum interval between store lookups for unknown keys.
 const KEY_FETCH_INTERVAL: Duration = Duration::from_secs(1);
-/// How long known keys are cached.
+/// How long known keys are cached, unless they are revoked.
 const KEYS_CACHED_FOR: Duration = Duration::from_secs(600);
 
 /// Authenticates callers. Cheap to clone; clones share their caches of keys and of ended sign-ins.
@@ -68,9 +69,15 @@ pub struct Auth {
     recent_uses: Arc<RecentUses>,
     issuer: Option<Issuer>,
     known_issuers: Arc<KnownIssuers>,
-    /// The public keys, and when they were read.
-    keys: Arc<Mutex<Option<(Instant, Verifier)>>>,
+    keys: Arc<Mutex<Option<CachedKeys>>>,
     last_fetch: Arc<tokio::sync::Mutex<Option<KeyFetch>>>,
+}
+
+struct CachedKeys {
+    verifier: Verifier,
+    read_at: Instant,
+    /// The generation that was known when they were read.
+    generation: u64,
 }
 
 /// When keys were last requested from the store, and the outcome.
@@ -115,12 +122,15 @@ impl Auth {
     /// Watches for the end of a person's sign-in, or of the token that they presented, until the result is dropped.
     pub fn watch(&self, person: &SignedInPerson) -> SignInWatch {
         let left = (person.expires_at - self.clock.now()).to_std();
-        self.ended.watch(person.sign_in, left.unwrap_or_default())
+        self.ended.watch(person, left.unwrap_or_default())
     }
 
     /// Rechecks with the store that a person is still signed in, before an irreversible action.
     pub async fn is_still(&self, person: &SignedInPerson) -> Result<(), AccountError> {
         self.ended.look().await;
+        if is_revoked(person.key_generation, self.ended.key_generation()) {
+            return Err(invalid_token(true));
+        }
         self.refuse_if_ended(person.sign_in).await
     }
 
@@ -139,6 +149,8 @@ impl Auth {
             return self.admit(claims).await;
         }
 
+        self.ended.refresh().await?;
+        let generation = self.ended.key_generation();
         let check = || self.verifier().read(token, self.clock.now());
         let mut checked = check();
         if checked == Err(TokenError::UnknownKey) {
@@ -146,15 +158,22 @@ impl Auth {
                 .await?;
             checked = check();
         }
-        checked.map_err(|error| invalid_token(error == TokenError::Expired))
+
+        let mut checked = checked.map_err(|error| invalid_token(error == TokenError::Expired))?;
+        checked.person.key_generation = Some(generation);
+        Ok(checked)
     }
 
     /// A verifier with the currently known keys.
     fn verifier(&self) -> Verifier {
-        match &*self.keys.lock() {
-            Some((at, verifier)) if at.elapsed() <= KEYS_CACHED_FOR => verifier.clone(),
-            _ => Verifier::default(),
-        }
+        let generation = self.ended.key_generation();
+        self.keys
+            .lock()
+            .as_ref()
+            .filter(|keys| keys.generation == generation)
+            .filter(|keys| keys.read_at.elapsed() <= KEYS_CACHED_FOR)
+            .map(|keys| keys.verifier.clone())
+            .unwrap_or_default()
     }
 
     /// Reloads the keys, unless another caller's read has made the wanted key known or began after this call. A caller
@@ -173,8 +192,13 @@ impl Auth {
         }
 
         let began_at = Instant::now();
+        let generation = self.ended.key_generation();
         let outcome = self.store.public_keys().await.map(|keys| {
-            *self.keys.lock() = Some((Instant::now(), Verifier::of(&keys)));
+            *self.keys.lock() = Some(CachedKeys {
+                verifier: Verifier::of(&keys),
+                read_at: Instant::now(),
+                generation,
+            });
         });
         *last_fetch = Some((began_at, outcome.clone()));
         outcome

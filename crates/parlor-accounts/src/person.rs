@@ -23,6 +23,8 @@ pub struct SignedInPerson {
     pub expires_at: DateTime<Utc>,
     /// The name that characters may call them. It is read with a cookie, but a token lacks it.
     pub name: Option<String>,
+    /// The generation of keys in which their token was trusted; `None` for a cookie, and for another issuer's token.
+    pub key_generation: Option<u64>,
 }
 
 /// Changes to an account. What is `None` stays as it is, and an empty text removes the name or the zone.
@@ -47,6 +49,7 @@ impl Auth {
             role: account.role,
             sign_in: grant.id,
             expires_at: grant.expires_at,
+            key_generation: None,
         }))
     }
 

@@ -7,15 +7,14 @@ pub use guests::forget_silent_guests;
 use super::networks::{KnownNetworks, digest};
 use super::password::{Passwords, has_usual_length, objection};
 use super::secret::GrantToken;
+use super::signing::PublishedSigner;
 use super::throttle::{SignInAttempt, Throttle};
-use super::token::Signer;
 use super::{
     Auth, SignUp, SignedInPerson, device, invalid_token, new_account, refuse_if_suspended,
     signed_out,
 };
 use crate::AccountError;
 use chrono::{DateTime, TimeDelta, Utc};
-use parking_lot::Mutex;
 use parlor_model::AccountId;
 use parlor_model::id::Ids;
 use parlor_model::people::account::{Account, Username, is_person_name};
@@ -29,8 +28,6 @@ use std::sync::Arc;
 pub const ACCESS_LIFE: TimeDelta = TimeDelta::minutes(15);
 /// How long a sign-in lasts.
 pub const GRANT_LIFE: TimeDelta = TimeDelta::days(30);
-/// How often the public key is republished.
-const PUBLISHED_FOR: TimeDelta = TimeDelta::hours(1);
 /// Maximum length of a password to check, in bytes. Longer passwords were never accepted.
 const PASSWORD_BYTES_MAX: usize = 4_096;
 
@@ -38,12 +35,11 @@ const PASSWORD_BYTES_MAX: usize = 4_096;
 #[derive(Clone)]
 pub struct Accounts {
     pub auth: Auth,
-    signer: Arc<Signer>,
+    signer: Arc<PublishedSigner>,
     passwords: Arc<Passwords>,
     throttle: Throttle,
     networks: KnownNetworks,
     ids: Ids,
-    published_at: Arc<Mutex<Option<DateTime<Utc>>>>,
     /// Only this machine can reach the server.
     is_private: bool,
     pub sign_up: SignUp,
@@ -79,12 +75,11 @@ impl Accounts {
     pub fn new(auth: Auth, key: super::SigningKey, ids: Ids) -> Self {
         Self {
             auth,
-            signer: Arc::new(Signer::new(key, ACCESS_LIFE)),
+            signer: Arc::new(PublishedSigner::new(key)),
             passwords: Arc::default(),
             throttle: Throttle::default(),
             networks: KnownNetworks::default(),
             ids,
-            published_at: Arc::default(),
             is_private: false,
             sign_up: SignUp::Open,
         }
@@ -369,9 +364,9 @@ impl Accounts {
         account: &Account,
         refresh: GrantToken,
     ) -> Result<TokenPair, AccountError> {
-        self.publish().await?;
         let now = self.auth.clock.now();
-        let access = self.signer.sign(account, refresh.id(), (self.ids)(), now);
+        let signer = self.signer.current(&*self.auth.store, now).await?;
+        let access = signer.sign(account, refresh.id(), (self.ids)(), now);
         Ok(TokenPair { access, refresh })
     }
 
@@ -398,13 +393,7 @@ impl Accounts {
     /// Publishes the public key, unless that was done recently.
     pub async fn publish(&self) -> Result<(), AccountError> {
         let now = self.auth.clock.now();
-        let is_known = (*self.published_at.lock()).is_some_and(|at| now - at < PUBLISHED_FOR);
-        if !is_known {
-            let key = self.signer.public();
-            self.auth.store.publish_key(key, now).await?;
-            *self.published_at.lock() = Some(now);
-        }
-        Ok(())
+        self.signer.current(&*self.auth.store, now).await.map(drop)
     }
 
     /// Ends an access token's sign-in, if it has not ended yet.

@@ -46,7 +46,7 @@ struct Claims {
 
 /// Issues access tokens. Holds the private key.
 pub struct Signer {
-    key: SigningKey,
+    pub(super) key: SigningKey,
     header: Header,
     life: TimeDelta,
 }
@@ -140,6 +140,7 @@ impl Claims {
                 sign_in: self.sid,
                 expires_at: ends,
                 name: None,
+                key_generation: None,
             },
             ends_at: ends,
         })

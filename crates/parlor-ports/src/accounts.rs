@@ -9,7 +9,8 @@
 //! ([`AccountStore::ended_grants`]) and reject tokens from those grants.
 //!
 //! **Signing keys.** A token issuer publishes the public half of its key, and verifiers read it here. The private
-//! half is never in the store.
+//! half is never in the store. A key is made for a *generation*, and only those of the current one are trusted. So a new
+//! generation revokes all keys, also those of servers that are not running ([`AccountStore::revoke_signing_keys`]).
 //!
 //! **A person's other data** is kept by other ports of the same store; [`AccountStore::delete_account`] deletes all
 //! of it.
@@ -256,8 +257,22 @@ pub trait AccountStore: Send + Sync {
     async fn ended_grants(&self, after: u64) -> PortResult<EndedGrants>;
 
     /// Publishes or republishes a key; keys not published for [`KEY_SILENCE_MAX`] are forgotten.
-    async fn publish_key(&self, key: PublicKey, now: DateTime<Utc>) -> PortResult<()>;
+    async fn publish_key(
+        &self,
+        key: PublicKey,
+        generation: u64,
+        now: DateTime<Utc>,
+    ) -> PortResult<()>;
 
-    /// The published keys, most recent first, at most [`PUBLIC_KEYS_MAX`].
+    /// The published keys of the current generation, most recent first, at most [`PUBLIC_KEYS_MAX`].
     async fn public_keys(&self) -> PortResult<Vec<PublicKey>>;
+
+    /// Forgets all published keys but this one. Whoever still signs with one of them publishes it again.
+    async fn forget_keys_except(&self, kept: Option<PublicKey>) -> PortResult<()>;
+
+    /// The current generation of keys, which is 0 until they are revoked for the first time.
+    async fn key_generation(&self) -> PortResult<u64>;
+
+    /// Begins a new generation of keys. Its number is taken from `now`, so that none comes up again after a restore.
+    async fn revoke_signing_keys(&self, now: DateTime<Utc>) -> PortResult<()>;
 }

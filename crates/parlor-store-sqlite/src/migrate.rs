@@ -61,6 +61,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0059_quarrels"),
     migration!("0060_amended_lines"),
     migration!("0061_libraries"),
+    migration!("0062_key_generations"),
 ];
 
 /// In a new database nobody has deleted anything yet.

@@ -187,7 +187,7 @@ pub(crate) enum Command {
     /// Create people with companions, for testing
     #[command(after_help = "Example:\n  parlor seed chatlings --users 1000 --companions 8")]
     Seed(commands::seed::SeedArgs),
-    /// Create, list and revoke API keys for worlds that are not open to everybody
+    /// Create, list and revoke API keys, or replace the keys that sign access tokens
     #[command(subcommand)]
     Key(commands::key::KeyCommand),
     /// Add, list and remove webhooks, which are notified of events in people's chats

@@ -4,6 +4,7 @@ mod access;
 mod deletion;
 pub(crate) mod guests;
 mod impostors;
+mod leaked_key;
 mod limits;
 mod own_users;
 mod signing_in;

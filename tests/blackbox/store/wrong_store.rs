@@ -54,6 +54,7 @@ async fn a_command_that_adds_nothing_creates_no_store() {
         "export --world friends",
         "key list",
         "key revoke pk-1a2b3c4d",
+        "key rotate-signing",
         "knows --searches",
         "migrate --check",
         "retention",

@@ -36,7 +36,7 @@ async fn fixture(role: AccountRole) -> Fixture {
     let directory = tempfile::tempdir().unwrap();
     let key = SigningKey::load_or_make(directory.path()).unwrap();
     let signer = Signer::new(key, LIFE);
-    house.publish_key(signer.public(), noon()).await.unwrap();
+    house.publish_key(signer.public(), 0, noon()).await.unwrap();
     let account = Account {
         id: TOM,
         username: Username::new("tom").unwrap(),
@@ -169,7 +169,7 @@ async fn a_key_that_was_published_later_is_found() {
     let other = Signer::new(key, LIFE);
     fixture
         .house
-        .publish_key(other.public(), noon())
+        .publish_key(other.public(), 0, noon())
         .await
         .unwrap();
     let token = bearer(&other.sign(&fixture.account, Uuid::nil(), Uuid::nil(), noon()));
@@ -188,7 +188,7 @@ async fn concurrent_requests_with_a_new_signing_key_all_succeed() {
     let other = Signer::new(SigningKey::ephemeral().unwrap(), LIFE);
     fixture
         .house
-        .publish_key(other.public(), noon())
+        .publish_key(other.public(), 0, noon())
         .await
         .unwrap();
     let token = bearer(&other.sign(&fixture.account, Uuid::nil(), Uuid::nil(), noon()));

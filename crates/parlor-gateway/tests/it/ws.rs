@@ -194,7 +194,7 @@ async fn connect(chat: &Arc<FakeChat>, limits: ChatLimits) -> Socket {
     let directory = tempfile::tempdir().unwrap();
     let key = SigningKey::load_or_make(directory.path()).unwrap();
     let signer = Signer::new(key, chrono::TimeDelta::minutes(15));
-    house.publish_key(signer.public(), noon()).await.unwrap();
+    house.publish_key(signer.public(), 0, noon()).await.unwrap();
     let tom = Account {
         id: AccountId(TOM),
         username: Username::new("tom").unwrap(),

@@ -21,6 +21,7 @@ pub mod offline_talks;
 pub mod one_role;
 pub mod opened_file;
 pub mod opening;
+pub mod own_key;
 pub mod own_life;
 mod own_life_switches;
 pub mod ownership;

@@ -5,6 +5,7 @@ pub use crate::process::runtime::{pace_of, runtime, seed_of};
 use crate::config::{Config, Settings};
 use crate::process::admission::WorldAdmission;
 use crate::process::model_slot::ModelSlot;
+use crate::process::own_key::trust_only_own_key;
 use crate::process::registry::{FollowedChanges, RegistryOptions, WorldRegistry};
 use crate::process::steps::StepParts;
 use crate::process::{recording, resolve};
@@ -175,6 +176,10 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     let wait = settings.wait.duration();
     resolve::waiting(wait, || migrate(&*store, purpose.no_migrate)).await?;
     store_note::write(&settings);
+    if !settings.has_broker() {
+        // Without a broker, no other server works on this store.
+        resolve::waiting(wait, || trust_only_own_key(&*store, &settings.data_dir)).await?;
+    }
     let retention = resolve::waiting(wait, || config.retention_policy(&*store)).await?;
     resolve::waiting(wait, || warn_of_changed_issuer(&settings, &*store)).await?;
 

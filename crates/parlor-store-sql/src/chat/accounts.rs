@@ -18,6 +18,7 @@ use parlor_ports::accounts::{
 use parlor_ports::keys::KeyDigest;
 use uuid::Uuid;
 
+const GENERATION: &str = "SELECT coalesce(max(generation), 0) FROM key_generation";
 const ACCOUNT: &str = "accounts.id, username, name, admin, coins, accounts.created_at, last_login_at, gossip, suspended_at";
 const GRANT: &str = "g.id, g.account, g.cookie, g.created_at, g.expires_at, g.device";
 
@@ -82,10 +83,14 @@ statements! {
         "FROM grants g JOIN accounts ON accounts.id = g.account WHERE g.id = $1 AND g.expires_at > $2";
     GRANTS = "SELECT", GRANT, "FROM grants g WHERE g.account = $1 ORDER BY g.created_at DESC, g.id LIMIT $2";
 
-    PUBLISH_KEY = "INSERT INTO public_keys AS k (key, published_at) VALUES ($1, $2)
+    PUBLISH_KEY = "INSERT INTO public_keys AS k (key, published_at, generation) VALUES ($1, $2, $3)
         ON CONFLICT (key) DO UPDATE SET published_at = greatest(k.published_at, $2)";
     FORGET_KEYS = "DELETE FROM public_keys WHERE published_at < $1";
-    KEYS = "SELECT key FROM public_keys ORDER BY published_at DESC, key LIMIT $1";
+    FORGET_OTHER_KEYS = "DELETE FROM public_keys WHERE key IS DISTINCT FROM $1";
+    KEYS = "SELECT key FROM public_keys WHERE generation = (", GENERATION, ") ORDER BY published_at DESC, key LIMIT $1";
+    KEY_GENERATION = GENERATION;
+    NEXT_GENERATION = "INSERT INTO key_generation AS g (id, generation) VALUES (1, $1)
+        ON CONFLICT (id) DO UPDATE SET generation = greatest(g.generation + 1, $1)";
 }
 
 #[async_trait]
@@ -323,8 +328,13 @@ impl AccountStore for dyn Database {
         })
     }
 
-    async fn publish_key(&self, key: PublicKey, now: DateTime<Utc>) -> PortResult<()> {
-        let publish = query!(PUBLISH_KEY, key, now);
+    async fn publish_key(
+        &self,
+        key: PublicKey,
+        generation: u64,
+        now: DateTime<Utc>,
+    ) -> PortResult<()> {
+        let publish = query!(PUBLISH_KEY, key, now, generation);
         let forget = query!(FORGET_KEYS, now - KEY_SILENCE_MAX);
         self.execute_each("publish a key", vec![publish, forget])
             .await
@@ -333,5 +343,26 @@ impl AccountStore for dyn Database {
     async fn public_keys(&self) -> PortResult<Vec<PublicKey>> {
         let list = query!(KEYS, PUBLIC_KEYS_MAX);
         self.rows("read public keys", list).await
+    }
+
+    async fn forget_keys_except(&self, kept: Option<PublicKey>) -> PortResult<()> {
+        self.execute("forget public keys", query!(FORGET_OTHER_KEYS, kept))
+            .await
+    }
+
+    async fn key_generation(&self) -> PortResult<u64> {
+        self.one_row("read the generation of keys", query!(KEY_GENERATION))
+            .await
+    }
+
+    async fn revoke_signing_keys(&self, now: DateTime<Utc>) -> PortResult<()> {
+        // Processes of an earlier version know no generations, so the keys are deleted too.
+        let queries = vec![
+            query!(NEXT_GENERATION, now.timestamp().max(1)),
+            query!(FORGET_OTHER_KEYS, None::<PublicKey>),
+        ];
+        self.atomically("revoke the signing keys", queries)
+            .await
+            .map(drop)
     }
 }

@@ -237,15 +237,41 @@ pub async fn public_keys_are_known_while_published(store: Arc<dyn Store>) {
     assert_eq!(store.public_keys().await, Ok(Vec::new()));
     let one = PublicKey([1; 32]);
     let other = PublicKey([2; 32]);
-    let publish = async |key, minute| store.publish_key(key, at(minute)).await;
+    let publish = async |key, minute| store.publish_key(key, 0, at(minute)).await;
     assert_eq!(publish(one, 0).await, Ok(()));
     assert_eq!(publish(other, 1).await, Ok(()));
     assert_eq!(store.public_keys().await, Ok(vec![other, one]));
     assert_eq!(publish(one, 2).await, Ok(()));
     assert_eq!(store.public_keys().await, Ok(vec![one, other]));
     let later = at(2) + KEY_SILENCE_MAX + TimeDelta::microseconds(-1);
-    assert_eq!(store.publish_key(one, later).await, Ok(()));
+    assert_eq!(store.publish_key(one, 0, later).await, Ok(()));
     assert_eq!(store.public_keys().await, Ok(vec![one]));
+}
+
+/// Publishing a revoked key again doesn't make it trusted, whereas publishing a forgotten one does.
+pub async fn revoked_signing_keys_stay_untrusted(store: Arc<dyn Store>) {
+    let old = PublicKey([1; 32]);
+    let new = PublicKey([2; 32]);
+    assert_eq!(store.key_generation().await, Ok(0));
+    assert_eq!(store.publish_key(old, 0, at(0)).await, Ok(()));
+
+    assert_eq!(store.revoke_signing_keys(at(1)).await, Ok(()));
+    let generation = store.key_generation().await.expect("it can be read");
+    assert_eq!(store.public_keys().await, Ok(Vec::new()));
+    assert_eq!(store.publish_key(old, 0, at(2)).await, Ok(()));
+    assert_eq!(store.publish_key(new, generation, at(2)).await, Ok(()));
+    assert_eq!(store.public_keys().await, Ok(vec![new]));
+
+    assert_eq!(store.forget_keys_except(Some(new)).await, Ok(()));
+    assert_eq!(store.public_keys().await, Ok(vec![new]));
+    assert_eq!(store.forget_keys_except(None).await, Ok(()));
+    assert_eq!(store.public_keys().await, Ok(Vec::new()));
+    assert_eq!(store.publish_key(new, generation, at(3)).await, Ok(()));
+    assert_eq!(store.public_keys().await, Ok(vec![new]));
+
+    // A clock that was set back still begins a new generation.
+    assert_eq!(store.revoke_signing_keys(at(0)).await, Ok(()));
+    assert_eq!(store.key_generation().await, Ok(generation + 1));
 }
 
 /// Never shortened, and never brought back once it has ended.

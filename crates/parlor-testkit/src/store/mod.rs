@@ -457,6 +457,7 @@ macro_rules! store_passing_conformance {
             ended_grants_are_told
             a_deleted_account_leaves_nothing
             public_keys_are_known_while_published
+            revoked_signing_keys_stay_untrusted
             a_budget_lets_through_what_stays_within_its_limits
             a_budget_is_never_overdrawn_by_many_at_once
             budgets_of_days_and_worlds_are_apart

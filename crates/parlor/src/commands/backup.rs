@@ -20,6 +20,7 @@ use parlor_ports::store::Store;
 use parlor_ports::world_records::{PeopleCounts, WorldOutline};
 use parlor_server::backup_files;
 use parlor_server::config::{Config, Settings};
+use parlor_server::process::own_key::trust_only_own_key;
 use parlor_server::process::{resolve, wiring};
 use parlor_server::store_note;
 use parlor_store_sqlite::{Location, SqliteOptions};
@@ -160,6 +161,8 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     }
 
     let store = open_store(config).await?;
+    // The backup may come from before a key was revoked.
+    trust_only_own_key(&*store, data_dir).await?;
     let outlines = store.world_outlines().await?;
     let named = args.worlds.iter().zip(&worlds);
     let named = named.map(|(file, world)| (world.name.clone(), PathBuf::from(file)));

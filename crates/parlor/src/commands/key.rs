@@ -1,11 +1,12 @@
-//! `parlor key`: keys for worlds that are not open to everybody. Works alongside a running server, which applies
-//! every change at once.
+//! `parlor key`: keys for worlds that are not open to everybody, and the keys that sign access tokens. Works alongside a
+//! running server, which applies every change at once.
 
 use super::store_reader::{self, StoreAccess};
 use crate::known_world;
 use anyhow::{Context, bail};
 use chrono::{DateTime, TimeDelta, Utc};
 use clap::Subcommand;
+use parlor_accounts::SigningKey;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::{Terminal, minute, timestamp};
@@ -13,7 +14,8 @@ use parlor_model::files::duration::parse_seconds;
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::keys::{ApiKey, KEY_BYTES, KEY_NAME_CHARS_MAX, KEYS_MAX, KeyRecord};
 use parlor_ports::store::Store;
-use parlor_server::config::Config;
+use parlor_server::config::{Config, Settings};
+use parlor_server::process::resolve;
 use serde_json::{Value, json};
 
 /// How many random keys are tried before giving up. Two keys rarely have the same prefix.
@@ -40,6 +42,11 @@ pub(crate) enum KeyCommand {
         /// The key's prefix, as the list shows it
         prefix: String,
     },
+    /// Lock out a leaked signing-key.pem, on every server of this store
+    ///
+    /// All keys that sign access tokens stop being trusted within about a second, and each server makes a new one.
+    /// People stay signed in, but programs must renew their access tokens. API keys are not affected.
+    RotateSigning,
 }
 
 #[derive(Debug, clap::Args)]
@@ -66,7 +73,7 @@ pub(crate) async fn run(config: &Config, command: KeyCommand) -> anyhow::Result<
     let access = match command {
         KeyCommand::List { .. } => StoreAccess::Read,
         KeyCommand::Create(_) => StoreAccess::Create,
-        KeyCommand::Revoke { .. } => StoreAccess::Change,
+        KeyCommand::Revoke { .. } | KeyCommand::RotateSigning => StoreAccess::Change,
     };
     let store = store_reader::open(config, access).await?;
 
@@ -74,6 +81,7 @@ pub(crate) async fn run(config: &Config, command: KeyCommand) -> anyhow::Result<
         KeyCommand::Create(args) => create(&*store, args).await,
         KeyCommand::List { json } => list(&*store, json).await,
         KeyCommand::Revoke { prefix } => revoke(&*store, &prefix).await,
+        KeyCommand::RotateSigning => rotate_signing(&*store, &config.settings).await,
     };
 
     store.close().await;
@@ -196,6 +204,19 @@ async fn revoke(store: &dyn Store, text: &str) -> anyhow::Result<()> {
         bail!("there is no key with this prefix: 'parlor key list' lists them");
     }
     say(&format!("revoked: {prefix}"))
+}
+
+async fn rotate_signing(store: &dyn Store, settings: &Settings) -> anyhow::Result<()> {
+    store.revoke_signing_keys(SystemClock.now()).await?;
+    // Otherwise an older backup would make the key in this file valid again.
+    if let Err(error) = SigningKey::delete(&settings.data_dir) {
+        let dir = settings.data_dir.display();
+        eprintln!("note: the revoked key in '{dir}' can't be deleted: {error}");
+    }
+    say(&format!(
+        "revoked all signing keys of {}: each server replaces its own when it next signs a token",
+        resolve::store_name(settings)
+    ))
 }
 
 /// Parses a lifetime such as `12h`, `30d` or `8w`.
