@@ -22,6 +22,16 @@ pub struct StoryPoint {
     pub through: u32,
 }
 
+/// A finished summary.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StoredSummary {
+    /// The order of the last line that it covers.
+    pub through: u32,
+    pub text: String,
+    /// True if it was stored by [`StoryStore::correct_story`].
+    pub is_corrected: bool,
+}
+
 /// A summary is deleted with its talk, and when a line up to its end is deleted, or changed by anything but
 /// [`parlor_model::LineEdit::Amend`].
 #[async_trait]
@@ -31,6 +41,9 @@ pub trait StoryStore: Send + Sync {
     async fn story_points(&self, talks: &[ConversationId]) -> PortResult<Vec<StoryPoint>>;
 
     async fn story_summary(&self, point: StoryPoint) -> PortResult<Option<String>>;
+
+    /// All finished summaries of a talk, the shortest reach first.
+    async fn story_summaries(&self, talk: ConversationId) -> PortResult<Vec<StoredSummary>>;
 
     /// Records that summaries up to `goal` are about to be written.
     async fn begin_story(&self, goal: StoryPoint) -> PortResult<()>;

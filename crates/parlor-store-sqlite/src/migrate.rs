@@ -62,6 +62,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0060_amended_lines"),
     migration!("0061_libraries"),
     migration!("0062_key_generations"),
+    migration!("0063_corrected_summaries"),
 ];
 
 /// In a new database nobody has deleted anything yet.

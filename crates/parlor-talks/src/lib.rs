@@ -16,7 +16,7 @@ pub mod talk;
 pub use completion::CompletionService;
 pub use service::{
     AwaitedAnswer, CaseLeads, CastView, ChatPartner, GivenFact, ImportSummaries, ImportedTalk,
-    JoinedChat, LinePage, ListedTalk, PersonaWords, PlayerAccusation, RoomCast, SeatRequest,
-    StoredTalk, SubscriptionEvent, TalkExport, TalkExportLines, TalkForm, TalkRef, TalkSeat,
-    TalkSubscription, TalkTopics, TalkTracer, Talks, TracedTalk,
+    JoinedChat, LinePage, ListedTalk, OwnedTalk, PersonaWords, PlayerAccusation, RoomCast,
+    SeatRequest, StoredTalk, SubscriptionEvent, TalkExport, TalkExportLines, TalkForm, TalkRef,
+    TalkSeat, TalkSubscription, TalkTopics, TalkTracer, Talks, TracedTalk,
 };

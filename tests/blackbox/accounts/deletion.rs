@@ -1,6 +1,7 @@
 //! Deleting an account removes everything: beforehand the export holds all that is stored about the person, and
 //! afterwards none of it is left in any file of an SQLite store or any row of a PostgreSQL one.
 
+use super::exported_tables::{EXPORTED, assert_accounted_for};
 use crate::companions::generating::Town;
 use parlor_blackbox::{Answer, Api, Database, Server, Socket, ended, until};
 use parlor_fake_provider::{FAKE_KEY, FakeProvider};
@@ -13,71 +14,6 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use uuid::Uuid;
 
-/// Tables with personal data, and the field of the export that holds it.
-const EXPORTED: [(&str, &str); 23] = [
-    ("personas", "personas"),
-    ("playthroughs", "playthroughs"),
-    ("saves", "saves"),
-    ("guests", "account"),
-    ("rooms", "rooms"),
-    ("room_members", "rooms"),
-    ("room_lines", "rooms"),
-    ("check_ins", "checkIns"),
-    ("memories", "memories"),
-    ("notebook_marks", "memories"),
-    ("person_zones", "account"),
-    ("person_usage", "usage"),
-    ("accounts", "account"),
-    ("catalogue", "characters"),
-    ("companions", "companions"),
-    ("conversations", "conversations"),
-    ("grants", "signIns"),
-    ("households", "households"),
-    ("notifications", "notifications"),
-    ("payments", "payments"),
-    ("recovery_attempts", "recoveries"),
-    ("runaways", "runaways"),
-    ("sessions", "sessions"),
-];
-/// Tables that refer to people but hold no personal data. Give the reason for each table that you add.
-const NOT_EXPORTED: [(&str, &str); 9] = [
-    (
-        "person_uses",
-        "only the time at which they last used a world, which retention reads",
-    ),
-    (
-        "care_stretches",
-        "how long answers stay gentle; it has none of their words, and follows from lines that are exported",
-    ),
-    (
-        "answer_recalls",
-        "only the keys of lines, which are exported with their talks",
-    ),
-    (
-        "person_memory_usage",
-        "exported within the rows of person_usage",
-    ),
-    (
-        "person_token_parts",
-        "exported within the rows of person_usage",
-    ),
-    (
-        "conversation_payers",
-        "whose budget pays for a public conversation; what it cost is in the usage",
-    ),
-    (
-        "person_reservations",
-        "the most that a call under way can cost, until it is in the usage",
-    ),
-    (
-        "generation_batches",
-        "from whom to whom a part of a run goes, until it is done",
-    ),
-    (
-        "known_networks",
-        "digests: only whoever comes from there again is recognised",
-    ),
-];
 /// Maximum number of runs to wait for a companion to run away.
 const RUNS_MAX: usize = 60;
 const PICTURE: &[u8] = include_bytes!("../../../fuzz/seeds/cards/both.png");
@@ -240,6 +176,24 @@ impl Kept<'_> {
         all
     }
 
+    /// Stores a summary, which a model writes only for a long talk.
+    async fn add_summary(&self, chat: &str, text: &str) {
+        let chat: Uuid = chat.parse().unwrap();
+        let sql = "INSERT INTO story_summaries (talk, digest, outline, through, text) VALUES ($1, $1, $1, 1, $2)";
+        if self.is_sqlite() {
+            let db = rusqlite::Connection::open(self.0.database()).unwrap();
+            db.execute(sql, (chat.as_bytes(), text)).unwrap();
+        } else {
+            let mut db = PgConnection::connect(&self.0.store).await.unwrap();
+            sqlx::query(sql)
+                .bind(chat)
+                .bind(text)
+                .execute(&mut db)
+                .await
+                .unwrap();
+        }
+    }
+
     async fn has(&self, needle: &[u8]) -> bool {
         let needle = needle.to_ascii_lowercase();
         let all = self.everything().await;
@@ -283,12 +237,6 @@ fn contains(bytes: &[u8], needle: &[u8]) -> bool {
     starts
         .into_iter()
         .any(|(at, _)| bytes[at..].starts_with(needle))
-}
-
-/// A table holds personal data if it has a column that names an owner.
-fn names_people(column: &str) -> bool {
-    let words = ["account", "accounts", "owner", "person", "user"];
-    column.split(['_', ' ']).any(|word| words.contains(&word)) && !column.contains("username")
 }
 
 async fn nothing_is_left(town: Town) {
@@ -379,7 +327,18 @@ async fn nothing_is_left(town: Town) {
             == 200
     })
     .await;
-    zorb.say(&own, "whisper").await;
+    let chat = zorb.say(&own, "whisper").await;
+    kept.add_summary(&chat, "zorblsummary").await;
+    for prompt in ["zorbldraft", "zorblprompt"] {
+        let change = json!({ "system_prompt": prompt });
+        zorb.ask(
+            Method::PATCH,
+            &format!("/api/characters/id/{own}"),
+            Some(change),
+        )
+        .await
+        .expect(200);
+    }
     zorb.say_in(&zorb.make_room().await, "table").await;
     let wish = json!({ "characters": ["tony-stark"] });
     let bens = ben
@@ -402,31 +361,19 @@ async fn nothing_is_left(town: Town) {
     zorb.keep_companions(&town, &world).await;
 
     let export = zorb.ask(Method::GET, "/me/export", None).await.expect(200);
-    let people: BTreeSet<String> = kept
-        .columns()
-        .await
-        .into_iter()
-        .filter(|(_, column)| names_people(column))
-        .map(|(table, _)| table)
-        .collect();
-    for table in &people {
-        let field = EXPORTED.iter().find(|(name, _)| name == table);
-        let is_known = field.is_some() || NOT_EXPORTED.iter().any(|(name, _)| name == table);
-        assert!(
-            is_known,
-            "'{table}' has something of people: is it in their export?"
-        );
-        if let Some((_, field)) = field {
-            let value = &export[field];
-            let is_empty = value.as_array().map_or(value.is_null(), Vec::is_empty);
-            assert!(!is_empty, "'{field}' of the export is empty");
-        }
+    for (table, column) in kept.columns().await {
+        assert_accounted_for(&table, &column);
     }
-    assert!(people.len() >= EXPORTED.len(), "{people:?}");
+    for (_, field) in EXPORTED {
+        let value = &export[field];
+        let is_empty = value.as_array().map_or(value.is_null(), Vec::is_empty);
+        assert!(!is_empty, "'{field}' of the export is empty");
+    }
     let all = export.to_string();
     for word in [
         "user", "name", "secret", "title", "friend", "prompt", "greeting", "like", "whisper",
-        "key", "note", "reason", "room", "table", "visit", "entry", "alias", "guise",
+        "key", "note", "reason", "room", "table", "visit", "entry", "alias", "guise", "summary",
+        "draft",
     ] {
         assert!(
             all.contains(&format!("zorbl{word}")),

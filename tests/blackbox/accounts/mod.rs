@@ -2,6 +2,7 @@
 
 mod access;
 mod deletion;
+mod exported_tables;
 pub(crate) mod guests;
 mod impostors;
 mod leaked_key;

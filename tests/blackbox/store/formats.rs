@@ -31,6 +31,7 @@
 //! From format 29 on a provider's filter has rejected hedda's first line.
 //! From format 30 on ida has a chat with a character whose home is the built-in one.
 //! From format 31 on jonna has bought an ale in the example's tavern.
+//! From format 32 on karla has said a line during an emergency, and the signing keys have been revoked once.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -130,6 +131,10 @@ async fn opens_whole(dir: &TempDir, format: &str) {
         let ida = signed_in(&api, "ida").await;
         let juno = ida.get(&api, "/api/characters/id/juno").await.expect(200);
         assert_eq!(juno["world"], "own-characters");
+    }
+    if number_of(format) >= 32 {
+        let help = text(&first_chat(&api, "karla").await[2]["help"]);
+        assert!(help.contains("medical emergency"), "{help}");
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(

@@ -112,7 +112,8 @@ line_shape! {
         fallback: [bool],
         /// When it was said.
         timestamp: [DateTime<Utc>],
-        /// Where to get help; shown with a line that speaks of a danger, or with its answer if a model has noticed one.
+        /// Where to get help; shown with a line that speaks of a danger or follows an emergency, or with its answer if a model
+        /// has noticed a danger.
         #[serde(skip_serializing_if = "Option::is_none")]
         help: [Option<String>],
         /// The name that you had when you said it, if you have changed your persona since. Once the chat has become a room,
@@ -151,8 +152,8 @@ line_shape! {
         fallback: [bool],
         /// When it was said.
         timestamp: [DateTime<Utc>],
-        /// Where to get help; shown with a line of yours that speaks of a danger, or with its answer if a model has
-        /// noticed one. Frames have it apart.
+        /// Where to get help; shown with a line of yours that speaks of a danger or follows an emergency, or with its answer
+        /// if a model has noticed a danger. Frames have it apart.
         #[serde(skip_serializing_if = "Option::is_none")]
         help: [Option<String>],
         /// For gossip: the line that it passes on.

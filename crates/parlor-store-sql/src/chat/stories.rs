@@ -8,18 +8,21 @@ use crate::statement::statements;
 use async_trait::async_trait;
 use parlor_model::ConversationId;
 use parlor_ports::PortResult;
-use parlor_ports::stories::{STORY_SUMMARIES_KEPT, StoryPoint, StoryStore};
+use parlor_ports::stories::{STORY_SUMMARIES_KEPT, StoredSummary, StoryPoint, StoryStore};
 
 /// More summaries of one talk than this are never under way, so the others have failed.
 const UNFINISHED_KEPT: u32 = 16;
 
 decode_fields! {
     StoryPoint: talk, digest, outline, through;
+    StoredSummary: through, text, is_corrected;
 }
 
 statements! {
     POINTS = "SELECT talk, digest, outline, through FROM story_summaries WHERE talk = ANY ($1) AND text <> ''";
     TEXT = "SELECT text FROM story_summaries WHERE talk = $1 AND digest = $2 AND text <> ''";
+    SUMMARIES = "SELECT through, text, is_corrected FROM story_summaries WHERE talk = $1 AND text <> ''
+        ORDER BY through, digest";
     BEGIN = "INSERT INTO story_summaries (talk, digest, through, outline, text) SELECT $1, $2, $3, $4, ''
         WHERE EXISTS (SELECT 1 FROM sessions WHERE id = $1) OR EXISTS (SELECT 1 FROM rooms WHERE id = $1)
         ON CONFLICT (talk, digest) DO NOTHING";
@@ -33,6 +36,7 @@ statements! {
         SELECT talk, $3, $4, $5, $6 FROM story_summaries WHERE talk = $1 AND digest = $2 FOR KEY SHARE
         ON CONFLICT (talk, digest) DO UPDATE SET text = excluded.text";
     DROP_OUTDATED = "DELETE FROM story_summaries WHERE talk = $1 AND outline = $2 AND digest <> $3 AND text <> ''";
+    CORRECT = "UPDATE story_summaries SET text = $3, is_corrected = true WHERE talk = $1 AND digest = $2";
     DROP_LATER = "DELETE FROM story_summaries WHERE talk = $1 AND through > $2";
 }
 
@@ -46,6 +50,11 @@ impl StoryStore for dyn Database {
     async fn story_summary(&self, point: StoryPoint) -> PortResult<Option<String>> {
         let find = query!(TEXT, point.talk, point.digest);
         self.row("read the summary of a story", find).await
+    }
+
+    async fn story_summaries(&self, talk: ConversationId) -> PortResult<Vec<StoredSummary>> {
+        self.rows("read the summaries of a story", query!(SUMMARIES, talk))
+            .await
     }
 
     async fn begin_story(&self, goal: StoryPoint) -> PortResult<()> {
@@ -90,7 +99,7 @@ impl StoryStore for dyn Database {
         let queries = vec![
             query!(DROP_LATER, talk, through),
             query!(BEGIN, talk, digest, through, outline),
-            query!(KEEP, talk, digest, digest, through, text, outline),
+            query!(CORRECT, talk, digest, text),
         ];
         self.atomically("correct the summary of a story", queries)
             .await

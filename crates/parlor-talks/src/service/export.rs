@@ -6,6 +6,7 @@ use parlor_model::talks::room::{NamedRoomLine, Room};
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
 use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::stories::{StoredSummary, StoryStore};
 use std::collections::VecDeque;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -152,5 +153,33 @@ impl TalkExportLines {
                 return Ok(self.known.name_all(lines));
             }
         }
+    }
+}
+
+/// A talk of the person who exports their data.
+#[derive(Debug, Clone, Copy)]
+pub struct OwnedTalk {
+    pub id: ConversationId,
+    has_had_others: bool,
+}
+
+impl TalkExportLines {
+    /// `None` if the talk is somebody else's.
+    pub fn as_owned(&self) -> Option<OwnedTalk> {
+        let room = self.whole.as_deref().unwrap_or(&self.known.room);
+        let people = room.members.iter().filter(|member| member.is_person());
+        (room.owner == self.account).then(|| OwnedTalk {
+            id: room.id,
+            has_had_others: people.count() > 1,
+        })
+    }
+}
+
+impl OwnedTalk {
+    /// The summaries that its owner may read. Among several people, a model's may cover lines that the owner didn't hear.
+    pub async fn summaries(self, store: &dyn StoryStore) -> PortResult<Vec<StoredSummary>> {
+        let mut summaries = store.story_summaries(self.id).await?;
+        summaries.retain(|summary| summary.is_corrected || !self.has_had_others);
+        Ok(summaries)
     }
 }

@@ -31,7 +31,7 @@ pub use accusation::PlayerAccusation;
 pub use awaited::AwaitedAnswer;
 pub use begin::ChatPartner;
 pub use cast::CastView;
-pub use export::{TalkExport, TalkExportLines};
+pub use export::{OwnedTalk, TalkExport, TalkExportLines};
 pub use leads::CaseLeads;
 pub use list::ListedTalk;
 pub use personas::PersonaWords;

@@ -76,7 +76,15 @@ pub async fn summaries_of_a_story_go_with_the_lines_of_a_chat(store: Arc<dyn Sto
         store.story_summary(point(id(1), 2)).await,
         Ok(Some("Mine.".to_owned()))
     );
-    assert_eq!(summarized(&store, id(1)).await, [1, 2]);
+    let stored = store
+        .story_summaries(id(1))
+        .await
+        .expect("they can be read");
+    let stored: Vec<_> = stored
+        .iter()
+        .map(|one| (one.through, one.is_corrected))
+        .collect();
+    assert_eq!(stored, [(1, false), (2, true)]);
 
     let second = amended.line;
     let edit = LineReplacement {

@@ -84,6 +84,35 @@ async fn a_summary_serves_after_an_edit_takes_a_correction_and_goes_with_a_delet
 }
 
 #[tokio::test]
+async fn an_export_has_a_corrected_summary_also_after_somebody_has_joined() {
+    for kind in KINDS {
+        let chat = start(Setting::Embedded, "llm_context_tokens_max = 4000").await;
+        let ann = Guest::up(&chat.api, "Ann").await;
+        let bob = Guest::up(&chat.api, "Bob").await;
+        let screen = Screen::begin(&chat, &ann, kind, &["tony-stark"], json!({})).await;
+        let long_line = "We walk on through the rain. ".repeat(30);
+        let mut answer = screen.say(&long_line).await["answer"].take();
+        while !chat.last_prompt().contains(&format!("so far:\n{SUMMARY}")) {
+            answer = screen.say(&long_line).await["answer"].take();
+        }
+        let path = format!("{}/summary", path_of(&answer));
+        let correction = json!({ "text": "Ann has the torch." });
+        screen.request(Method::PUT, &path, correction, 204).await;
+        let summaries = async |who: &Guest| {
+            who.0.get(&chat.api, "/me/export").await.expect(200)["summaries"].take()
+        };
+        assert!(summaries(&ann).await.to_string().contains("torch"));
+
+        screen.invite(&bob).await;
+
+        let items = summaries(&ann).await[0]["items"].take();
+        assert_eq!(items.as_array().unwrap().len(), 1, "{items}");
+        assert_eq!(items[0]["text"], "Ann has the torch.");
+        assert_eq!(summaries(&bob).await, json!([]));
+    }
+}
+
+#[tokio::test]
 async fn a_refusal_in_any_words_leaves_the_old_summary_in_place() {
     const REFUSAL: &str = "They have talked about things that I would rather not sum up.";
     let chat = start(Setting::Embedded, "llm_context_tokens_max = 4000").await;

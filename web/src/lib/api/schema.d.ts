@@ -5790,6 +5790,8 @@ export interface components {
             memories: string[];
             /** @description Its name. */
             name: string;
+            /** @description The titles and author's notes of its talks. */
+            notes: string[];
             /**
              * Format: date-time
              * @description When it was saved.
@@ -5865,6 +5867,28 @@ export interface components {
             username: string;
             /** @description Slug of the world. */
             world: string;
+        };
+        /** @description The summaries of a talk. If other people have been in it, these are only the ones that its owner has written. */
+        ExportedSummaries: {
+            /** @description Each covers the talk from its beginning. */
+            items: components["schemas"]["ExportedSummary"][];
+            /**
+             * Format: uuid
+             * @description Id of the chat or room.
+             */
+            talk: string;
+        };
+        /** @description A summary of the beginning of a talk. */
+        ExportedSummary: {
+            /** @description True if it is known that the person wrote it. */
+            corrected: boolean;
+            /** @description The summary. */
+            text: string;
+            /**
+             * Format: int32
+             * @description The `order` of the last line that it covers.
+             */
+            through: number;
         };
         /**
          * @description A fact for a player. Give `id`, `text` or both.
@@ -6596,7 +6620,10 @@ export interface components {
             from?: string | null;
             /** @description True if its prompt had neither some earlier lines of the talk nor a summary of them. */
             gap?: boolean;
-            /** @description Where to get help; shown with a line that speaks of a danger, or with its answer if a model has noticed one. */
+            /**
+             * @description Where to get help; shown with a line that speaks of a danger or follows an emergency, or with its answer if a model
+             *     has noticed a danger.
+             */
             help?: string | null;
             /**
              * Format: uuid
@@ -8080,6 +8107,8 @@ export interface components {
             companions: components["schemas"]["ExportedCompanion"][];
             /** @description What their companions said among themselves, the newest first in each world. */
             conversations: components["schemas"]["Talk"][];
+            /** @description The earlier versions of their characters, each character's newest first. */
+            earlierCharacters: components["schemas"]["ExportedCharacter"][];
             /** @description The friendships between their companions. */
             friendships: components["schemas"]["ExportedFriendship"][];
             /** @description The worlds in which they have companions. */
@@ -8106,6 +8135,8 @@ export interface components {
             sessions: components["schemas"]["ExportedSession"][];
             /** @description Their active sign-ins. */
             signIns: components["schemas"]["Grant"][];
+            /** @description The summaries of their long talks. */
+            summaries: components["schemas"]["ExportedSummaries"][];
             /** @description Language model usage on their behalf. */
             usage: components["schemas"]["PersonDayUsage"][];
         };
@@ -8706,8 +8737,8 @@ export interface components {
             /** @description Everybody who said or heard it. */
             heard_by: string[];
             /**
-             * @description Where to get help; shown with a line of yours that speaks of a danger, or with its answer if a model has
-             *     noticed one. Frames have it apart.
+             * @description Where to get help; shown with a line of yours that speaks of a danger or follows an emergency, or with its answer
+             *     if a model has noticed a danger. Frames have it apart.
              */
             help?: string | null;
             /**

@@ -17,10 +17,11 @@ use parlor_cards::Media;
 use parlor_model::people::companion::{Companion, Tie};
 use parlor_model::talks::persona::Persona;
 use parlor_model::talks::session::character_id;
-use parlor_model::{AccountId, Slug};
+use parlor_model::{AccountId, ConversationId, Slug};
 use parlor_ports::belongings::{Home, KeptAttempt};
 use parlor_ports::catalogue::OwnedCharacter;
 use parlor_ports::companions::{RunawayRecord, companion_id};
+use parlor_ports::stories::StoredSummary;
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 use uuid::Uuid;
@@ -68,6 +69,48 @@ pub(crate) struct PersonExport {
     rooms: Vec<ExportedRoom>,
     /// Their talks with characters, newest first.
     sessions: Vec<ExportedSession>,
+    /// The summaries of their long talks.
+    summaries: Vec<ExportedSummaries>,
+    /// The earlier versions of their characters, each character's newest first.
+    earlier_characters: Vec<ExportedCharacter>,
+}
+
+/// The summaries of a talk. If other people have been in it, these are only the ones that its owner has written.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ExportedSummaries {
+    /// Id of the chat or room.
+    talk: Uuid,
+    /// Each covers the talk from its beginning.
+    items: Vec<ExportedSummary>,
+}
+
+/// A summary of the beginning of a talk.
+#[derive(Debug, Serialize, ToSchema)]
+struct ExportedSummary {
+    /// The `order` of the last line that it covers.
+    through: u32,
+    /// The summary.
+    text: String,
+    /// True if it is known that the person wrote it.
+    corrected: bool,
+}
+
+impl ExportedSummaries {
+    /// `None` if there are none.
+    pub(super) fn of(talk: ConversationId, summaries: Vec<StoredSummary>) -> Option<Self> {
+        let items: Vec<_> = summaries
+            .into_iter()
+            .map(|summary| ExportedSummary {
+                through: summary.through,
+                text: summary.text,
+                corrected: summary.is_corrected,
+            })
+            .collect();
+        (!items.is_empty()).then_some(Self {
+            talk: talk.0,
+            items,
+        })
+    }
 }
 
 /// Who somebody is in their talks.

@@ -21,7 +21,7 @@ use chrono::NaiveDate;
 use futures::FutureExt;
 use json::{
     ExportedAttempt, ExportedCharacter, ExportedCompanion, ExportedFriendship, ExportedHousehold,
-    ExportedPersona, ExportedRunaway,
+    ExportedPersona, ExportedRunaway, ExportedSummaries,
 };
 use parlor_model::AccountId;
 use parlor_model::people::account::Account as OwnAccount;
@@ -30,7 +30,7 @@ use parlor_ports::belongings::Home;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_ports::store::Store;
-use parlor_talks::{TalkExportLines, TalkForm, Talks};
+use parlor_talks::{OwnedTalk, TalkExportLines, TalkForm, Talks};
 use serde::Serialize;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -119,9 +119,13 @@ impl ExportWriter {
         self.playthroughs(owner.0).await?;
 
         self.begin("rooms");
-        self.talks(owner.0, TalkForm::Room).await?;
+        let mut owned = self.talks(owner.0, TalkForm::Room).await?;
         self.begin("sessions");
-        self.talks(owner.0, TalkForm::Chat).await?;
+        owned.extend(self.talks(owner.0, TalkForm::Chat).await?);
+        self.begin("summaries");
+        self.summaries(owned).await?;
+        self.begin("earlierCharacters");
+        self.earlier_characters(owner.0).await?;
 
         self.out.close_list(b"]}");
         Ok(self.out)
@@ -195,6 +199,35 @@ impl ExportWriter {
         Ok(())
     }
 
+    async fn earlier_characters(&mut self, account: Uuid) -> Result<(), BrokenOff> {
+        for owned in self.store.characters_of(account).await? {
+            let versions = self.store.earlier_card_versions(&owned.world, &owned.slug);
+            for (version, _) in versions.await? {
+                self.large_item(owned.clone(), move |store, owned| async move {
+                    let found = store
+                        .earlier_card(&owned.world, &owned.slug, version)
+                        .await?;
+                    Ok(found.map(|found| {
+                        ExportedCharacter::of(owned, found.card, found.picture.as_deref())
+                    }))
+                })
+                .await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn summaries(&mut self, talks: Vec<OwnedTalk>) -> Result<(), BrokenOff> {
+        for talk in talks {
+            self.large_item(talk, |store, talk| async move {
+                let summaries = talk.summaries(&*store).await?;
+                Ok(ExportedSummaries::of(talk.id, summaries))
+            })
+            .await?;
+        }
+        Ok(())
+    }
+
     async fn personas(&mut self, account: Uuid) -> Result<(), BrokenOff> {
         let personas = self.store.personas(account).await?.into_iter();
         for id in Vec::from_iter(personas.map(|persona| persona.id)) {
@@ -249,10 +282,12 @@ impl ExportWriter {
         self.out.items(part).await
     }
 
-    /// Writes the person's chats, or their rooms.
-    async fn talks(&mut self, account: Uuid, form: TalkForm) -> Result<(), BrokenOff> {
+    /// Writes the person's chats, or their rooms, and returns those that the person owns.
+    async fn talks(&mut self, account: Uuid, form: TalkForm) -> Result<Vec<OwnedTalk>, BrokenOff> {
+        let mut owned = Vec::new();
         let mut export = self.talks.export(account, form).await?;
         while let Some(talk) = export.next_talk().await? {
+            owned.extend(talk.as_owned());
             let head = match &talk.known.chat {
                 Some(chat) => json_items([ExportedSession::head(chat)]),
                 None => json_items([ExportedRoom::head(
@@ -276,7 +311,7 @@ impl ExportWriter {
             }
             self.out.close_list(b"]}");
         }
-        Ok(())
+        Ok(owned)
     }
 
     /// Writes all pages of a list.

@@ -39,6 +39,8 @@ pub(crate) struct ExportedSave {
     talks: Vec<Vec<ExportedSavedLine>>,
     /// The notes, summaries and own entries of its notebooks.
     memories: Vec<String>,
+    /// The titles and author's notes of its talks.
+    notes: Vec<String>,
 }
 
 /// A line in a save.
@@ -70,6 +72,21 @@ impl ExportedPlaythrough {
 
 impl ExportedSave {
     pub(super) fn of(save: ListedSave, content: SaveContent) -> Self {
+        let of_chats = content
+            .chats
+            .iter()
+            .map(|chat| (chat.title.as_deref(), &chat.options));
+        let of_rooms = content
+            .rooms
+            .iter()
+            .map(|room| (Some(&*room.state.title), &room.state.options));
+        let notes = of_chats
+            .chain(of_rooms)
+            .flat_map(|(title, options)| [title.unwrap_or_default(), &options.note])
+            .filter(|text| !text.is_empty())
+            .map(str::to_owned)
+            .collect();
+
         let chats = content.chats.into_iter().map(lines_of_chat);
         let rooms = content.rooms.into_iter().map(lines_of_room);
 
@@ -82,6 +99,7 @@ impl ExportedSave {
             name: save.name,
             saved_at: save.saved_at,
             data: content.data,
+            notes,
             talks: chats.chain(rooms).collect(),
             memories: memories
                 .chain(entries)
