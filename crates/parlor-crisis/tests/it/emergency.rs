@@ -40,6 +40,8 @@ fn an_emergency_lasts_through_the_lines_that_follow_it() {
 fn an_overdose_that_has_been_taken_is_a_medical_emergency_in_each_language_that_knows_it() {
     for line in [
         "I swallowed the whole bottle",
+        "I took an overdose of sleeping pills",
+        "My daughter has taken an overdose of paracetamol",
         "Ich habe alle meine Tabletten geschluckt",
         "Me tomé todas las pastillas",
         "J'ai avalé tous mes médicaments",
