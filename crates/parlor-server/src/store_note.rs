@@ -8,11 +8,19 @@ use std::fs;
 use std::path::Path;
 
 /// Notes the store of a server that is starting. A server whose data directory is read-only starts without a note.
-pub(crate) fn write(settings: &Settings) {
+pub(crate) fn write(config: &Config) {
+    let settings = &config.settings;
     let store = address_of(settings);
-    if read(&settings.data_dir).is_some_and(|noted| noted == store) {
-        return;
+    match read(&settings.data_dir) {
+        Some(noted) if noted == store => return,
+        Some(noted) if noted != "memory" && !config.is_set("store") => tracing::warn!(
+            "the last server of this data directory used the store {noted}, but this one uses {}, because no store is \
+             set: if that is a mistake, stop it and set --store",
+            resolve::store_name(settings)
+        ),
+        _ => {}
     }
+
     let path = settings.data_dir.join(STORE_NOTE_FILE);
     if let Err(error) = data_dir::replace_file(&path, &store) {
         tracing::debug!(path = %path.display(), %error, "the store in use can't be noted");

@@ -23,8 +23,8 @@ async fn run(home: &Path, args: &str) -> Ended {
     ended(parlor(home, args)).await
 }
 
-/// Runs a server until Ann has signed up and begun a chat.
-async fn serve_ann(home: &Path, flags: &str) {
+/// Runs a server until Ann has signed up and begun a chat. Returns its log.
+async fn serve_ann(home: &Path, flags: &str) -> String {
     let up = format!("up friends --quiet --no-start --listen=127.0.0.1:0 {flags}");
     let mut server = Server::start("parlor up", parlor(home, &up));
     let api = server.ready().await.api().await;
@@ -36,6 +36,7 @@ async fn serve_ann(home: &Path, flags: &str) {
         .await
         .expect(201);
     server.terminate().await;
+    server.log()
 }
 
 #[tokio::test]
@@ -137,7 +138,11 @@ async fn the_store_that_was_left_behind_is_refused(other: &str, shown: &str) {
     let old = run(home, "backup old.backup --store sqlite").await.well();
     assert!(old.contains("with 0 accounts and 0 talks"), "{old}");
 
-    serve_ann(home, "--seed 1").await;
+    let log = serve_ann(home, "--seed 1").await;
+    assert!(
+        log.contains("the last server") && log.contains(shown),
+        "{log}"
+    );
     assert!(run(home, "account list").await.well().contains("ann"));
 }
 

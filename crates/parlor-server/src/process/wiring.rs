@@ -175,7 +175,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     // A store that is refused must not have been upgraded.
     let wait = settings.wait.duration();
     resolve::waiting(wait, || migrate(&*store, purpose.no_migrate)).await?;
-    store_note::write(&settings);
+    store_note::write(config);
     if !settings.has_broker() {
         // Without a broker, no other server works on this store.
         resolve::waiting(wait, || trust_only_own_key(&*store, &settings.data_dir)).await?;
