@@ -1,9 +1,10 @@
 //! Notes on the unused parts of a card, reported when it is read, shown or checked.
 
 use super::limits::{GREETINGS_MAX, TEXT_BYTES_MAX};
-use super::lore::{Book, LoreBudget, tokens};
+use super::lore::{Book, LoreBudget};
 use super::macros::IgnoredMacros;
 use super::{Card, CardFields};
+use parlor_model::generation::tokens::estimate;
 use parlor_model::text::name::NAME_CHARS_MAX;
 use parlor_model::text::shorten;
 
@@ -33,7 +34,7 @@ impl Card {
         notes.extend(self.unused_extensions());
         notes.extend(self.over_limits(&texts));
 
-        let persona = tokens(&fields.description) + tokens(&fields.personality);
+        let persona = estimate(&fields.description) + estimate(&fields.personality);
         if persona > context_tokens_max as usize / 2 {
             notes.push(format!(
                 "the description has about {persona} tokens: its end may be cut where a prompt has \
@@ -167,7 +168,7 @@ fn over_budget(book: &Book, budget: LoreBudget) -> Vec<String> {
     let enabled = book.entries.iter().filter(|entry| entry.enabled);
     let (constant, others): (Vec<_>, Vec<_>) = enabled.partition(|entry| entry.is_constant());
     let mut notes = Vec::new();
-    let wanted: usize = constant.iter().map(|entry| tokens(&entry.content)).sum();
+    let wanted: usize = constant.iter().map(|entry| estimate(&entry.content)).sum();
     if wanted > budget.constant_tokens {
         let most = budget.constant_entries_max();
         let short = if constant.len() > most {
@@ -184,7 +185,7 @@ fn over_budget(book: &Book, budget: LoreBudget) -> Vec<String> {
     let most = budget.tokens;
     let too_long = others
         .iter()
-        .filter(|entry| tokens(&entry.content) > most)
+        .filter(|entry| estimate(&entry.content) > most)
         .map(|entry| entry.title());
     let too_long: Vec<String> = too_long.collect();
     if !too_long.is_empty() {

@@ -92,14 +92,6 @@ pub fn share(requests: &[TokenRequest], budget: LoreBudget) -> Vec<Option<usize>
     shares
 }
 
-/// Estimates a text's tokens for no particular model: one token per four ASCII characters, and one for each other
-/// character.
-pub fn tokens(text: &str) -> usize {
-    let ascii = text.bytes().filter(u8::is_ascii).count();
-    let other = text.chars().filter(|c| !c.is_ascii()).count();
-    ascii.div_ceil(4) + other
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

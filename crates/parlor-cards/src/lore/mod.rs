@@ -21,7 +21,7 @@ mod search;
 mod unused;
 
 pub use active::{ActiveEntry, active};
-pub use budget::{LoreBudget, TokenRequest, share, tokens};
+pub use budget::{LoreBudget, TokenRequest, share};
 pub use context::LoreContext;
 pub use decorators::{Decorators, without_decorators};
 pub use entry::{Logic, LoreEntry, LoreTrigger};

@@ -4,4 +4,5 @@ pub mod client;
 pub(crate) mod sampling;
 pub(crate) mod token_count;
 pub(crate) mod token_price;
+pub mod tokens;
 pub(crate) mod utterance;

@@ -1,9 +1,9 @@
 //! The answer for a program that supplies its own talk: who gives it, how it ended, and how many tokens it took.
 
 use crate::talk::answer::PreparedAnswer;
-use parlor_cards::lore::tokens;
 use parlor_model::TokenCount;
 use parlor_model::generation::client::ReplyForm;
+use parlor_model::generation::tokens::estimate;
 use parlor_model::text::nameless::said_to;
 use parlor_services::completion::{AnswerEnding, CharacterAnswer, CompletionError};
 use parlor_services::dialect::Utterance;
@@ -54,9 +54,9 @@ fn with_token_counts(mut said: Utterance, prepared: &PreparedAnswer) -> Characte
         said.text.truncate(end);
     }
 
-    let estimate = || TokenCount::new(prompt_tokens(prompt) as u64, tokens(&said.text) as u64);
+    let estimated = || TokenCount::new(prompt_tokens(prompt) as u64, estimate(&said.text) as u64);
     CharacterAnswer {
-        tokens: said.tokens.unwrap_or_else(estimate),
+        tokens: said.tokens.unwrap_or_else(estimated),
         ending: match &said {
             said if said.is_filtered => AnswerEnding::Filtered,
             said if said.is_cut => AnswerEnding::Cut,
@@ -78,7 +78,7 @@ fn fitting_len(text: &str, tokens_max: usize) -> usize {
         .char_indices()
         .map(|(at, c)| at + c.len_utf8())
         .collect();
-    let fitting = ends.partition_point(|end| tokens(&text[..*end]) <= tokens_max);
+    let fitting = ends.partition_point(|end| estimate(&text[..*end]) <= tokens_max);
     ends[..fitting].last().copied().unwrap_or(0)
 }
 
@@ -104,5 +104,5 @@ fn prompt_tokens(prompt: &Prompt) -> usize {
     let lore = prompt.lore.iter().map(|lore| lore.text.as_str());
     let note = prompt.note.as_deref();
     let texts = lines.chain(recalled).chain(lore).chain(note);
-    tokens(persona) + texts.map(tokens).sum::<usize>()
+    estimate(persona) + texts.map(estimate).sum::<usize>()
 }

@@ -147,6 +147,15 @@ fn unused_parts_of_a_card_are_reported_as_remarks() {
 }
 
 #[test]
+fn lore_in_another_script_is_not_reported_as_too_long_if_it_fits() {
+    let mut json = v3();
+    json["data"]["character_book"]["entries"][0]["content"] = "кит плывёт ".repeat(150).into();
+    let world = read(WORLD, png(&[text_chunk("ccv3", &base64(&json))])).unwrap();
+    let remarks = world.remarks().join("\n");
+    assert!(!remarks.contains("never included"), "{remarks}");
+}
+
+#[test]
 fn slugs_are_derived_from_names_in_any_script() {
     let cast = |names: &[&str]| {
         let named = names
