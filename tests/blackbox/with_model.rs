@@ -209,7 +209,7 @@ async fn launch(scratch: &Scratch) -> (Server, Api) {
     (server, api)
 }
 
-fn is_summary(asked: &RecordedRequest) -> bool {
+pub(crate) fn is_summary(asked: &RecordedRequest) -> bool {
     asked.system.starts_with("You keep a summary")
 }
 

@@ -86,11 +86,15 @@ impl MemoryChoice<'_> {
             .iter()
             .copied()
             .chain(past.with_later_lines(past.relevant(self.cue)));
+        // The summary stands for the earlier lines of this talk.
+        let elsewhere = past
+            .latest()
+            .filter(|found| found.talk.id != self.in_sight.talk);
         let standing = pinned
             .iter()
             .copied()
             .chain(self.always_in_mind(&past, &indexes))
-            .chain(past.latest());
+            .chain(elsewhere);
 
         // Offer extra relevant lines, because those that are also standing lines take up space only
         // once.
@@ -188,7 +192,12 @@ impl MemoryChoice<'_> {
         };
         lines.extend(latest.iter().filter(is_deed).take(DEEDS_MAX));
         if let Some(person) = self.reach.reading.search.addressed_person() {
-            latest.retain(|found| self.reach.other_persona(*found).is_none());
+            // In a story, nearly every line is in the first person.
+            let is_story = self.reach.reading.search.is_in_story();
+            latest.retain(|found| {
+                let is_of_story = is_story && found.talk.id == self.in_sight.talk;
+                !is_of_story && self.reach.other_persona(*found).is_none()
+            });
             lines.extend(past.with_later_lines(Past::disclosures(latest, person, DISCLOSURES_MAX)));
         }
         lines

@@ -71,6 +71,14 @@ pub struct TalkMemory {
     cue_embedder: CueEmbedder,
 }
 
+/// The answer that memories are wanted for.
+struct MemoryTurn<'a> {
+    runtime: &'a Arc<WorldRuntime>,
+    model: &'a dyn ChatModel,
+    context: &'a TurnContext<'a>,
+    history: &'a TalkHistory,
+}
+
 /// The data that is loaded for one answer, before any lines are chosen.
 struct TurnRecall {
     reading: MemoryReading,
@@ -126,25 +134,57 @@ impl TalkMemory {
         history: &TalkHistory,
         prompt: &mut Prompt,
     ) -> PortResult<AnswerTrace> {
-        let world = runtime.engine.world();
-        let limits = &mut prompt.chat.get_or_insert_default().memories;
-        limits.tokens_max = world.memory.tokens_max;
-        let zone = limits.zone;
-        let room = model.memory_room(prompt).await;
-        let mut began = Instant::now();
+        let greetings = prompt.memory.len() - history.lines.len();
+        let memories = &mut prompt.chat.get_or_insert_default().memories;
+        memories.tokens_max = runtime.engine.world().memory.tokens_max;
+        memories.history_start = previous_start(context, history, greetings);
 
+        // The summary and the memories depend on which lines are in the prompt, and take some of their room. If that drops
+        // another block, they are chosen again.
+        let mut room = model.memory_room(prompt).await;
+        let mut meaning = None;
+        loop {
+            let turn = MemoryTurn {
+                runtime,
+                model,
+                context,
+                history,
+            };
+            let trace = self.add_for_room(turn, room, &mut meaning, prompt).await?;
+            let left = model.memory_room(prompt).await;
+            if left.lines_out_of_sight <= room.lines_out_of_sight {
+                return Ok(trace);
+            }
+            room = left;
+        }
+    }
+
+    /// Adds the memories and the summary for a history that begins where `room` says. `meaning` keeps the embedding of
+    /// what was said.
+    async fn add_for_room(
+        &self,
+        MemoryTurn {
+            runtime,
+            model,
+            context,
+            history,
+        }: MemoryTurn<'_>,
+        room: MemoryRoom,
+        meaning: &mut Option<Embedding>,
+        prompt: &mut Prompt,
+    ) -> PortResult<AnswerTrace> {
+        let mut began = Instant::now();
         let greetings = prompt.memory.len() - history.lines.len();
         let in_sight = &history.lines[room.lines_out_of_sight.saturating_sub(greetings)..];
-        let search = MemorySearch::for_turn(world, context, history);
+        let search = MemorySearch::for_turn(runtime.engine.world(), context, history);
         let recall = self
             .read(search, context, history, in_sight, room, prompt.event())
             .await?;
 
         let embedder = model.embedder().filter(|_| room.tokens > 0);
-        let mut meaning = None;
-        if let Some(embedder) = &embedder {
+        if let Some(embedder) = embedder.as_ref().filter(|_| meaning.is_none()) {
             let asked_at = Instant::now();
-            meaning = self.meaning(&recall, &**embedder).await?;
+            *meaning = self.meaning(&recall, &**embedder).await?;
             began += asked_at.elapsed();
         }
 
@@ -154,7 +194,7 @@ impl TalkMemory {
 
         // Saying hello shouldn't cost a summary of the whole past, so that waits for the next line.
         let is_greeting = prompt.has_heard_only_hello();
-        let choosing = recall.look(meaning, move |choice| {
+        let choosing = recall.look(meaning.clone(), move |choice| {
             let mut memories = choice.choose();
             memories.summary = summary::for_talk(choice.reach).to_owned();
             memories.has_personas = choice.reach.has_personas();
@@ -165,13 +205,13 @@ impl TalkMemory {
             (memories, due_summary.flatten())
         });
         let (memories, due_summary) = choosing.await?;
-        prompt.chat.get_or_insert_default().memories = PromptMemories {
-            tokens_max: world.memory.tokens_max,
-            zone,
-            history_start: HistoryStart {
-                line: room.lines_out_of_sight,
-                history_tokens: room.history_tokens,
-            },
+        let first_kept = in_sight.first().filter(|_| room.lines_out_of_sight > 0);
+        let chat = prompt.chat.get_or_insert_default();
+        chat.memories = PromptMemories {
+            tokens_max: chat.memories.tokens_max,
+            zone: chat.memories.zone,
+            history_start: HistoryStart::Chosen(room.lines_out_of_sight),
+            history_from: first_kept.map_or(0, |line| line.order),
             ..memories
         };
 
@@ -335,6 +375,22 @@ pub async fn notebook(
     let person = of.owner;
     off_thread(move || notebook::entries(&MemoryReach::new(&reading, snapshots), person, &query))
         .await
+}
+
+/// Where the history began for the speaker's previous answer. In the prompt, `greetings` lines come before those of
+/// `history`.
+fn previous_start(
+    context: &TurnContext<'_>,
+    history: &TalkHistory,
+    greetings: usize,
+) -> HistoryStart {
+    let lines = &history.lines;
+    let previous = lines
+        .iter()
+        .rfind(|line| line.seat == context.turn.speaker && !line.fallback);
+    let from = previous.map_or(0, |line| line.changes.history_from);
+    let first = lines.iter().position(|line| from > 0 && line.order >= from);
+    HistoryStart::Previous(first.map_or(0, |place| greetings + place))
 }
 
 /// Returns the reason for a check-in, or else the last consecutive lines of another speaker, up to the one to answer.

@@ -53,6 +53,12 @@ pub(crate) struct CurrentTalk {
 }
 
 impl MemorySearch {
+    /// True if the talk that is being answered is a story.
+    pub(crate) fn is_in_story(&self) -> bool {
+        let current = self.current_talk.as_ref();
+        current.is_some_and(|current| self.world.is_story(&current.room))
+    }
+
     pub(crate) fn for_turn(
         world: &Arc<World>,
         context: &TurnContext<'_>,

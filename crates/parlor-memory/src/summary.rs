@@ -254,8 +254,9 @@ impl DueSummary {
                     && one.line.account == Some(of.owner)
                     && !one.line.fallback
             });
-        let is_due =
-            lacking.len() >= UNSUMMARIZED_MAX || elsewhere.count() >= UNSUMMARIZED_ELSEWHERE_MAX;
+        // A story has a summary of its own, so this one can wait until another talk needs it.
+        let is_due = (lacking.len() >= UNSUMMARIZED_MAX && !search.is_in_story())
+            || elsewhere.count() >= UNSUMMARIZED_ELSEWHERE_MAX;
         lacking.first().filter(|_| is_due)?;
 
         let times = lacking

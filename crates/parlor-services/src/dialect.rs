@@ -102,10 +102,8 @@ pub struct PersonaOverflow {
 pub struct MemoryRoom {
     /// How many of the oldest lines of [`Prompt::memory`] don't fit. It changes rarely as a talk grows.
     pub lines_out_of_sight: usize,
-    /// How many more will soon be dropped, because the history is nearly full.
+    /// How many more are dropped next, if that may be soon.
     pub lines_leaving: usize,
-    /// The tokens that the history may have.
-    pub history_tokens: usize,
     /// The tokens that are left for memories. `relevant_tokens` is the share for those that change from line to line.
     pub tokens: usize,
     pub relevant_tokens: usize,

@@ -16,7 +16,7 @@ async fn chatter(talk: &Talk<'_>, exchanges: usize) {
         let line = format!(
             "Number {n} of the things that go round and round today, and round once more after that. "
         );
-        talk.say(&line.repeat(5)).await;
+        talk.say(&line.repeat(8)).await;
     }
 }
 

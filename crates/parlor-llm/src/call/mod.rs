@@ -181,7 +181,6 @@ impl<'a> Call<'a> {
     pub async fn limits(&self) -> PromptLimits {
         let mut limits = self.limits;
         let habits = self.model.habits();
-        limits.has_costly_cache = habits.has_cache_marks;
         if let Some(tokens) = self.sampling.reply_tokens_max {
             limits.reply_tokens_max = tokens;
         }

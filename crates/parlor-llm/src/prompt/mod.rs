@@ -69,8 +69,6 @@ pub struct PromptLimits {
     pub line_chars_max: u32,
     /// Nobody has chosen the size, so memories don't use all of it.
     pub has_modest_memory: bool,
-    /// The provider charges extra whenever the beginning of a prompt changes, because it then writes its cache.
-    pub has_costly_cache: bool,
 }
 
 impl From<&Llm> for PromptLimits {
@@ -80,7 +78,6 @@ impl From<&Llm> for PromptLimits {
             reply_tokens_max: llm.sampling().reply_tokens(),
             line_chars_max: llm.line_chars_max,
             has_modest_memory: false,
-            has_costly_cache: false,
         }
     }
 }

@@ -246,6 +246,7 @@ pub async fn a_line_keeps_all_its_marks_in_a_chat_and_in_a_room(store: Arc<dyn S
         is_cut_off: true,
         is_unmatched: true,
         has_story_gap: true,
+        history_from: 7,
         care: Some(LineCare {
             level: CareLevel::Crisis,
             language: "en".into(),
@@ -324,6 +325,7 @@ fn marks_of(lines: &[RoomLine]) -> Vec<LineMarks> {
             is_cut_off: line.changes.is_cut_off(),
             is_unmatched: line.changes.is_unmatched(),
             has_story_gap: line.changes.has_story_gap(),
+            history_from: line.changes.history_from,
             care: line.care.clone(),
             in_story: line.changes.in_story,
             plot: line.changes.plot.clone(),

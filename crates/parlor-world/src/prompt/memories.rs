@@ -41,11 +41,19 @@ pub struct PromptStory {
     pub privacy: Option<Privacy>,
 }
 
-/// The first of a prompt's lines that fits into a history of a certain size.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct HistoryStart {
-    pub line: usize,
-    pub history_tokens: usize,
+/// The index of the line before which a prompt's history doesn't begin.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum HistoryStart {
+    /// It began there for the speaker's previous answer. This doesn't apply if the history has much more room now.
+    Previous(usize),
+    /// The memories and the summary were chosen for a history that begins there.
+    Chosen(usize),
+}
+
+impl Default for HistoryStart {
+    fn default() -> Self {
+        Self::Chosen(0)
+    }
 }
 
 #[derive(Debug, Clone, Default)]
@@ -54,8 +62,9 @@ pub struct PromptMemories {
     pub tokens_max: Option<u32>,
     /// The time zone of the person who asks, if it is known.
     pub zone: Option<Tz>,
-    /// Where the history began when the memories were chosen. Later layouts needn't count the lines before that.
     pub history_start: HistoryStart,
+    /// See [`parlor_model::LineChanges::history_from`].
+    pub history_from: u32,
     /// A model's summary of the person.
     pub summary: String,
     /// True if the person has played personas, so that the summary and the notebook may be about several people.

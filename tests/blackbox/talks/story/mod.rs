@@ -1,6 +1,7 @@
 //! The model gets the story that the screen shows.
 
 mod filters;
+mod long;
 mod random_talks;
 mod scene;
 mod separate;

@@ -24,10 +24,17 @@ const RELEVANT_TOKENS_MIN: usize = 650;
 const QUESTION_TOKENS: usize = 3_000;
 /// If this many of the best matches are too long for the usual room, they get that of a question.
 const BEST_MATCHES: usize = 3;
+/// A remark brings back no further line of its own talk once those have this many tokens.
+const REMARK_TOKENS_FROM_HERE: usize = 150;
 /// Tokens for a recalled line's speaker and date.
 const ROW_TOKENS: usize = 16;
-/// The system text leaves the history this percentage of its budget, and moves on to the next once that is used up.
-const HISTORY_STEPS: [usize; 3] = [12, 60, 100];
+/// The system text leaves the history this percentage of what the card leaves, then the next, and at last all of it.
+const HISTORY_STEPS: [usize; 2] = [8, 42];
+/// By default, memories fill the system text and greeting of a talk up to this size. Beside a long card they keep the
+/// second number of tokens, or the third if the person has only said hello.
+const MODEST_FIRST_PROMPT_TOKENS: usize = 3_700;
+const MODEST_MEMORY_TOKENS_MIN: usize = 1_800;
+const HELLO_MEMORY_TOKENS_MIN: usize = 300;
 /// Tokens for the headings and today's date.
 const HEADINGS_TOKENS: usize = 40;
 
@@ -42,6 +49,27 @@ pub(crate) struct FittedMemories {
     pub(crate) relevant_keys: Vec<LineKey>,
     /// The number of relevant lines that were left out.
     pub(super) dropped: usize,
+}
+
+/// About how many tokens these lines take in a prompt.
+fn tokens_of<'a>(lines: impl IntoIterator<Item = &'a RecalledLine>) -> usize {
+    lines
+        .into_iter()
+        .map(|line| ROW_TOKENS + estimate(&line.text))
+        .sum()
+}
+
+/// Removes the lines of this talk but the best, which is all that a remark needs beside the summary. `lines` are ordered best
+/// first.
+fn keep_best_from_here(lines: &mut Vec<&RecalledLine>) {
+    let mut tokens = 0;
+    lines.retain(|line| {
+        let is_kept = !line.is_from_here || tokens < REMARK_TOKENS_FROM_HERE;
+        if line.is_from_here {
+            tokens += tokens_of([*line]);
+        }
+        is_kept
+    });
 }
 
 /// Lines grouped by the day on which they were said.
@@ -129,29 +157,46 @@ impl<'a> DatedLines<'a> {
 }
 
 impl ChatLayout<'_> {
+    /// Memories are chosen for at least their share, because the lines yield to some of them.
     pub(crate) fn memory_room(&self) -> MemoryRoom {
-        let tokens = self.room_beside(self.tokens_in_sight());
+        let share = self.memory_share().saturating_sub(HEADINGS_TOKENS);
+        let tokens = self.room_beside(self.tokens_in_sight()).max(share);
         MemoryRoom {
             lines_out_of_sight: self.lines_out_of_sight,
             lines_leaving: self.trimming().lines_leaving(&self.line_tokens),
-            history_tokens: self.history_tokens,
             tokens,
             relevant_tokens: tokens.min(self.question_tokens()),
         }
     }
 
+    /// The tokens of the memories to which the lines yield: what the character always has in mind, what it recalls of its own
+    /// life, and the best evidence for a question.
+    pub(super) fn essential_memory_tokens(&self) -> usize {
+        let memories = &self.chat.memories;
+        let half = self.memory_share() / 2;
+        let standing = estimate(&self.summary()) + tokens_of(&memories.standing);
+        let matches = if self.is_asked() { BEST_MATCHES } else { 0 };
+        let evidence = tokens_of(memories.relevant.iter().take(matches));
+        let own_life = [self.recollections(), self.latest_conversations()].concat();
+
+        match standing.min(half) + evidence.min(half) + estimate(&own_life.join("\n")) {
+            0 => 0,
+            tokens => (tokens + HEADINGS_TOKENS).min(self.memory_share()),
+        }
+    }
+
     /// Returns the tokens that the context has free for memories next to a history of this many tokens.
     fn free_beside(&self, history: usize) -> usize {
-        // Until a talk needs a summary, memories may use its room.
-        let is_short = self.chat.memories.story.text.is_empty() && self.lines_out_of_sight == 0;
-        let spare = if is_short { self.story_room } else { 0 };
-        let room = self.memory_tokens + spare + self.history_tokens.saturating_sub(history);
-        room.saturating_sub(HEADINGS_TOKENS)
+        let mut free = self.budget.shared.saturating_sub(history);
+        if self.lines_out_of_sight > 0 {
+            free = free.min(self.memory_share());
+        }
+        free.saturating_sub(HEADINGS_TOKENS)
     }
 
     /// Like [`Self::free_beside`], but within the limit for memories.
     fn room_beside(&self, history: usize) -> usize {
-        let limit = self.memory_tokens_max.saturating_sub(HEADINGS_TOKENS);
+        let limit = self.memory_limit().saturating_sub(HEADINGS_TOKENS);
         self.free_beside(history).min(limit)
     }
 
@@ -164,6 +209,32 @@ impl ChatLayout<'_> {
         }
         let extra = self.question_tokens() - self.usual_tokens();
         self.free_beside(history).min(room + extra)
+    }
+
+    /// True if nobody has set the size of the context or of the memories.
+    fn has_default_memory_limit(&self) -> bool {
+        self.limits.has_modest_memory && self.chat.memories.tokens_max.is_none()
+    }
+
+    /// The most tokens that memories take, however much is free.
+    fn memory_limit(&self) -> usize {
+        if !self.has_default_memory_limit() {
+            return self
+                .chat
+                .memories
+                .tokens_max
+                .map_or(usize::MAX, |tokens| tokens as usize);
+        }
+
+        let card = self.context() - self.budget.beside_card + self.budget.examples;
+        let first = self.prompt.memory.first();
+        let greeting = first.filter(|line| line.from == self.prompt.speaker.name);
+        let left = MODEST_FIRST_PROMPT_TOKENS
+            .saturating_sub(card + greeting.map_or(0, |line| self.cost(0, line)));
+        left.max(match self.prompt.has_heard_only_hello() {
+            true => HELLO_MEMORY_TOKENS_MIN,
+            false => MODEST_MEMORY_TOKENS_MIN,
+        })
     }
 
     fn is_first_answer(&self) -> bool {
@@ -196,23 +267,25 @@ impl ChatLayout<'_> {
         if self.is_asked() {
             return self.question_tokens();
         }
-        let best = lines.iter().take(BEST_MATCHES);
-        let best: usize = best.map(|line| ROW_TOKENS + estimate(&line.text)).sum();
+        let best = tokens_of(lines.iter().copied().take(BEST_MATCHES));
         best.clamp(self.usual_tokens(), self.question_tokens())
     }
 
-    /// Returns the tokens that the system text has for remembered lines, next to a summary of this many tokens. A
-    /// history that has outgrown the context is repeatedly trimmed and grows again, so it keeps its whole budget.
+    /// Returns the tokens that the system text has for remembered lines, next to a summary of this many tokens. They don't
+    /// depend on the parts that change from line to line.
     fn standing_room(&self, summary: usize) -> usize {
         let used = self.tokens_in_sight();
+        let room = self.budget.beside_card.saturating_sub(self.budget.examples);
         let mut steps = HISTORY_STEPS
             .into_iter()
-            .map(|percent| self.history_tokens * percent / 100);
+            .map(|percent| room * percent / 100);
         let step = steps.find(|step| self.lines_out_of_sight == 0 && used <= *step);
-        let spare = self.question_room_beside(step.unwrap_or(self.history_tokens));
-        let spare =
-            spare.saturating_sub(self.question_tokens() + SUMMARY_TOKENS_USUAL + TURN_TOKENS);
-        spare.max((self.room_beside(self.history_tokens) / 2).saturating_sub(summary))
+
+        let spare = (room - step.unwrap_or(room))
+            .min(self.question_room_beside(0))
+            .saturating_sub(self.question_tokens() + SUMMARY_TOKENS_USUAL + TURN_TOKENS);
+        let share = self.memory_share().saturating_sub(HEADINGS_TOKENS);
+        spare.max((share / 2).saturating_sub(summary))
     }
 
     pub(super) fn called(&self, name: &str) -> String {
@@ -225,7 +298,6 @@ impl ChatLayout<'_> {
 
     pub(crate) fn memories(&self) -> FittedMemories {
         let memories = &self.chat.memories;
-        let room = self.memory_room();
         let summary = self.summary();
         let recalled = self.recollections();
         let mut dropped = self.prompt.recalled.len() - recalled.len();
@@ -235,7 +307,9 @@ impl ChatLayout<'_> {
                 .iter()
                 .map(|part| estimate(part) + 1)
                 .sum::<usize>();
-        let left = room.tokens.saturating_sub(taken);
+        let left = self
+            .room_beside(self.tokens_in_sight())
+            .saturating_sub(taken);
 
         let mut standing = DatedLines::new(self);
         let mut relevant = DatedLines::new(self);
@@ -258,7 +332,10 @@ impl ChatLayout<'_> {
                 .collect();
             let others = memories.relevant.iter().chain(&memories.standing);
             let others = others.filter(|line| placed.insert((line.key, &line.text)));
-            let others: Vec<_> = others.collect();
+            let mut others: Vec<_> = others.collect();
+            if !self.is_asked() {
+                keep_best_from_here(&mut others);
+            }
             let free = self
                 .question_room_beside(self.tokens_in_sight())
                 .saturating_sub(taken + standing.tokens);
@@ -293,7 +370,7 @@ impl ChatLayout<'_> {
     /// The summary changes more often than the remembered lines, so it comes after them.
     fn summary(&self) -> String {
         let summary = data::noted(&self.chat.memories.summary, &self.names);
-        match head(&summary, SUMMARY_TOKENS_MAX.min(self.memory_tokens / 2)) {
+        match head(&summary, SUMMARY_TOKENS_MAX.min(self.memory_share() / 2)) {
             "" => String::new(),
             summary if self.chat.memories.has_personas => {
                 format!("\n\nWhat you remember of the people you have met:\n{summary}")

@@ -2,7 +2,7 @@
 
 use super::ChatLayout;
 use crate::clean::NOTE_BEGINS;
-use crate::prompt::{authored, crisis, data, facts, quarrels, words};
+use crate::prompt::{TURN_TOKENS, authored, crisis, data, facts, quarrels, words};
 use crate::tokens::{estimate, head};
 use parlor_cards::MacroValues;
 use parlor_cards::lore::LorePlace;
@@ -15,11 +15,8 @@ use parlor_world::prompt::PromptPartKind;
 
 /// Facts take at most 1/n of the context.
 const FACTS_SHARE: usize = 5;
-/// The room for facts grows in steps of this many tokens, so that the start of the history rarely moves.
-const FACTS_STEP: usize = 256;
-/// How much is quoted of a line to answer that is not the last one, and the room for all the instructions of a group.
+/// How much is quoted of a line to answer that is not the last one.
 const ANSWERED_TOKENS_MAX: usize = 30;
-pub(super) const GROUP_CUE_TOKENS: usize = 120;
 
 /// The note is part of the person's turn, and lore may contain questions in their name.
 const LORE_HEADING: &str = "Background, which nobody has said in this chat:";
@@ -37,23 +34,16 @@ impl ChatLayout<'_> {
         )
     }
 
-    /// The room that facts, quarrels and the offer of actions take.
-    pub(super) fn plot_tokens(&self) -> usize {
-        let actions = self.prompt.actions().iter();
-        let actions = actions.map(|action| {
+    /// The tokens of the note without memories, and of the offer of actions.
+    pub(super) fn note_tokens(&self) -> usize {
+        let actions = self.prompt.actions().iter().map(|action| {
             format!(
                 "{} {} {}",
                 action.name, action.description, action.parameters
             )
         });
-        let tokens: usize = self
-            .facts(self.prompt.memory.len())
-            .into_iter()
-            .chain(quarrels::rows(self.prompt, &self.names))
-            .chain(actions)
-            .map(|text| estimate(&text))
-            .sum();
-        tokens.next_multiple_of(FACTS_STEP)
+        let texts = self.note(Vec::new()).into_iter().chain(actions);
+        texts.map(|text| TURN_TOKENS + estimate(&text)).sum()
     }
 
     /// The note that follows the history, if there is anything to say.
@@ -138,7 +128,7 @@ impl ChatLayout<'_> {
 
     /// The rules on style and length. Each overrides those before it: Parlor's own, the card's closing instruction, and
     /// the length that was chosen for the talk.
-    pub(super) fn reminder(&self) -> String {
+    fn reminder(&self) -> String {
         let length = length_rule(self.chat.reply_length);
         let me = &self.me;
         let own = if self.client.has_closing_instruction() {
@@ -164,7 +154,7 @@ impl ChatLayout<'_> {
     }
 
     /// The note that the owner of the conversation wants kept in mind.
-    pub(super) fn authors_note(&self) -> Option<String> {
+    fn authors_note(&self) -> Option<String> {
         let note = Some(self.chat.authors_note.trim()).filter(|note| !note.is_empty())?;
         let note = self.macros_for_people().fill("authors_note", note);
         Some(format!(
@@ -174,7 +164,7 @@ impl ChatLayout<'_> {
     }
 
     /// The instruction for this one version of an answer. Only a rule about real danger comes after it.
-    pub(super) fn wish(&self) -> Option<String> {
+    fn wish(&self) -> Option<String> {
         let wish = self
             .macros_for_people()
             .fill("instruction", self.chat.instruction.as_ref()?);

@@ -14,7 +14,7 @@ const LINE_TOKENS_MAX: usize = 80;
 impl ChatLayout<'_> {
     /// Formats the lines that the person's words have reminded the character of.
     pub(super) fn recollections(&self) -> Vec<String> {
-        let mut room = self.memory_tokens / if self.chat.in_session { 3 } else { 1 };
+        let mut room = self.memory_share() / if self.chat.in_session { 3 } else { 1 };
         let fitting = self.prompt.recalled.iter().filter_map(|recalled| {
             let (who, words) = self.speaker_and_words(&recalled.line);
             let part = format!(
@@ -30,7 +30,7 @@ impl ChatLayout<'_> {
     /// Formats the character's latest conversations. They share two thirds of the room for memories. Each leaves a third of
     /// what it finds to those after it, and loses its oldest lines first.
     pub(super) fn latest_conversations(&self) -> Vec<String> {
-        let mut room = self.memory_tokens * 2 / 3;
+        let mut room = self.memory_share() * 2 / 3;
         let conversations = &self.chat.latest_conversations;
         let fitting = (1..)
             .zip(conversations)

@@ -1,12 +1,12 @@
-//! Gives the summary of a talk's earlier lines its room in the prompt.
+//! Formats the summary of a talk's earlier lines, and limits its size.
 
 use super::{ChatLayout, marks};
 use crate::prompt::data;
 use crate::tokens::head;
 
-/// The summary takes 1/n of the context, but at most 1/n of the history's room, and at most this many tokens.
+/// The summary takes at most 1/n of the context, 1/n of what the card leaves, and this many tokens.
 const CONTEXT_SHARE: usize = 8;
-const STORY_SHARE_OF_HISTORY: usize = 4;
+const ROOM_SHARE: usize = 4;
 const STORY_TOKENS_MAX: usize = 2_500;
 /// Of those, this many are for the heading.
 const HEADING_TOKENS: usize = 24;
@@ -14,20 +14,11 @@ const HEADING_TOKENS: usize = 24;
 const STORY_TOKENS_MIN: usize = 24;
 
 impl ChatLayout<'_> {
-    /// Takes the summary's room from the history. It is kept free from the first line on, so that the history needn't
-    /// shrink when the first summary arrives.
-    pub(super) fn reserve_story_room(&mut self) {
-        if self.chat.in_session {
-            self.story_room = (self.limits.context_tokens_max as usize / CONTEXT_SHARE)
-                .min(self.history_tokens / STORY_SHARE_OF_HISTORY)
-                .min(STORY_TOKENS_MAX);
-            self.history_tokens -= self.story_room;
-        }
-    }
-
     /// The most tokens that the summary's text may have.
     pub(crate) fn story_tokens(&self) -> usize {
-        self.story_room
+        (self.context() / CONTEXT_SHARE)
+            .min(self.budget.beside_card / ROOM_SHARE)
+            .min(STORY_TOKENS_MAX)
             .saturating_sub(HEADING_TOKENS)
             .max(STORY_TOKENS_MIN)
     }

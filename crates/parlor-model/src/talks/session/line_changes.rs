@@ -43,6 +43,9 @@ pub struct LineChanges {
     /// The versions whose prompt had neither some earlier lines of the talk nor a summary of them.
     #[serde(skip_serializing_if = "MarkedVersions::is_empty")]
     pub story_gap: MarkedVersions,
+    /// For a model's answer: the order of the first line in its latest prompt, or 0 if no line had to be dropped.
+    #[serde(skip_serializing_if = "super::is_zero")]
+    pub history_from: u32,
     /// Set while its text comes from [`LineEdit::Amend`]: the digest by which summaries know that text. The stores' triggers
     /// read this field.
     #[serde(skip_serializing_if = "Option::is_none")]

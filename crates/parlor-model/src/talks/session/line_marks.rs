@@ -22,6 +22,9 @@ pub struct LineMarks {
     /// True if the line's prompt lacked a part of the story.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_story_gap: bool,
+    /// See [`LineChanges::history_from`].
+    #[serde(skip_serializing_if = "super::is_zero")]
+    pub history_from: u32,
     /// Set on the lines of a painful stretch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,
@@ -60,12 +63,14 @@ impl LineMarks {
             is_cut_off,
             is_unmatched,
             has_story_gap,
+            history_from,
             in_story,
             plot,
         } = self;
         changes.set_cut_off(*is_cut_off);
         changes.set_unmatched(*is_unmatched);
         changes.set_story_gap(*has_story_gap);
+        changes.history_from = *history_from;
         changes.in_story = changes.in_story.or(*in_story);
         changes.add_plot(plot.clone());
     }

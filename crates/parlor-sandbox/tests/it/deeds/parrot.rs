@@ -108,7 +108,6 @@ impl ChatModel for MarkerParrot {
         MemoryRoom {
             lines_out_of_sight: prompt.memory.len().saturating_sub(4),
             lines_leaving: 0,
-            history_tokens: 0,
             tokens: 10_000,
             relevant_tokens: 1_000,
         }
