@@ -29,6 +29,7 @@ mod scale;
 mod setting;
 mod speakers;
 mod start;
+mod story;
 mod streaming;
 mod stub;
 mod throughput;
@@ -86,6 +87,8 @@ enum Item {
     Hoarding,
     /// How often the line that answers a question is recalled, and how fast; needs --locomo
     Memory,
+    /// How much of a long story its prompts hold, and how many tokens a model reads anew
+    Story,
     /// Very many bots, in one process and on RabbitMQ
     Bots,
     /// A simulated day of ten thousand characters
@@ -321,6 +324,7 @@ async fn measure(
         Item::Witness => witness::measure(setting, report).await,
         Item::Playthroughs => playthroughs::measure(setting, report).await,
         Item::Memory => memory::measure(setting, report, &options.memory).await,
+        Item::Story => story::measure(setting, report).await,
         Item::Crowd => crowd::measure(setting, report, options.crowd).await,
         Item::Generation => generation::measure(setting, report, options.people).await,
         Item::Bots => bots::measure(setting, report).await,
