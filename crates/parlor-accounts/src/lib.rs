@@ -37,9 +37,10 @@ pub use password::{PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN, Passwords, objection}
 pub use person::{AccountEdit, SignedInPerson};
 pub use secret::{GrantToken, is_same};
 pub use service::{
-    ACCESS_LIFE, Accounts, Credentials, GRANT_LIFE, SignUpRequest, TokenPair, forget_silent_guests,
+    Accounts, Credentials, GRANT_LIFE, SignUpRequest, TokenPair, forget_silent_guests,
 };
 pub use sign_up::SignUp;
+pub use signing::ACCESS_LIFE;
 pub use token::{AUDIENCE, ISSUER, Signer, VerifiedToken, Verifier, key_set};
 
 use chrono::{DateTime, Utc};

@@ -24,8 +24,6 @@ use parlor_ports::presence::{ROLES_MAX, RoleStatus};
 use std::net::IpAddr;
 use std::sync::Arc;
 
-/// How long an access token is valid, unless its sign-in ends first.
-pub const ACCESS_LIFE: TimeDelta = TimeDelta::minutes(15);
 /// How long a sign-in lasts.
 pub const GRANT_LIFE: TimeDelta = TimeDelta::days(30);
 /// Maximum length of a password to check, in bytes. Longer passwords were never accepted.

@@ -1,12 +1,14 @@
 //! Keeps a process's signing key published, and replaces it once it has been revoked.
 
 use crate::token::Signer;
-use crate::{ACCESS_LIFE, AccountError, SigningKey};
+use crate::{AccountError, SigningKey};
 use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
 use parlor_ports::accounts::AccountStore;
 use std::sync::Arc;
 
+/// How long an access token is valid, unless its sign-in ends first.
+pub const ACCESS_LIFE: TimeDelta = TimeDelta::minutes(15);
 /// How often the public key is republished.
 const PUBLISHED_FOR: TimeDelta = TimeDelta::hours(1);
 

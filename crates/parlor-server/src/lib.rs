@@ -29,7 +29,6 @@ mod library;
 #[doc(hidden)]
 pub mod process;
 #[doc(hidden)]
-pub mod store_note;
 #[doc(hidden)]
 pub mod telemetry;
 #[doc(hidden)]

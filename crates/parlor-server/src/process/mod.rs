@@ -36,6 +36,7 @@ pub mod schedule;
 pub mod server;
 mod stand_ins;
 pub mod steps;
+pub mod store_note;
 mod stored_cards;
 pub mod strangers;
 pub mod wiring;
