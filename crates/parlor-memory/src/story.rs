@@ -20,7 +20,7 @@ use std::time::Duration;
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
 
-/// The longest that an answer waits for a missing summary.
+/// The longest that an answer waits for a missing or outdated summary.
 const STORY_WAIT_MAX: Duration = Duration::from_secs(15);
 /// The number of talks whose setbacks are remembered.
 const SETBACKS_MAX: usize = 10_000;
@@ -70,7 +70,7 @@ impl StoryWriter {
         // The first round may only wait for work that was begun for other listeners.
         for _ in 0..2 {
             let waits =
-                plan.story.has_gap && need.may_wait && !self.setbacks.lock().contains_key(&talk);
+                plan.is_behind && need.may_wait && !self.setbacks.lock().contains_key(&talk);
             let Some(due) = plan.due.take_if(|_| waits) else {
                 break;
             };

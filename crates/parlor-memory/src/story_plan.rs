@@ -2,8 +2,8 @@
 //!
 //! A summary is used only if it was written from exactly the lines that this prompt may have, which its digest shows. So
 //! an edit, a withheld answer, a loaded save or a listener who must not hear a whisper needs no rule of its own here.
-//! The one exception is a story that one person plays alone: there, a summary of the same lines before an edit serves until
-//! a new one is written.
+//! The one exception is a story that one person plays alone: there, a summary of the same lines before an edit serves if a
+//! new one isn't written in time.
 
 use super::reach::{MemoryReach, hearers};
 use super::search::CurrentTalk;
@@ -65,6 +65,8 @@ pub(crate) struct StoryPlan {
     pub(crate) usable: Option<StoryPoint>,
     /// What the prompt needs to know about that summary, without its text.
     pub(crate) story: PromptStory,
+    /// True if the summary is missing, incomplete, or from before an edit.
+    pub(crate) is_behind: bool,
     pub(crate) due: Option<DueStory>,
 }
 
@@ -115,10 +117,11 @@ impl StoryPlan {
         valid.extend(own_valid);
         let covered = valid.last().map_or(0, |(count, _)| *count);
 
-        let mut outdated = Vec::new();
+        // Only the one that reaches furthest may serve, because the others can be from before earlier edits.
+        let mut outdated = None;
         if covered < hidden && reach.reading.search.world.is_solo_story(&current.room) {
-            outdated = matching(&steps, &own, |point| point.outline);
-            outdated.retain(|(count, _)| *count > covered);
+            outdated = matching(&steps, &own, |point| point.outline).pop();
+            outdated.take_if(|(count, _)| *count <= covered);
         }
         let mut candidates = valid.iter().chain(&outdated);
         let furthest = candidates.clone().next_back();
@@ -137,6 +140,7 @@ impl StoryPlan {
                 has_gap: summarized < hidden,
                 ..hearing_of(current, &steps[..summarized])
             },
+            is_behind: covered < hidden,
             due: (covered < soon_hidden)
                 .then(|| DueStory::of(&current.room, calendar, base, &steps[covered..goal])),
         }

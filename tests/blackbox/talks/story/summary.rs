@@ -33,7 +33,7 @@ async fn a_summary_serves_after_an_edit_takes_a_correction_and_goes_with_a_delet
             // A summary with the new words can't be written, so only the old one can serve.
             chat.provider.fail_where(move |asked| {
                 let is_new = is_for_story(asked) && asked.user.contains(content);
-                is_new.then_some(Fault::Status(400))
+                is_new.then_some(Fault::Status(422))
             });
             screen
                 .change_line(&first, json!({ "content": content }))
@@ -81,6 +81,42 @@ async fn a_summary_serves_after_an_edit_takes_a_correction_and_goes_with_a_delet
         assert_eq!(screen.say("Then?").await["answer"]["gap"], true);
         assert!(!chat.last_prompt().contains("torch"));
     }
+}
+
+#[tokio::test]
+async fn an_answer_waits_for_the_summary_of_an_edit_and_an_earlier_edit_is_never_undone() {
+    const FATES: [&str; 3] = ["Gorbald dies", "Gorbald lives", "Gorbald flees"];
+    let chat = start(Setting::Embedded, "llm_context_tokens_max = 4000").await;
+    chat.provider.reply_with(|asked| {
+        let fate = FATES.iter().find(|fate| asked.user.contains(*fate));
+        match fate.filter(|_| is_for_story(asked)) {
+            Some(fate) => format!("In short, {fate}."),
+            None => format!("That is answer {}.", asked.body.to_string().len()),
+        }
+    });
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let options = json!({ "story": true, "separate": true });
+    let screen = Screen::begin(&chat, &ann, "sessions", &["tony-stark"], options).await;
+    let first = screen.say(FATES[0]).await["line"].take();
+    for _ in 0..40 {
+        screen
+            .say(&"We walk on through the rain. ".repeat(30))
+            .await;
+    }
+
+    screen
+        .change_line(&first, json!({ "content": FATES[1] }))
+        .await;
+    let prompt = screen.prompt_for("Well?").await;
+    assert!(prompt.contains("In short, Gorbald lives"), "{prompt}");
+
+    chat.provider
+        .fail_where(|asked| is_for_story(asked).then_some(Fault::Status(422)));
+    screen
+        .change_line(&first, json!({ "content": FATES[2] }))
+        .await;
+    let prompt = screen.prompt_for("And?").await;
+    assert!(prompt.contains("In short, Gorbald lives"), "{prompt}");
 }
 
 #[tokio::test]
