@@ -49,7 +49,7 @@ use crate::past_cache::{PastSource, off_thread};
 use crate::turn::{TalkHistory, TurnContext};
 use metrics::histogram;
 use parlor_model::talks::room::{Privacy, RoomLine};
-use parlor_model::{ChatTask, Name};
+use parlor_model::{ChatTask, HistoryMark, Name};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
@@ -58,7 +58,7 @@ use parlor_ranking::{Embedding, RecallCue};
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::{ChatModel, Embedder, MemoryRoom};
 use parlor_telemetry::metric;
-use parlor_world::prompt::{HistoryStart, PromptMemories};
+use parlor_world::prompt::PromptMemories;
 use parlor_world::{Prompt, World};
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -134,14 +134,12 @@ impl TalkMemory {
         history: &TalkHistory,
         prompt: &mut Prompt,
     ) -> PortResult<AnswerTrace> {
-        let greetings = prompt.memory.len() - history.lines.len();
         let memories = &mut prompt.chat.get_or_insert_default().memories;
         memories.tokens_max = runtime.engine.world().memory.tokens_max;
-        memories.history_start = previous_start(context, history, greetings);
+        let mut room = first_room(model, context, history, prompt).await;
 
         // The summary and the memories depend on which lines are in the prompt, and take some of their room. If that drops
         // another block, they are chosen again.
-        let mut room = model.memory_room(prompt).await;
         let mut meaning = None;
         loop {
             let turn = MemoryTurn {
@@ -210,8 +208,11 @@ impl TalkMemory {
         chat.memories = PromptMemories {
             tokens_max: chat.memories.tokens_max,
             zone: chat.memories.zone,
-            history_start: HistoryStart::Chosen(room.lines_out_of_sight),
-            history_from: first_kept.map_or(0, |line| line.order),
+            history_start: room.lines_out_of_sight,
+            history_from: first_kept.map(|line| HistoryMark {
+                order: line.order,
+                context_tokens: room.context_tokens,
+            }),
             ..memories
         };
 
@@ -377,20 +378,30 @@ pub async fn notebook(
         .await
 }
 
-/// Where the history began for the speaker's previous answer. In the prompt, `greetings` lines come before those of
-/// `history`.
-fn previous_start(
+/// Lays out a prompt whose history begins where it did for the speaker's previous answer, or later. Dropped lines come back
+/// only if the context has grown since.
+async fn first_room(
+    model: &dyn ChatModel,
     context: &TurnContext<'_>,
     history: &TalkHistory,
-    greetings: usize,
-) -> HistoryStart {
+    prompt: &mut Prompt,
+) -> MemoryRoom {
     let lines = &history.lines;
     let previous = lines
         .iter()
         .rfind(|line| line.seat == context.turn.speaker && !line.fallback);
-    let from = previous.map_or(0, |line| line.changes.history_from);
-    let first = lines.iter().position(|line| from > 0 && line.order >= from);
-    HistoryStart::Previous(first.map_or(0, |place| greetings + place))
+
+    if let Some(mark) = previous.and_then(|line| line.changes.history_from) {
+        let greetings = prompt.memory.len() - lines.len();
+        let first = greetings + lines.partition_point(|line| line.order < mark.order);
+        prompt.chat.get_or_insert_default().memories.history_start = first;
+        let room = model.memory_room(prompt).await;
+        if room.context_tokens <= mark.context_tokens {
+            return room;
+        }
+        prompt.chat.get_or_insert_default().memories.history_start = 0;
+    }
+    model.memory_room(prompt).await
 }
 
 /// Returns the reason for a check-in, or else the last consecutive lines of another speaker, up to the one to answer.

@@ -39,6 +39,7 @@ pub use talks::care::LineCare;
 pub use talks::chat_task::ChatTask;
 pub use talks::line_key::{LineKey, LineOrigin};
 pub use talks::session::{
-    AnswerState, AnswerTask, LineChanges, LineEdit, LineMarks, Session, SessionEvent, SessionLine,
+    AnswerState, AnswerTask, HistoryMark, LineChanges, LineEdit, LineMarks, Session, SessionEvent,
+    SessionLine,
 };
 pub use text::name::{InvalidSlug, Name, Slug};

@@ -117,7 +117,7 @@ impl ReplyReader for SpeechReader<'_> {
             marks: LineMarks {
                 is_cut_off: can_go_on,
                 has_story_gap: chat.is_some_and(|chat| chat.memories.story.has_gap),
-                history_from: chat.map_or(0, |chat| chat.memories.history_from),
+                history_from: chat.and_then(|chat| chat.memories.history_from),
                 ..LineMarks::default()
             },
             tokens: Some(reply.tokens),

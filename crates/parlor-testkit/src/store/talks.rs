@@ -7,7 +7,9 @@ use futures::future::join_all;
 use parlor_model::talks::care::{CareLevel, Emergency};
 use parlor_model::talks::plot::LinePlot;
 use parlor_model::talks::room::{Room, RoomLine, TalkChange, TalkOptions};
-use parlor_model::{AccountId, FactId, LineCare, LineEdit, LineMarks, Session, SessionLine};
+use parlor_model::{
+    AccountId, FactId, HistoryMark, LineCare, LineEdit, LineMarks, Session, SessionLine,
+};
 use parlor_ports::memories::PersonMemory;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
 use parlor_ports::session_edits::{LineReplacement, SessionBranch, SessionState};
@@ -246,7 +248,10 @@ pub async fn a_line_keeps_all_its_marks_in_a_chat_and_in_a_room(store: Arc<dyn S
         is_cut_off: true,
         is_unmatched: true,
         has_story_gap: true,
-        history_from: 7,
+        history_from: Some(HistoryMark {
+            order: 7,
+            context_tokens: 8_192,
+        }),
         care: Some(LineCare {
             level: CareLevel::Crisis,
             language: "en".into(),

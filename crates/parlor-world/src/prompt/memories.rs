@@ -4,10 +4,10 @@
 use super::HearingMark;
 use chrono::{DateTime, NaiveDate, Utc};
 use chrono_tz::Tz;
-use parlor_model::LineKey;
 use parlor_model::talks::memory_source::MemorySource;
 use parlor_model::talks::room::Privacy;
 use parlor_model::text::name::Name;
+use parlor_model::{HistoryMark, LineKey};
 use std::collections::{BTreeSet, HashMap};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -41,30 +41,16 @@ pub struct PromptStory {
     pub privacy: Option<Privacy>,
 }
 
-/// The index of the line before which a prompt's history doesn't begin.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum HistoryStart {
-    /// It began there for the speaker's previous answer. This doesn't apply if the history has much more room now.
-    Previous(usize),
-    /// The memories and the summary were chosen for a history that begins there.
-    Chosen(usize),
-}
-
-impl Default for HistoryStart {
-    fn default() -> Self {
-        Self::Chosen(0)
-    }
-}
-
 #[derive(Debug, Clone, Default)]
 pub struct PromptMemories {
     /// The operator's token limit for all memories together.
     pub tokens_max: Option<u32>,
     /// The time zone of the person who asks, if it is known.
     pub zone: Option<Tz>,
-    pub history_start: HistoryStart,
+    /// The index of the line before which the history doesn't begin.
+    pub history_start: usize,
     /// See [`parlor_model::LineChanges::history_from`].
-    pub history_from: u32,
+    pub history_from: Option<HistoryMark>,
     /// A model's summary of the person.
     pub summary: String,
     /// True if the person has played personas, so that the summary and the notebook may be about several people.

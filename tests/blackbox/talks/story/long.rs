@@ -23,8 +23,8 @@ fn entry_start(number: usize) -> String {
 
 /// Starts a server whose model answers in 270 words, and adds a card with examples and a large lorebook. Returns the
 /// card's owner and its id too.
-async fn start_with_card() -> (ModelChat, Guest, String) {
-    let chat = start(Setting::Embedded, "").await;
+async fn start_with_card(settings: &str) -> (ModelChat, Guest, String) {
+    let chat = start(Setting::Embedded, settings).await;
     let answers = AtomicUsize::new(0);
     chat.provider.reply_with(move |asked| {
         if is_summary(asked) {
@@ -67,7 +67,7 @@ fn whole_answers(prompt: &str) -> Vec<usize> {
 #[tokio::test]
 async fn lore_that_is_not_active_takes_no_room_and_summaries_are_rare() {
     for kind in KINDS {
-        let (chat, ann, maren) = start_with_card().await;
+        let (chat, ann, maren) = start_with_card("").await;
         let screen = Screen::begin(&chat, &ann, kind, &[&maren], json!({})).await;
         for turn in 0..TURNS {
             let said = screen.say(&format!("*I row on, mile {turn}.*")).await;
@@ -92,7 +92,7 @@ async fn lore_that_is_not_active_takes_no_room_and_summaries_are_rare() {
 #[tokio::test]
 async fn lore_that_comes_and_goes_arrives_and_never_moves_the_history_back() {
     for kind in KINDS {
-        let (mut chat, ann, maren) = start_with_card().await;
+        let (mut chat, ann, maren) = start_with_card("").await;
         let id = Screen::begin(&chat, &ann, kind, &[&maren], json!({}))
             .await
             .id;
@@ -125,7 +125,7 @@ async fn lore_that_comes_and_goes_arrives_and_never_moves_the_history_back() {
 
 #[tokio::test]
 async fn a_question_gets_its_evidence_beside_a_full_history_and_a_remark_gets_little() {
-    let (chat, ann, maren) = start_with_card().await;
+    let (chat, ann, maren) = start_with_card("").await;
     let screen = Screen::begin(&chat, &ann, "sessions", &[&maren], json!({})).await;
     screen.say("*I hide the compass in the flour sack.*").await;
     let mut words = Vec::new();
@@ -146,4 +146,28 @@ async fn a_question_gets_its_evidence_beside_a_full_history_and_a_remark_gets_li
         let prompt = screen.prompt_for("Where did I hide the compass?").await;
         assert!(prompt.contains("flour sack"), "{prompt}");
     }
+}
+
+#[tokio::test]
+async fn a_larger_context_brings_lines_back() {
+    let (mut chat, ann, maren) = start_with_card("llm_context_tokens_max = 8192").await;
+    let screen = Screen::begin(&chat, &ann, "sessions", &[&maren], json!({})).await;
+    for turn in 1..TURNS {
+        screen.say(&format!("*I row on, mile {turn}.*")).await;
+    }
+    let id = screen.id;
+    let before = whole_answers(&chat.last_prompt()).len();
+
+    let file = chat.scratch.dir().join("parlor.toml");
+    let settings = std::fs::read_to_string(&file).unwrap();
+    std::fs::write(file, settings.replace("= 8192", "= 16384")).unwrap();
+    chat.crash_and_restart().await;
+    let screen = Screen {
+        chat: &chat,
+        who: &ann,
+        kind: "sessions",
+        id,
+    };
+    let after = whole_answers(&screen.prompt_for("*I rest.*").await).len();
+    assert!(after > before + 5, "{before}, then {after}");
 }

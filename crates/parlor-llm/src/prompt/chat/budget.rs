@@ -17,7 +17,6 @@ use crate::tokens::{estimate, head};
 use parlor_cards::lore::{LoreBudget, LorePlace};
 use parlor_services::dialect::PersonaOverflow;
 use parlor_world::Prompt;
-use parlor_world::prompt::HistoryStart;
 
 /// The lines get at least 1/n of the context.
 const HISTORY_SHARE: usize = 5;
@@ -197,19 +196,8 @@ impl<'a> ChatLayout<'a> {
             .saturating_sub(self.essential_memory_tokens())
             .max(least.min(shared));
 
-        let (mut first, is_chosen) = match self.chat.memories.history_start {
-            HistoryStart::Previous(first) => (first, false),
-            HistoryStart::Chosen(first) => (first, true),
-        };
+        let first = self.chat.memories.history_start;
         let mut costs: Vec<_> = self.costs_from(first).collect();
-        if !is_chosen
-            && first > 0
-            && costs.iter().sum::<usize>() < self.budget.history / HISTORY_SHARE
-        {
-            first = 0;
-            costs = self.costs_from(first).collect();
-        }
-
         let dropped = self.trimming().first_kept(&costs);
         self.lines_out_of_sight = first + dropped;
         self.line_tokens = costs.split_off(dropped);

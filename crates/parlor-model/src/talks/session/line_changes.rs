@@ -10,6 +10,15 @@ use uuid::Uuid;
 /// Maximum number of versions kept of a line; the oldest are dropped.
 pub const VERSIONS_MAX: usize = 20;
 
+/// Where the history in a prompt began.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HistoryMark {
+    /// The order of its first line.
+    pub order: u32,
+    /// The most tokens that the prompt could have.
+    pub context_tokens: u32,
+}
+
 /// The edits that have been made to a line, and the line's effects on the plot.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -43,9 +52,9 @@ pub struct LineChanges {
     /// The versions whose prompt had neither some earlier lines of the talk nor a summary of them.
     #[serde(skip_serializing_if = "MarkedVersions::is_empty")]
     pub story_gap: MarkedVersions,
-    /// For a model's answer: the order of the first line in its latest prompt, or 0 if no line had to be dropped.
-    #[serde(skip_serializing_if = "super::is_zero")]
-    pub history_from: u32,
+    /// Set for a model's answer if its latest prompt had no room for the oldest lines.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub history_from: Option<HistoryMark>,
     /// Set while its text comes from [`LineEdit::Amend`]: the digest by which summaries know that text. The stores' triggers
     /// read this field.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -1,6 +1,6 @@
 //! What is known about a new line besides its words.
 
-use super::line_changes::LineChanges;
+use super::line_changes::{HistoryMark, LineChanges};
 use super::line_plot::LinePlot;
 use crate::talks::care::LineCare;
 use serde::{Deserialize, Serialize};
@@ -23,8 +23,8 @@ pub struct LineMarks {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_story_gap: bool,
     /// See [`LineChanges::history_from`].
-    #[serde(skip_serializing_if = "super::is_zero")]
-    pub history_from: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub history_from: Option<HistoryMark>,
     /// Set on the lines of a painful stretch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,

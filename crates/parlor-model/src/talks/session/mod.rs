@@ -5,7 +5,7 @@ mod line_changes;
 mod line_marks;
 pub(crate) mod line_plot;
 
-pub use line_changes::{LineChanges, LineEdit, VERSIONS_MAX};
+pub use line_changes::{HistoryMark, LineChanges, LineEdit, VERSIONS_MAX};
 pub use line_marks::LineMarks;
 
 use crate::conversations::conversation::{ConversationStatus, SpeakerRole};
