@@ -199,6 +199,7 @@ impl StoryVariant {
             .filter(|call| is_late(call))
             .map(|call| estimate(call.new_part(calls)))
             .sum();
+
         let figures = [
             (
                 "whole answers in the prompt",
@@ -213,9 +214,9 @@ impl StoryVariant {
                 Some(Target::AtMost(6.0)),
             ),
             (
-                "begins as an earlier prompt did",
+                "begins as the prompt before did",
                 "%",
-                mean(&|call| call.repeated_percent(calls)),
+                mean(&|call| call.repeated_percent(&answers)),
                 Some(Target::AtLeast(65.0)),
             ),
             (
@@ -231,6 +232,7 @@ impl StoryVariant {
                 None,
             ),
         ];
+
         for (what, unit, value, target) in figures {
             let figure = Figure::new(format!("{}: {what}", self.name), unit, spread(&[value]));
             report.add(match target.filter(|_| self.name == USUAL.name) {
@@ -295,15 +297,34 @@ impl StoryCall {
 
     /// What follows the longest beginning that the prompt shares with one of an earlier turn.
     fn new_part(&self, calls: &[Self]) -> &str {
-        let earlier = calls.iter().filter(|other| other.turn < self.turn);
-        let shared = earlier.map(|other| {
-            let pairs = other.prompt.bytes().zip(self.prompt.bytes());
-            pairs.take_while(|(one, other)| one == other).count()
-        });
-        &self.prompt[self.prompt.floor_char_boundary(shared.max().unwrap_or(0))..]
+        let shared = calls
+            .iter()
+            .filter(|other| other.turn < self.turn)
+            .map(|other| self.bytes_shared_with(other))
+            .max();
+        &self.prompt[self.prompt.floor_char_boundary(shared.unwrap_or(0))..]
     }
 
-    fn repeated_percent(&self, calls: &[Self]) -> f64 {
-        100.0 - 100.0 * self.new_part(calls).len() as f64 / self.prompt.len() as f64
+    /// How much of the prompt is the beginning of the same character's prompt before it.
+    fn repeated_percent(&self, answers: &[&Self]) -> f64 {
+        let shared = answers
+            .iter()
+            .rfind(|other| other.turn < self.turn && other.speaker() == self.speaker())
+            .map_or(0, |other| self.bytes_shared_with(other));
+        100.0 * shared as f64 / self.prompt.len() as f64
+    }
+
+    /// The prompt's first sentence, which names the character.
+    fn speaker(&self) -> Option<&str> {
+        self.prompt.split('.').next()
+    }
+
+    fn bytes_shared_with(&self, other: &Self) -> usize {
+        other
+            .prompt
+            .bytes()
+            .zip(self.prompt.bytes())
+            .take_while(|(one, other)| one == other)
+            .count()
     }
 }
