@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn processes_with_one_directory_get_the_same_successor_and_keep_it_after_a_restart() {
+    fn processes_with_one_directory_get_the_same_new_key_and_keep_it_after_a_restart() {
         let directory = tempfile::tempdir().unwrap();
         let old = SigningKey::load_or_make(directory.path()).unwrap();
 

@@ -48,7 +48,8 @@ async fn publish(api: &Api) {
 }
 
 #[tokio::test]
-async fn rotating_locks_out_forged_tokens_and_their_connections_without_a_restart() {
+async fn rotating_the_signing_key_locks_out_forged_tokens_and_their_connections_without_a_restart()
+{
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let data_dir = scratch.dir().join("data");
     let server = scratch.up(&[]).await;
@@ -98,7 +99,7 @@ async fn a_restored_backup_and_a_deleted_file_leave_no_trust_in_the_old_key() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test-all"]
-async fn rotating_reaches_every_machine_also_one_that_is_not_running() {
+async fn rotating_the_signing_key_reaches_every_machine_also_one_that_is_not_running() {
     let scratch = Scratch::for_people(Setting::Shared).await;
     let other_dir = scratch.dir().join("other");
     let start_other = async || {
@@ -120,6 +121,7 @@ async fn rotating_reaches_every_machine_also_one_that_is_not_running() {
         publish(&api).await;
         (server, api)
     };
+
     let server = scratch.up(&[&scratch.shared_cache()]).await;
     let api = server.api().await;
     let ann = Signed::up(&api, "ann").await;

@@ -39,7 +39,7 @@ async fn say(api: &Api, who: &Guest, path: &str, content: &str) -> Value {
 }
 
 #[tokio::test]
-async fn a_script_urges_the_call_in_every_talk_until_the_care_ends() {
+async fn a_script_urges_an_emergency_call_in_every_talk_until_the_care_ends() {
     let (_dir, _server, api) = bundled("friends", &[]).await;
     for (name, kind, report, danger) in [
         ("Ann", "sessions", REPORT, Danger::Medical),
