@@ -71,8 +71,11 @@ impl Crisis {
 
 /// One of `answers`, preferring those that are not in `said`.
 pub(crate) fn unsaid<'a>(answers: &[&'a str], said: &[&str], dice: &Dice) -> Option<&'a str> {
-    let is_new = |answer: &&str| !said.contains(answer);
-    let new: Vec<_> = answers.iter().copied().filter(is_new).collect();
+    let new: Vec<_> = answers
+        .iter()
+        .copied()
+        .filter(|answer| !said.contains(answer))
+        .collect();
     let choice = if new.is_empty() { answers } else { &new };
     dice.roll("gentle").pick(choice).copied()
 }

@@ -126,13 +126,16 @@ impl<'a> ModelCall<'a> {
         }
 
         let entered = Instant::now();
-        let slot = gate.queue.enter(model, self.request.rank).await;
-        let slot = slot.map_err(|wait| {
-            let what = "has asked for a long pause; ask less often, or raise the quota";
-            client
-                .error(ModelFault::RateLimited, what)
-                .with_retry_after(Some(wait))
-        })?;
+        let slot = gate
+            .queue
+            .enter(model, self.request.rank)
+            .await
+            .map_err(|wait| {
+                let what = "has asked for a long pause; ask less often, or raise the quota";
+                client
+                    .error(ModelFault::RateLimited, what)
+                    .with_retry_after(Some(wait))
+            })?;
         let sent = Instant::now();
         self.queued += sent - entered;
 

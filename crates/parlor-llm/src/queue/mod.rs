@@ -135,12 +135,13 @@ impl QueueState {
     }
 
     fn model(&mut self, name: &str) -> &mut ModelQueue {
-        let new = || ModelQueue {
-            rate: RateLimitPause::new(Instant::now()),
-            waiting: BTreeMap::new(),
-            under_way: 0,
-        };
-        self.models.entry(name.to_owned()).or_insert_with(new)
+        self.models
+            .entry(name.to_owned())
+            .or_insert_with(|| ModelQueue {
+                rate: RateLimitPause::new(Instant::now()),
+                waiting: BTreeMap::new(),
+                under_way: 0,
+            })
     }
 
     fn turn_of(&mut self, model: &str, key: QueueKey, now: Instant) -> QueueTurn {

@@ -71,18 +71,19 @@ pub(super) fn in_home(path: &Path) -> anyhow::Result<PathBuf> {
     Ok(home.join(rest))
 }
 
+fn has_data(path: &Path) -> bool {
+    path.is_file()
+        || path
+            .read_dir()
+            .is_ok_and(|mut files| files.next().is_some())
+}
+
 fn in_home_unless_used(
     key: &str,
     path: &Path,
     warnings: &mut Vec<String>,
 ) -> anyhow::Result<PathBuf> {
-    let has_data = || {
-        path.is_file()
-            || path
-                .read_dir()
-                .is_ok_and(|mut files| files.next().is_some())
-    };
-    if !path.starts_with("~") || !has_data() {
+    if !path.starts_with("~") || !has_data(path) {
         return in_home(path);
     }
 

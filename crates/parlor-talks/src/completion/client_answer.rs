@@ -54,9 +54,10 @@ fn with_token_counts(mut said: Utterance, prepared: &PreparedAnswer) -> Characte
         said.text.truncate(end);
     }
 
-    let estimated = || TokenCount::new(prompt_tokens(prompt) as u64, estimate(&said.text) as u64);
     CharacterAnswer {
-        tokens: said.tokens.unwrap_or_else(estimated),
+        tokens: said.tokens.unwrap_or_else(|| {
+            TokenCount::new(prompt_tokens(prompt) as u64, estimate(&said.text) as u64)
+        }),
         ending: match &said {
             said if said.is_filtered => AnswerEnding::Filtered,
             said if said.is_cut => AnswerEnding::Cut,

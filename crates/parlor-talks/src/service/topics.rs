@@ -180,8 +180,10 @@ fn prompt_in(
     });
 
     // A statement that another character at the table has missed calls for care, too.
-    let is_missed = |line: &RoomLine| line.account == Some(account) && line.changes.is_unmatched();
-    let tact = if lines.iter().any(is_missed) {
+    let has_missed = lines
+        .iter()
+        .any(|line| line.account == Some(account) && line.changes.is_unmatched());
+    let tact = if has_missed {
         Tact::Careful
     } else {
         Tact::Usual

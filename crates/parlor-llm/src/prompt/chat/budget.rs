@@ -65,8 +65,12 @@ impl<'a> ChatLayout<'a> {
             return 0;
         }
 
-        let constant = prompt.lore.iter().filter(|lore| lore.constant);
-        let constant: usize = constant.map(|lore| estimate(&lore.text)).sum();
+        let constant: usize = prompt
+            .lore
+            .iter()
+            .filter(|lore| lore.constant)
+            .map(|lore| estimate(&lore.text))
+            .sum();
         let of_lore = constant.saturating_sub(LoreBudget::within(context, persona).constant_tokens);
         of_lore.max(Self::of_required_parts(prompt, limits).budget.shortfall)
     }

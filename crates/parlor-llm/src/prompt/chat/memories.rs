@@ -326,17 +326,22 @@ impl ChatLayout<'_> {
             standing = DatedLines::new(self);
             let standing_room = self.standing_room(estimate(&summary));
             standing.fill(&memories.standing, standing_room.min(left));
+
             // A long line may appear twice, because a different part of it may be relevant.
             let mut placed: HashSet<_> = standing
                 .lines()
                 .map(|line| (line.key, &line.text))
                 .collect();
-            let others = memories.relevant.iter().chain(&memories.standing);
-            let others = others.filter(|line| placed.insert((line.key, &line.text)));
-            let mut others: Vec<_> = others.collect();
+            let mut others: Vec<_> = memories
+                .relevant
+                .iter()
+                .chain(&memories.standing)
+                .filter(|line| placed.insert((line.key, &line.text)))
+                .collect();
             if !self.is_asked() {
                 keep_best_from_here(&mut others);
             }
+
             let free = self
                 .question_room_beside(self.tokens_in_sight())
                 .saturating_sub(taken + standing.tokens);
