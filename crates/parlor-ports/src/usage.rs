@@ -15,9 +15,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// Upper bounds of the latency buckets, in milliseconds. One extra bucket holds anything slower.
-pub const LATENCY_MS: [u64; 19] = [
+pub const LATENCY_MS: [u64; 30] = [
     25, 50, 100, 150, 200, 300, 400, 500, 750, 1_000, 1_500, 2_000, 3_000, 5_000, 7_500, 10_000,
-    15_000, 30_000, 60_000,
+    15_000, 30_000, 60_000, 75_000, 90_000, 120_000, 150_000, 180_000, 240_000, 300_000, 450_000,
+    600_000, 900_000, 1_800_000,
 ];
 pub const LATENCY_BUCKETS: usize = LATENCY_MS.len() + 1;
 
@@ -191,13 +192,26 @@ impl Latency {
         let mut before = 0;
         for (slot, in_bucket) in self.buckets.iter().enumerate() {
             if before + in_bucket >= rank {
-                let low = slot.checked_sub(1).map_or(0, |below| LATENCY_MS[below]);
-                let high = LATENCY_MS.get(slot).copied().unwrap_or(low);
+                let Some(high) = LATENCY_MS.get(slot) else {
+                    return Some(self.mean_of_slowest_ms());
+                };
+                let low = lower_bound_ms(slot);
                 return Some(low + (high - low) * (rank - before) / in_bucket.max(&1));
             }
             before += in_bucket;
         }
         None
+    }
+
+    /// The last bucket has no upper bound, so its replies are given the time that the others leave of the sum. It also holds
+    /// the replies of over a minute that earlier versions have counted.
+    fn mean_of_slowest_ms(&self) -> u64 {
+        let of_others: u64 = LATENCY_MS
+            .iter()
+            .enumerate()
+            .map(|(slot, high)| self.buckets[slot] * lower_bound_ms(slot).midpoint(*high))
+            .sum();
+        (self.sum_us / 1_000).saturating_sub(of_others) / self.buckets[LATENCY_MS.len()].max(1)
     }
 
     fn add(&mut self, other: &Self) {
@@ -206,6 +220,10 @@ impl Latency {
         }
         self.sum_us = self.sum_us.saturating_add(other.sum_us);
     }
+}
+
+fn lower_bound_ms(slot: usize) -> u64 {
+    slot.checked_sub(1).map_or(0, |below| LATENCY_MS[below])
 }
 
 /// Usage figures for a model.
@@ -423,7 +441,16 @@ mod tests {
         assert_eq!(latency.quantile_ms(0.5), Some(50));
         assert_eq!(latency.quantile_ms(0.99), Some(99));
         latency.record(Duration::from_secs(3_600));
-        assert_eq!(latency.quantile_ms(1.0), Some(60_000));
+        assert_eq!(latency.quantile_ms(1.0), Some(3_600_075));
+    }
+
+    #[test]
+    fn quantiles_follow_replies_that_take_minutes() {
+        let mut latency = Latency::default();
+        latency.record(Duration::from_secs(113));
+        latency.record(Duration::from_secs(235));
+        assert_eq!(latency.quantile_ms(0.5), Some(120_000));
+        assert_eq!(latency.quantile_ms(0.99), Some(240_000));
     }
 
     #[test]
