@@ -6,7 +6,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use serde_json::Value;
 
-/// Finds problems in a decision that matches its schema: a person who is not here, a place that does not exist. Its
+/// Finds problems in a decision that its schema can't express, such as a scene with too many words. Its
 /// message goes to the model and to the logs, so it must not repeat anything that the model wrote.
 pub type Check = Arc<dyn Fn(&Value) -> Result<(), String> + Send + Sync>;
 
@@ -48,31 +48,6 @@ impl DecisionRequest {
         self.checks.push(Arc::new(check));
         self
     }
-
-    /// Adds a check that the string at `pointer` (RFC 6901: `/to`), or each string of a list there, is one of
-    /// `allowed`. An absent or null value passes, because the schema says what is required.
-    #[must_use]
-    pub fn only(self, pointer: &str, allowed: Vec<String>) -> Self {
-        let pointer = pointer.to_owned();
-        self.checked(move |decision| {
-            let is_allowed = |value: &Value| match value {
-                Value::Null => true,
-                Value::String(name) => allowed.contains(name),
-                _ => false,
-            };
-
-            let is_valid = match decision.pointer(&pointer) {
-                None => true,
-                Some(Value::Array(list)) => list.iter().all(is_allowed),
-                Some(value) => is_allowed(value),
-            };
-            if is_valid {
-                Ok(())
-            } else {
-                Err(format!("{pointer} must be one of: {}", allowed.join(", ")))
-            }
-        })
-    }
 }
 
 impl fmt::Debug for DecisionRequest {
@@ -102,29 +77,4 @@ pub trait DecisionModel: Send + Sync {
     /// answer the model is told what was wrong and asked once more. Not idempotent: asking again may decide
     /// differently, so the caller must keep the decision that it used.
     async fn decide(&self, question: &DecisionRequest) -> Result<Value, DecisionError>;
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use serde_json::json;
-
-    #[test]
-    fn a_restricted_field_accepts_only_the_allowed_names_or_no_value() {
-        let question =
-            DecisionRequest::new("move", "", "", json!({})).only("/to", vec!["Ross".into()]);
-        let check = |decision: Value| question.checks[0](&decision);
-
-        assert_eq!(check(json!({"to": "Ross"})), Ok(()));
-        assert_eq!(check(json!({"to": null})), Ok(()));
-        assert_eq!(check(json!({})), Ok(()));
-        assert_eq!(check(json!({"to": ["Ross", "Ross"]})), Ok(()));
-        for nonsense in [
-            json!({"to": "Gandalf"}),
-            json!({"to": 7}),
-            json!({"to": ["Ross", 1]}),
-        ] {
-            assert_eq!(check(nonsense), Err("/to must be one of: Ross".to_owned()));
-        }
-    }
 }

@@ -35,12 +35,10 @@ pub struct TravelQuestion {
     here: String,
     /// Where one can go, and what is to be decided.
     task: String,
-    /// Shape of the answer.
+    /// Shape of the answer. It lists who may go, and the possible destinations.
     pub schema: Value,
     /// Who may go.
     pub people: Vec<String>,
-    /// The possible destinations.
-    pub places: Vec<String>,
 }
 
 impl TravelQuestion {
@@ -107,9 +105,8 @@ pub fn question_of(
         setting: setting(stop, travel),
         here,
         task,
-        schema: schema(travel),
+        schema: schema(travel, &free, &open),
         people: free.into_iter().map(Into::into).collect(),
-        places: open.iter().map(|place| place.name.clone()).collect(),
     }
 }
 
@@ -218,14 +215,15 @@ fn way(stop: &Stop<'_>, place: &Place) -> String {
     }
 }
 
-fn schema(travel: &Travel) -> Value {
+fn schema(travel: &Travel, people: &[Name], places: &[&Arc<Place>]) -> Value {
+    let places: Vec<_> = places.iter().map(|place| &place.name).collect();
     let line = |max: usize| json!({"type": "string", "minLength": 1, "maxLength": max});
     json!({
         "type": "object",
         "properties": {
-            "go": {"type": "array", "items": line(120), "minItems": 1,
+            "go": {"type": "array", "items": {"type": "string", "enum": people}, "minItems": 1,
                 "maxItems": travel.group_max, "uniqueItems": true},
-            "to": line(120),
+            "to": {"type": "string", "enum": places},
             "scene": line(SCENE_CHARS_MAX),
             "consequence": line(120),
         },

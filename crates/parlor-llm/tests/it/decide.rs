@@ -14,7 +14,7 @@ use super::support::{client, options};
 fn question() -> DecisionRequest {
     let schema = json!({
         "type": "object", "additionalProperties": false, "required": ["to", "why"],
-        "properties": {"to": {"type": "string"}, "why": {"type": "string"}},
+        "properties": {"to": {"type": "string", "enum": ["Ross", "Rachel"]}, "why": {"type": "string"}},
     });
     DecisionRequest::new(
         "next",
@@ -22,7 +22,6 @@ fn question() -> DecisionRequest {
         "Who speaks next?",
         schema,
     )
-    .only("/to", vec!["Ross".to_owned(), "Rachel".to_owned()])
 }
 
 /// A provider that gives these replies in order, then repeats the last.
@@ -61,7 +60,7 @@ async fn an_invalid_decision_is_requested_once_more_with_the_reason() {
         ("{\"to\": \"Ross\"}", "rule 'required'"),
         (
             "{\"to\": \"Gandalf\", \"why\": \"\"}",
-            "must be one of: Ross, Rachel",
+            "at '/to' it breaks the schema's rule 'enum'",
         ),
     ] {
         let replies: &[&str] = vec![nonsense, "{\"to\": \"Ross\", \"why\": \"\"}"].leak();

@@ -559,8 +559,6 @@ async fn narrate(
 fn question(asked: TravelQuestion, before: &str) -> DecisionRequest {
     let text = asked.text(before);
     DecisionRequest::new("next_move", &asked.setting, &text, asked.schema)
-        .only("/go", asked.people)
-        .only("/to", asked.places)
         .checked(|answer| TravelChoice::read(answer).map(|_| ()))
 }
 
