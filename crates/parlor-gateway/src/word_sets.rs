@@ -26,7 +26,7 @@ fn one_of(words: &[&str]) -> RefOr<Schema> {
 word_sets! {
     AccountRoleName: "user", "admin";
     AnswerStateName: "writing", "slow", "stopped", "broken_off", "cut_off", "too_slow", "refused", "unavailable", "out_of_budget";
-    AnswerCauseName: "bad_key", "unknown_model", "no_credit", "rate_limited", "bad_request", "filtered", "line_filtered", "prompt_filtered", "out_of_bounds";
+    AnswerCauseName: "bad_key", "unknown_model", "no_credit", "rate_limited", "bad_request", "filtered", "line_filtered", "prompt_filtered", "out_of_bounds", "outdated";
     TimelineOrderName: "time", "interest";
     BotRequestName: "register", "list", "inboxes", "renew", "leave", "open", "say", "post", "reply", "repost", "like", "follow", "unfollow", "feed", "profile", "posts", "replies", "timeline", "trends";
     VisibilityName: "public", "unlisted", "private";

@@ -109,6 +109,7 @@ pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
             "Waiting for the answer: it is slow to come, or others are ahead. You can wait, or stop it."
         }
         AnswerState::Stopped => "You have stopped the answer.",
+        AnswerState::Outdated => "The talk has moved on.",
         AnswerState::BrokenOff => "The model broke off. Have it continue, or try again.",
         AnswerState::CutOff => {
             "The answer was cut off at its length limit (reply_tokens_max), or by the provider."

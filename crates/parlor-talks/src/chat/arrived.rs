@@ -80,7 +80,7 @@ impl ChatParts {
             return Ok(appended);
         }
 
-        self.notify_status(line.session, AnswerState::Stopped, true)
+        self.notify_status(line.session, AnswerState::Outdated, true)
             .await;
         if let Some(world) = worlds.get(&request.world)
             && let Some(me) = world.character(&request.recipient)

@@ -72,7 +72,12 @@ impl RoomHost {
         let progress = TurnProgress::new(local, turn);
         let written = self.write(&room, &progress).await?;
 
-        let end = match progress.interruption() {
+        let interruption = progress.interruption();
+        let why_unwanted = match interruption {
+            Some(Interruption::Stopped(_)) => AnswerState::Stopped,
+            _ => AnswerState::Outdated,
+        };
+        let end = match interruption {
             None => written,
             Some(Interruption::Overtaken) => TurnEnd::Void,
             Some(Interruption::Outdated | Interruption::Stopped(None)) => TurnEnd::Unwanted,
@@ -96,7 +101,7 @@ impl RoomHost {
                 drop_turn(local, turn).await
             }
             TurnEnd::Unwanted => {
-                send(AnswerState::Stopped, true);
+                send(why_unwanted, true);
                 Ok(())
             }
             TurnEnd::Again => Ok(()),
@@ -194,13 +199,13 @@ impl RoomHost {
 
         // Another answer has changed the values meanwhile. The turn is still pending, so it is taken again.
         if let Err(TalkError::OutOfBounds(_)) = settled {
-            send(AnswerState::Stopped, true);
+            send(AnswerState::Outdated, true);
             return Ok(());
         }
         let known = settled?;
 
         if !is_said {
-            send(AnswerState::Stopped, true);
+            send(AnswerState::Outdated, true);
         }
         // Someone has sent a line of their own with the same id.
         match known {
@@ -248,7 +253,7 @@ async fn settle_rewrite(
     let turns = &local.room()?.state.turns;
     let is_again = turns.iter().any(|other| other.rewrites == Some(line));
     if !is_changed && !is_again {
-        send(said.trouble.unwrap_or(AnswerState::Stopped), true);
+        send(said.trouble.unwrap_or(AnswerState::Outdated), true);
     }
     Ok(())
 }

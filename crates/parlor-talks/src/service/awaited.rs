@@ -134,7 +134,7 @@ impl AwaitedAnswer {
                 self.line = NamedRoomLine::clone(changed);
             }
             TalkUpdate::Status {
-                state: AnswerState::Stopped,
+                state: AnswerState::Stopped | AnswerState::Outdated,
                 is_over: true,
             } if self.begins_again(store).await == Ok(true) => {}
             &TalkUpdate::Status { state, is_over } => {
@@ -142,7 +142,7 @@ impl AwaitedAnswer {
                 // In a room it may be another's answer that is over, or one of several.
                 match &mut self.sign {
                     AnswerSign::Turns { is_discarded, .. } => {
-                        *is_discarded = is_over && state == AnswerState::Stopped;
+                        *is_discarded = is_over && state.general() == AnswerState::Stopped;
                     }
                     _ => self.is_over = is_over,
                 }
@@ -204,7 +204,10 @@ impl AwaitedAnswer {
         }
         if found.pending.is_empty() {
             let is_said = |turn: &MessageId| self.answers.iter().any(|one| one.line.id == *turn);
-            if *is_discarded && !self.answers.is_empty() && expected.iter().all(is_said) {
+            // Nothing has gone wrong if a character who went on has given way to a person.
+            let is_complete =
+                expected.iter().all(is_said) || self.state == Some(AnswerState::Outdated);
+            if *is_discarded && !self.answers.is_empty() && is_complete {
                 self.state = None;
             }
             self.end();

@@ -4171,7 +4171,7 @@ export interface components {
             warnings: string[];
         };
         /** @enum {string} */
-        AnswerCauseName: "bad_key" | "unknown_model" | "no_credit" | "rate_limited" | "bad_request" | "filtered" | "line_filtered" | "prompt_filtered" | "out_of_bounds";
+        AnswerCauseName: "bad_key" | "unknown_model" | "no_credit" | "rate_limited" | "bad_request" | "filtered" | "line_filtered" | "prompt_filtered" | "out_of_bounds" | "outdated";
         /** @description The size and cost of a typical answer, once a talk or its past is long enough to fill the prompt. */
         AnswerEstimate: {
             /**

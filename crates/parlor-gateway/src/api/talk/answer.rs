@@ -36,7 +36,7 @@ pub(crate) struct AnsweredLine {
     state: Option<AnswerState>,
     /// The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
     /// `bad_request`; or, for a provider's content filter, `filtered`, `line_filtered` or `prompt_filtered`. With `out_of_bounds`,
-    /// your values have changed while a new version was written.
+    /// your values have changed while a new version was written. With `outdated`, the talk has changed or moved on.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<crate::word_sets::AnswerCauseName>)]
     cause: Option<AnswerState>,
@@ -66,7 +66,7 @@ pub(crate) struct AnsweredRoomLine {
     state: Option<AnswerState>,
     /// The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
     /// `bad_request`; or, for a provider's content filter, `filtered`, `line_filtered` or `prompt_filtered`. With `out_of_bounds`,
-    /// your values have changed while a new version was written.
+    /// your values have changed while a new version was written. With `outdated`, the talk has changed or moved on.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<crate::word_sets::AnswerCauseName>)]
     cause: Option<AnswerState>,

@@ -233,6 +233,8 @@ pub enum AnswerState {
     PromptFiltered,
     /// The player's values have changed while a new version was written, and no longer allow it.
     OutOfBounds,
+    /// It was dropped because the talk has changed or moved on, and not because anybody stopped it.
+    Outdated,
 }
 
 impl AnswerState {
@@ -245,6 +247,7 @@ impl AnswerState {
                 Self::Unavailable
             }
             Self::NoCredit => Self::OutOfBudget,
+            Self::Outdated => Self::Stopped,
             Self::Filtered | Self::LineFiltered | Self::PromptFiltered | Self::OutOfBounds => {
                 Self::Refused
             }

@@ -401,7 +401,7 @@ async fn wait_for(
     }
     let has_failed = state.is_some_and(|state| {
         !matches!(
-            state,
+            state.general(),
             AnswerState::Writing | AnswerState::Slow | AnswerState::Stopped
         )
     });

@@ -190,19 +190,20 @@ impl Responder {
                 continue;
             }
 
-            let again = match stream_answer(parts, said, event.time, history, &prepared).await {
+            let (again, why) = match stream_answer(parts, said, event.time, history, &prepared)
+                .await
+            {
                 Ok(answer) => return answer.map(Some),
                 Err(Interruption::Stopped(Some(seen))) => return Ok(Some(Utterance::new(seen))),
                 Err(Interruption::Overtaken) => return Ok(None),
-                Err(Interruption::Stopped(None)) => None,
-                Err(Interruption::Outdated) => {
-                    SessionHistory::load(parts, world, said, speaker).await
-                }
+                Err(Interruption::Stopped(None)) => (None, AnswerState::Stopped),
+                Err(Interruption::Outdated) => (
+                    SessionHistory::load(parts, world, said, speaker).await,
+                    AnswerState::Outdated,
+                ),
             };
 
-            parts
-                .notify_status(session, AnswerState::Stopped, true)
-                .await;
+            parts.notify_status(session, why, true).await;
             let Some(again) = again else {
                 return Ok(None);
             };
