@@ -45,6 +45,8 @@ use uuid::Uuid;
 
 /// Maximum number of times that one line of a person is passed on.
 pub const GOSSIP_LINES_MAX: u32 = 3;
+/// The most lines that follow one line of a person, unless the world sets `lines_max`.
+const LINES_MAX_DEFAULT: u32 = 4;
 /// Maximum number of pending turns per room. Lines beyond that get no answer.
 const TURNS_MAX: usize = 32;
 /// For this many lines after one that mentions a crisis, characters only answer.
@@ -249,6 +251,19 @@ impl RoomRules {
         }
     }
 
+    /// Lets nobody go on after the pending answers, because lines are slow to come. A world that sets `lines_max` gets its
+    /// lines however long they take.
+    pub fn keep_to_answers(&self, room: &mut Room) {
+        if self.settings.lines_max.is_some() {
+            return;
+        }
+        for turn in &mut room.state.turns {
+            if turn.kind != RoomTurnKind::Gossip {
+                turn.lines_left = 0;
+            }
+        }
+    }
+
     /// Adds a turn's line and plans the next turn. Returns `None` and changes nothing if the turn is no longer
     /// pending, or can't be taken now.
     pub fn settle(
@@ -322,7 +337,7 @@ impl RoomRules {
             let dice = self.dice(room, line);
             speakers.extend(stake::keenest(room, line, &listeners, bar, dice));
         }
-        let lines_max = self.settings.lines_max;
+        let lines_max = self.settings.lines_max.unwrap_or(LINES_MAX_DEFAULT);
         speakers.truncate(lines_max as usize);
         if speakers.is_empty() {
             // People who have turned to each other are no longer talking with a character.

@@ -16,9 +16,11 @@ use std::time::Duration;
 pub struct Rooms {
     /// False switches rooms off, also in a world in which people talk with characters.
     pub allowed: bool,
-    /// The most lines that characters say at the table in response to one line of a person.
-    #[schemars(range(min = 1, max = 20))]
-    pub lines_max: u32,
+    /// The most lines that characters say at the table in response to one line of a person. Default: 4, but after an answer
+    /// that took over 20 seconds, only those who were addressed answer.
+    #[schemars(with = "u32", range(min = 1, max = 20))]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lines_max: Option<u32>,
     /// The pause between two lines of characters; the first answer comes at once.
     #[schemars(with = "String")]
     pub pause: Pace,
@@ -39,7 +41,7 @@ impl Default for Rooms {
     fn default() -> Self {
         Self {
             allowed: true,
-            lines_max: 4,
+            lines_max: None,
             pause: Pace::new(Duration::from_secs(2)),
             people_max: 16,
             characters_max: 16,

@@ -20,6 +20,7 @@ mod local;
 mod new_room;
 mod progress;
 mod service;
+mod slow_tables;
 mod source;
 mod speaker;
 mod story;
@@ -42,6 +43,7 @@ use parlor_ports::store::TalkStore;
 use parlor_runtime::WorldRuntime;
 use parlor_runtime::lease::HeldLease;
 use parlor_services::talk::error::TalkError;
+use slow_tables::SlowTables;
 use source::RoomHub;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -71,6 +73,7 @@ struct RoomHost {
     lease: HeldLease,
     /// The paused worlds, whose characters don't speak.
     paused: Mutex<HashSet<Slug>>,
+    slow_tables: SlowTables,
 }
 
 impl RoomService {
@@ -97,6 +100,7 @@ impl RoomService {
             hub: Arc::new(RoomHub::new(connections)),
             lease: HeldLease::new(options.room_lease),
             paused: Mutex::default(),
+            slow_tables: SlowTables::default(),
         }))
     }
 

@@ -8,11 +8,13 @@ use parlor_model::talks::room::{Privacy, RoomTurn};
 use parlor_services::talk::connection::{AnswerPiece, TalkUpdate};
 use parlor_services::talk::turn::TurnNews;
 use std::sync::Arc;
+use std::time::Instant;
 use tokio::sync::Notify;
 
 pub(super) struct TurnProgress<'a> {
     pub(super) local: &'a LocalRoom,
     pub(super) turn: &'a RoomTurn,
+    pub(super) began: Instant,
     so_far: Mutex<WrittenSoFar>,
     check_now: Notify,
 }
@@ -30,6 +32,7 @@ impl<'a> TurnProgress<'a> {
         Self {
             local,
             turn,
+            began: Instant::now(),
             so_far: Mutex::default(),
             check_now: Notify::new(),
         }

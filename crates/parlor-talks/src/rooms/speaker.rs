@@ -8,7 +8,7 @@ use super::progress::TurnProgress;
 use super::{RoomHost, rules};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parlor_engine::rooms::{Interruption, Rewording, RoomRules};
-use parlor_model::talks::room::{Privacy, Room, RoomLine, RoomTurn};
+use parlor_model::talks::room::{Privacy, Room, RoomLine, RoomTurn, RoomTurnKind};
 use parlor_model::{AnswerState, EventId, LineMarks, MessageId};
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_services::talk::error::TalkError;
@@ -148,34 +148,35 @@ impl RoomHost {
         said: TurnWords,
         send: impl Fn(AnswerState, bool),
     ) -> Result<(), TalkError> {
-        let local = progress.local;
-        let turn = progress.turn;
-        let drawn_from = progress.privacy();
         if let Some(state) = said.trouble {
             send(state, false);
         }
 
+        let turn = progress.turn;
         match turn.rewrites {
-            Some(line) => settle_rewrite(local, turn, line, said, drawn_from, send).await,
-            None => {
-                self.settle_new_line(local, turn, said, drawn_from, send)
-                    .await
+            Some(line) => {
+                settle_rewrite(progress.local, turn, line, said, progress.privacy(), send).await
             }
+            None => self.settle_new_line(progress, said, send).await,
         }
     }
 
     /// Commits the words as a new line, if their turn is still current.
     async fn settle_new_line(
         &self,
-        local: &LocalRoom,
-        turn: &RoomTurn,
+        progress: &TurnProgress<'_>,
         said: TurnWords,
-        drawn_from: Privacy,
         send: impl Fn(AnswerState, bool),
     ) -> Result<(), TalkError> {
+        let (local, turn) = (progress.local, progress.turn);
+        let drawn_from = progress.privacy();
         let runtime = self.runtime_for(&*local.room()?)?;
         let rules = rules(&runtime)?;
         let clock = self.parts.clock();
+        let is_slow = turn.kind != RoomTurnKind::Gossip
+            && self
+                .slow_tables
+                .note_line(local.id, turn.speaker, progress.began.elapsed());
 
         let locked = local.lock().await;
         let mut is_said = false;
@@ -184,6 +185,9 @@ impl RoomHost {
             let line = RoomRules::if_current(room, turn, |room| {
                 if let Some(verdict) = &said.verdict {
                     RoomRules::take_verdict(room, turn.id, verdict);
+                }
+                if is_slow {
+                    rules.keep_to_answers(room);
                 }
                 rules.settle(room, turn.id, words, clock.now())
             });
