@@ -20,6 +20,7 @@ pub struct Decider {
     model: Arc<dyn Model>,
     tokens_out_max: u32,
     sampling: Sampling,
+    configured_context: u32,
 }
 
 impl Decider {
@@ -28,6 +29,7 @@ impl Decider {
             model,
             tokens_out_max,
             sampling: Sampling::default(),
+            configured_context: 0,
         }
     }
 
@@ -35,6 +37,13 @@ impl Decider {
     #[must_use]
     pub fn with_sampling(mut self, sampling: Sampling) -> Self {
         self.sampling = sampling;
+        self
+    }
+
+    /// See [`ModelRequest::configured_context`].
+    #[must_use]
+    pub(super) fn in_context(mut self, tokens: u32) -> Self {
+        self.configured_context = tokens;
         self
     }
 
@@ -68,6 +77,7 @@ impl DecisionModel for Decider {
 
         let call = Call::new(&*self.model, question.payer)
             .ranked(CallRank::World)
+            .in_context(self.configured_context)
             .with_sampling(self.sampling);
         let request = |_: &PromptLimits| self.request(question);
         let answer = call.text(request, |text| read(text, &schema, question));

@@ -1,6 +1,6 @@
 //! The dialect that asks a language model.
 
-use super::call::{Call, LineWanted, TalkSize, ToolSupport};
+use super::call::{Call, LineWanted, TalkSize, ToolSupport, configured_context};
 use super::clean::{CastNames, Speakers};
 use super::decide::Decider;
 use super::model::{CallKind, CallRank, Model, ModelError, ModelFault, ModelRequest};
@@ -55,6 +55,8 @@ pub struct LlmDialect {
     has_own_size: bool,
     /// The server's limit on the size of a prompt.
     size_setting: Option<u32>,
+    /// See [`ModelRequest::configured_context`].
+    configured_context: u32,
     /// The world's settings, with the server's as defaults.
     sampling: Sampling,
     on_failure: OnFailure,
@@ -99,6 +101,7 @@ impl LlmDialect {
             limits.context_tokens_max = limits.context_tokens_max.min(tokens);
         }
 
+        let sampling = models.map_or_else(|| world.llm.sampling(), |models| models.sampling(world));
         let names = world.cast.iter().map(|c| c.name.as_str());
         Ok(Self {
             choice: choose(spec.model.as_deref().or(world.llm.model.as_deref()))?,
@@ -107,7 +110,8 @@ impl LlmDialect {
             limits,
             has_own_size,
             size_setting,
-            sampling: models.map_or_else(|| world.llm.sampling(), |models| models.sampling(world)),
+            configured_context: configured_context(world, size_setting, sampling),
+            sampling,
             on_failure: world.llm.on_failure,
             checks_every_line: models.is_some_and(Models::checks_every_line),
             world: world.name.clone(),
@@ -132,9 +136,11 @@ impl LlmDialect {
     /// Returns a decider that asks the dialect's default model, with replies of at most `tokens_out_max` tokens.
     pub fn decider(&self, tokens_out_max: u32) -> Option<Decider> {
         match &self.choice {
-            ModelChoice::Model(model) if !self.keeps_own_life_scripted() => {
-                Some(Decider::new(model.clone(), tokens_out_max).with_sampling(self.sampling))
-            }
+            ModelChoice::Model(model) if !self.keeps_own_life_scripted() => Some(
+                Decider::new(model.clone(), tokens_out_max)
+                    .with_sampling(self.sampling)
+                    .in_context(self.configured_context),
+            ),
             _ => None,
         }
     }
@@ -237,6 +243,7 @@ impl LlmDialect {
         let call = Call::new(model, prompt.payer)
             .ranked(rank_of(prompt))
             .within(self.limits)
+            .in_context(self.configured_context)
             .with_sampling(self.sampling_for(prompt));
         if self.has_own_size || prompt.chat.is_none() {
             return call;
@@ -436,7 +443,11 @@ impl ChatModel for LlmDialect {
         let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
             return None;
         };
-        question::ask(&**model, prompt.payer, question).await
+        question::ask(
+            &Call::new(&**model, prompt.payer).in_context(self.configured_context),
+            question,
+        )
+        .await
     }
 
     async fn is_filtered(&self, prompt: &Prompt) -> Option<bool> {

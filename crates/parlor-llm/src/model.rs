@@ -194,6 +194,10 @@ pub struct ModelRequest {
     pub tokens_out_max: u32,
     #[serde(skip)]
     pub room: ReasoningRoom,
+    /// The context that the settings allow a prompt and its reply, for a server that allocates it in advance. With 0, it is
+    /// sized for this request alone.
+    #[serde(skip)]
+    pub configured_context: u32,
     /// The effort that the caller has chosen. If the model refuses it, a study's call fails, and any other goes on as if
     /// there were none. Without one, the effort follows from the kind of call.
     #[serde(skip)]

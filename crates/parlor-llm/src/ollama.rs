@@ -6,14 +6,14 @@ use parlor_model::ReasoningEffort;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::context::ContextSize;
 use super::model::ModelRequest;
 use super::parameters::FurtherParameters;
 use super::settings::{RequestSetting, effort_in, reply_tokens, sampling_settings, schema_in};
 use super::spec::Provider;
 use super::tools;
 
-/// The minimum context size to request, which is Ollama's default. Larger sizes are powers of two, because each
-/// change of size reloads the model.
+/// The minimum context size to request, which is Ollama's default.
 const WINDOW_TOKENS_MIN: u32 = 4_096;
 /// If a context of this size doesn't fit into memory, the model itself doesn't fit.
 const SHRUNK_TOKENS_MIN: u32 = 2_048;
@@ -31,19 +31,26 @@ pub(super) struct ContextWindow {
 }
 
 impl ContextWindow {
-    /// Chooses the size for a request that needs `needed` tokens. This is the model's `own` size, if it has one.
-    /// Otherwise the size grows as needed, and shrinks only for lack of memory, because any change reloads the model.
-    pub(super) fn choose(&mut self, needed: usize, own: Option<u32>, now: DateTime<Utc>) -> u32 {
-        let needed = u32::try_from(needed)
-            .ok()
-            .and_then(u32::checked_next_power_of_two);
-        let grown = needed
-            .unwrap_or(u32::MAX)
+    /// Chooses the size for a request that needs `needed` tokens, where the settings allow for `configured`. Any change
+    /// reloads the model and empties its cache. So the size is that of the settings from the start, grows to a power of two
+    /// for a larger request, and shrinks only for lack of memory. A model that has a size of its own keeps it.
+    pub(super) fn choose(
+        &mut self,
+        needed: usize,
+        configured: u32,
+        reported: Option<ContextSize>,
+        now: DateTime<Utc>,
+    ) -> u32 {
+        let usual = configured
+            .min(reported.map_or(u32::MAX, |size| size.tokens))
             .max(WINDOW_TOKENS_MIN)
             .max(self.asked);
-        self.asked = own
-            .unwrap_or(grown)
-            .min(self.ceiling(now).unwrap_or(u32::MAX));
+        let wanted = match reported {
+            Some(size) if size.is_fixed => size.tokens,
+            _ if needed <= usual as usize => usual,
+            _ => u32::try_from(needed.next_power_of_two()).unwrap_or(u32::MAX),
+        };
+        self.asked = wanted.min(self.ceiling(now).unwrap_or(u32::MAX));
         self.asked
     }
 
@@ -209,12 +216,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_long_prompt_asks_for_a_longer_context() {
-        let tokens = |needed| ContextWindow::default().choose(needed, None, DateTime::UNIX_EPOCH);
-        assert_eq!(tokens(1_010), 4_096);
-        assert_eq!(tokens(4_096), 4_096);
-        assert_eq!(tokens(4_097), 8_192);
-        assert_eq!(tokens(21_000), 32_768);
+    fn the_context_has_the_configured_size_until_a_request_needs_more() {
+        let mut window = ContextWindow::default();
+        let sizes = [300, 9_216, 9_217, 300]
+            .map(|needed| window.choose(needed, 9_216, None, DateTime::UNIX_EPOCH));
+        assert_eq!(sizes, [9_216, 9_216, 16_384, 16_384]);
+    }
+
+    #[test]
+    fn the_configured_size_is_limited_to_what_the_model_has() {
+        for (tokens, is_fixed, size) in [
+            (8_192, false, 8_192),
+            (32_768, false, 9_216),
+            (32_768, true, 32_768),
+        ] {
+            let reported = Some(ContextSize { tokens, is_fixed });
+            assert_eq!(
+                ContextWindow::default().choose(300, 9_216, reported, DateTime::UNIX_EPOCH),
+                size
+            );
+        }
     }
 
     #[test]

@@ -300,13 +300,16 @@ impl Transport {
         now: DateTime<Utc>,
     ) -> Result<(), RequestFailure> {
         let reported = self.reported_context().await;
-        let own = reported
-            .filter(|size| size.is_fixed)
-            .map(|size| size.tokens);
+        let has_own_size = reported.is_some_and(|size| size.is_fixed);
         // A larger window takes memory and reloads the model, so it doesn't grow for room that may not be needed.
         let room = plan.room_tokens().min(plan.request.room.needed);
         let needed = plan.counted_tokens + plan.request.tokens_out_max as usize + room as usize;
-        let window = self.learned.lock().window.choose(needed, own, now);
+        let window = self.learned.lock().window.choose(
+            needed,
+            plan.request.configured_context,
+            reported,
+            now,
+        );
 
         if plan.prompt_tokens
             > prompt_size::prompt_room(window, plan.request.tokens_out_max) as usize
@@ -321,7 +324,7 @@ impl Transport {
         plan.fit_into(window);
         plan.fit_into_reported(window);
         plan.is_cramped =
-            was_cramped || needed > window as usize || own.is_some() && plan.is_cramped;
+            was_cramped || needed > window as usize || has_own_size && plan.is_cramped;
         plan.window = Some(window);
         Ok(())
     }

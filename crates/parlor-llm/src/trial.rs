@@ -16,13 +16,18 @@ const TRIAL_CALLS_MAX: u32 = 4;
 ///
 /// # Errors
 /// Fails if requests for lines would fail too.
-pub async fn try_out(model: &dyn Model, world: &World) -> Result<Option<String>, ModelError> {
+pub async fn try_out(
+    model: &dyn Model,
+    world: &World,
+    configured_context: u32,
+) -> Result<Option<String>, ModelError> {
     let limits = PromptLimits::from(&world.llm);
     let mut request = ModelRequest {
         system: "Reply with one word.".to_owned(),
         turns: vec![PromptTurn::new(TurnRole::User, "Hello!")],
         tokens_out_max: limits.reply_tokens_max,
         sampling: world.llm.sampling(),
+        configured_context,
         ..ModelRequest::default()
     };
     let speakers = Speakers::new("Parlor", &Arc::default(), []);

@@ -26,6 +26,7 @@ pub(super) use fence::unfenced;
 pub(super) use line::LineWanted;
 pub use patience::Patience;
 pub(super) use talk_size::TalkSize;
+pub use talk_size::configured_context;
 
 use super::model::{
     CallRank, Completion, FittingSize, Model, ModelError, ModelFault, ModelRequest, ReasoningRoom,
@@ -52,6 +53,7 @@ pub struct Call<'a> {
     rank: CallRank,
     limits: PromptLimits,
     talk_size: Option<TalkSize<'a>>,
+    configured_context: u32,
     sampling: Sampling,
     fixed_room: Option<ReasoningRoom>,
     patience: Option<Patience<'a>>,
@@ -131,6 +133,7 @@ impl<'a> Call<'a> {
             rank: CallRank::default(),
             limits: PromptLimits::default(),
             talk_size: None,
+            configured_context: 0,
             sampling: Sampling::default(),
             fixed_room: None,
             patience: None,
@@ -153,6 +156,13 @@ impl<'a> Call<'a> {
     #[must_use]
     pub(super) fn for_talk(mut self, size: TalkSize<'a>) -> Self {
         self.talk_size = Some(size);
+        self
+    }
+
+    /// See [`ModelRequest::configured_context`].
+    #[must_use]
+    pub(super) fn in_context(mut self, tokens: u32) -> Self {
+        self.configured_context = tokens;
         self
     }
 
@@ -211,7 +221,12 @@ impl<'a> Call<'a> {
 
         let request = prompt(&limits);
         let learned = self.model.habits().rooms.of(request.kind);
+        // A large card or a character's own length of reply makes its talks larger than the settings say.
+        let of_talk = self
+            .talk_size
+            .map_or(0, |_| limits.context_tokens_max + limits.reply_tokens_max);
         ModelRequest {
+            configured_context: self.configured_context.max(of_talk),
             payer: self.payer,
             rank: self.rank,
             sampling: self.sampling,

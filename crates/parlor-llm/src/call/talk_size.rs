@@ -8,12 +8,28 @@ use crate::prompt::PromptLimits;
 use crate::prompt::chat::ChatLayout;
 use crate::prompt::client::ClientLayout;
 use crate::prompt_size::REPLY_SHARE;
-use parlor_world::{Llm, Prompt};
+use parlor_model::Sampling;
+use parlor_world::{Llm, Prompt, World};
 
 /// A prompt grows in steps of this many tokens, so that its size rarely changes during a talk.
 const GROWTH_STEP: u32 = 512;
 /// Growing also enlarges the shares of the history and the lore, so it takes several rounds.
 const GROWTH_ROUNDS_MAX: usize = 32;
+
+/// The context that a talk in this world needs for its longest prompt and reply. The other arguments are the server's
+/// settings.
+pub fn configured_context(
+    world: &World,
+    prompt_tokens_max: Option<u32>,
+    sampling: Sampling,
+) -> u32 {
+    let prompt = world
+        .llm
+        .context_tokens_max
+        .or(prompt_tokens_max)
+        .unwrap_or(Llm::TALK_TOKENS);
+    prompt + world.llm.sampling().or(sampling).reply_tokens()
+}
 
 /// The size of the prompts for one talk.
 #[derive(Clone, Copy)]

@@ -39,9 +39,12 @@ impl Transport {
         let mut learned = self.learned.lock();
         learned.settings.wrote(thoughts);
         learned.settings.answered(request.kind, &plan.settings);
-        learned
-            .size
-            .accepted(plan.prompt_tokens, reply.tokens.read, now);
+        // A question has many short turns, so its count says more about the chat template than about the text.
+        let counted = match request.kind {
+            CallKind::Question => 0,
+            _ => reply.tokens.read,
+        };
+        learned.size.accepted(plan.prompt_tokens, counted, now);
         learned.window.accepted(plan.window);
 
         let lessons = learned.settings.reasoning(request.kind);

@@ -18,6 +18,11 @@ impl Settings {
         }
     }
 
+    /// The context that a talk in this world needs for its longest prompt and reply.
+    pub fn configured_context(&self, world: &parlor_world::World) -> u32 {
+        parlor_llm::call::configured_context(world, self.llm_context_tokens_max, self.sampling())
+    }
+
     pub(crate) fn further_parameters(&self) -> FurtherParameters {
         FurtherParameters::new(self.llm_parameters.clone().unwrap_or_default())
     }

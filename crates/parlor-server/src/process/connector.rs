@@ -136,8 +136,8 @@ impl LiveConnector {
     }
 
     async fn try_candidate(&self, candidate: &ConnectedModel) -> Result<ModelTrial, ConnectError> {
-        let keys = self.config_with(Some(candidate.clone())).keys();
-        let keys = keys.map_err(invalid)?;
+        let config = self.config_with(Some(candidate.clone()));
+        let keys = config.keys().map_err(invalid)?;
         let key = keys.of(&candidate.model).cloned();
         let spec = ModelSpec::Named(candidate.model.clone());
         let options = models::options(&self.slot.current().config);
@@ -149,10 +149,13 @@ impl LiveConnector {
         let world = world.or(worlds.first());
         let world = world.ok_or_else(|| ConnectError::Invalid("open a world first".to_owned()))?;
 
+        let context = config.settings.configured_context(world);
         let started = Instant::now();
-        let answer = match try_out(&*model, world).await {
+        let answer = match try_out(&*model, world, context).await {
             // If the stream could not be parsed, the next reply or error is not streamed.
-            Err(error) if error.kind == ModelFault::Garbage => try_out(&*model, world).await,
+            Err(error) if error.kind == ModelFault::Garbage => {
+                try_out(&*model, world, context).await
+            }
             answer => answer,
         };
         let reply = match answer {

@@ -138,7 +138,7 @@ fn named<'w>(models: &Models, worlds: &'w [Arc<World>]) -> (Vec<ModelOfWorld<'w>
 
 async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World, config: &Config) -> Finding {
     let started = Instant::now();
-    let answer = try_out(model, world).await;
+    let answer = try_out(model, world, config.settings.configured_context(world)).await;
     let name = model.name();
     let mut detail = match answer {
         Ok(Some(_)) => format!("{name} answers in {} ms", started.elapsed().as_millis()),
