@@ -173,7 +173,7 @@ pub struct ModelHabits {
 pub enum ThinksAloud {
     /// Its replies have shown that it does not.
     No,
-    /// One or a few replies had no reasoning: enough to stream the next one, but not to end it early.
+    /// One or a few replies had no reasoning: enough to show the next one sooner.
     Hardly,
     /// Nothing is known, or it has stopped doing so. A reply is shown once its beginning doesn't read like reasoning.
     Unknown,

@@ -192,7 +192,8 @@ impl ReplySink for CallingReader<'_> {
             let sink = self.line.sink();
             self.has_line_ended = sink.is_some_and(|sink| sink.take(piece).is_break());
         }
-        if self.has_line_ended && !self.form.may_call() {
+        // An action that follows the cut would rest on what the model has made up for somebody else.
+        if self.has_line_ended && !(self.is_for_client && self.form.may_call()) {
             return ControlFlow::Break(());
         }
         ControlFlow::Continue(())

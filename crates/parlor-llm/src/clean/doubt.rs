@@ -106,7 +106,7 @@ pub(super) fn begins_with_task(said: &str) -> bool {
 }
 
 /// True if the model talks about its task, which indicates reasoning opened by the chat template.
-fn speaks_of_task(text: &str) -> bool {
+pub(super) fn speaks_of_task(text: &str) -> bool {
     let text = text.to_lowercase();
     let mut sure = phrases().filter(|line| !line.starts_with("? "));
     sure.any(|phrase| text.contains(phrase))

@@ -1,15 +1,15 @@
 //! Cleans a reply as it streams in, and decides how much of it can be shown.
 
 use super::answer::AnswerText;
-use super::doubt::Doubt;
+use super::doubt::{Doubt, speaks_of_task};
 use super::shape::CUT;
 use super::spoken::SpokenLine;
 use super::thoughts::Splitter;
 use super::{Speakers, broken_off};
 use crate::model::ThinksAloud;
 
-/// If a model may think aloud and its reply has no reasoning marker, the reply is not ended before it has this many
-/// bytes. Reasoning often drafts other speakers' lines, which would otherwise end it.
+/// A reply that may be reasoning without a marker is not ended before it has this many bytes. Reasoning often drafts other
+/// speakers' lines, which would otherwise end it.
 const DOUBT_BYTES: usize = 4 << 10;
 
 /// The form into which the answer is cleaned.
@@ -25,6 +25,13 @@ impl<'s> Form<'s> {
             Self::Answer(AnswerText::new(speakers, chars_max))
         } else {
             Self::Line(SpokenLine::new(speakers, chars_max))
+        }
+    }
+
+    fn is_over(&self) -> bool {
+        match self {
+            Self::Answer(answer) => answer.is_over(),
+            Self::Line(line) => line.whole().is_some(),
         }
     }
 
@@ -121,20 +128,26 @@ impl<'s> Stream<'s> {
             return self.text(false);
         }
 
-        let may_be_thought = self.thinks != ThinksAloud::No || self.doubt != Doubt::Over;
-        let is_doubtful = may_be_thought && !self.splitter.has_markers();
-        if is_doubtful && self.splitter.said().len() < DOUBT_BYTES {
+        if !self.form.is_over() || self.may_be_reasoning() {
             return None;
         }
 
         match &mut self.form {
             // Reasoning can be of any length, and a person waits for what follows it.
-            Form::Answer(answer) if answer.is_over() && self.doubt == Doubt::Over => {
-                answer.finish(false)
-            }
+            Form::Answer(answer) if self.doubt == Doubt::Over => answer.finish(false),
             Form::Answer(_) => None,
             Form::Line(line) => line.whole().map(str::to_owned),
         }
+    }
+
+    /// True while a reply that seems to be over may still turn out to be reasoning. Unless something in it hints at that,
+    /// nobody waits for the rest to find out.
+    fn may_be_reasoning(&mut self) -> bool {
+        self.hurry();
+        let said = self.splitter.said();
+        !self.splitter.has_markers()
+            && said.len() < DOUBT_BYTES
+            && (self.doubt != Doubt::Over || self.thinks != ThinksAloud::No && speaks_of_task(said))
     }
 
     /// Returns the text of the complete `reply`. The stream must have been fed either all of it or none of it. With

@@ -153,3 +153,19 @@ fn a_huge_stream_is_read_quickly_and_its_answer_is_found() {
     }
     assert!(started.elapsed().as_secs() < 20, "{:?}", started.elapsed());
 }
+
+#[test]
+fn an_unknown_models_answer_ends_at_the_cut_unless_it_reads_like_reasoning() {
+    let ross = ross().with_person();
+    for (reply, answer) in [
+        (
+            "So it is, and so it was.\nJoey: Hey! What? ",
+            Some("So it is, and so it was."),
+        ),
+        ("The user greets me. A draft:\nJoey: Hey! What? ", None),
+    ] {
+        let mut stream = Stream::new(&ross, 500, ThinksAloud::Unknown);
+        let _ = stream.feed(reply);
+        assert_eq!(stream.ended().as_deref(), answer, "{reply}");
+    }
+}
