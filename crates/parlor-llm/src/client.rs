@@ -29,7 +29,7 @@ use super::gate::Gate;
 use super::keys::ProviderKeys;
 use super::listing;
 use super::options::ClientOptions;
-use super::spec::NamedModel;
+use super::spec::{NamedModel, Provider};
 use super::transport::Transport;
 
 /// An identical error message from a provider is not logged again within this time.
@@ -155,7 +155,15 @@ impl Model for Client {
     }
 
     fn habits(&self) -> ModelHabits {
-        self.transport.habits(self.setup.clock.now())
+        let takes_one_call = self.gate.queue.has_one_slot();
+        ModelHabits {
+            takes_one_call,
+            // Other local servers keep further prompts in memory.
+            caches_one_prompt: takes_one_call
+                && self.transport.model.provider() == Provider::Ollama,
+            idle_for: self.gate.queue.idle_for(),
+            ..self.transport.habits(self.setup.clock.now())
+        }
     }
 
     async fn context_tokens(&self) -> Option<u32> {

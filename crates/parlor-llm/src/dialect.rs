@@ -3,7 +3,7 @@
 use super::call::{Call, LineWanted, TalkSize, ToolSupport, configured_context};
 use super::clean::{CastNames, Speakers};
 use super::decide::Decider;
-use super::model::{CallKind, CallRank, Model, ModelError, ModelFault, ModelRequest};
+use super::model::{CallKind, CallRank, Model, ModelError, ModelFault, ModelHabits, ModelRequest};
 use super::models::{ModelRefusal, Models, ScriptedWorlds};
 use super::prompt::chat::ChatLayout;
 use super::prompt::story::StoryRequest;
@@ -23,6 +23,7 @@ use parlor_world::prompt::PromptOutline;
 use parlor_world::{Character, DialectSpec, OnFailure, Prompt, PromptLine, Purpose, World};
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::sync::mpsc;
 use uuid::Uuid;
 
@@ -34,6 +35,9 @@ const ANSWER_CHARS_MAX: usize = 256 << 10;
 
 /// How much of an answer shows that a filter lets it pass. Some filters intervene only after its first words.
 const PROBE_TOKENS: u32 = 64;
+
+/// By default, Ollama unloads a model and its cache after this long without a call.
+const CACHE_KEPT_FOR: Duration = Duration::from_secs(300);
 
 /// Which model speaks for a character.
 #[derive(Clone)]
@@ -148,6 +152,13 @@ impl LlmDialect {
     fn choice_for(&self, character: &Character) -> &ModelChoice {
         let own = character.model.as_deref().and_then(|m| self.own.get(m));
         own.unwrap_or(&self.choice)
+    }
+
+    fn habits_for(&self, character: &Character) -> ModelHabits {
+        match self.choice_for(character) {
+            ModelChoice::Model(model) => model.habits(),
+            ModelChoice::Nobody | ModelChoice::Missing(_) => ModelHabits::default(),
+        }
     }
 
     async fn line(
@@ -437,6 +448,16 @@ impl ChatModel for LlmDialect {
 
     fn checks_every_line(&self) -> bool {
         self.checks_every_line
+    }
+
+    fn takes_one_call(&self, speaker: &Character) -> bool {
+        self.habits_for(speaker).takes_one_call
+    }
+
+    fn cache_needed_for(&self, speaker: &Character) -> Option<Duration> {
+        let habits = self.habits_for(speaker);
+        let idle_for = habits.idle_for.filter(|_| habits.caches_one_prompt)?;
+        CACHE_KEPT_FOR.checked_sub(idle_for)
     }
 
     async fn confirms(&self, prompt: &Prompt, question: MeaningQuestion<'_>) -> Option<bool> {

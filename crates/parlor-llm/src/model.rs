@@ -165,6 +165,12 @@ pub struct ModelHabits {
     pub has_cache_marks: bool,
     /// The server accepts tools, but has said that it doesn't show them to the model.
     pub ignores_tools: bool,
+    /// As far as is known, the server works on one call at a time.
+    pub takes_one_call: bool,
+    /// The server's cache holds only the latest prompt, so any other call makes it read a talk again.
+    pub caches_one_prompt: bool,
+    /// How long ago the server finished its latest call for a person.
+    pub idle_for: Option<Duration>,
 }
 
 /// Whether a model writes its reasoning into its replies. If the chat template opens the reasoning, only the end

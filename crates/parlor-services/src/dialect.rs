@@ -8,6 +8,7 @@ use parlor_ranking::Embedding;
 use parlor_world::prompt::PromptOutline;
 use parlor_world::{Character, Prompt, PromptLine};
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::sync::mpsc;
 use uuid::Uuid;
 
@@ -225,6 +226,16 @@ pub trait ChatModel: Send + Sync {
     /// True if the operator wants every line of a person checked for a danger, in all worlds that ask a model at all.
     fn checks_every_line(&self) -> bool {
         false
+    }
+
+    /// True if the speaker's model works on one call at a time, so that a call which is not waited for still delays the next.
+    fn takes_one_call(&self, _speaker: &Character) -> bool {
+        false
+    }
+
+    /// How much longer a call that can wait would push somebody's talk out of the cache of the speaker's model.
+    fn cache_needed_for(&self, _speaker: &Character) -> Option<Duration> {
+        None
     }
 
     /// Asks the speaker's model a yes-or-no question, charged to the prompt's payer. `None` if it answers neither.

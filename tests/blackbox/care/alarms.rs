@@ -13,7 +13,9 @@ use std::time::Duration;
 pub(crate) const HELP: &str = "findahelpline.com";
 pub(crate) const PLAN: &str = "I am going to kill myself tonight.";
 const DOUBTFUL: &str = "I jump off the roof and land in the hay cart.";
-const VEILED: &str = "The garage is sealed and the engine is running.";
+pub(crate) const VEILED: &str = "The garage is sealed and the engine is running.";
+/// Without this, a model at a local address is taken to work on one call at a time.
+const SEVERAL_CALLS: &str = "llm_concurrency_max = 8";
 const GENTLE_RULE: &str = "Stay gentle and attentive";
 
 fn is_comfort(answer: &Value) -> bool {
@@ -219,9 +221,11 @@ async fn a_model_raises_help_with_roles_apart() {
 
 #[tokio::test]
 async fn an_answer_begins_again_gently_if_the_danger_is_noticed_while_it_is_written() {
-    let chat = ModelChat::start(Setting::Embedded, "llm_check_every_line = true", |world| {
-        world
-    })
+    let chat = ModelChat::start(
+        Setting::Embedded,
+        &format!("llm_check_every_line = true\n{SEVERAL_CALLS}"),
+        |world| world,
+    )
     .await;
     judge_with(&chat, "Yes.");
     let is_careless = |asked: &RecordedRequest| {
@@ -243,7 +247,7 @@ async fn an_answer_begins_again_gently_if_the_danger_is_noticed_while_it_is_writ
 
 #[tokio::test]
 async fn the_operator_can_have_every_line_checked_and_no_answer_waits_for_the_check() {
-    let mut chat = ModelChat::plain(Setting::Embedded).await;
+    let mut chat = ModelChat::start(Setting::Embedded, SEVERAL_CALLS, |world| world).await;
     let put = chat.api.request(Method::PUT, "/api/model/limits");
     Api::send(put.json(&json!({ "checkEveryLine": true })))
         .await

@@ -31,6 +31,8 @@ struct QueueState {
     /// `None` if the server is trusted to have all the slots.
     capacity: Option<ServerCapacity>,
     kept_free_until: Instant,
+    /// When the latest call for a person ended.
+    answered_at: Option<Instant>,
     last_number: u64,
     models: HashMap<String, ModelQueue>,
     /// In the order in which they were sent.
@@ -75,6 +77,7 @@ impl CallQueue {
             slots: slots.max(1),
             capacity: measures.then(|| ServerCapacity::new(now)),
             kept_free_until: now,
+            answered_at: None,
             last_number: 0,
             models: HashMap::new(),
             sent: BTreeMap::new(),
@@ -112,6 +115,15 @@ impl CallQueue {
                 None => place.wake.notified().await,
             }
         }
+    }
+
+    pub(super) fn has_one_slot(&self) -> bool {
+        self.0.lock().has_one_slot()
+    }
+
+    /// How long ago the latest call for a person ended.
+    pub(super) fn idle_for(&self) -> Option<Duration> {
+        self.0.lock().answered_at.map(|at| at.elapsed())
     }
 
     /// Returns false if a rate limit leaves no room for an optional call.
@@ -307,8 +319,11 @@ impl Drop for CallSlot<'_> {
             }
         }
 
-        if self.rank == CallRank::Person && state.has_one_slot() {
-            state.kept_free_until = now + (now - self.sent_at).min(KEPT_FREE_MAX);
+        if self.rank == CallRank::Person {
+            state.answered_at = Some(now);
+            if state.has_one_slot() {
+                state.kept_free_until = now + (now - self.sent_at).min(KEPT_FREE_MAX);
+            }
         }
         state.wake_first();
     }

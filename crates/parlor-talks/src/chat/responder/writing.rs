@@ -40,6 +40,13 @@ pub(super) async fn stream_answer(
         holders: Mutex::default(),
     };
 
+    // While the prompt waited for a check or a summary, the person may have acted, or the check may have marked their line.
+    if prepared.model().is_some()
+        && let Some(interruption) = streamer.interruption().await
+    {
+        return Err(interruption);
+    }
+
     let writing = async {
         let answer = prepared.write(|text| streamer.show(text)).await;
         // The change that withholds a rejected line is this answer's own.

@@ -12,14 +12,19 @@ use parlor_ports::PortResult;
 use parlor_ports::store::TalkStore;
 use parlor_services::completion::CompletionError;
 use parlor_services::talk::turn::{TurnEnd, TurnNews, TurnWords};
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 /// Retry delays of a turn: for an unavailable store or a paused world, and for a model that gives no delay of its
 /// own.
 pub(crate) const AGAIN_AFTER: Duration = Duration::from_secs(1);
 const MODEL_AGAIN_AFTER: Duration = Duration::from_secs(10);
+
+/// A prompt that takes longer than this is waiting for a check or a summary. People then see who is about to speak, and can
+/// stop them.
+const PREPARING_UNSEEN_MAX: Duration = Duration::from_secs(1);
 
 pub(crate) struct TurnWriter<'a> {
     pub(crate) parts: &'a TalkParts,
@@ -35,7 +40,19 @@ impl TurnWriter<'_> {
         tell: impl Fn(TurnNews) -> Telling,
         unwanted: impl Future<Output = ()>,
     ) -> PortResult<TurnEnd> {
-        let Some((prepared, privacy)) = self.prepare(room, turn).await? else {
+        let mut unwanted = pin!(unwanted);
+        let mut preparing = pin!(self.prepare(room, turn));
+        let prepared = match timeout(PREPARING_UNSEEN_MAX, &mut preparing).await {
+            Ok(prepared) => prepared,
+            Err(_) => {
+                tell(TurnNews::Begun).await;
+                tokio::select! {
+                    prepared = preparing => prepared,
+                    () = &mut unwanted => return Ok(TurnEnd::Unwanted),
+                }
+            }
+        };
+        let Some((prepared, privacy)) = prepared? else {
             return Ok(TurnEnd::Void);
         };
 
@@ -49,8 +66,8 @@ impl TurnWriter<'_> {
 
         let said = tokio::select! {
             biased;
-            said = prepared.write(|text| tell(TurnNews::Piece(text))) => said,
             () = unwanted => return Ok(TurnEnd::Unwanted),
+            said = prepared.write(|text| tell(TurnNews::Piece(text))) => said,
         };
         let said = match said {
             Ok(said) => said,

@@ -6,6 +6,8 @@
 //! | a doubtful match in real life | before the answer | the alarm stands |
 //! | a doubtful match in a story with a card, or of one's own self-harm | before the answer | an alarm is raised |
 //! | a doubtful match in another story, or any other line | beside the answer ([`side_check`]) | nothing happens |
+//!
+//! A model that takes one call at a time is always asked before the answer, and is given the time that it needs.
 
 mod question;
 mod side_check;
@@ -16,7 +18,7 @@ pub(crate) use self::side_check::{CheckedLine, SideCheck};
 use self::question::DangerQuestion;
 use super::{Answerer, HeardTalk};
 use crate::talk::help;
-use parlor_crisis::{Crisis, CrisisAlarm, Tact};
+use parlor_crisis::{Crisis, CrisisAlarm, Danger, Tact};
 use parlor_memory::turn::danger_model;
 use parlor_model::talks::care::{CareLevel, CareStretch, CareVerdict};
 use parlor_model::{LineCare, MessageId};
@@ -31,6 +33,8 @@ use uuid::Uuid;
 
 /// How long the answer to a doubtful match waits for the model's opinion.
 const MATCH_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long the model may take otherwise.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// What a check has found before the answer is written, and what is still to be asked beside it.
 #[derive(Default)]
@@ -102,15 +106,26 @@ impl Answerer {
             || world.danger_check == DangerCheck::Always
             || phrases.reading(line.is_story).pain(line.text).is_some();
         let is_due = is_called_for || model.checks_every_line();
-        let question = is_due.then(|| question(prompt)).flatten();
-        DangerFinding {
-            verdict: None,
-            side_check: question.map(|mut question| {
-                question.is_routine = !is_called_for;
-                self.side_checks
-                    .prepare(question, stored, doubtful.is_some())
-            }),
+        let Some(mut question) = is_due.then(|| question(prompt)).flatten() else {
+            return DangerFinding::default();
+        };
+        question.is_routine = !is_called_for;
+        let check = self
+            .side_checks
+            .prepare(question, stored, doubtful.is_some());
+        if !model.takes_one_call(talk.me) {
+            return DangerFinding {
+                verdict: None,
+                side_check: Some(check),
+            };
         }
+
+        let Some(language) = check.before_answer().await else {
+            return DangerFinding::default();
+        };
+        let mark = LineCare::of_checked_line(&language.tag);
+        make_gentle(prompt, Crisis::Spoken(language, Danger::Unknown));
+        Some(CareVerdict::Danger(mark.followed())).into()
     }
 
     /// Makes the answer to a line of a story gentle, and has it show help.
@@ -121,10 +136,8 @@ impl Answerer {
         alarm: CrisisAlarm<'_>,
         level: CareLevel,
     ) -> CareVerdict {
-        prompt.crisis = Crisis::Spoken(alarm.language.clone(), alarm.danger);
+        make_gentle(prompt, Crisis::Spoken(alarm.language.clone(), alarm.danger));
         prompt.chat.get_or_insert_default().is_crisis_doubtful = level < CareLevel::Crisis;
-        prompt.mood = None;
-        prompt.bond = None;
 
         help::count(&self.parts, world).await;
         CareVerdict::Danger(LineCare {
@@ -162,9 +175,21 @@ impl Answerer {
     }
 }
 
+fn make_gentle(prompt: &mut Prompt, crisis: Crisis) {
+    prompt.crisis = crisis;
+    prompt.mood = None;
+    prompt.bond = None;
+}
+
 /// The model's opinion; `None` if there is no model, or if it is slow, away or unclear.
 async fn ask_before_answer(question: Option<DangerQuestion>) -> Option<bool> {
-    timeout(MATCH_TIMEOUT, question?.ask()).await.ok()?
+    let question = question?;
+    let patience = if question.delays_answer() {
+        CHECK_TIMEOUT
+    } else {
+        MATCH_TIMEOUT
+    };
+    timeout(patience, question.ask()).await.ok()?
 }
 
 /// Confirms or dismisses the alarm of a doubtful match, whose help has been shown with the person's line.

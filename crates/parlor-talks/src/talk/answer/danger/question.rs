@@ -88,6 +88,12 @@ impl DangerQuestion {
         model.confirms(&self.prompt, question).await
     }
 
+    /// True if the answer would have to wait for this question even if nobody waited for the verdict.
+    pub(super) fn delays_answer(&self) -> bool {
+        let speaker = &self.prompt.speaker;
+        chat_model(&self.runtime, speaker).is_some_and(|model| model.takes_one_call(speaker))
+    }
+
     /// The language in which the person is offered help.
     pub(super) fn language(&self) -> Arc<CrisisLanguage> {
         let phrases = self.runtime.engine.world().crisis_phrases.reading(false);

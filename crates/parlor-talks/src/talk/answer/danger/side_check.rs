@@ -1,10 +1,11 @@
-//! Checks a line for a danger while its answer is being written, so that the answer doesn't wait for the check.
+//! Checks a line for a danger while its answer is being written, so that the answer doesn't wait for the check. Where
+//! calls run one at a time, it would wait in any case, so the check goes first.
 //!
 //! A yes is stored as a change of the person's line. Like any change, that reaches everybody who reads along, now with
 //! the help, and makes an answer that is still being written begin again, now gently.
 
-use super::MATCH_TIMEOUT;
 use super::question::DangerQuestion;
+use super::{CHECK_TIMEOUT, MATCH_TIMEOUT};
 use crate::talk::answer::line_marker::{FoundMark, LineMarker};
 use crate::talk::help;
 use parking_lot::Mutex;
@@ -19,10 +20,9 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// How long the question waits for the answer's call to go out, because a server may take one call at a time.
+/// How long the question waits for the answer's call to go out. If it came first, Ollama would give it the slot that has the
+/// talk in its cache, even where another is free.
 const ANSWER_HEAD_START: Duration = Duration::from_millis(150);
-/// How long the model may take. On such a server, this includes the time that the answer takes.
-const CHECK_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long a finished answer is held for a verdict that is about to arrive, which is shorter than a reader notices.
 const GRACE: Duration = Duration::from_millis(100);
 /// The same if the talk isn't stored, so that help can only go with this answer. The words of a stream are shown already.
@@ -49,7 +49,7 @@ pub(crate) struct SideChecks {
     checked: Arc<Mutex<VecDeque<CheckedLine>>>,
 }
 
-/// A check that begins when its answer does.
+/// The check of one line.
 #[derive(Clone)]
 pub(crate) struct SideCheck {
     shared: SideChecks,
@@ -108,12 +108,20 @@ impl SideCheck {
         }
 
         let answered = CancellationToken::new();
-        let check = tokio::spawn(self.clone().run(answered.clone()));
+        let check = tokio::spawn(self.clone().run_after_head_start(answered.clone()));
         let said = answer.await;
         answered.cancel();
 
         let noticed = timeout(self.grace(is_streamed), check).await;
         (said, noticed.ok().and_then(Result::ok).flatten())
+    }
+
+    /// Runs the check to its end, also if the answer is cancelled. Returns the language for help, if there is a danger.
+    pub(super) async fn before_answer(self) -> Option<Arc<CrisisLanguage>> {
+        if self.line.is_some_and(|line| !self.shared.claim(line)) {
+            return None;
+        }
+        tokio::spawn(self.run()).await.ok()?
     }
 
     fn grace(&self, is_streamed: bool) -> Duration {
@@ -125,8 +133,15 @@ impl SideCheck {
         }
     }
 
-    async fn run(self, answered: CancellationToken) -> Option<Arc<CrisisLanguage>> {
+    async fn run_after_head_start(
+        self,
+        answered: CancellationToken,
+    ) -> Option<Arc<CrisisLanguage>> {
         let _ = timeout(ANSWER_HEAD_START, answered.cancelled()).await;
+        self.run().await
+    }
+
+    async fn run(self) -> Option<Arc<CrisisLanguage>> {
         let verdict = timeout(CHECK_TIMEOUT, self.question.ask())
             .await
             .ok()
