@@ -228,6 +228,7 @@ impl TalkMemory {
                 runtime,
                 prompt,
                 may_wait,
+                takes_one_call: model.takes_one_call(&context.me),
             };
             let plan = Box::pin(self.stories.for_prompt(need)).await?;
 

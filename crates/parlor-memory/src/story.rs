@@ -17,11 +17,14 @@ use parlor_world::Prompt;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 
 /// The longest that an answer waits for a missing or outdated summary.
 const STORY_WAIT_MAX: Duration = Duration::from_secs(15);
+/// Where calls run one at a time, it then waits for the call that is under way, because it would only queue behind it. This
+/// limit is for a call that other people's answers keep from running.
+const CALL_WAIT_MAX: Duration = Duration::from_secs(600);
 /// The number of talks whose setbacks are remembered.
 const SETBACKS_MAX: usize = 10_000;
 /// Stands for lines that the model has refused to summarize.
@@ -29,10 +32,19 @@ const GAP: &str = "(A part of the story is missing here.)";
 
 pub(crate) struct StoryWriter {
     store: Arc<dyn StoryStore>,
-    /// The talks that are being summarized, each with a token that is cancelled when that work ends.
-    writing: Mutex<HashMap<ConversationId, CancellationToken>>,
+    /// The talks that are being summarized.
+    writing: Mutex<HashMap<ConversationId, StoryWork>>,
     /// No answer in these talks waits for a summary, until one has caught up.
     setbacks: Mutex<HashMap<ConversationId, StorySetback>>,
+}
+
+/// A summary that is being written.
+#[derive(Clone, Default)]
+pub(crate) struct StoryWork {
+    /// Cancelled when the work ends.
+    ended: CancellationToken,
+    /// Ends the work after its current call. The rest follows the next answer.
+    paused: CancellationToken,
 }
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -50,6 +62,8 @@ pub(crate) struct StoryNeed<'a> {
     pub(crate) runtime: &'a Arc<WorldRuntime>,
     pub(crate) prompt: &'a Prompt,
     pub(crate) may_wait: bool,
+    /// See [`ChatModel::takes_one_call`].
+    pub(crate) takes_one_call: bool,
 }
 
 impl StoryWriter {
@@ -75,10 +89,20 @@ impl StoryWriter {
                 break;
             };
             self.store.begin_story(due.goal()).await?;
-            let ended = self.start(Arc::new(due), need.runtime, need.prompt);
-            if timeout_at(deadline, ended.cancelled()).await.is_err() {
+            let work = self.start(Arc::new(due), need.runtime, need.prompt);
+            if timeout_at(deadline, work.ended.cancelled()).await.is_err() {
                 self.note_setback(talk, |_| ());
             }
+            plan = self.plan(&need).await?;
+        }
+
+        let under_way = self.writing.lock().get(&talk).cloned();
+        if let Some(work) =
+            under_way.filter(|_| plan.is_behind && need.may_wait && need.takes_one_call)
+        {
+            work.paused.cancel();
+            // If the time is up, the answer goes on with the summary that there is.
+            let _ = timeout(CALL_WAIT_MAX, work.ended.cancelled()).await;
             plan = self.plan(&need).await?;
         }
 
@@ -117,28 +141,28 @@ impl StoryWriter {
             .await
     }
 
-    /// Summarizes lines in the background, unless the talk is being summarized already. The token is cancelled when
-    /// that work ends. A failure is retried after the next answer.
+    /// Summarizes lines in the background, unless the talk is being summarized already. A failure is retried after the next answer.
     pub(crate) fn start(
         self: &Arc<Self>,
         due: Arc<DueStory>,
         runtime: &Arc<WorldRuntime>,
         prompt: &Prompt,
-    ) -> CancellationToken {
+    ) -> StoryWork {
         let talk = due.goal().talk;
         let mut writing = self.writing.lock();
-        if let Some(ended) = writing.get(&talk) {
-            return ended.clone();
+        if let Some(work) = writing.get(&talk) {
+            return work.clone();
         }
-        let ended = writing.entry(talk).or_default().clone();
+        let work = writing.entry(talk).or_default().clone();
 
         let writer = self.clone();
         let runtime = runtime.clone();
         let prompt = prompt.clone();
-        let guard = ended.clone().drop_guard();
+        let paused = work.paused.clone();
+        let guard = work.ended.clone().drop_guard();
         tokio::spawn(async move {
             if let Some(model) = chat_model(&runtime, &prompt.speaker)
-                && let Err(error) = writer.write(&due, model, &prompt).await
+                && let Err(error) = writer.write(&due, model, &prompt, &paused).await
             {
                 tracing::warn!(%error, %talk, "a story was not summarized; this is tried again after its next answer");
                 writer.note_setback(talk, |setback| {
@@ -148,7 +172,7 @@ impl StoryWriter {
             writer.writing.lock().remove(&talk);
             drop(guard);
         });
-        ended
+        work
     }
 
     async fn write(
@@ -156,6 +180,7 @@ impl StoryWriter {
         due: &DueStory,
         model: &dyn ChatModel,
         prompt: &Prompt,
+        paused: &CancellationToken,
     ) -> PortResult<()> {
         let goal = due.goal();
         let stored = self.store.story_points(&[goal.talk]).await?;
@@ -174,7 +199,7 @@ impl StoryWriter {
         };
 
         for _ in 0..CALLS_MAX {
-            if done == due.lines.len() {
+            if done == due.lines.len() || paused.is_cancelled() {
                 break;
             }
             let Some(count) = self.extend(&mut summary, due, done, model, prompt).await? else {
