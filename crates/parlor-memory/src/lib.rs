@@ -203,7 +203,16 @@ impl TalkMemory {
             (memories, due_summary.flatten())
         });
         let (memories, due_summary) = choosing.await?;
-        let first_kept = in_sight.first().filter(|_| room.lines_out_of_sight > 0);
+        let dropped_next = room.lines_out_of_sight
+            + if room.are_leaving_next {
+                room.lines_leaving
+            } else {
+                0
+            };
+        let first_kept = history
+            .lines
+            .get(dropped_next.saturating_sub(greetings))
+            .filter(|_| dropped_next > 0);
         let chat = prompt.chat.get_or_insert_default();
         chat.memories = PromptMemories {
             tokens_max: chat.memories.tokens_max,

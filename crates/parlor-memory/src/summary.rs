@@ -53,8 +53,8 @@ pub(crate) fn for_talk<'a>(reach: &MemoryReach<'a>) -> &'a str {
 
 pub(crate) struct Summaries {
     store: Arc<dyn PersonMemoryStore>,
-    /// The acquaintances whose summaries are being renewed.
-    renewing: Mutex<HashSet<Acquaintance>>,
+    /// The acquaintances whose summaries are being renewed, each with the latest lines that were found due.
+    renewing: Mutex<HashMap<Acquaintance, Arc<DueSummary>>>,
     /// For each acquaintance, how many summaries in a row were refused or have failed.
     failures: Mutex<HashMap<Acquaintance, u32>>,
 }
@@ -92,7 +92,7 @@ impl Summaries {
             memory.pinned.clone_from(&memory.summary);
             memory.pinned_for = stretch.unwrap_or_default();
             // A new revision would discard the summary that is being written, so a later answer stores the pin.
-            let waits = memory.revision > 0 && self.renewing.lock().contains(of);
+            let waits = memory.revision > 0 && self.renewing.lock().contains_key(of);
             if !waits && self.store.keep_memory(of, memory, false).await? {
                 memory.revision += 1;
             }
@@ -107,14 +107,26 @@ impl Summaries {
         runtime: Arc<WorldRuntime>,
         prompt: Prompt,
     ) {
-        if !self.renewing.lock().insert(due.of.clone()) {
+        if self
+            .renewing
+            .lock()
+            .insert(due.of.clone(), due.clone())
+            .is_some()
+        {
             return;
         }
         tokio::spawn(async move {
-            if let Err(error) = self.summarize(&due, &runtime, &prompt).await {
+            // No answer needs this summary, so it doesn't displace a talk from the model's cache.
+            let model = chat_model(&runtime, &prompt.speaker);
+            while let Some(wait) = model.and_then(|model| model.cache_needed_for(&prompt.speaker)) {
+                tokio::time::sleep(wait).await;
+            }
+
+            let latest = self.renewing.lock().get(&due.of).cloned().unwrap_or(due);
+            if let Err(error) = self.summarize(&latest, &runtime, &prompt).await {
                 tracing::debug!(%error, "a summary was not renewed");
             }
-            self.renewing.lock().remove(&due.of);
+            self.renewing.lock().remove(&latest.of);
         });
     }
 

@@ -105,6 +105,8 @@ pub struct MemoryRoom {
     pub lines_out_of_sight: usize,
     /// How many more are dropped next, if that may be soon.
     pub lines_leaving: usize,
+    /// True if the next prompt is to drop them even if they still fit.
+    pub are_leaving_next: bool,
     /// The most tokens that the prompt may have.
     pub context_tokens: u32,
     /// The tokens that are left for memories. `relevant_tokens` is the share for those that change from line to line.

@@ -191,6 +191,7 @@ impl<'a> Call<'a> {
     pub async fn limits(&self) -> PromptLimits {
         let mut limits = self.limits;
         let habits = self.model.habits();
+        limits.caches_one_prompt = habits.caches_one_prompt;
         if let Some(tokens) = self.sampling.reply_tokens_max {
             limits.reply_tokens_max = tokens;
         }

@@ -69,6 +69,8 @@ pub struct PromptLimits {
     pub line_chars_max: u32,
     /// Nobody has chosen the size, so memories don't use all of it.
     pub has_modest_memory: bool,
+    /// See [`crate::model::ModelHabits::caches_one_prompt`].
+    pub caches_one_prompt: bool,
 }
 
 impl From<&Llm> for PromptLimits {
@@ -78,6 +80,7 @@ impl From<&Llm> for PromptLimits {
             reply_tokens_max: llm.sampling().reply_tokens(),
             line_chars_max: llm.line_chars_max,
             has_modest_memory: false,
+            caches_one_prompt: false,
         }
     }
 }

@@ -22,6 +22,9 @@ use parlor_world::Prompt;
 const HISTORY_SHARE: usize = 5;
 /// A block of lines has 1/n of what the card leaves. So have the character's life and the examples together, at most.
 const BLOCK_SHARE: usize = 3;
+/// If a summary empties the model's cache, it is written only when the history has 1/n of a block left, and its block is
+/// dropped with the next line. The talk is then read again once, and not twice.
+const LATE_NOTICE_SHARE: usize = 4;
 /// Beside a full history, memories get at most 1/n of the context, and at most this many tokens.
 const MEMORY_SHARE: usize = 7;
 const MEMORY_TOKENS_MAX: usize = 1_500;
@@ -216,9 +219,15 @@ impl<'a> ChatLayout<'a> {
     }
 
     pub(super) fn trimming(&self) -> Trimming {
+        let block = self.budget.beside_card / BLOCK_SHARE;
         Trimming {
             budget: self.budget.history,
-            block: self.budget.beside_card / BLOCK_SHARE,
+            block,
+            notice: if self.limits.caches_one_prompt {
+                block / LATE_NOTICE_SHARE
+            } else {
+                block
+            },
         }
     }
 

@@ -164,6 +164,7 @@ impl ChatLayout<'_> {
         MemoryRoom {
             lines_out_of_sight: self.lines_out_of_sight,
             lines_leaving: self.trimming().lines_leaving(&self.line_tokens),
+            are_leaving_next: self.limits.caches_one_prompt,
             context_tokens: self.limits.context_tokens_max,
             tokens,
             relevant_tokens: tokens.min(self.question_tokens()),

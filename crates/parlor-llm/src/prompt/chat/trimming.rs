@@ -1,12 +1,14 @@
 //! Decides where the history of a long talk begins. Lines are dropped in blocks whose size doesn't depend on what else a
 //! prompt has, so that the start of the prompt can be cached in between, and a block can be summarized beforehand.
 
-/// Both sizes are in tokens.
+/// All sizes are in tokens.
 #[derive(Clone, Copy)]
 pub(super) struct Trimming {
     /// What the history may have in this prompt.
     pub(super) budget: usize,
     pub(super) block: usize,
+    /// The next block is announced once the history has less room left than this.
+    pub(super) notice: usize,
 }
 
 impl Trimming {
@@ -24,10 +26,10 @@ impl Trimming {
         first
     }
 
-    /// How many of the first of these kept lines are dropped next; 0 while the history has room for another block.
+    /// How many of the first of these kept lines are dropped next; 0 until they are announced.
     pub(super) fn lines_leaving(self, kept: &[usize]) -> usize {
         let tokens: usize = kept.iter().sum();
-        if tokens > self.block && tokens + self.block > self.budget {
+        if tokens > self.block && tokens + self.notice > self.budget {
             lines_in(self.block, kept)
         } else {
             0
@@ -53,7 +55,7 @@ mod tests {
     proptest! {
         #[test]
         fn a_history_fits_and_keeps_its_last_line(costs in prop::collection::vec(1..5_000_usize, 1..100), budget in 0..8_000_usize) {
-            let first = Trimming { budget, block: 2_000 }.first_kept(&costs);
+            let first = Trimming { budget, block: 2_000, notice: 2_000 }.first_kept(&costs);
             prop_assert!(first + 1 == costs.len() || costs[first..].iter().sum::<usize>() <= budget);
         }
 
@@ -65,7 +67,7 @@ mod tests {
             let mut first = 0;
             let mut announced = 0;
             for end in 1..=costs.len() {
-                let trimming = Trimming { budget: 6_000 - lore[end - 1], block: 2_000 };
+                let trimming = Trimming { budget: 6_000 - lore[end - 1], block: 2_000, notice: 2_000 };
                 first += trimming.first_kept(&costs[first..end]);
                 prop_assert!(first <= announced);
                 announced = announced.max(first + trimming.lines_leaving(&costs[first..end]));

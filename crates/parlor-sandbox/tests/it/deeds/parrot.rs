@@ -108,6 +108,7 @@ impl ChatModel for MarkerParrot {
         MemoryRoom {
             lines_out_of_sight: prompt.memory.len().saturating_sub(4),
             lines_leaving: 0,
+            are_leaving_next: false,
             context_tokens: 20_000,
             tokens: 10_000,
             relevant_tokens: 1_000,
