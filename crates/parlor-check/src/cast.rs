@@ -246,6 +246,7 @@ impl CastEntry<'_> {
         let by_card = card.as_ref().map(|card| card.style());
         Character {
             wants: table.wants.clone(),
+            life: table.life.clone(),
             groups: table
                 .groups
                 .iter()

@@ -91,6 +91,7 @@ impl Character {
             self.description().into_owned(),
             self.about.clone(),
             self.wants.clone(),
+            self.life.clone(),
         ];
         texts.extend(self.likes.iter().chain(&self.catchphrases).cloned());
         let Some(card) = &self.card else {

@@ -350,6 +350,10 @@ pub struct CharacterTable {
     /// Whom they like to travel with: slugs or names of characters.
     #[schemars(length(max = 100))]
     pub friends: Vec<String>,
+    /// The facts of their life in brief, the most important line first. A language model is given this in place of their
+    /// `answers`, which are longer, so keep the two in agreement.
+    #[schemars(length(max = 20_000))]
+    pub life: String,
     /// What they answer a person when no language model speaks for them.
     pub answers: AnswersTable,
 }

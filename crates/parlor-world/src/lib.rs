@@ -154,6 +154,8 @@ pub struct Character {
     /// Their goal, which only their language model is told; may be empty.
     #[serde(skip)]
     pub wants: String,
+    /// What their scripted answers say of their life, in brief. May be empty.
+    pub life: String,
     /// The names of their groups, in lower case.
     #[serde(skip)]
     pub groups: Vec<String>,
@@ -219,6 +221,7 @@ impl Character {
             persona: String::new(),
             about: String::new(),
             wants: String::new(),
+            life: String::new(),
             groups: Vec::new(),
             traits: BTreeMap::new(),
             likes: Vec::new(),

@@ -150,7 +150,7 @@ async fn a_friends_prompt_has_five_real_lines_and_their_life_within_its_size() {
     );
 
     assert!(
-        prompts[0].contains("Your life, in your own words")
+        prompts[0].contains("Your life. Keep to these facts")
             && prompts[0].contains("About Rachel: ")
     );
     assert!(

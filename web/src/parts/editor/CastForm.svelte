@@ -43,12 +43,13 @@
     <Field pointer="{at}/wants" label="Wants" />
     <Picture {index} />
 
-    <Fold title="Likes and traits" pointers={['likes', 'dislikes', 'catchphrases', 'traits'].map((key) => `${at}/${key}`)}>
+    <Fold title="Likes and traits" pointers={['likes', 'dislikes', 'catchphrases', 'life', 'traits'].map((key) => `${at}/${key}`)}>
       <div class="editor-pair">
         <Field pointer="{at}/likes" label="Likes" kind="lines" />
         <Field pointer="{at}/dislikes" label="Dislikes" kind="lines" />
       </div>
       <Field pointer="{at}/catchphrases" label="Catchphrases" kind="lines" />
+      <Field pointer="{at}/life" label="Life" kind="text" hint="The facts of their life in brief. A language model gets this in place of their scripted answers." />
       <div class="editor-pair">
         {#each TRAITS as trait (trait)}<Field pointer="{at}/traits/{trait.toLowerCase()}" label={trait} kind="number" />{/each}
       </div>

@@ -135,8 +135,9 @@ impl LeakSearch<'_> {
         let greetings = character.greetings(&[], GreetingMoment::default());
         let answers = world.visiting.answers.by_character.get(&character.slug);
         let about = Some(&character.about).filter(|about| **about != character.persona);
-        let places: [(&str, Vec<&String>); 6] = [
+        let places: [(&str, Vec<&String>); 7] = [
             ("the persona", vec![&character.persona, &character.wants]),
+            ("the 'life'", vec![&character.life]),
             ("the 'about'", Vec::from_iter(about)),
             (
                 "a greeting",

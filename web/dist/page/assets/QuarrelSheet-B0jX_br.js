@@ -1,1 +1,0 @@
-import"./index-D4jyu9Fp.js";import{t as e}from"./Sheet-DT65-nb.js";import{t}from"./QuarrelList-BN9492Y.js";function n(n,r){e(n,{title:`Who is cross with whom`,about:`Whoever is wronged stays cross until there is an apology.`,get onclose(){return r.onclose},children:(e,n)=>{t(e,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};

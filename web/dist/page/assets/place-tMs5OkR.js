@@ -1,1 +1,0 @@
-import{mt as e}from"./index-D4jyu9Fp.js";var t=e(()=>({left:null}));export{t};
