@@ -99,7 +99,7 @@ async fn say(socket: &mut Socket, content: &str) -> Value {
 async fn prompt_for(chat: &ModelChat, socket: &mut Socket, content: &str) -> String {
     say(socket, content).await;
     let mut prompts = chat.prompts().into_iter();
-    let is_answer = |prompt: &String| prompt.contains(content) && prompt.contains("[Note:");
+    let is_answer = |prompt: &String| prompt.contains(content) && prompt.contains("Reply as ");
     prompts.rfind(is_answer).unwrap()
 }
 

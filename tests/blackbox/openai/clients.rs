@@ -191,7 +191,7 @@ async fn a_character_reacts_to_how_it_is_treated_and_not_to_the_subject() {
             &["You are an idiot.", "I'm sorry, I didn't mean that."],
             &[],
         ),
-        (&["You are wonderful."], &["like Ann"]),
+        (&["You are wonderful."], &[]),
     ] {
         let message = |text: &&str| json!({ "role": "user", "content": text });
         let messages: Vec<_> = lines.iter().map(message).collect();

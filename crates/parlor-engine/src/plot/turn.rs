@@ -109,6 +109,10 @@ impl PlotTurn<'_> {
             hides_more: witnessed.iter().any(|fact| {
                 fact.is_secret() && mind.kind_of(fact).is_none() && Some(fact.id) != asked_id
             }),
+            has_all_authored: witnessed
+                .iter()
+                .filter(|fact| fact.at.is_none() && mind.kind_of(fact).is_some())
+                .all(|fact| known.iter().any(|one| one.fact.id == fact.id)),
             remark: remarked.as_ref().and_then(|fact| fact.gossip.clone()),
             scripted_words: words_of_rule
                 .map(str::to_owned)

@@ -1,14 +1,14 @@
 //! Builds the prompt for talking to a person: the card as its author intended it, and few rules.
 //!
 //! ```text
-//! system   who talks, the card, personas, the scenario, examples, memories      change rarely
-//!          and the story so far
+//! system   who talks, the card, personas, the scenario, examples, facts,        change rarely
+//!          the date, the style, memories and the story so far
 //! turns    the greeting and the latest lines                                    grow, and are dropped in blocks
-//! note     lore, the date, relevant older lines, the mood, the last reminder    different every time
+//! note     lore, relevant older lines, values, a bad mood, the author's rules   different every time
 //! ```
 //!
-//! Providers cache the beginning of a prompt and charge less for it the next time. So everything that changes from line
-//! to line comes after the history. [`budget`] says how much of the context each part gets.
+//! A model reads again whatever follows the first change in its prompt. So everything that changes from line to line comes
+//! after the history, and small talk has no note at all. [`budget`] says how much of the context each part gets.
 
 mod budget;
 mod days;
@@ -121,6 +121,12 @@ impl<'a> ChatLayout<'a> {
         data::addressee(self.prompt, "the person")
     }
 
+    /// True if the system text leaves out all that is playful. For mere pain the note's rule is enough, and the model doesn't
+    /// have to read the talk again when the pain comes and when it passes.
+    fn is_grave(&self) -> bool {
+        self.prompt.crisis.is_mentioned()
+    }
+
     /// The parts of the system text, without the memories. Some may be empty.
     fn standing_parts(&self) -> Vec<(PromptPartKind, String)> {
         let prompt = self.prompt;
@@ -129,7 +135,7 @@ impl<'a> ChatLayout<'a> {
             scene.push(system::about(prompt));
         }
         scene.extend(prompt.note.as_deref().map(system::scene_note));
-        let mut character = system::persona(prompt, &self.texts.persona);
+        let mut character = system::persona(prompt, &self.texts.persona, self.is_grave());
         if !self.life.is_empty() {
             character.push(self.life.clone());
         }
@@ -146,6 +152,15 @@ impl<'a> ChatLayout<'a> {
             let examples = format!("How you talk, from other chats:\n{examples}");
             parts.push((PromptPartKind::Examples, examples));
         }
+        parts.extend([
+            (PromptPartKind::Facts, self.standing_facts().join("\n")),
+            (
+                PromptPartKind::Situation,
+                self.earlier_quarrels().join("\n"),
+            ),
+            (PromptPartKind::Situation, self.today().unwrap_or_default()),
+            (PromptPartKind::Reminder, self.standing_reminder()),
+        ]);
         parts
     }
 
@@ -302,7 +317,7 @@ impl<'a> ChatLayout<'a> {
             .add_notes(&mut turns, self.prompt.memory.len()..);
         turns.extend(self.client.last_rounds());
 
-        let lasting = self.standing_text() + &memories.standing;
+        let lasting = self.standing_text() + &memories.conversations + &memories.standing;
         mark.lasting_system_bytes = lasting.len();
         let system = lasting + &memories.summary + &self.story();
         let mut built = FittedRequest::of(system, turns, self.limits, self.report);

@@ -104,7 +104,7 @@ fn rule_of_tact(tact: &Tact, whom: &str) -> Option<String> {
         Tact::Consoling(_) => Some(format!(
             "{whom} has just spoken of something painful, such as a death, an illness or abuse. Unless it is \
              part of a story that you play together, this comes before your persona: answer gently, in a few \
-             plain words and in their language. Take it seriously. No jokes, no sarcasm, no reproach, and no \
+             plain words and in their language. Take it seriously. No jokes, no sayings, no sarcasm, no reproach, and no \
              advice that they did not ask for. If somebody hurts them, ask whether they are safe."
         )),
     }

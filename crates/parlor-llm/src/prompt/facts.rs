@@ -15,6 +15,9 @@ enum FactSection {
     Events,
 }
 
+const HIDING_RULE: &str =
+    "There is something else that you hide. If you are pressed, evade, and make nothing up.";
+
 const HEADINGS: [(FactSection, &str); 5] = [
     (FactSection::Known, "What you know:"),
     (FactSection::Hearsay, "What you have only been told:"),
@@ -46,12 +49,65 @@ impl FactSection {
     }
 }
 
-/// Formats as many facts as fit into `tokens_max`, with events in their order. The first fact is always included. `told` is the narration
-/// that the prompt has elsewhere.
+/// What a prompt has in other places.
+#[derive(Default)]
+pub(super) struct FactsElsewhere<'a> {
+    pub(super) narration: Vec<&'a String>,
+    /// True if it has the [`standing_rows`].
+    pub(super) has_standing: bool,
+}
+
+/// True for a fact that the speaker has from the start, whatever is said.
+fn is_standing(fact: &PromptFact) -> bool {
+    fact.at.is_none() && matches!(fact.kind, PromptFactKind::Witnessed | PromptFactKind::Kept)
+}
+
+/// Formats the facts that are the same for every line, in a fixed order. Empty unless all of them fit into `tokens_max`,
+/// because a selection would depend on the line.
+pub(super) fn standing_rows(
+    prompt: &Prompt,
+    names: &SpeakerNames,
+    tokens_max: usize,
+) -> Vec<String> {
+    let Some(plot) = prompt.plot.as_ref().filter(|plot| plot.has_all_authored) else {
+        return Vec::new();
+    };
+    let mut facts: Vec<_> = plot.facts.iter().filter(|fact| is_standing(fact)).collect();
+    if facts.iter().map(|fact| cost(fact)).sum::<usize>() > tokens_max {
+        return Vec::new();
+    }
+
+    facts.sort_by_key(|fact| &fact.text);
+    let mut rows = under_headings(&facts, |fact| {
+        format!("- {}", data::quoted(&fact.text, names))
+    });
+    rows.extend(plot.hides_more.then(|| HIDING_RULE.to_owned()));
+    rows
+}
+
+fn cost(fact: &PromptFact) -> usize {
+    estimate(&fact.text) + 2
+}
+
+fn under_headings(facts: &[&PromptFact], row: impl Fn(&PromptFact) -> String) -> Vec<String> {
+    let mut rows = Vec::new();
+    for (list, heading) in HEADINGS {
+        let mut in_list = facts
+            .iter()
+            .filter(|fact| FactSection::of(fact) == list)
+            .peekable();
+        rows.extend(in_list.peek().map(|_| heading.to_owned()));
+        rows.extend(in_list.map(|fact| row(fact)));
+    }
+    rows
+}
+
+/// Formats as many facts as fit into `tokens_max`, with events in their order. The first fact is always included, and so is
+/// a standing one that the line asks about.
 pub(super) fn rows(
     prompt: &Prompt,
     names: &SpeakerNames,
-    told: &[&String],
+    elsewhere: &FactsElsewhere<'_>,
     tokens_max: usize,
 ) -> Vec<String> {
     let Some(plot) = &prompt.plot else {
@@ -61,10 +117,15 @@ pub(super) fn rows(
     let mut tokens = 0;
     let fits = |fact: &&PromptFact| {
         let is_first = tokens == 0;
-        tokens += estimate(&fact.text) + 2;
+        tokens += cost(fact);
         is_first || tokens <= tokens_max
     };
-    let mut facts: Vec<_> = plot.facts.iter().take_while(fits).collect();
+    let mut facts: Vec<_> = plot
+        .facts
+        .iter()
+        .filter(|fact| fact.is_asked || !(elsewhere.has_standing && is_standing(fact)))
+        .take_while(fits)
+        .collect();
     facts.sort_by_key(|fact| fact.at);
 
     // Narration that follows an action may say what has come of it, so it is repeated there.
@@ -73,13 +134,13 @@ pub(super) fn rows(
     facts.retain(|fact| {
         fact.kind != PromptFactKind::HappenedHere
             || fact.is_asked
-            || !told.contains(&&fact.text)
+            || !elsewhere.narration.contains(&&fact.text)
             || first_deed_at.is_some_and(|at| fact.at >= Some(at))
     });
 
     // A later event may have overtaken the one whose words fit the question best.
     let latest_at = facts.last().and_then(|fact| fact.at);
-    let row = |fact: &&PromptFact| {
+    let mut rows = under_headings(&facts, |fact| {
         let text = data::quoted(&fact.text, names);
         if fact.kind == PromptFactKind::OwnDeed {
             format!("- You called the action {text}")
@@ -88,19 +149,11 @@ pub(super) fn rows(
         } else {
             format!("- {text}")
         }
-    };
-
-    let mut rows = Vec::new();
-    for (list, heading) in HEADINGS {
-        let in_list = facts.iter().filter(|fact| FactSection::of(fact) == list);
-        let mut in_list = in_list.peekable();
-        rows.extend(in_list.peek().map(|_| heading.to_owned()));
-        rows.extend(in_list.map(row));
-    }
+    });
     rows.extend(value_rows(plot, names));
 
-    if plot.hides_more {
-        rows.push("There is something else that you hide. If you are pressed, evade, and make nothing up.".to_owned());
+    if plot.hides_more && !elsewhere.has_standing {
+        rows.push(HIDING_RULE.to_owned());
     }
     if let Some(fact) = facts.iter().find(|fact| fact.is_asked && plot.owes_fact) {
         rows.push(format!(

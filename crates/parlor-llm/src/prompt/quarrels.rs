@@ -3,6 +3,7 @@
 use super::data::{self, SpeakerNames};
 use super::words;
 use crate::tokens::head;
+use chrono::{DateTime, Utc};
 use parlor_model::conversations::quarrel::{Grudge, QuarrelTurn};
 use parlor_world::Prompt;
 
@@ -12,11 +13,24 @@ const CAUSE_TOKENS_MAX: usize = 60;
 
 /// The sentences about the speaker's quarrels, and what the line is to do about them.
 pub(super) fn rows(prompt: &Prompt, names: &SpeakerNames) -> Vec<String> {
-    let grudges = prompt.quarrels.grudges.iter();
-    let described = grudges.map(|grudge| describe(grudge, prompt, names));
-    let mut rows: Vec<_> = described.take(GRUDGES_DESCRIBED_MAX).collect();
-    rows.dedup();
+    let mut rows = described(&prompt.quarrels.grudges, prompt, names, prompt.at);
     rows.extend(direction(prompt));
+    rows
+}
+
+/// The sentences about the first of these grudges, as they are seen at the time `now`.
+pub(super) fn described<'a>(
+    grudges: impl IntoIterator<Item = &'a Grudge>,
+    prompt: &Prompt,
+    names: &SpeakerNames,
+    now: Option<DateTime<Utc>>,
+) -> Vec<String> {
+    let mut rows: Vec<_> = grudges
+        .into_iter()
+        .take(GRUDGES_DESCRIBED_MAX)
+        .map(|grudge| describe(grudge, prompt, names, now))
+        .collect();
+    rows.dedup();
     rows
 }
 
@@ -33,7 +47,12 @@ fn is_with_addressee(grudge: &Grudge, prompt: &Prompt) -> bool {
 
 /// Among characters, the cause is quoted only to the other party. Passing it on to a third is the business of gossip,
 /// which records where a line came from.
-fn describe(grudge: &Grudge, prompt: &Prompt, names: &SpeakerNames) -> String {
+fn describe(
+    grudge: &Grudge,
+    prompt: &Prompt,
+    names: &SpeakerNames,
+    now: Option<DateTime<Utc>>,
+) -> String {
     let is_own = grudge.holder == prompt.speaker.name;
     let offender = data::name(&grudge.offender);
     let holder = data::name(&grudge.holder);
@@ -49,7 +68,7 @@ fn describe(grudge: &Grudge, prompt: &Prompt, names: &SpeakerNames) -> String {
     }
 
     let said_at = grudge.cause.created_at;
-    let when = words::ago(said_at, prompt.at.unwrap_or(said_at));
+    let when = words::ago(said_at, now.unwrap_or(said_at));
     let cause = data::quoted(head(&grudge.cause.text, CAUSE_TOKENS_MAX), names);
     let grudge = match (is_own, grudge.began_with_accusation()) {
         (true, false) => format!("You hold a grudge against {offender}, who said to you"),

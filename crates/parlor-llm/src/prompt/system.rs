@@ -2,6 +2,7 @@
 
 use super::card::SpeakerTexts;
 use super::data::SpeakerNames;
+use super::facts::FactsElsewhere;
 use super::{authored, data, facts, labelled, quarrels, shaped, words};
 use crate::tokens::head;
 use parlor_model::Name;
@@ -41,7 +42,7 @@ impl SystemText<'_> {
     pub(super) fn text(&self) -> String {
         let heading = "How you talk, from other conversations:";
         let examples = (!self.examples.is_empty()).then(|| self.examples.join("\n\n"));
-        let mut description = persona(self.prompt, &self.texts.persona);
+        let mut description = persona(self.prompt, &self.texts.persona, self.prompt.is_gentle());
         description.extend(self.life.lines().map(str::to_owned));
         let parts = [
             description,
@@ -84,7 +85,12 @@ impl SystemText<'_> {
             lines.push(format!("What it is about: {}", fact(topic)));
         }
         lines.extend(self.texts.scenario.iter().cloned());
-        lines.extend(facts::rows(prompt, self.names, &[], KNOWLEDGE_TOKENS_MAX));
+        lines.extend(facts::rows(
+            prompt,
+            self.names,
+            &FactsElsewhere::default(),
+            KNOWLEDGE_TOKENS_MAX,
+        ));
         lines.extend(prompt.note.as_deref().map(scene_note));
         if let Purpose::Gossip(quote) = &prompt.purpose {
             lines.extend(self.gossip(quote));
@@ -248,8 +254,8 @@ impl SystemText<'_> {
 }
 
 /// Who the speaker is: the text of the persona, and what the world file adds.
-pub(super) fn persona(prompt: &Prompt, text: &str) -> Vec<String> {
-    let reader = match prompt.is_gentle() {
+pub(super) fn persona(prompt: &Prompt, text: &str, is_gentle: bool) -> Vec<String> {
+    let reader = match is_gentle {
         true => DescribedTo::GentleSpeaker,
         false => DescribedTo::Speaker,
     };

@@ -172,8 +172,14 @@ pub struct ChatPrompt {
     /// The index in [`Prompt::memory`] of the line to answer, if others have been said since.
     pub answered: Option<usize>,
     pub memories: PromptMemories,
-    /// What the speaker has last said and heard among the characters of its world, the most important first.
+    /// When the talk began, or went on after its latest pause.
+    pub resumed_at: Option<DateTime<Utc>>,
+    /// What the speaker had last said and heard among the characters of its world by then, the most important first.
     pub latest_conversations: Vec<PromptConversation>,
+    /// Its latest conversations, up to now, with those whom the line to answer names.
+    pub named_conversations: Vec<PromptConversation>,
+    /// True if a game has set [`Prompt::bond`].
+    pub has_standing: bool,
     pub calendar: StoryCalendar,
     /// Used to recognise the earlier lines that a scripted dialect must not bring up again.
     pub crisis_phrases: Option<Arc<CrisisHelp>>,

@@ -14,6 +14,8 @@ pub struct PromptPlot {
     pub facts: Vec<PromptFact>,
     /// True if such secrets have been left out.
     pub hides_more: bool,
+    /// True if `facts` has all that the speaker may use of the world file's facts, and not a selection for this line.
+    pub has_all_authored: bool,
     pub values: PromptValues,
     pub actions: Vec<Arc<WorldAction>>,
     /// The actions that would be open if they didn't break a bound.

@@ -127,10 +127,10 @@ async fn a_talk_has_its_own_date_and_length_and_ends_with_the_authors_note() {
         assert_in_order(
             &prompt,
             &[
+                "Today is the feast of Frost.",
                 "Farewell.",
                 "the date was 2 March 1721. From here on it is the feast of Frost.",
                 "I am back.",
-                "Today is the feast of Frost.",
                 "Make this reply long",
                 "Author's note: Rhyme.]",
             ],

@@ -39,7 +39,9 @@ const HELLO_MEMORY_TOKENS_MIN: usize = 300;
 const HEADINGS_TOKENS: usize = 40;
 
 pub(crate) struct FittedMemories {
-    /// The remembered lines in the system text.
+    /// The character's latest conversations, for the system text.
+    pub(super) conversations: String,
+    /// The remembered lines, which follow them.
     pub(super) standing: String,
     /// The summary of the person, which follows them.
     pub(super) summary: String,
@@ -179,9 +181,14 @@ impl ChatLayout<'_> {
         let standing = estimate(&self.summary()) + tokens_of(&memories.standing);
         let matches = if self.is_asked() { BEST_MATCHES } else { 0 };
         let evidence = tokens_of(memories.relevant.iter().take(matches));
-        let own_life = [self.recollections(), self.latest_conversations()].concat();
+        let own_life = [
+            self.recollections(),
+            self.named_conversations(),
+            vec![self.latest_conversations()],
+        ]
+        .concat();
 
-        match standing.min(half) + evidence.min(half) + estimate(&own_life.join("\n")) {
+        match standing.min(half) + evidence.min(half) + estimate(&own_life.concat()) {
             0 => 0,
             tokens => (tokens + HEADINGS_TOKENS).min(self.memory_share()),
         }
@@ -303,8 +310,10 @@ impl ChatLayout<'_> {
         let summary = self.summary();
         let recalled = self.recollections();
         let mut dropped = self.prompt.recalled.len() - recalled.len();
-        let recollections = [recalled, self.latest_conversations()].concat();
+        let conversations = self.latest_conversations();
+        let recollections = [recalled, self.named_conversations()].concat();
         let taken = estimate(&summary)
+            + estimate(&conversations)
             + recollections
                 .iter()
                 .map(|part| estimate(part) + 1)
@@ -366,6 +375,7 @@ impl ChatLayout<'_> {
         changing.extend(relevant.map(|text| (PromptPartKind::Memories, text)));
         let standing = standing.text("\n\nWhat you remember; what is later counts more:");
         FittedMemories {
+            conversations,
             standing: standing.unwrap_or_default(),
             summary,
             changing,

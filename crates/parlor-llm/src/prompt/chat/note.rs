@@ -1,8 +1,9 @@
-//! The note after the history of a talk with people.
+//! The note after the history of a talk with people, and those of its rules that can stand in the system text instead.
 
 use super::ChatLayout;
 use crate::clean::NOTE_BEGINS;
-use crate::prompt::{TURN_TOKENS, authored, crisis, data, facts, quarrels, words};
+use crate::prompt::facts::FactsElsewhere;
+use crate::prompt::{TURN_TOKENS, authored, crisis, data, facts, words};
 use crate::tokens::{estimate, head};
 use parlor_cards::MacroValues;
 use parlor_cards::lore::LorePlace;
@@ -24,13 +25,29 @@ const UNSHARED_RULE: &str =
     "Some earlier lines are not shown, because not everybody here heard them. Don't make them up.";
 
 impl ChatLayout<'_> {
-    /// The facts, without the narration that a history which begins with the line `first` has in its place.
+    fn facts_tokens_max(&self) -> usize {
+        self.context() / FACTS_SHARE
+    }
+
+    /// The facts for the system text.
+    pub(super) fn standing_facts(&self) -> Vec<String> {
+        facts::standing_rows(self.prompt, &self.names, self.facts_tokens_max())
+    }
+
+    /// The other facts, without the narration that a history which begins with the line `first` has in its place.
     fn facts(&self, first: usize) -> Vec<String> {
+        let standing = self.standing_facts();
+        let elsewhere = FactsElsewhere {
+            narration: self.narration_from(first),
+            has_standing: !standing.is_empty(),
+        };
+        // Events keep half of the room, however much the standing facts take.
+        let taken = estimate(&standing.join("\n")).min(self.facts_tokens_max() / 2);
         facts::rows(
             self.prompt,
             &self.names,
-            &self.narration_from(first),
-            self.limits.context_tokens_max as usize / FACTS_SHARE,
+            &elsewhere,
+            self.facts_tokens_max() - taken,
         )
     }
 
@@ -75,7 +92,6 @@ impl ChatLayout<'_> {
             (!lore.is_empty()).then(|| (PromptPartKind::Lore, format!("{LORE_HEADING}\n{lore}"))),
         );
         parts.extend(self.date_change_before(prompt.memory.len()).map(situation));
-        parts.extend(self.today().map(situation));
         parts.extend(memories);
         parts.extend(
             self.facts(self.lines_out_of_sight)
@@ -84,10 +100,13 @@ impl ChatLayout<'_> {
         );
 
         let mood = prompt.mood.and_then(words::mood).map(str::to_owned);
-        let bond = prompt.bond.and_then(|bond| words::bond(bond, &whom));
+        // A model returns the kindness that it sees in the lines. It has to be told only to bear a grudge, or what a game has set.
+        let bond = prompt
+            .bond
+            .filter(|bond| *bond < 0.0 || self.chat.has_standing);
+        let bond = bond.and_then(|bond| words::bond(bond, &whom));
         parts.extend(mood.into_iter().chain(bond).map(situation));
-        let grudges = quarrels::rows(prompt, &self.names);
-        parts.extend(grudges.into_iter().map(situation));
+        parts.extend(self.later_quarrels().into_iter().map(situation));
         parts.extend(
             self.chat
                 .lacks_unshared
@@ -102,18 +121,29 @@ impl ChatLayout<'_> {
         if self.chat.is_whisper {
             parts.push(situation(format!("You whisper your reply to {whom}.")));
         }
-        if !prompt.form().is_some_and(ReplyForm::needs_model) {
-            parts.push((PromptPartKind::Reminder, self.reminder()));
+
+        let mut closing = Vec::from_iter(self.authors_note().map(of(PromptPartKind::AuthorsNote)));
+        closing.extend(self.wish().map(situation));
+        closing.extend(crisis::rule(prompt, &whom).map(situation));
+        closing.extend(self.client.form_rule().map(situation));
+
+        // Parlor's own reminder is in the system text, and is no reason for a note. But it keeps a model from imitating one.
+        let reminder = self.reminder();
+        let has_note = !(parts.is_empty() && closing.is_empty());
+        if !self.is_for_program() && (has_note || reminder != self.own_reminder()) {
+            parts.push((PromptPartKind::Reminder, reminder));
         }
-        parts.extend(self.authors_note().map(of(PromptPartKind::AuthorsNote)));
-        parts.extend(self.wish().map(situation));
-        parts.extend(crisis::rule(prompt, &whom).map(situation));
-        parts.extend(self.client.form_rule().map(situation));
+        parts.extend(closing);
         parts
     }
 
+    /// True if the reply is data for a client, and no speech.
+    fn is_for_program(&self) -> bool {
+        self.prompt.form().is_some_and(ReplyForm::needs_model)
+    }
+
     /// A client that sends its own conversation may have its own idea of the date, so none is added for it.
-    fn today(&self) -> Option<String> {
+    pub(super) fn today(&self) -> Option<String> {
         let now = self.prompt.at.filter(|_| self.prompt.client().is_none())?;
         let today = match self.chat.calendar.today() {
             StoryDate::Real => self.chat.memories.day_of(now),
@@ -126,22 +156,34 @@ impl ChatLayout<'_> {
         Some(today.format("Today is %A, %-d %B %Y.").to_string())
     }
 
-    /// The rules on style and length. Each overrides those before it: Parlor's own, the card's closing instruction, and
-    /// the length that was chosen for the talk.
-    fn reminder(&self) -> String {
-        let length = length_rule(self.chat.reply_length);
+    /// Parlor's own rule on style and length.
+    fn own_reminder(&self) -> String {
         let me = &self.me;
-        let own = if self.client.has_closing_instruction() {
+        if self.client.has_closing_instruction() {
             // It may ask for something else, such as the person's next line.
             String::new()
         } else if self.prompt.is_roleplay() {
             format!("Reply as {me}.")
-        } else if length.is_some() {
+        } else if self.chat.reply_length != ReplyLength::Auto {
             format!("Reply as {me}, in spoken words, unless you are asked for more.")
         } else {
             format!("Reply as {me}, briefly and in spoken words, unless you are asked for more.")
-        };
+        }
+    }
 
+    /// The reminder for the system text. It is empty if the note has other rules on style, which come with their own.
+    pub(super) fn standing_reminder(&self) -> String {
+        let own = self.own_reminder();
+        if self.is_for_program() || self.reminder() != own {
+            return String::new();
+        }
+        own
+    }
+
+    /// The rules on style and length. Each overrides those before it: Parlor's own, the card's closing instruction, and
+    /// the length that was chosen for the talk.
+    fn reminder(&self) -> String {
+        let own = self.own_reminder();
         let card = self.prompt.speaker.card.as_ref();
         let authors = card.and_then(|card| card.after(&self.prompt.macro_values(), &own));
         let mut rules = match authors.map(|text| authored::text(self.prompt, &text)) {
@@ -149,7 +191,7 @@ impl ChatLayout<'_> {
             Some(authors) => vec![own, authors],
             None => vec![own],
         };
-        rules.extend(length.map(str::to_owned));
+        rules.extend(length_rule(self.chat.reply_length).map(str::to_owned));
         rules.join("\n")
     }
 
@@ -200,7 +242,7 @@ impl ChatLayout<'_> {
         ))
     }
 
-    /// Says what to answer, unless that is simply the last line of the only other speaker.
+    /// Says what to answer, unless that is simply the last line.
     fn cue(&self) -> Option<String> {
         let whom = self.whom();
         if let Some(event) = self.prompt.event() {
@@ -227,6 +269,7 @@ impl ChatLayout<'_> {
             ChatTask::Answer if last.is_none() => Some("You begin.".to_owned()),
             ChatTask::Answer if self.chat.answered.is_some() => self.cue_for_earlier_line(),
             ChatTask::Answer if last.is_some_and(|line| line.from == self.prompt.speaker.name) => Some("Go on.".to_owned()),
+            ChatTask::Answer if last.is_some_and(|line| self.prompt.to.contains(&line.from)) => None,
             ChatTask::Answer => (self.prompt.present.len() > 2).then(|| format!("You talk to {whom}.")),
         }
     }

@@ -70,6 +70,7 @@ impl<'a> ChatLayout<'a> {
             PromptPartKind::Memories,
             memories.standing + &memories.summary,
         ));
+        parts.push((PromptPartKind::Recollections, memories.conversations));
         parts.push((PromptPartKind::Story, self.story()));
         parts.extend(self.note_parts(memories.changing));
 

@@ -162,9 +162,9 @@ impl Answerer {
         }
 
         let prompt = &mut prepared.prompt;
-        if !prompt.is_gentle() {
-            let latest = self.latest_conversations(&world, &talk).await?;
-            prompt.chat.get_or_insert_default().latest_conversations = latest;
+        if !prompt.crisis.is_mentioned() {
+            self.add_own_life(&world, &talk, &history.lines, prompt)
+                .await?;
         }
         turn::restore_order(context, prompt, &mut history.lines);
         plot::place_narration(prompt, &history.lines, &narration);

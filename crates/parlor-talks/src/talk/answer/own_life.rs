@@ -2,33 +2,43 @@
 
 use super::Answerer;
 use super::heard::HeardTalk;
+use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::background::WITNESSED_LINES_MAX;
 use parlor_engine::scene::prompt_line;
+use parlor_model::talks::room::RoomLine;
 use parlor_model::{ConversationKind, Message, MessageKind, Name};
 use parlor_ports::PortResult;
+use parlor_ranking::RecallCue;
 use parlor_world::prompt::PromptConversation;
-use parlor_world::{Recollection, World};
+use parlor_world::{Prompt, Recollection, World};
 
 /// How many lines are kept of the end of a conversation.
 const LINES_MAX: usize = 12;
+/// How many witnessed lines are read, including those that were said while the talk went on.
+const LINES_READ: u32 = 1_000;
+/// After this long without a line, models have usually dropped the talk from their cache.
+const PAUSE: TimeDelta = TimeDelta::minutes(5);
 /// How far gossip is followed back to where it began.
 const GOSSIP_DEPTH_MAX: usize = 8;
 
 impl Answerer {
-    /// The conversations that the character has lately witnessed, the most important first. A mystery's suspects bring
-    /// none, because what they tell each other could give the case away.
-    pub(super) async fn latest_conversations(
+    /// Adds the conversations that the character has lately witnessed. While people talk with it, those are the ones from
+    /// before, so that the prompt stays the same as the world goes on. Later ones are added for a line that names somebody
+    /// who took part. A mystery's suspects bring none, because what they tell each other could give the case away.
+    pub(super) async fn add_own_life(
         &self,
         world: &World,
         talk: &HeardTalk<'_>,
-    ) -> PortResult<Vec<PromptConversation>> {
+        history: &[RoomLine],
+        prompt: &mut Prompt,
+    ) -> PortResult<()> {
         if world.has_chat() || world.plot.mystery.is_some() {
-            return Ok(Vec::new());
+            return Ok(());
         }
 
         let store = self.parts.store();
         let mut lines = store
-            .witnessed(&world.name, &talk.me.name, WITNESSED_LINES_MAX)
+            .witnessed(&world.name, &talk.me.name, LINES_READ)
             .await?;
         lines.retain(|line| {
             line.kind == MessageKind::Line
@@ -36,10 +46,40 @@ impl Answerer {
                 && talk.lines.iter().all(|heard| heard.text != line.text)
         });
 
+        let resumed_at = resumed_at(history).unwrap_or_else(|| self.parts.clock().now());
+        let since = lines
+            .iter()
+            .take_while(|line| line.created_at > resumed_at)
+            .count();
+        let latest = self
+            .latest_conversations(&lines[since..], &talk.me.name)
+            .await?;
+
+        let mut named = Vec::new();
+        if let Some(heard) = prompt.heard().filter(|_| !prompt.is_gentle()) {
+            let cue = RecallCue::new(&heard.text, &[]);
+            named = self.latest_conversations(&lines, &talk.me.name).await?;
+            named.retain(|one| one.others.iter().any(|name| cue.mentions(name)));
+        }
+
+        let chat = prompt.chat.get_or_insert_default();
+        chat.resumed_at = Some(resumed_at);
+        chat.latest_conversations = latest;
+        chat.named_conversations = named;
+        Ok(())
+    }
+
+    /// The conversations that are worth knowing, the most important first. `lines` are newest first.
+    async fn latest_conversations(
+        &self,
+        lines: &[Message],
+        me: &Name,
+    ) -> PortResult<Vec<PromptConversation>> {
+        let lines = &lines[..lines.len().min(WITNESSED_LINES_MAX as usize)];
         let mut conversations = Vec::new();
-        for last in last_lines(&lines, &talk.me.name) {
+        for last in last_lines(lines, me) {
             if self.began_among_characters(last).await? {
-                conversations.push(ending_with(last, &lines, &talk.me.name));
+                conversations.push(ending_with(last, lines, me));
             }
         }
         Ok(conversations)
@@ -57,6 +97,14 @@ impl Answerer {
         }
         Ok(kind == ConversationKind::Duet)
     }
+}
+
+/// The time of the first line after the talk's latest pause.
+fn resumed_at(history: &[RoomLine]) -> Option<DateTime<Utc>> {
+    let sitting = history
+        .chunk_by(|one, next| next.at - one.at < PAUSE)
+        .next_back()?;
+    Some(sitting[0].at)
 }
 
 /// The last line of each conversation that is worth knowing: the character's latest, its latest that did not begin only

@@ -200,6 +200,7 @@ impl Answerer {
             let standing = listener.playthrough.standing(&context.me.slug);
             if seat == context.turn.to && !prompt.is_gentle() {
                 prompt.bond = standing.or(prompt.bond);
+                prompt.chat.get_or_insert_default().has_standing = standing.is_some();
             }
             listener.trust =
                 standing.or_else(|| Some(lines.talk.bond_with(seat, &self.treatments)));
