@@ -1,5 +1,5 @@
-//! Asks the provider for a model's context size. Each reports it in a different place, and some don't. llama.cpp also
-//! reports whether the model's chat template has a place for tools.
+//! Asks the provider for a model's context size. Each reports it in a different place, and some don't. Ollama and
+//! llama.cpp also report how large the model is, and the latter whether its chat template has a place for tools.
 
 use super::list_entry::{ListEntry, entry_of};
 use super::options::ClientOptions;
@@ -33,6 +33,9 @@ const NAMES: [&str; 8] = [
     "/inputTokenLimit",
 ];
 
+/// A model with fewer parameters counts as small. One with three billion has been measured, and the next usual size is seven.
+const SMALL_MODEL_PARAMETERS: u64 = 5_000_000_000;
+
 /// Smaller than the context of the usual hosted models.
 const ASSUMED_CONTEXT_TOKENS: u32 = 32_768;
 
@@ -54,12 +57,24 @@ pub(super) struct ContextSize {
 pub(super) struct ReportedContext {
     size: Mutex<Option<(Option<ContextSize>, Instant)>>,
     ignores_tools: AtomicBool,
+    is_small: AtomicBool,
 }
 
 impl ReportedContext {
     /// What the server said when [`Self::of`] last asked it.
     pub(super) fn ignores_tools(&self) -> bool {
         self.ignores_tools.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn is_small(&self) -> bool {
+        self.is_small.load(Ordering::Relaxed)
+    }
+
+    fn note_parameters(&self, count: &Value) {
+        let is_small = count
+            .as_u64()
+            .is_some_and(|count| (1..SMALL_MODEL_PARAMETERS).contains(&count));
+        self.is_small.store(is_small, Ordering::Relaxed);
     }
 
     /// Asks the provider unless the cached answer is recent. Keeps the old value if there is no new one.
@@ -108,7 +123,9 @@ impl ReportedContext {
             }
             Provider::Ollama => {
                 let show = http.post(format!("{base}/api/show"));
-                return shown_by_ollama(&body(show.json(&json!({ "model": name }))).await?);
+                let shown = body(show.json(&json!({ "model": name }))).await?;
+                self.note_parameters(&shown["model_info"]["general.parameter_count"]);
+                return shown_by_ollama(&shown);
             }
             // OpenAI's own model list does not include it.
             Provider::OpenAi if model.is_at_home() => None,
@@ -127,6 +144,7 @@ impl ReportedContext {
         http: &reqwest::Client,
         options: &ClientOptions,
     ) -> Option<u32> {
+        self.note_parameters(&entry["meta"]["n_params"]);
         let listed = context_in(entry);
         if listed.is_some() && entry["owned_by"] != "llamacpp" {
             return listed;

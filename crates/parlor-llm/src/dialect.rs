@@ -205,6 +205,10 @@ impl LlmDialect {
         prompt: &Prompt,
         watcher: Option<&mpsc::Sender<String>>,
     ) -> Result<Utterance, ModelError> {
+        // A server describes its model's size and tools along with its context.
+        if prompt.chat.is_some() {
+            model.context_tokens().await;
+        }
         let wanted = LineWanted {
             prompt,
             speakers: &self.speakers(prompt),
@@ -227,7 +231,7 @@ impl LlmDialect {
     }
 
     /// Offers the actions as tools. If the provider rejects those, or can't make sense of the model's call, the actions
-    /// are asked for as JSON instead.
+    /// are asked for as JSON instead. A small model is never offered tools.
     async fn ask_with_actions(
         &self,
         model: &dyn Model,
@@ -235,7 +239,10 @@ impl LlmDialect {
     ) -> Result<Utterance, ModelError> {
         let request = |limits: &PromptLimits| self.request(wanted.prompt, limits);
         let call = self.call(model, wanted.prompt);
-        if !self.tools.takes_tools(model).await {
+        if model.habits().is_small {
+            return call.acting_first(request, wanted).await;
+        }
+        if !self.tools.takes_tools(model) {
             return call.acting_without_tools(request, wanted).await;
         }
 

@@ -165,6 +165,8 @@ pub struct ModelHabits {
     pub has_cache_marks: bool,
     /// The server accepts tools, but has said that it doesn't show them to the model.
     pub ignores_tools: bool,
+    /// Its server reports so few parameters that it needs help which would only hinder a capable model.
+    pub is_small: bool,
     /// As far as is known, the server works on one call at a time.
     pub takes_one_call: bool,
     /// The server's cache holds only the latest prompt, so any other call makes it read a talk again.

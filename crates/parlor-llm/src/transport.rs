@@ -335,6 +335,7 @@ impl Transport {
             has_answered: learned.size.has_accepted_any(),
             prompt_tokens_max: learned.size.prompt_tokens_max(now),
             ignores_tools: self.context.ignores_tools(),
+            is_small: self.context.is_small(),
             has_growing_context: self.model.provider() == Provider::Ollama,
             assumed_context: super::context::assumed_context(&self.model),
             ..learned.settings.habits(&self.model)

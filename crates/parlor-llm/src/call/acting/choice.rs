@@ -95,12 +95,17 @@ impl<'a> ActionChoice<'a> {
             metrics::counter!(metric::ACTIONS_DROPPED, "world" => world)
                 .increment(self.wrong as u64);
         }
+        self.accepted()
+    }
 
-        let call = |(name, arguments): (String, Value)| ToolCall {
-            name,
-            arguments: arguments.to_string(),
-            ..ToolCall::default()
-        };
-        self.taken.into_iter().map(call).collect()
+    pub(super) fn accepted(self) -> Vec<ToolCall> {
+        self.taken
+            .into_iter()
+            .map(|(name, arguments)| ToolCall {
+                name,
+                arguments: arguments.to_string(),
+                ..ToolCall::default()
+            })
+            .collect()
     }
 }

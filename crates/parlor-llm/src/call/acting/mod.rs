@@ -1,6 +1,7 @@
 //! Asks for a line that a character may accompany with actions. The returned calls have been validated against their
 //! schemas.
 
+mod action_first;
 mod choice;
 mod tool_support;
 mod without_tools;

@@ -19,9 +19,7 @@ const BAD_CALL_CODE: &str = "tool_use_failed";
 pub(crate) struct ToolSupport(Mutex<HashMap<String, (u32, Instant)>>);
 
 impl ToolSupport {
-    pub(crate) async fn takes_tools(&self, model: &dyn Model) -> bool {
-        // A server describes its tools along with its context.
-        model.context_tokens().await;
+    pub(crate) fn takes_tools(&self, model: &dyn Model) -> bool {
         let rejections = self.0.lock().get(model.name()).copied();
         let is_paused =
             rejections.is_some_and(|(count, at)| count >= REJECTIONS_MAX && at.elapsed() < PAUSE);
