@@ -1,7 +1,7 @@
 //! The dialect that asks a language model.
 
 use super::call::{Call, LineWanted, TalkSize, ToolSupport, configured_context};
-use super::clean::{CastNames, Speakers};
+use super::clean::{CastNames, PromptMarks, Speakers};
 use super::decide::Decider;
 use super::model::{CallKind, CallRank, Model, ModelError, ModelFault, ModelHabits, ModelRequest};
 use super::models::{ModelRefusal, Models, ScriptedWorlds};
@@ -211,7 +211,7 @@ impl LlmDialect {
         }
         let wanted = LineWanted {
             prompt,
-            speakers: &self.speakers(prompt),
+            speakers: &self.speakers(prompt).with_marks(marks_of(prompt, model)),
             chars_max: self.line_chars_max(prompt),
             watcher,
         };
@@ -553,6 +553,29 @@ impl Dialect for LlmDialect {
     ) -> PortResult<Utterance> {
         self.line(prompt, Some(pieces)).await
     }
+}
+
+/// What the model may copy from this prompt into its answer.
+fn marks_of(prompt: &Prompt, model: &dyn Model) -> PromptMarks {
+    let mut marks = PromptMarks::default();
+    if let Some(plot) = &prompt.plot {
+        marks = marks.with_values(plot.values.known.keys().map(String::as_str));
+    }
+
+    let names: HashSet<_> = prompt
+        .memory
+        .iter()
+        .map(|line| &line.from)
+        .chain(&prompt.present)
+        .map(Name::as_str)
+        .collect();
+    if names.len() > 2 {
+        marks = marks.at_table(names);
+    }
+    if model.habits().is_small {
+        marks = marks.of_small_model(prompt.is_roleplay());
+    }
+    marks
 }
 
 fn is_paid_gossip(prompt: &Prompt) -> bool {

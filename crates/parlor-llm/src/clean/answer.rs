@@ -1,5 +1,6 @@
 //! Keeps an answer to a person as the model wrote it, with its paragraphs, lists, tables, code and indentation. Only
-//! invisible characters, the speaker's own label at the start and other speakers' turns are removed.
+//! invisible characters, the speaker's own label at the start, other speakers' turns and copies of the prompt's marks are
+//! removed.
 
 use super::labels::Speakers;
 use super::shape::{CUT, is_hidden, is_shaped, is_word_sign};
@@ -128,6 +129,9 @@ impl<'s> AnswerText<'s> {
 
     fn may_begin_turn(&mut self, c: char) -> bool {
         let around = &self.around;
+        if self.speakers.marks().may_begin_with(c) && !around.is_code() {
+            return true;
+        }
         if c.is_whitespace() || !(around.begins_row() || around.follows_sentence()) {
             return false;
         }
@@ -157,6 +161,12 @@ impl<'s> AnswerText<'s> {
                 let held = std::mem::take(&mut self.held);
                 held[..label].clone_into(&mut self.own_label);
                 held[label..].chars().for_each(|c| self.take(c));
+            }
+            Beginning::Mark(length) => {
+                // What follows the mark brings its own space, or needs none.
+                self.gap.truncate(self.gap.trim_end_matches(' ').len());
+                let held = std::mem::take(&mut self.held);
+                held[length..].chars().for_each(|c| self.take(c));
             }
             Beginning::Text | Beginning::OwnTurn(_) => self.release(),
             Beginning::OthersTurn if self.kept.is_empty() => {

@@ -1,5 +1,6 @@
 //! Speaker labels before lines: the speaker's own is stripped, and anyone else's ends the speech.
 
+use super::copies::PromptMarks;
 use super::markers::sections_in;
 use super::shape::is_colon;
 use parlor_model::text::markdown::CodeTracker;
@@ -62,6 +63,7 @@ pub struct Speakers {
     sections: BTreeSet<String>,
     /// The code block state at the end of the line that this one continues.
     continued: Option<CodeTracker>,
+    marks: PromptMarks,
 }
 
 /// Whose line a label announces.
@@ -94,6 +96,7 @@ impl Speakers {
             is_roleplay: false,
             sections: BTreeSet::new(),
             continued: None,
+            marks: PromptMarks::default(),
         }
     }
 
@@ -127,6 +130,16 @@ impl Speakers {
     pub fn with_sections_of<'a>(mut self, texts: impl IntoIterator<Item = &'a str>) -> Self {
         self.sections = texts.into_iter().flat_map(sections_in).collect();
         self
+    }
+
+    #[must_use]
+    pub(crate) fn with_marks(mut self, marks: PromptMarks) -> Self {
+        self.marks = marks;
+        self
+    }
+
+    pub(super) fn marks(&self) -> &PromptMarks {
+        &self.marks
     }
 
     pub(super) fn sections(&self) -> &BTreeSet<String> {

@@ -11,6 +11,7 @@
 //! - Nothing here decides what happens. Even a line that could not be cleaned is only text.
 
 mod answer;
+mod copies;
 mod doubt;
 mod labels;
 mod markers;
@@ -24,13 +25,16 @@ mod surroundings;
 mod thoughts;
 mod turns;
 
+pub(crate) use copies::{
+    NOT_HEARD_BY, NOTE_BEGINS, PromptMarks, SAID_TO, VALUES_BEGIN, WHISPERS_TO,
+};
 pub use labels::{CastNames, Speakers};
 pub(crate) use markers::THINK;
 pub(crate) use shape::{is_colon, is_hidden, is_shaped};
 pub use stream::Stream;
 pub(crate) use surroundings::INDENT_MIN;
 pub(crate) use thoughts::Thoughts;
-pub(crate) use turns::{NOTE_BEGINS, begins_with_figure, sounds_spoken};
+pub(crate) use turns::{begins_with_figure, sounds_spoken};
 
 use super::model::ThinksAloud;
 use parlor_model::text::words::ends_sentence;

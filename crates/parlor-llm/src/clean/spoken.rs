@@ -3,9 +3,9 @@
 //! Whether words are speech or narration can depend on the end of the line, so a growing line is cleaned again from its
 //! start. That happens only when it has grown by a fraction of its length, which keeps the work linear.
 
+use super::copies::NOTE_BEGINS;
 use super::doubt::may_be_thought;
 use super::labels::{self, Speakers};
-use super::turns::NOTE_BEGINS;
 use super::{marks, narration, shape, thoughts};
 use parlor_model::text::words::ends_sentence;
 

@@ -6,20 +6,9 @@ use super::shape::{is_colon, is_quote};
 use parlor_model::text::markdown::is_block_row;
 use parlor_model::text::words::ends_sentence;
 
-/// The prefix of the note after the history. No speaker's text starts with it.
-pub(crate) const NOTE_BEGINS: &str = "[Note:";
 /// First-person pronouns, in lower case.
 const FIRST_PERSON: [&str; 12] = [
     "i", "me", "my", "we", "ich", "wir", "je", "yo", "ik", "eu", "я", "мы",
-];
-/// Phrases from Parlor's note after the history, in lower case. A model's own notes to the reader are kept.
-const NOTE_WORDS: [&str; 6] = [
-    "reply as",
-    "you remember",
-    "you are ",
-    "you like",
-    "you hold",
-    "in character",
 ];
 /// The maximum number of words in an unmarked heading or in an entry's name.
 const NAME_WORDS_MAX: usize = 3;
@@ -43,6 +32,8 @@ pub(super) enum Beginning {
     OthersTurn,
     /// An imitation of Parlor's note.
     Note,
+    /// An imitation of one of Parlor's marks, with its length in bytes.
+    Mark(usize),
 }
 
 /// The start of a row, or of a sentence in it.
@@ -56,14 +47,14 @@ pub(super) struct Start<'t> {
 
 impl Start<'_> {
     pub(super) fn judge(&self, speakers: &Speakers) -> Beginning {
-        if self.text.starts_with(NOTE_BEGINS) {
-            return self.note(speakers);
+        if let Some(copy) = speakers.marks().judge(self) {
+            return copy;
         }
 
         let row = self.text.split('\n').next().unwrap_or_default();
         let Some((whose, words)) = speakers.label(row) else {
             let is_open = !self.is_whole && row.len() == self.text.len();
-            let may_be = is_open && (NOTE_BEGINS.starts_with(row) || speakers.may_begin_label(row));
+            let may_be = is_open && speakers.may_begin_label(row);
             return if may_be {
                 Beginning::Unclear
             } else {
@@ -90,23 +81,6 @@ impl Start<'_> {
             (Some(false), _) => Beginning::Text,
             (Some(true), Whose::Own) => Beginning::OwnTurn(label.len()),
             (Some(true), Whose::Others) => Beginning::OthersTurn,
-        }
-    }
-
-    fn note(&self, speakers: &Speakers) -> Beginning {
-        let (note, is_closed) = match self.text.split_once(']') {
-            Some((note, _)) => (note, true),
-            None => (self.text, self.is_whole),
-        };
-        let small = note.to_lowercase();
-        if NOTE_WORDS.iter().any(|words| small.contains(words)) {
-            Beginning::Note
-        } else if !is_closed {
-            Beginning::Labelled
-        } else if speakers.are_named_in(note) {
-            Beginning::Note
-        } else {
-            Beginning::Text
         }
     }
 

@@ -3,9 +3,9 @@
 //! Tags, indentation, brackets and the speakers of examples stay as they are. Only a chat template's markers and the
 //! delimiters of the prompt itself are neutralized.
 
-use super::forgery::{NOT_HEARD_BY, WHISPERS_TO};
 use super::shaped;
 use crate::clean::NOTE_BEGINS;
+use crate::clean::{NOT_HEARD_BY, WHISPERS_TO};
 use parlor_world::Prompt;
 
 /// The tags around the parts of the system text among characters, in their order.

@@ -100,7 +100,8 @@ impl<'a> ChatLayout<'a> {
     fn cost(&self, index: usize, line: &PromptLine) -> usize {
         let labels = if self.is_group {
             let further = line.text.lines().skip(1);
-            (estimate(&line.from) + 1) * (1 + further.filter(|row| row.contains(COLONS)).count())
+            (estimate(&self.label_of(index)) + 1)
+                * (1 + further.filter(|row| row.contains(COLONS)).count())
         } else {
             0
         };
@@ -108,12 +109,7 @@ impl<'a> ChatLayout<'a> {
         let interlude = self
             .interlude_before(index)
             .map_or(0, |note| TURN_TOKENS + estimate(&note));
-        TURN_TOKENS
-            + labels
-            + before
-            + interlude
-            + estimate(&line.text)
-            + estimate(&self.mark_after(index))
+        TURN_TOKENS + labels + before + interlude + estimate(&line.text)
     }
 
     /// What the person is called in sentences about them.
@@ -267,7 +263,7 @@ impl<'a> ChatLayout<'a> {
                 false if self.is_group && is_greeting => (TurnRole::User, labelled(line, &words)),
                 false if self.is_group => (
                     TurnRole::User,
-                    shaped::with_labels(line, &words) + &self.mark_after(*index),
+                    shaped::with_labels(&self.label_of(*index), &words),
                 ),
                 false => (TurnRole::User, words),
             };

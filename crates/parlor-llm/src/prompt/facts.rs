@@ -1,6 +1,7 @@
 //! Tells a model the facts and values that its character has in mind.
 
 use super::data::{self, SpeakerNames};
+use crate::clean::VALUES_BEGIN;
 use crate::tokens::estimate;
 use parlor_world::Prompt;
 use parlor_world::prompt::{PromptFact, PromptFactKind, PromptPlot};
@@ -189,7 +190,7 @@ fn value_rows(plot: &PromptPlot, names: &SpeakerNames) -> Vec<String> {
             .map(|(name, value)| format!("{name} = {value}"))
             .collect();
         rows.push(format!(
-            "The game's values for {} are now, whatever has been said: {}.",
+            "{VALUES_BEGIN} for {} are now, whatever has been said: {}.",
             data::name(player),
             known.join(", ")
         ));

@@ -1,6 +1,6 @@
 //! Finds and defuses text that could pass for another speaker's turn or for one of Parlor's marks.
 
-use crate::clean::begins_with_figure;
+use crate::clean::{NOT_HEARD_BY, WHISPERS_TO, begins_with_figure};
 use parlor_model::Name;
 use parlor_model::talks::memory_source::MemorySource;
 use parlor_model::text::likeness::{self, COLONS, NameLook, tells_apart};
@@ -8,10 +8,6 @@ use parlor_world::{Prompt, Purpose};
 use std::collections::BTreeSet;
 use std::sync::{LazyLock, OnceLock};
 
-/// How the mark of a whispered line begins, inside its brackets.
-pub(super) const WHISPERS_TO: &str = "whispers to";
-/// The same for a line that a listener missed.
-pub(super) const NOT_HEARD_BY: &str = "not heard by";
 /// Turn labels used in models' chat templates.
 pub(super) const TURNS: [&str; 6] = ["system", "assistant", "user", "human", "model", "developer"];
 /// No name has more letters than this.

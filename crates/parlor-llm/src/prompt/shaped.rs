@@ -2,12 +2,10 @@
 //! them can pass for a turn, a whisper, Parlor's note or a chat template's marker.
 
 use super::forgery::{RowKind, SpeakerNames, without_notes, without_whispers};
-use super::labelled;
 use super::tags::{SECTIONS, without_certain_markers, without_markers};
 use crate::clean::{INDENT_MIN, THINK, is_colon, is_hidden, is_shaped, sounds_spoken};
 use parlor_model::text::likeness::{COLONS, LABEL_CHARS_MAX};
 use parlor_model::text::markdown::{CodeTracker, is_block_row};
-use parlor_world::PromptLine;
 
 /// Sanitizes what somebody else said.
 pub(super) fn heard(text: &str, names: &SpeakerNames) -> String {
@@ -47,13 +45,13 @@ pub(super) fn as_written(text: &str) -> String {
     without_certain_markers(trimmed(&visible(text)))
 }
 
-/// Puts the speaker's name before `words`, and before each further row that could pass for the turn of somebody whose
+/// Puts the speaker's label before `words`, and before each further row that could pass for the turn of somebody whose
 /// name is not known here.
-pub(super) fn with_labels(line: &PromptLine, words: &str) -> String {
+pub(super) fn with_labels(label: &str, words: &str) -> String {
     let rows = closed_rows(words).into_iter().enumerate();
     let rows = rows.map(|(number, (row, kind))| {
         if number == 0 || kind == RowKind::Prose && may_be_turn(row) {
-            labelled(line, row)
+            format!("{label}: {row}")
         } else {
             row.to_owned()
         }
@@ -138,7 +136,7 @@ fn visible(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use parlor_model::{MessageKind, Name};
+    use parlor_model::Name;
 
     const DOCUMENT: &str = "You will need:\n\n- flour: 300 g\n    - fine,  not coarse\n\n\n\
         | oven | min |\n|:--|--:|\n\n```yaml\nuser: root\n\tmodel: Vec<User> <div> <think>\n\
@@ -149,13 +147,7 @@ mod tests {
     }
 
     fn from_dana(text: &str) -> String {
-        let line = PromptLine {
-            from: "Dana".into(),
-            text: text.to_owned(),
-            kind: MessageKind::Line,
-            sentiment: 0.0,
-        };
-        with_labels(&line, &heard(text, &names()))
+        with_labels("Dana", &heard(text, &names()))
     }
 
     #[test]

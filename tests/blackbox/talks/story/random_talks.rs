@@ -103,7 +103,7 @@ fn history_of(prompt: &RecordedRequest) -> Vec<(String, String)> {
                 }
                 // Recalled lines are in quotation marks, and don't count.
                 _ if row.contains('"') => None,
-                Some((label, _)) => Some(label.to_owned()),
+                Some((label, _)) => label.split(" (to ").next().map(str::to_owned),
                 None => after("You talk to "),
             };
             history.extend(

@@ -45,10 +45,19 @@ async fn a_rooms_prompt_has_one_user_the_other_characters_and_the_lines_in_order
 
     anns.send(json!({ "content": "You are a liar.", "to": "keeper" }))
         .await;
-    assert_in_order(&chat.last_prompt(), &["Ann: You are a liar. (to Keeper)"]);
+    assert_in_order(&chat.last_prompt(), &["Ann: You are a liar.\n"]);
 
     anns.say("That coin is forged.").await;
-    assert!(!chat.last_prompt().contains("forged. (to"));
+    anns.send(json!({ "content": "Is it not?", "to": "isolde" }))
+        .await;
+    assert_in_order(
+        &chat.last_prompt(),
+        &[
+            "Ann (to Keeper): You are a liar.",
+            "Ann: That coin is forged.",
+            "Ann: Is it not?",
+        ],
+    );
 
     anns.send(json!({ "content": "Psst.", "whisper": ["keeper"] }))
         .await;

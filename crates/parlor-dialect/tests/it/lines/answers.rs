@@ -86,7 +86,7 @@ fn a_name_in_a_status_list_table_or_code_does_not_end_the_answer() {
         "Round over. Dana: 12 HP. Kael: 30 HP.",
         "Look.\n[Dana](https://example.org) wrote it.",
         "Dana takes the rope.\n*Dana smiles.*\n**Ines** waits: nothing.",
-        "Bake it.\n\n[Note: it takes longer in the mountains.]\n\nEnjoy.",
+        "Bake it.\n\n(Note: it takes longer in the mountains.)\n\nEnjoy.",
     ]);
 }
 

@@ -1,8 +1,7 @@
 //! Tells a model which of its listeners have not heard a line, and what has happened between two lines.
 
 use super::ChatLayout;
-use crate::clean::NOTE_BEGINS;
-use crate::prompt::forgery::{NOT_HEARD_BY, WHISPERS_TO};
+use crate::clean::{NOT_HEARD_BY, NOTE_BEGINS, SAID_TO, WHISPERS_TO};
 use crate::prompt::{LABEL_TOKENS, data};
 use crate::tokens::estimate;
 use parlor_model::Name;
@@ -28,12 +27,16 @@ impl ChatLayout<'_> {
         }
     }
 
-    /// Says whom the line with this index was meant for. It is empty if the line's words show that.
-    pub(super) fn mark_after(&self, index: usize) -> String {
-        let addressee = self.chat.addressees.get(&index);
-        addressee
-            .map(|name| format!(" (to {})", data::name(name)))
-            .unwrap_or_default()
+    /// The name before the line with this index, and whom the line was meant for, unless its words show that. A line for
+    /// the speaker needs no such mark. It is part of the label, because a model would copy a mark that follows the words.
+    pub(super) fn label_of(&self, index: usize) -> String {
+        let from = data::name(&self.prompt.memory[index].from);
+        match self.chat.addressees.get(&index) {
+            Some(to) if *to != self.prompt.speaker.name => {
+                format!("{from} ({SAID_TO} {})", data::name(to))
+            }
+            _ => from,
+        }
     }
 
     /// The note that stands between the line with this index and the one before it.
