@@ -471,11 +471,27 @@ impl ChatModel for LlmDialect {
         let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
             return None;
         };
-        question::ask(
-            &Call::new(&**model, prompt.payer).in_context(self.configured_context),
-            question,
-        )
-        .await
+
+        // Tools stand at the beginning of a prompt, so a question without them would not continue the talk.
+        let habits = model.habits();
+        let has_tools = !prompt.actions().is_empty() && !habits.is_small;
+        match question {
+            MeaningQuestion::Telling { reply, .. } if habits.caches_one_prompt && !has_tools => {
+                let call = self.call(&**model, prompt).without_chance();
+                question::ask_after_reply(
+                    &call,
+                    |limits| self.request(prompt, limits),
+                    reply,
+                    question,
+                )
+                .await
+            }
+            // No card may influence the check for danger.
+            _ => {
+                let call = Call::new(&**model, prompt.payer).in_context(self.configured_context);
+                question::ask(&call, question).await
+            }
+        }
     }
 
     async fn is_filtered(&self, prompt: &Prompt) -> Option<bool> {

@@ -2,8 +2,9 @@
 //! manage.
 
 use super::call::Call;
+use super::clean::NOTE_BEGINS;
 use super::model::{CallKind, ModelRequest, PromptTurn, TurnRole};
-use super::prompt::data;
+use super::prompt::{PromptLimits, data, shaped};
 use super::tokens::{estimate, head};
 use parlor_model::text::tail;
 use parlor_services::dialect::MeaningQuestion;
@@ -69,6 +70,37 @@ pub(super) async fn ask(call: &Call<'_>, question: MeaningQuestion<'_>) -> Optio
 
     let answer = call.text(|_| request.clone(), |reply| Ok(yes_or_no(reply)));
     answer.await.ok()?.value
+}
+
+/// Asks after the character's `reply`, at the end of the `talk` that led to it, so that a server which caches one prompt keeps
+/// that talk. The examples are needed here too: without them, a small model mostly says yes to what it knows to be true.
+pub(super) async fn ask_after_reply(
+    call: &Call<'_>,
+    talk: impl Fn(&PromptLimits) -> ModelRequest + Sync,
+    reply: &str,
+    question: MeaningQuestion<'_>,
+) -> Option<bool> {
+    let mut alone = request_for(question);
+    let task = format!("{NOTE_BEGINS} The talk pauses. {}]\n", alone.system);
+    alone.turns[0].text.insert_str(0, &task);
+
+    let request = |limits: &PromptLimits| {
+        let mut talk = talk(limits);
+        talk.turns.push(PromptTurn::new(
+            TurnRole::Assistant,
+            shaped::as_written(reply),
+        ));
+        talk.turns.extend_from_slice(&alone.turns);
+        ModelRequest {
+            system: talk.system,
+            turns: talk.turns,
+            ..alone.clone()
+        }
+    };
+    call.text(request, |reply| Ok(yes_or_no(reply)))
+        .await
+        .ok()?
+        .value
 }
 
 /// The task and its examples come first and never change, so that a server can cache them.

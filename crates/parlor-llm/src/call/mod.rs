@@ -172,6 +172,17 @@ impl<'a> Call<'a> {
         self
     }
 
+    /// Asks for the likeliest reply. The length of replies stays, because the size of a talk's prompt depends on it.
+    #[must_use]
+    pub(super) fn without_chance(mut self) -> Self {
+        self.sampling = Sampling {
+            temperature: Some(0.0),
+            reply_tokens_max: self.sampling.reply_tokens_max,
+            ..Sampling::default()
+        };
+        self
+    }
+
     /// Sets the room for reasoning, for a caller that has caps of its own. A model that runs out of it is not asked again.
     #[must_use]
     pub fn with_room(mut self, room: ReasoningRoom) -> Self {

@@ -22,7 +22,7 @@ mod facts;
 mod forgery;
 mod life;
 mod quarrels;
-mod shaped;
+pub(super) mod shaped;
 pub(super) mod story;
 mod summary;
 pub(super) mod summary_frame;

@@ -41,7 +41,7 @@ pub(super) fn own(text: &str, names: &SpeakerNames) -> String {
 }
 
 /// Sanitizes an author's or a client's own text. Labels and tags are kept, and only chat template markers are changed.
-pub(super) fn as_written(text: &str) -> String {
+pub(crate) fn as_written(text: &str) -> String {
     without_certain_markers(trimmed(&visible(text)))
 }
 

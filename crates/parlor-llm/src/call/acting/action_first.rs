@@ -8,8 +8,8 @@ use crate::clean::NOTE_BEGINS;
 use crate::model::{CallKind, ModelError, ModelFault, ModelRequest, Schema};
 use crate::prompt::{PromptLimits, data};
 use crate::tokens::head;
+use parlor_model::Utterance;
 use parlor_model::generation::client::{ReplyForm, ToolCall};
-use parlor_model::{Sampling, Utterance};
 use parlor_world::Prompt;
 use parlor_world::plot::WorldAction;
 use serde_json::{Value, json};
@@ -108,10 +108,7 @@ impl Call<'_> {
             }),
             ..with_question(prompt(limits), question)
         };
-        let call = self.clone().with_sampling(Sampling {
-            temperature: Some(0.0),
-            ..self.sampling
-        });
+        let call = self.clone().without_chance();
 
         let answer = call.text(request, |reply| {
             serde_json::from_str(unfenced(reply)).map_err(|_| "it is not JSON".to_owned())

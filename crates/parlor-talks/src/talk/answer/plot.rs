@@ -23,6 +23,8 @@ use uuid::Uuid;
 
 /// How long a finished answer waits for the model to confirm which facts it revealed.
 const CONFIRMING_MAX: Duration = Duration::from_secs(20);
+/// The same where calls run one at a time. Such a model may take longer to read the question, or have another call ahead of it.
+const CONFIRMING_MAX_IN_TURN: Duration = Duration::from_secs(300);
 
 /// The data needed to determine which facts an answer revealed and which actions it took.
 pub(super) struct AnswerPlot {
@@ -47,7 +49,12 @@ impl AnswerPlot {
         };
 
         let line = prompt.heard().map_or("", |line| &line.text);
-        let deadline = Instant::now() + CONFIRMING_MAX;
+        let patience = if model.takes_one_call(&prompt.speaker) {
+            CONFIRMING_MAX_IN_TURN
+        } else {
+            CONFIRMING_MAX
+        };
+        let deadline = Instant::now() + patience;
         let mut told = Vec::new();
         for fact in self.outlook.maybe_told(&self.scene, &said.text) {
             let question = MeaningQuestion::Telling {
