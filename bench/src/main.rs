@@ -22,6 +22,7 @@ mod people;
 mod playthroughs;
 mod processors;
 mod raw;
+mod real_model;
 mod released;
 mod report;
 mod rooms;
@@ -39,6 +40,7 @@ mod year;
 
 use anyhow::{Context, bail, ensure};
 use clap::{Parser, Subcommand, ValueEnum};
+use parlor_llm::ModelSpec;
 use released::Released;
 use report::Report;
 use setting::Setting;
@@ -89,6 +91,8 @@ enum Item {
     Memory,
     /// How much of a long story its prompts hold, and how many tokens a model reads anew
     Story,
+    /// A chat, a table and a game with a real language model, beside a bare client; needs --llm
+    Model,
     /// Very many bots, in one process and on RabbitMQ
     Bots,
     /// A simulated day of ten thousand characters
@@ -135,6 +139,9 @@ struct Options {
     /// The worlds of the simulated year live on one day in so many
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=28))]
     year_every: u8,
+    /// The language model for the item `model`, named as for `parlor up`
+    #[arg(long, value_name = "MODEL")]
+    llm: Option<ModelSpec>,
     #[command(flatten)]
     memory: memory::MemoryOptions,
     /// The program to measure
@@ -292,6 +299,7 @@ impl Options {
             _ if !self.only.is_empty() => self.only.contains(item),
             Item::GenerationLarge | Item::GenerationReads => false,
             Item::Memory => self.memory.has_talks(),
+            Item::Model => self.llm.is_some(),
             _ => true,
         });
 
@@ -324,6 +332,7 @@ async fn measure(
         Item::Witness => witness::measure(setting, report).await,
         Item::Playthroughs => playthroughs::measure(setting, report).await,
         Item::Memory => memory::measure(setting, report, &options.memory).await,
+        Item::Model => real_model::measure(setting, report, options.llm.as_ref()).await,
         Item::Story => story::measure(setting, report).await,
         Item::Crowd => crowd::measure(setting, report, options.crowd).await,
         Item::Generation => generation::measure(setting, report, options.people).await,

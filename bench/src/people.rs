@@ -106,6 +106,21 @@ impl Person {
         Ok(answer)
     }
 
+    /// Posts a request whose response is read as it arrives.
+    pub(crate) async fn stream(
+        &self,
+        path: &str,
+        body: &Value,
+    ) -> anyhow::Result<reqwest::Response> {
+        let request = self.client.post(format!("http://{}{path}", self.gateway));
+        Ok(request
+            .bearer_auth(&self.token)
+            .json(body)
+            .send()
+            .await?
+            .error_for_status()?)
+    }
+
     pub(crate) async fn delete(&self, path: &str) -> anyhow::Result<()> {
         let request = self.client.delete(format!("http://{}{path}", self.gateway));
         request
