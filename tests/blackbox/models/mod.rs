@@ -6,6 +6,7 @@ mod caches;
 pub(crate) mod connecting;
 mod costs;
 mod failures;
+mod local;
 mod own_life;
 mod prompt;
 mod reasoning;
