@@ -155,12 +155,12 @@ impl Model for Client {
     }
 
     fn habits(&self) -> ModelHabits {
-        let takes_one_call = self.gate.queue.has_one_slot();
+        let model = &self.transport.model;
         ModelHabits {
-            takes_one_call,
-            // Other local servers keep further prompts in memory.
-            caches_one_prompt: takes_one_call
-                && self.transport.model.provider() == Provider::Ollama,
+            is_local: model.is_local(),
+            takes_one_call: self.gate.queue.has_one_slot(),
+            // Ollama uses a further slot only for a call that arrives while the first is busy.
+            caches_one_prompt: model.is_local() && model.provider() == Provider::Ollama,
             idle_for: self.gate.queue.idle_for(),
             ..self.transport.habits(self.setup.clock.now())
         }

@@ -457,6 +457,10 @@ impl ChatModel for LlmDialect {
         self.checks_every_line
     }
 
+    fn is_local(&self, speaker: &Character) -> bool {
+        self.habits_for(speaker).is_local
+    }
+
     fn takes_one_call(&self, speaker: &Character) -> bool {
         self.habits_for(speaker).takes_one_call
     }

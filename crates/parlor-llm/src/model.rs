@@ -167,6 +167,8 @@ pub struct ModelHabits {
     pub ignores_tools: bool,
     /// Its server reports so few parameters that it needs help which would only hinder a capable model.
     pub is_small: bool,
+    /// See [`crate::NamedModel::is_local`].
+    pub is_local: bool,
     /// As far as is known, the server works on one call at a time.
     pub takes_one_call: bool,
     /// The server's cache holds only the latest prompt, so any other call makes it read a talk again.

@@ -14,10 +14,12 @@ use parlor_ports::{PortError, PortResult};
 use parlor_ranking::Past;
 use parlor_ranking::recallable::is_recallable;
 use parlor_runtime::WorldRuntime;
-use parlor_services::dialect::SummarySubject;
-use parlor_world::{Prompt, PromptLine, World};
+use parlor_services::dialect::{ChatModel, SummarySubject};
+use parlor_world::{Character, Prompt, PromptLine, World};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::{sleep, timeout};
 
 /// How many lines a summary covers at most when it is written from scratch.
 pub(crate) const SUMMARIZED_LINES_MAX: usize = 4_000;
@@ -31,6 +33,14 @@ const UNSUMMARIZED_MAX: usize = 20;
 const UNSUMMARIZED_ELSEWHERE_MAX: usize = 4;
 /// Up to this line of a talk, the prompt uses the latest summary: such a short prompt is cheap to reread.
 const UNPINNED_LINES: u32 = 6;
+/// On a server where somebody is always talking, the summary is renewed after this long.
+const POSTPONED_MAX: Duration = Duration::from_secs(3_600);
+
+async fn until_cache_is_free(model: &dyn ChatModel, speaker: &Character) {
+    while let Some(wait) = model.cache_needed_for(speaker) {
+        sleep(wait).await;
+    }
+}
 
 fn is_pinned(room: &Room) -> bool {
     room.state.lines > UNPINNED_LINES
@@ -117,9 +127,8 @@ impl Summaries {
         }
         tokio::spawn(async move {
             // No answer needs this summary, so it doesn't displace a talk from the model's cache.
-            let model = chat_model(&runtime, &prompt.speaker);
-            while let Some(wait) = model.and_then(|model| model.cache_needed_for(&prompt.speaker)) {
-                tokio::time::sleep(wait).await;
+            if let Some(model) = chat_model(&runtime, &prompt.speaker) {
+                let _ = timeout(POSTPONED_MAX, until_cache_is_free(model, &prompt.speaker)).await;
             }
 
             let latest = self.renewing.lock().get(&due.of).cloned().unwrap_or(due);

@@ -230,6 +230,11 @@ pub trait ChatModel: Send + Sync {
         false
     }
 
+    /// True if the speaker's model runs nearby, where even a short call may take long.
+    fn is_local(&self, _speaker: &Character) -> bool {
+        false
+    }
+
     /// True if the speaker's model works on one call at a time, so that a call which is not waited for still delays the next.
     fn takes_one_call(&self, _speaker: &Character) -> bool {
         false

@@ -23,8 +23,8 @@ use uuid::Uuid;
 
 /// How long a finished answer waits for the model to confirm which facts it revealed.
 const CONFIRMING_MAX: Duration = Duration::from_secs(20);
-/// The same where calls run one at a time. Such a model may take longer to read the question, or have another call ahead of it.
-const CONFIRMING_MAX_IN_TURN: Duration = Duration::from_secs(300);
+/// The same for a local model, which may take longer to read the question, or have another call ahead of it.
+const CONFIRMING_MAX_IF_LOCAL: Duration = Duration::from_secs(300);
 
 /// The data needed to determine which facts an answer revealed and which actions it took.
 pub(super) struct AnswerPlot {
@@ -49,8 +49,8 @@ impl AnswerPlot {
         };
 
         let line = prompt.heard().map_or("", |line| &line.text);
-        let patience = if model.takes_one_call(&prompt.speaker) {
-            CONFIRMING_MAX_IN_TURN
+        let patience = if model.is_local(&prompt.speaker) {
+            CONFIRMING_MAX_IF_LOCAL
         } else {
             CONFIRMING_MAX
         };
