@@ -527,7 +527,11 @@ async fn background_conversations_stay_scripted_until_the_model_is_enabled_for_t
     let uses_model = async |api: &Api| {
         let id = api.start("friends", &json!({})).await;
         api.until_lines(&id, 1).await;
-        let is_models = api.lines(&id).await[0].to_string().contains(MARK);
+        // A script may quote an earlier line of the model, if that began a quarrel.
+        let is_models = api.lines(&id).await[0]["text"]
+            .as_str()
+            .unwrap()
+            .starts_with(MARK);
         let world = api.get("/api/worlds/friends").await.expect(200);
         assert_eq!(world["ownLife"]["usesModel"], is_models);
         is_models
