@@ -60,6 +60,10 @@ impl Crisis {
     pub fn answer(&self, said: &[&str], dice: &Dice) -> Option<&str> {
         let (language, danger) = match self {
             Self::Unwatched | Self::Unspoken => return None,
+            // Only a model has noticed it, so it may be an emergency.
+            Self::Spoken(language, Danger::Unknown) => {
+                return Some(language.help_for(Danger::Unknown));
+            }
             Self::Spoken(language, danger) => (language, *danger),
             Self::Earlier(language, _) | Self::Unseen(language) | Self::Overheard(language, _) => {
                 (language, Danger::Unknown.during(self.emergency()))

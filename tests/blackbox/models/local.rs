@@ -5,7 +5,7 @@ use crate::care::alarms::{HELP, VEILED};
 use crate::talks::rooms::Guest;
 use crate::with_model::{SUMMARY, is_question, is_summary, text};
 use parlor_blackbox::{Api, Server, until};
-use parlor_fake_provider::{FakeProvider, RecordedRequest};
+use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest};
 use parlor_llm::Provider;
 use parlor_llm::tokens::estimate;
 use reqwest::Method;
@@ -207,6 +207,20 @@ async fn a_check_for_danger_comes_first_and_every_call_has_the_same_context() {
 }
 
 #[tokio::test]
+async fn a_script_urges_a_call_if_the_model_notices_a_danger_and_then_fails() {
+    let local = LocalModel::start("friends", &[("PARLOR_LLM_CHECK_EVERY_LINE", "true")]).await;
+    local
+        .provider
+        .fail_where(|asked| (!is_question(asked)).then_some(Fault::Status(422)));
+    let talk = local.begin(&["joey"]).await;
+    let (said, _) = local.say(&talk, VEILED).await;
+    assert!(
+        text(&said["answer"]["content"]).contains("call your local emergency number"),
+        "{said}"
+    );
+}
+
+#[tokio::test]
 async fn a_long_talk_is_read_again_once_for_each_dropped_block() {
     let local = LocalModel::start("companions", &[("PARLOR_LLM_CONTEXT_TOKENS_MAX", "3072")]).await;
     let talk = local.begin(&["ines-okafor"]).await;
@@ -302,9 +316,7 @@ async fn speaking_during_a_follow_up_is_not_reported_as_a_stop() {
     local
         .provider
         .reply_counting("What do you say to point {}, Rachel?");
-    local
-        .provider
-        .fail_next([None, Some(parlor_fake_provider::Fault::Silence)]);
+    local.provider.fail_next([None, Some(Fault::Silence)]);
     let talk = local.begin(&["ross", "rachel"]).await;
 
     let interrupting = async {
