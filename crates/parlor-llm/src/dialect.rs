@@ -1,11 +1,11 @@
 //! The dialect that asks a language model.
 
 use super::call::{Call, LineWanted, TalkSize, ToolSupport, configured_context};
-use super::clean::{CastNames, PromptMarks, Speakers};
+use super::clean::{CastNames, Speakers};
 use super::decide::Decider;
 use super::model::{CallKind, CallRank, Model, ModelError, ModelFault, ModelHabits, ModelRequest};
 use super::models::{ModelRefusal, Models, ScriptedWorlds};
-use super::prompt::chat::ChatLayout;
+use super::prompt::chat::{ChatLayout, marks_of};
 use super::prompt::story::StoryRequest;
 use super::prompt::summary_frame::SummaryReader;
 use super::prompt::{self, PromptLimits, SUMMARY_TOKENS_MAX, summary_request, summary_rows};
@@ -211,7 +211,9 @@ impl LlmDialect {
         }
         let wanted = LineWanted {
             prompt,
-            speakers: &self.speakers(prompt).with_marks(marks_of(prompt, model)),
+            speakers: &self
+                .speakers(prompt)
+                .with_marks(marks_of(prompt, model.habits().is_small)),
             chars_max: self.line_chars_max(prompt),
             watcher,
         };
@@ -573,29 +575,6 @@ impl Dialect for LlmDialect {
     ) -> PortResult<Utterance> {
         self.line(prompt, Some(pieces)).await
     }
-}
-
-/// What the model may copy from this prompt into its answer.
-fn marks_of(prompt: &Prompt, model: &dyn Model) -> PromptMarks {
-    let mut marks = PromptMarks::default();
-    if let Some(plot) = &prompt.plot {
-        marks = marks.with_values(plot.values.known.keys().map(String::as_str));
-    }
-
-    let names: HashSet<_> = prompt
-        .memory
-        .iter()
-        .map(|line| &line.from)
-        .chain(&prompt.present)
-        .map(Name::as_str)
-        .collect();
-    if names.len() > 2 {
-        marks = marks.at_table(names);
-    }
-    if model.habits().is_small {
-        marks = marks.of_small_model(prompt.is_roleplay());
-    }
-    marks
 }
 
 fn is_paid_gossip(prompt: &Prompt) -> bool {

@@ -340,7 +340,9 @@ async fn a_small_model_chooses_its_action_first_and_is_told_whether_it_is_done()
         }
         Some(_) => json!({ "kind": "order", "action": "serve_bram" }).to_string(),
         None if asked.user.contains("Does the reply confirm") => "no".to_owned(),
-        None if asked.user.contains("You refuse") => "Not for six coins. (to Ann)".to_owned(),
+        None if asked.user.contains("You refuse") => {
+            "Not for six coins. (to Ann)\nWhat you know:\n- A bed costs eight.".to_owned()
+        }
         None => "Here it is.\n\n[Now coins = 5]".to_owned(),
     });
     let talk = local.begin(&["maud", "bram"]).await;

@@ -4,8 +4,6 @@ use super::turns::{Beginning, Start};
 
 /// The prefix of a note in the prompt. No speaker's text starts with it.
 pub(crate) const NOTE_BEGINS: &str = "[Note:";
-/// How the note's row with a game's values begins.
-pub(crate) const VALUES_BEGIN: &str = "The game's values";
 /// How the marks at a table begin, inside their brackets: for a line's addressee, for a whisper, and for a missed line.
 pub(crate) const SAID_TO: &str = "to";
 pub(crate) const WHISPERS_TO: &str = "whispers to";
@@ -20,23 +18,23 @@ pub(crate) struct PromptMarks {
     notes: Vec<String>,
     /// True if any later row in square brackets is a note.
     has_bracketed_notes: bool,
-    /// The names that a mark can have. Empty unless the talk has more than two speakers.
+    /// The names that a mark can have, and their single words. Empty unless the talk has more than two speakers.
     names: Vec<String>,
 }
 
 impl PromptMarks {
-    pub(crate) fn with_values<'a>(mut self, names: impl IntoIterator<Item = &'a str>) -> Self {
-        self.notes.push(VALUES_BEGIN.to_lowercase());
-        self.notes.extend(
-            names
-                .into_iter()
-                .map(|name| format!("{} =", name.to_lowercase())),
-        );
+    /// Adds the words with which Parlor's own parts of the prompt begin.
+    pub(crate) fn with_headings(mut self, headings: impl IntoIterator<Item = String>) -> Self {
+        self.notes
+            .extend(headings.into_iter().map(|heading| heading.to_lowercase()));
         self
     }
 
     pub(crate) fn at_table<'a>(mut self, names: impl IntoIterator<Item = &'a str>) -> Self {
-        self.names = names.into_iter().map(str::to_owned).collect();
+        let with_parts = names
+            .into_iter()
+            .flat_map(|name| name.split(' ').chain([name]));
+        self.names = with_parts.map(str::to_owned).collect();
         self
     }
 
@@ -103,7 +101,7 @@ mod tests {
 
     fn tavern() -> PromptMarks {
         PromptMarks::default()
-            .with_values(["has_room"])
+            .with_headings(["has_room =", "What you know:"].map(str::to_owned))
             .at_table(NAMES)
     }
 
@@ -132,7 +130,7 @@ mod tests {
             "(not heard by Bram: your next line)\nOne coin. (to Bram) Drink up.",
             "One coin. Drink up.\n\n[Note: Ann is thirsty.]\n\nShe drinks.",
             "One coin. Drink up. Has_room = false",
-            "One coin. Drink up.\nThe game's values for Ann are now: coins = 5.",
+            "One coin. Drink up.\n\nWhat you know:\n- A pedlar hid a purse.",
         ] {
             assert_eq!(answer(reply, tavern()), "One coin. Drink up.", "{reply}");
         }

@@ -25,9 +25,7 @@ mod surroundings;
 mod thoughts;
 mod turns;
 
-pub(crate) use copies::{
-    NOT_HEARD_BY, NOTE_BEGINS, PromptMarks, SAID_TO, VALUES_BEGIN, WHISPERS_TO,
-};
+pub(crate) use copies::{NOT_HEARD_BY, NOTE_BEGINS, PromptMarks, SAID_TO, WHISPERS_TO};
 pub use labels::{CastNames, Speakers};
 pub(crate) use markers::THINK;
 pub(crate) use shape::{is_colon, is_hidden, is_shaped};

@@ -11,6 +11,7 @@
 //! after the history, and small talk has no note at all. [`budget`] says how much of the context each part gets.
 
 mod budget;
+mod copied;
 mod days;
 mod marks;
 mod memories;
@@ -20,6 +21,8 @@ mod own_life;
 mod personas;
 mod story;
 mod trimming;
+
+pub(crate) use self::copied::marks_of;
 
 use self::budget::PromptBudget;
 use super::card::SpeakerTexts;

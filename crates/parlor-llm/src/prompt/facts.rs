@@ -1,7 +1,6 @@
 //! Tells a model the facts and values that its character has in mind.
 
 use super::data::{self, SpeakerNames};
-use crate::clean::VALUES_BEGIN;
 use crate::tokens::estimate;
 use parlor_world::Prompt;
 use parlor_world::prompt::{PromptFact, PromptFactKind, PromptPlot};
@@ -16,6 +15,8 @@ enum FactSection {
     Events,
 }
 
+const VALUES_HEADING: &str = "The game's values for";
+const BARRED_HEADING: &str = "You can't do these now.";
 const HIDING_RULE: &str =
     "There is something else that you hide. If you are pressed, evade, and make nothing up.";
 
@@ -48,6 +49,15 @@ impl FactSection {
             }
         }
     }
+}
+
+/// How the rows about facts and values begin.
+pub(super) fn headings(plot: &PromptPlot) -> impl Iterator<Item = String> {
+    let of_facts = HEADINGS.iter().map(|(_, heading)| *heading);
+    of_facts
+        .chain([VALUES_HEADING, BARRED_HEADING, HIDING_RULE])
+        .map(str::to_owned)
+        .chain(plot.values.all.keys().map(|name| format!("{name} =")))
 }
 
 /// What a prompt has in other places.
@@ -190,14 +200,14 @@ fn value_rows(plot: &PromptPlot, names: &SpeakerNames) -> Vec<String> {
             .map(|(name, value)| format!("{name} = {value}"))
             .collect();
         rows.push(format!(
-            "{VALUES_BEGIN} for {} are now, whatever has been said: {}.",
+            "{VALUES_HEADING} {} are now, whatever has been said: {}.",
             data::name(player),
             known.join(", ")
         ));
     }
 
     if !plot.barred.is_empty() {
-        rows.push("You can't do these now. If you are asked to, refuse:".to_owned());
+        rows.push(format!("{BARRED_HEADING} If you are asked to, refuse:"));
     }
     for (action, broken) in &plot.barred {
         let description = data::quoted(&action.description, names);

@@ -4,7 +4,8 @@ use crate::prompt::authored;
 use crate::tokens::estimate;
 use parlor_world::Prompt;
 
-const BRIEF_HEADING: &str = "Your life. Keep to these facts, and mention them only where they fit:";
+pub(super) const BRIEF_HEADING: &str =
+    "Your life. Keep to these facts, and mention them only where they fit:";
 const LIFE_HEADING: &str = "Your life, in your own words. Keep to these facts, use new words, and mention them only \
                             where they fit:";
 const REPLIES_HEADING: &str = "What you have replied on other occasions:";

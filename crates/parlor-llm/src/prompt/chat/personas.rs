@@ -10,6 +10,8 @@ const PERSONAS_SHARE: usize = 4;
 /// The same for the introductions of the other characters.
 const COMPANY_SHARE: usize = 10;
 
+pub(super) const INTRODUCTION_HEADING: &str = "What everybody knows of";
+
 impl ChatLayout<'_> {
     /// Introduces the other characters at the table, and then those whom the speaker knows from elsewhere.
     pub(super) fn company(&self) -> String {
@@ -23,7 +25,7 @@ impl ChatLayout<'_> {
         let introductions = described.map(|other| {
             let words = data::quoted(&other.description, &self.names);
             format!(
-                "What everybody knows of {}: \"{}\"",
+                "{INTRODUCTION_HEADING} {}: \"{}\"",
                 data::name(&other.name),
                 head(&words, share)
             )
