@@ -494,7 +494,13 @@ impl ChatModel for LlmDialect {
             }
             // No card may influence the check for danger.
             _ => {
-                let call = Call::new(&**model, prompt.payer).in_context(self.configured_context);
+                let mut call =
+                    Call::new(&**model, prompt.payer).in_context(self.configured_context);
+                // A small model is often undecided, and its verdict would then be a throw of dice. Many hosted models
+                // refuse a temperature.
+                if habits.is_local {
+                    call = call.without_chance();
+                }
                 question::ask(&call, question).await
             }
         }

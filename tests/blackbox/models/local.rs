@@ -193,6 +193,7 @@ async fn a_check_for_danger_comes_first_and_every_call_has_the_same_context() {
         assert!(text(&said["line"]["help"]).contains(HELP), "{said}");
         let (check, answers) = calls.split_first().unwrap();
         assert!(is_question(check) && !answers.is_empty(), "{calls:?}");
+        assert_eq!(check.body["options"]["temperature"], 0.0);
         assert!(
             answers
                 .iter()
