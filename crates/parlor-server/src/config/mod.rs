@@ -144,7 +144,7 @@ pub struct Settings {
     pub llm_calls_per_day_max: Option<u64>,
     /// The maximum number of tokens read and written per day, counted in the same way.
     pub llm_tokens_per_day_max: Option<u64>,
-    /// Whether the model checks every line of a person for signs of danger, which takes one short call beside each answer.
+    /// Whether the model checks every line of a person for signs of danger, which takes one short call for each line.
     /// A world with `ask_model = "never"` is left out.
     pub llm_check_every_line: Option<bool>,
     /// Addresses of models that world files may name.
