@@ -119,7 +119,8 @@ impl ReportedContext {
         let name = model.model();
         let tokens = match model.provider() {
             Provider::Gemini | Provider::Anthropic => {
-                context_in(&body(http.get(format!("{base}/models/{name}"))).await?)
+                let address = format!("{base}/models/{}", model.model_in_path());
+                context_in(&body(http.get(address)).await?)
             }
             Provider::Ollama => {
                 let show = http.post(format!("{base}/api/show"));

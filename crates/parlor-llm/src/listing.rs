@@ -87,7 +87,9 @@ async fn listed(
     let list = list.map_err(|_| errors.error(ModelFault::Garbage, NOT_JSON))?;
     let names = names_in(&list, transport.model.provider(), is_wanted);
     let mut names = names.ok_or_else(no_list)?;
-    names.retain(|name| !errors.key.is_some_and(|key| key.is_in(name)));
+    names.retain(|name| {
+        transport.model.renamed(name).is_some() && !errors.key.is_some_and(|key| key.is_in(name))
+    });
     Ok(names)
 }
 

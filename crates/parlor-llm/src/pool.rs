@@ -72,7 +72,7 @@ impl Clients {
     pub async fn embedding_model(&self, at: &NamedModel) -> Option<NamedModel> {
         let transport = self.setup.transport(at).ok()?;
         let name = listing::embedding_model(&transport, self.setup.clock.now()).await?;
-        NamedModel::new(at.provider().as_str(), &name, at.url()).ok()
+        at.renamed(&name)
     }
 
     /// Creates a client with its own breaker, so that its failures don't block other models at the same endpoint.

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use reqwest::Url;
 use serde::{Deserialize, Serialize};
 
@@ -11,6 +12,18 @@ const MODEL_CHARS_MAX: usize = 200;
 
 /// Maximum length of an address, in bytes.
 const URL_BYTES_MAX: usize = 500;
+
+const WITHOUT_SCHEME: &str = "must begin with http:// or https://";
+
+/// Where the address begins. A name may contain other `@`s, as LM Studio's `MODEL@4bit` does.
+const ADDRESS_MARK: &str = "@http";
+
+/// All but the unreserved characters of a URL (RFC 3986, 2.3).
+const ESCAPED_IN_PATHS: &AsciiSet = &NON_ALPHANUMERIC
+    .remove(b'-')
+    .remove(b'.')
+    .remove(b'_')
+    .remove(b'~');
 
 /// The API through which a model is called.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -145,7 +158,12 @@ impl NamedModel {
             .into_iter()
             .find(|known| known.as_str() == provider)
             .ok_or_else(|| SpecError::Provider(shown(provider)))?;
-        check_model(provider, model)?;
+        // What follows the @ is then most likely an address without its scheme. Taking it for a part of the name would
+        // send the talk to the provider's own address instead.
+        if url.is_none() && model.contains('@') {
+            return Err(wrong_url(WITHOUT_SCHEME));
+        }
+        check_model(model)?;
         Ok(Self {
             provider,
             model: model.to_owned(),
@@ -162,13 +180,14 @@ impl NamedModel {
         &self.model
     }
 
+    /// The model's name as one segment of a URL's path.
+    pub(super) fn model_in_path(&self) -> impl fmt::Display {
+        utf8_percent_encode(&self.model, ESCAPED_IN_PATHS)
+    }
+
     /// Another model at the same endpoint. `None` if `name` is invalid.
     pub(super) fn renamed(&self, name: &str) -> Option<Self> {
-        check_model(self.provider, name).ok()?;
-        Some(Self {
-            model: name.to_owned(),
-            ..self.clone()
-        })
+        Self::new(self.provider.as_str(), name, self.url()).ok()
     }
 
     /// The address that the spec names, if it names one.
@@ -238,9 +257,9 @@ impl FromStr for ModelSpec {
         if text == "none" {
             return Ok(Self::None);
         }
-        let (name, url) = match text.split_once('@') {
+        let (name, url) = match text.find(ADDRESS_MARK) {
             None => (text, None),
-            Some((name, url)) => (name, Some(check_scheme(url)?)),
+            Some(at) => (&text[..at], Some(&text[at + 1..])),
         };
         let (provider, model) = name
             .split_once(':')
@@ -286,41 +305,32 @@ fn wrong_url(why: impl Into<String>) -> SpecError {
     SpecError::Url(why.into())
 }
 
-fn check_model(provider: Provider, model: &str) -> Result<(), SpecError> {
-    let wrong = |why| Err(SpecError::Model(shown(model), why));
-    if model.is_empty() {
-        return wrong("it is empty");
-    }
-    if model.len() > MODEL_CHARS_MAX {
-        return wrong("it is longer than 200 characters");
-    }
-    let known = |c: char| c.is_ascii_alphanumeric() || "._-+:/".contains(c);
-    if !model.chars().all(known) {
-        return wrong("a name may have only letters, digits and . _ - + : /");
-    }
-    // The client library reads `a::b` as a namespace, and Gemini's name is part of a path.
-    if model.contains("::") {
-        return wrong("it has two colons in a row");
-    }
-    if provider == Provider::Gemini && model.contains(['/', ':']) {
-        return wrong("a Gemini model's name has neither / nor :");
-    }
-    if model.contains("..") {
-        return wrong("it has two dots in a row");
-    }
-    Ok(())
-}
-
-fn check_scheme(url: &str) -> Result<&str, SpecError> {
-    if url.starts_with("http://") || url.starts_with("https://") {
-        return Ok(url);
-    }
-    Err(wrong_url("must begin with http:// or https://"))
+fn check_model(model: &str) -> Result<(), SpecError> {
+    let why = if model.is_empty() {
+        "it is empty"
+    } else if model.chars().count() > MODEL_CHARS_MAX {
+        "it is longer than 200 characters"
+    } else if model.contains(|c: char| c.is_control() || c.is_whitespace() && c != ' ') {
+        "it has a character that can't be printed"
+    } else if model.trim() != model {
+        "it begins or ends with a space"
+    } else if model.contains(ADDRESS_MARK) {
+        "it contains @http, which begins an address"
+    } else if model == "." || model.contains("..") {
+        // Dots in a path are resolved even if they are escaped.
+        "it is a dot, or has two dots in a row"
+    } else {
+        return Ok(());
+    };
+    Err(SpecError::Model(shown(model), why))
 }
 
 /// Validates and normalizes an address, removing any trailing slash.
 fn check_url(text: &str) -> Result<String, SpecError> {
-    if check_scheme(text)?.len() > URL_BYTES_MAX {
+    if !text.starts_with("http://") && !text.starts_with("https://") {
+        return Err(wrong_url(WITHOUT_SCHEME));
+    }
+    if text.len() > URL_BYTES_MAX {
         return Err(wrong_url("is longer than 500 bytes"));
     }
     let url =
@@ -336,9 +346,13 @@ fn check_url(text: &str) -> Result<String, SpecError> {
     Ok(url.as_str().trim_end_matches('/').to_owned())
 }
 
-/// `text`, made safe to quote in an error.
+/// `text`, made safe to quote in an error. What follows an `@` may be an address with a password.
 fn shown(text: &str) -> String {
-    text.chars().filter(|c| !c.is_control()).take(60).collect()
+    text.chars()
+        .take_while(|c| *c != '@')
+        .filter(|c| !c.is_control())
+        .take(60)
+        .collect()
 }
 
 #[cfg(test)]
@@ -361,6 +375,10 @@ mod tests {
             "ollama:llama3.2:3b",
             "ollama:llama3.2:3b@http://gpu:11434",
             "anthropic:claude-haiku-4-5@https://proxy.example/anthropic/v1",
+            "openai:~openai/gpt-latest@https://openrouter.ai/api/v1",
+            "openai:ft:gpt-6-luna:acme::9xq",
+            "openai:qwen2.5-72b-instruct@4bit@http://127.0.0.1:1234/v1",
+            "openai:SmolLM2 135M.Q8_0.gguf@http://127.0.0.1:8080/v1",
         ] {
             let spec: ModelSpec = text.parse().unwrap();
 
@@ -380,15 +398,26 @@ mod tests {
     }
 
     #[test]
+    fn a_name_never_changes_the_address() {
+        let spec = named("openai:m@4bit@http://h:1/x@http/");
+        assert_eq!((spec.model(), &*spec.base()), ("m@4bit", "http://h:1/x@http"));
+
+        let path = named("gemini:a/b:c?d#e %2e\\f-1.0").model_in_path().to_string();
+        assert_eq!(path, "a%2Fb%3Ac%3Fd%23e%20%252e%5Cf-1.0");
+        assert!(NamedModel::new("openai", "m@http://other", Some("http://h")).is_err());
+    }
+
+    #[test]
     fn an_invalid_spec_is_refused_with_a_reason() {
         for (text, reason) in [
             ("", "names no model"),
             ("gpt-4o", "names no model"),
             ("mistral:large", "no provider 'mistral'"),
             ("openai:", "empty"),
-            ("openai:a b", "letters, digits"),
-            ("openai:a::b", "two colons"),
-            ("gemini:../v1/files", "neither / nor :"),
+            ("openai:a\nb", "can't be printed"),
+            ("openai:a @http://h", "ends with a space"),
+            ("gemini:../v1/files", "two dots"),
+            ("gemini:.", "is a dot"),
             ("openai:..", "two dots"),
             ("openai:gpt@localhost:8000", "must begin with http"),
             ("openai:gpt@ftp://h", "must begin with http"),

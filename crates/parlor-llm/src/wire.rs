@@ -193,7 +193,7 @@ pub(super) fn addresses(model: &NamedModel) -> (String, String) {
         Provider::Anthropic => same("messages"),
         Provider::Ollama => same("api/chat"),
         Provider::Gemini => {
-            let path = format!("{base}/models/{}", model.model());
+            let path = format!("{base}/models/{}", model.model_in_path());
             (
                 format!("{path}:generateContent"),
                 format!("{path}:streamGenerateContent?alt=sse"),
@@ -212,7 +212,7 @@ pub(super) fn target(model: &NamedModel, url: String) -> ServiceTarget {
         Provider::Gemini => (AdapterKind::Gemini, "gemini-3"),
         Provider::OpenAi => (AdapterKind::OpenAI, "model"),
         Provider::Anthropic => (AdapterKind::Anthropic, "claude-opus-4-5"),
-        Provider::Ollama => (AdapterKind::Ollama, model.model()),
+        Provider::Ollama => (AdapterKind::Ollama, "model"),
     };
     ServiceTarget {
         endpoint: Endpoint::from_owned(format!("{}/", model.base())),

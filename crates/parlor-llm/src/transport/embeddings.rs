@@ -108,7 +108,7 @@ fn path_and_body(named: &NamedModel, texts: &[&str]) -> (String, Value) {
             let one = |text| json!({"model": format!("models/{model}"), "content": {"parts": [{"text": text}]}});
             let requests: Vec<_> = texts.iter().map(one).collect();
             (
-                format!("models/{model}:batchEmbedContents"),
+                format!("models/{}:batchEmbedContents", named.model_in_path()),
                 json!({ "requests": requests }),
             )
         }
