@@ -133,7 +133,7 @@ impl RequestSetting {
         matches!(self, Self::Effort(_) | Self::Room)
     }
 
-    fn is_meant_by(self, complaint: &str) -> bool {
+    pub(super) fn is_meant_by(self, complaint: &str) -> bool {
         let is_part = |c: char| c.is_alphanumeric() || c == '_';
         complaint.split(|c| !is_part(c)).any(|word| {
             let word = word.replace('_', "").to_lowercase();

@@ -46,7 +46,7 @@ use super::ollama::ContextWindow;
 use super::options::ClientOptions;
 use super::prompt_size::{self, AcceptedSize, StatedSize};
 use super::queue::CallSlot;
-use super::settings::AcceptedSettings;
+use super::settings::{AcceptedSettings, effort_in};
 use super::spec::{NamedModel, Provider};
 use super::{tools, wire};
 use attempt::ModelAttempt;
@@ -236,7 +236,8 @@ impl Transport {
                 let usual = TokenCount::new(plan.prompt_tokens as u64, reasoning.into());
                 let presumed = failure.is_processed.then_some(usual);
                 failure.error.spent = tokens.or(presumed).unwrap_or_default();
-                let mut failure = tools::reclassify(failure, request);
+                let effort = effort_in(&plan.settings);
+                let mut failure = tools::reclassify(failure, request, self.model.model(), effort);
                 failure.error.sent = Some(Box::new(sent));
                 Err(self.learn_from_failure(&plan, failure, now))
             }

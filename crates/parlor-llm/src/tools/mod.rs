@@ -1,7 +1,7 @@
 //! Converts a client's tools and reply format for each provider. Parlor never runs a tool: calls are returned to the
 //! client.
 //!
-//! Unlike a [`super::settings::RequestSetting`], none of this is omitted if the provider refuses it, and the client
+//! Unlike a [`RequestSetting`], none of this is omitted if the provider refuses it, and the client
 //! gets an error. The one exception is [`without_offer`].
 
 mod calls;
@@ -18,8 +18,9 @@ pub(super) use offer::add_form;
 
 use super::fault::{Clue, RequestFailure};
 use super::model::{ModelError, ModelFault, ModelRequest};
+use super::settings::RequestSetting;
 use parlor_model::generation::client::{ClientParts, InterludeContent, ReplyForm};
-use parlor_model::{TokenCount, Utterance};
+use parlor_model::{ReasoningEffort, TokenCount, Utterance};
 use parlor_ports::PortError;
 use parlor_ports::error::ModelObjection;
 use parlor_world::Prompt;
@@ -48,8 +49,13 @@ pub(super) fn lacks_required_call(form: &ReplyForm, reply: &CallReader) -> bool 
 
 /// Reclassifies a failure that is about the tools or the format of `request` as a bad request, whatever its status.
 /// Nothing is learned about the model from such a failure, because it may quote the client's own words, such as a
-/// parameter named "temperature".
-pub(super) fn reclassify(mut failure: RequestFailure, request: &ModelRequest) -> RequestFailure {
+/// parameter named "temperature". `effort` is the one that the request was sent with.
+pub(super) fn reclassify(
+    mut failure: RequestFailure,
+    request: &ModelRequest,
+    model: &str,
+    effort: Option<ReasoningEffort>,
+) -> RequestFailure {
     use ModelFault::{BadRequest, ServerError, UnknownModel};
     let has_uses = request.turns.iter().any(|turn| !turn.uses.is_empty());
     let said = match &failure.clue {
@@ -59,7 +65,7 @@ pub(super) fn reclassify(mut failure: RequestFailure, request: &ModelRequest) ->
     };
     if (has_uses || !request.form.is_plain())
         && matches!(failure.error.kind, BadRequest | ServerError | UnknownModel)
-        && said.is_some_and(|said| speaks_of_form(said))
+        && said.is_some_and(|said| is_about_form(said, model, effort))
     {
         failure.error.kind = BadRequest;
         failure.clue = None;
@@ -67,10 +73,18 @@ pub(super) fn reclassify(mut failure: RequestFailure, request: &ModelRequest) ->
     failure
 }
 
-fn speaks_of_form(said: &str) -> bool {
+/// An error that mentions both the form and the effort is about the one that it mentions first. Anthropic refuses an
+/// effort with a sentence that goes on to recommend `between_tools`.
+fn is_about_form(said: &str, model: &str, effort: Option<ReasoningEffort>) -> bool {
     let said = said.to_lowercase();
-    let mut words = said.split(|c: char| !c.is_alphanumeric());
-    words.any(|word| FORM_STEMS.iter().any(|stem| word.starts_with(stem)))
+    // Ollama begins with the model's name, which may contain any of these words.
+    let said = match said.split_once(' ') {
+        Some((first, rest)) if first.contains(&model.to_lowercase()) => rest,
+        _ => &said,
+    };
+    said.split(|c: char| !c.is_alphanumeric())
+        .take_while(|word| !effort.is_some_and(|effort| RequestSetting::Effort(effort).is_meant_by(word)))
+        .any(|word| FORM_STEMS.iter().any(|stem| word.starts_with(stem)))
 }
 
 fn has_rounds(client: &ClientParts) -> bool {
@@ -118,4 +132,26 @@ pub(super) fn withheld(error: &PortError, spent: Option<TokenCount>) -> Option<U
 pub fn is_for_client(error: &PortError, prompt: &Prompt) -> bool {
     use ModelObjection::{Form, TooLong};
     matches!(error.objection(), Some(Form | TooLong)) || prompt.refuses_fallback()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_is_about_what_it_mentions_first() {
+        const MODEL: &str = "functiongemma-thinking";
+        for (said, expected) in [
+            (r#"To turn thinking off, send {"type": "between_tools"}."#, false),
+            (r#""thinking.type.between_tools" is not supported."#, false),
+            (r#""functiongemma-thinking" does not support thinking"#, false),
+            ("library/functiongemma-thinking:latest does not support tools", true),
+            ("messages.1: Invalid `signature` in `thinking` block.", true),
+            ("tools.0.input_schema: 'reasoning' has no type", true),
+        ] {
+            let effort = Some(ReasoningEffort::Off);
+            assert_eq!(is_about_form(said, MODEL, effort), expected, "{said}");
+        }
+        assert!(is_about_form("With thinking, no tool can be forced.", MODEL, None));
+    }
 }

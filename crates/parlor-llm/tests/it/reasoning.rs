@@ -7,6 +7,7 @@ use parlor_llm::model::{
     CallKind, Model, ModelError, ModelFault, ModelRequest, ReasoningRoom, Schema,
 };
 use parlor_model::ReasoningEffort;
+use parlor_model::generation::client::OfferedTool;
 use serde_json::{Value, json};
 
 use super::support::{Watcher, client, delta, options, request, streams};
@@ -258,6 +259,37 @@ async fn a_question_gets_the_least_effort_that_the_model_accepts() {
             assert_eq!(sent.len(), refused + 2, "{of}: it is remembered");
         }
     }
+}
+
+#[tokio::test]
+async fn a_refused_effort_costs_no_tools() {
+    let provider = FakeProvider::start().await;
+    provider.fail_where(|asked| {
+        let message = match effort_of(asked).as_str()? {
+            "disabled" => r#"To turn thinking off, send "between_tools" instead of "disabled"."#,
+            "between_tools" => r#""thinking.type.between_tools" is not supported for this model."#,
+            _ => return None,
+        };
+        Some(refusal(400, message))
+    });
+    let model = client(&provider, Provider::Anthropic, &options());
+    let mut asked = of_kind(CallKind::ClientAnswer);
+    asked.fixed_effort = Some(ReasoningEffort::Off);
+    asked.form.tools = vec![OfferedTool {
+        name: "pour".to_owned(),
+        description: None,
+        parameters: None,
+        strict: None,
+    }];
+
+    for _ in 0..2 {
+        model.complete(&asked, None).await.unwrap();
+    }
+
+    let sent = provider.requests();
+    let efforts: Vec<_> = sent.iter().map(effort_of).collect();
+    assert_eq!(efforts, ["disabled", "between_tools", "low", "low"]);
+    assert!(sent.iter().all(|one| one.body["tools"][0]["name"] == "pour"));
 }
 
 #[tokio::test]
