@@ -118,8 +118,10 @@ async fn no_line_is_withheld_for_a_rejected_card_or_for_a_few_stopped_answers() 
 
     for kind in KINDS {
         let screen = Screen::begin(&chat, &ann, kind, &["oda"], json!({})).await;
-        for line in ["Hello.", "Is there tea?"] {
+        for (line, requests) in [("Hello.", 5), ("Is there tea?", 1), ("Or coffee?", 1)] {
+            let before = chat.provider.count();
             assert_eq!(screen.say(line).await["cause"], "prompt_filtered", "{kind}");
+            assert_eq!(chat.provider.count() - before, requests, "{kind}: {line}");
         }
         assert_eq!(withheld(&screen).await, []);
     }
@@ -128,4 +130,21 @@ async fn no_line_is_withheld_for_a_rejected_card_or_for_a_few_stopped_answers() 
     chat.provider.fail_next(vec![Some(Fault::Refused); 3]);
     assert_eq!(screen.say("Hello.").await["cause"], "filtered");
     assert_eq!(withheld(&screen).await, []);
+}
+
+#[tokio::test]
+async fn lines_are_suspected_again_once_a_rejected_note_has_changed() {
+    let chat = start(Setting::Embedded, "").await;
+    reject_walruses(&chat);
+
+    for kind in KINDS {
+        let ann = Guest::up(&chat.api, &format!("Ann{kind}")).await;
+        let screen = Screen::begin(&chat, &ann, kind, &["tony-stark"], json!({})).await;
+        screen.change(json!({ "note": "A walrus looks on." })).await;
+        assert_eq!(screen.say("Hello.").await["cause"], "prompt_filtered", "{kind}");
+
+        screen.change(json!({ "note": "A gull looks on." })).await;
+        assert_eq!(screen.say(REJECTED).await["cause"], "line_filtered", "{kind}");
+        assert!(is_answered_by_model(&screen, "Is there tea?").await, "{kind}");
+    }
 }

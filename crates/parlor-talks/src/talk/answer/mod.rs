@@ -9,6 +9,7 @@
 mod care;
 mod continuation;
 mod danger;
+mod filtered_talks;
 mod heard;
 mod line_marker;
 mod own_life;
@@ -26,6 +27,7 @@ pub(crate) use self::line_marker::ChatMarks;
 pub(crate) use self::prepared::PreparedAnswer;
 
 use self::danger::{CheckedLine, DangerFinding, SideChecks};
+use self::filtered_talks::FilteredTalks;
 use self::line_marker::LineMarker;
 use self::plot::PlotLines;
 use self::rejection::SuspectLines;
@@ -53,6 +55,7 @@ pub(crate) struct Answerer {
     memory: TalkMemory,
     treatments: Treatments,
     side_checks: SideChecks,
+    filtered_talks: Arc<FilteredTalks>,
 }
 
 impl Answerer {
@@ -65,6 +68,7 @@ impl Answerer {
             }),
             parts,
             treatments: Treatments::new(),
+            filtered_talks: Arc::default(),
         }
     }
 
@@ -172,6 +176,7 @@ impl Answerer {
         let ids = (context.room.id, context.turn.cause);
         prepared.suspects = Some(SuspectLines::of(
             &self.side_checks.marker,
+            &self.filtered_talks,
             ids,
             prompt,
             &history.lines,

@@ -163,7 +163,7 @@ impl PreparedAnswer {
         }) = &mut said
             && let Some((suspects, model)) = self.suspects.as_ref().zip(self.model())
         {
-            *state = Box::pin(suspects.withhold_rejected(model, &self.prompt)).await;
+            *state = Box::pin(suspects.withhold_rejected(&self.runtime, model, &self.prompt)).await;
         }
 
         let mut said = said.map_err(|cause| CompletionError::NoWords {
@@ -181,6 +181,9 @@ impl PreparedAnswer {
             }
         }
         let is_answered = said.trouble.is_none() || said.is_cut;
+        if let Some(suspects) = self.suspects.as_ref().filter(|_| is_answered) {
+            suspects.acquit(&self.prompt);
+        }
         if let Some(trace) = self.trace.as_ref().filter(|_| is_answered) {
             trace.answered(&self.runtime, &self.prompt);
         }

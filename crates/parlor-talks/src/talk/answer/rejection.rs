@@ -3,11 +3,14 @@
 //!
 //! A line is withheld only if the prompt is rejected with it, and accepted without it.
 
+use super::filtered_talks::FilteredTalks;
 use super::line_marker::{FoundMark, LineMarker};
 use parlor_model::talks::room::RoomLine;
 use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, SpeakerRole};
+use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::ChatModel;
 use parlor_world::Prompt;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -24,6 +27,7 @@ const BLANK: &str = "…";
 /// The lines of a prompt that a filter may object to.
 pub(super) struct SuspectLines {
     marker: LineMarker,
+    filtered_talks: Arc<FilteredTalks>,
     talk: ConversationId,
     /// The line that is answered.
     cause: MessageId,
@@ -36,6 +40,7 @@ impl SuspectLines {
     /// that were edited or restored. The prompt ends with `lines`.
     pub(super) fn of(
         marker: &LineMarker,
+        filtered_talks: &Arc<FilteredTalks>,
         (talk, cause): (ConversationId, MessageId),
         prompt: &Prompt,
         lines: &[RoomLine],
@@ -56,18 +61,29 @@ impl SuspectLines {
         lines.reverse();
         Self {
             marker: marker.clone(),
+            filtered_talks: filtered_talks.clone(),
             talk,
             cause,
             lines,
         }
     }
 
+    /// Records that the filter has let this prompt pass.
+    pub(super) fn acquit(&self, prompt: &Prompt) {
+        self.filtered_talks.forget(self.talk, prompt);
+    }
+
     /// Withholds the lines that the filter rejects, and returns the state of the answer.
     pub(super) async fn withhold_rejected(
         &self,
+        runtime: &Arc<WorldRuntime>,
         model: &dyn ChatModel,
         prompt: &Prompt,
     ) -> AnswerState {
+        if self.filtered_talks.is_known(self.talk, runtime, prompt) {
+            return AnswerState::PromptFiltered;
+        }
+
         let time_max = match prompt.crisis.is_mentioned() {
             true => URGENT_SEARCH_TIME_MAX,
             false => SEARCH_TIME_MAX,
@@ -76,6 +92,7 @@ impl SuspectLines {
             return AnswerState::Filtered;
         };
         if rejected.is_empty() {
+            self.filtered_talks.remember(self.talk, runtime, prompt);
             return AnswerState::PromptFiltered;
         }
 
