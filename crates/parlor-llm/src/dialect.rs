@@ -360,6 +360,7 @@ impl LlmDialect {
     fn failed(&self, error: ModelError, prompt: &Prompt) -> PortError {
         use ModelFault::{BadRequest, BudgetSpent, Garbage, Refused, TooLong};
         let state = match error.kind {
+            _ if let Some(at) = &error.quota_returns_at => AnswerState::QuotaSpentUntil(**at),
             // Parlor's own budgets refuse a call before it makes any request.
             BudgetSpent if error.requests > 0 => AnswerState::NoCredit,
             BudgetSpent => AnswerState::OutOfBudget,

@@ -3,6 +3,7 @@
 //! An error's message contains only the provider's status and code. The provider's own text is kept separately, for the
 //! operator.
 
+mod daily_quota;
 mod echoes;
 mod meaning;
 mod provider_error;
@@ -215,7 +216,15 @@ impl ErrorContext<'_> {
         let is_safe = |word: &&String| !self.key.is_some_and(|key| key.is_in(word));
         let word = reported.words.iter().find(is_safe);
         let word = word.map(|word| format!(" ({word})")).unwrap_or_default();
+
+        let quota_returns_at = reported
+            .quota_returns_at(self.now)
+            .filter(|_| matches!(kind, ModelFault::BudgetSpent | ModelFault::RateLimited));
+        let waiting = quota_returns_at.map(|at| {
+            format!("its daily quota is used up: wait until {}", at.format("%H:%M UTC"))
+        });
         let advice = match clue {
+            _ if let Some(waiting) = &waiting => waiting,
             Some(Clue::OutOfMemory) => "it is out of memory: free some, or name a smaller model",
             Some(Clue::TooLong(_))
                 if self.request.is_some_and(|request| request.wants_embeddings) =>
@@ -236,6 +245,7 @@ impl ErrorContext<'_> {
         let message = format!("{what}{word}; {advice}");
         let mut error = self.error(kind, message.trim_end_matches("; "));
         error.retry_after = reported.retry_delay;
+        error.quota_returns_at = quota_returns_at.map(Box::new);
         error.provider_said = echoes::for_operator(&reported.text, self.key, self.request);
         RequestFailure {
             clue,
@@ -283,7 +293,7 @@ fn advice(kind: ModelFault) -> &'static str {
         ModelFault::BadKey => "set a key that it accepts",
         ModelFault::UnknownModel => "name a model that it has",
         ModelFault::RateLimited => "ask less often, or raise the quota",
-        ModelFault::BudgetSpent => "the credit or the day's quota there is used up: add more",
+        ModelFault::BudgetSpent => "it has no credit or quota left: add some, or name another model",
         ModelFault::TooLong => {
             "the prompt is too long for it: lower llm_context_tokens_max, or [llm] context_tokens_max"
         }

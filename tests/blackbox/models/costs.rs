@@ -391,6 +391,29 @@ async fn a_wrong_key_an_unknown_model_and_an_empty_account_are_each_named() {
 }
 
 #[tokio::test]
+async fn a_daily_quota_says_when_it_returns() {
+    let chat = ModelChat::plain(Setting::Embedded).await;
+    let ann = Signed::up(&chat.api, "ann").await;
+    let talk = chat.talk(&ann).await;
+    let mut socket = talk.socket("&frames=2").await;
+    let error = json!({"error": {"message": "Rate limit exceeded: free-models-per-day."}});
+    chat.provider.fail(Script::new(7).share(Fault::Says(429, error), 1.0));
+
+    let response = talk.say("Are you there?").await;
+    let mut frame = socket.until("status").await;
+    while frame["state"] != "out_of_budget" {
+        frame = socket.until("status").await;
+    }
+
+    for told in [response, frame] {
+        assert_eq!(told["cause"], "no_credit");
+        assert!(text(&told["quota_returns_at"]).ends_with("T00:00:00Z"), "{told}");
+        assert!(text(&told["message"]).contains("returns at 00:00 UTC"), "{told}");
+    }
+    assert_eq!(chat.provider.count(), 1);
+}
+
+#[tokio::test]
 async fn an_answer_stays_marked_as_truncated_across_a_kill_on_sqlite() {
     stays_marked_as_truncated(Setting::Embedded).await;
 }

@@ -5,6 +5,7 @@ use crate::ws::action::ActionShape;
 use crate::ws::line::LineFrame;
 use crate::ws::values::ValuesShape;
 use axum::extract::ws::Utf8Bytes;
+use chrono::{DateTime, Utc};
 use parlor_model::talks::room::RoomLine;
 use parlor_model::{ActionId, AnswerState, ConversationId, MessageId, SpeakerRole};
 use parlor_services::talk::error::TalkError;
@@ -47,7 +48,9 @@ pub(crate) enum ServerFrame<'a> {
         state: AnswerState,
         #[serde(skip_serializing_if = "Option::is_none")]
         cause: Option<AnswerState>,
-        message: &'static str,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        quota_returns_at: Option<DateTime<Utc>>,
+        message: String,
         over: bool,
     },
     /// The new session created by a branch.
@@ -102,8 +105,8 @@ pub(crate) enum ServerFrame<'a> {
 }
 
 /// Describes an answer's state to the person waiting for it.
-pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
-    match state {
+pub(crate) fn state_in_words(state: AnswerState) -> String {
+    let words = match state {
         AnswerState::Writing => "The answer is being written.",
         AnswerState::Slow => {
             "Waiting for the answer: it is slow to come, or others are ahead. You can wait, or stop it."
@@ -145,13 +148,18 @@ pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
         AnswerState::NoCredit => {
             "The account at the model's provider has no credit or quota left. Whoever runs this server can add some, or change the model."
         }
+        AnswerState::QuotaSpentUntil(at) => &format!(
+            "The daily quota at the model's provider is used up. It returns at {}.",
+            at.format("%H:%M UTC")
+        ),
         AnswerState::RateLimited => {
             "The model's provider wants fewer requests. Try again in a minute."
         }
         AnswerState::BadRequest => {
             "The model's provider rejected the request. Whoever runs this server finds the reason under Operations."
         }
-    }
+    };
+    words.to_owned()
 }
 
 impl<'a> ServerFrame<'a> {
@@ -172,6 +180,7 @@ impl<'a> ServerFrame<'a> {
             session_id,
             state: state.general(),
             cause: state.cause(),
+            quota_returns_at: state.quota_returns_at(),
             message: state_in_words(state),
             over,
         }

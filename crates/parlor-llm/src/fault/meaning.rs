@@ -264,7 +264,7 @@ impl ProviderError {
 
         match (status, matched) {
             _ if self.is_about_workspace() => F::BadKey,
-            (None | Some(429), _) if self.is_daily_quota => F::BudgetSpent,
+            (None | Some(429), _) if self.daily_quota_zone.is_some() => F::BudgetSpent,
             (None, matched) => matched.unwrap_or(F::ServerError),
             (Some(300..=399), _) => F::BadRequest,
             (Some(401), _) => F::BadKey,

@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
+use super::daily_quota::{GOOGLE_ZONE, OPENROUTER_ZONE};
 use chrono::{DateTime, Utc};
+use chrono_tz::Tz;
 use parlor_model::process::http;
 use reqwest::header::HeaderMap;
 use serde_json::{Map, Value};
@@ -63,8 +65,8 @@ pub(super) struct ProviderError {
     /// The size of the context, which llama.cpp names in a field.
     pub(super) context: Option<u32>,
     pub(super) retry_delay: Option<Duration>,
-    /// Gemini or OpenRouter has named a daily quota, which applies whatever retry delay it asks for.
-    pub(super) is_daily_quota: bool,
+    /// Set if Gemini or OpenRouter has named a daily quota, which lasts until midnight in this zone.
+    pub(super) daily_quota_zone: Option<Tz>,
 }
 
 impl ProviderError {
@@ -148,10 +150,14 @@ impl ProviderError {
 
         let context = number("n_ctx").and_then(|tokens| u32::try_from(tokens).ok());
         self.context = context.filter(|tokens| *tokens > 0).or(self.context);
-        self.is_daily_quota |= text("quotaId").is_some_and(|id| id.contains("PerDay"));
-        self.is_daily_quota |= text("limit_source")
-            .is_some_and(|source| source.ends_with("_daily"))
-            || text("message").is_some_and(|message| message.contains("-per-day"));
+        if text("quotaId").is_some_and(|id| id.contains("PerDay")) {
+            self.daily_quota_zone = Some(GOOGLE_ZONE);
+        }
+        if text("limit_source").is_some_and(|source| source.ends_with("_daily"))
+            || text("message").is_some_and(|message| message.contains("-per-day"))
+        {
+            self.daily_quota_zone = Some(OPENROUTER_ZONE);
+        }
         let delay = text("retryDelay").and_then(|delay| http::seconds(delay.strip_suffix('s')?));
         self.retry_delay = delay.or(self.retry_delay);
 

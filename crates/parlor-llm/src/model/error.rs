@@ -1,6 +1,7 @@
 //! Why a call to a language model failed.
 
 use super::{ReasoningRoom, SentSettings};
+use chrono::{DateTime, Utc};
 use parlor_model::TokenCount;
 use parlor_model::text::words::ends_sentence;
 use parlor_ports::PortError;
@@ -106,6 +107,8 @@ pub struct ModelError {
     pub message: String,
     /// How long the other side asks to wait, if it does.
     pub retry_after: Option<Duration>,
+    /// Set if a daily quota at the provider is used up.
+    pub quota_returns_at: Option<Box<DateTime<Utc>>>,
     /// How many requests were made before giving up.
     pub requests: u32,
     /// The tokens of all attempts.
@@ -145,6 +148,7 @@ impl ModelError {
             kind,
             message: one_line(&message.to_string()),
             retry_after: None,
+            quota_returns_at: None,
             requests: 0,
             spent: TokenCount::default(),
             provider_said: None,

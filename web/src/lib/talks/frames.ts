@@ -12,7 +12,7 @@ export type Frame =
   | { type: 'delta'; seat?: number; answers?: string; content: string }
   | { type: 'rewriting'; line: string; continues: boolean }
   | { type: 'rewrite_delta'; line: string; content: string }
-  | { type: 'status'; state: string; cause?: string; message: string; over: boolean }
+  | { type: 'status'; state: string; cause?: string; quota_returns_at?: string; message: string; over: boolean }
   | { type: 'branched'; branch: string }
   | { type: 'help'; answers: string; content: string }
   | { type: 'error'; code: string; message: string; retry_after?: number | null };

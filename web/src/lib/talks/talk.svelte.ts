@@ -56,6 +56,8 @@ export abstract class Talk {
   trouble = $state<string | null>(null);
   /** The server's most exact code for that state, such as `slow` or `bad_key`. */
   troubleState = $state<string | null>(null);
+  /** When the provider's daily quota returns, if that is the trouble. */
+  quotaReturnsAt = $state<string | null>(null);
   /** What was refused, in words for the user. */
   failure = $state<string | null>(null);
   /** The URL of the talk that was just branched from a line of this one. */
@@ -300,6 +302,7 @@ export abstract class Talk {
         break;
       case 'status':
         this.troubleState = frame.cause ?? frame.state;
+        this.quotaReturnsAt = frame.quota_returns_at ?? null;
         this.trouble = frame.state === 'writing' || (frame.state === 'stopped' && !this.tellsStop(frame.over)) ? null : frame.message;
         if (frame.over) {
           this.#stoppedAnswers = this.typing?.text ? this.typing.answers : null;

@@ -4,6 +4,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { moment } from '../../lib/figures';
   import { fullTime } from '../../lib/format';
+  import { quotaInWords } from '../../lib/model/quota';
   import { router } from '../../lib/router.svelte';
   import { casts } from '../../lib/casts.svelte';
   import { type AnyTalk, type Company, isUnattended } from '../../lib/talks/company';
@@ -11,8 +12,10 @@
   import { helpNotes } from '../../lib/talks/notes';
   import { asBegun } from '../../lib/talks/overtaking';
   import { RoomTalk } from '../../lib/talks/room.svelte';
+  import { worlds } from '../../lib/worlds.svelte';
   import Confirm from '../Confirm.svelte';
   import Later from '../Later.svelte';
+  import CheckSaving from '../model/CheckSaving.svelte';
   import ConnectButton from '../model/ConnectButton.svelte';
   import Names from '../Names.svelte';
   import FalseAlarm from './FalseAlarm.svelte';
@@ -57,7 +60,7 @@
   const latestAlarm = $derived(helps.pinned ? null : [...helps.below.keys()].at(-1));
   /** The server reports a problem only once, but a line keeps the mark that it was cut off. */
   const trouble = $derived(
-    talk.trouble !== null ? { words: talk.trouble, state: talk.troubleState ?? '' }
+    talk.trouble !== null ? { words: talk.quotaReturnsAt ? quotaInWords(talk.quotaReturnsAt, clock.now) : talk.trouble, state: talk.troubleState ?? '' }
     : last?.isTruncated && !talk.isBusy && talk.unsent.length === 0 ? { words: 'The answer was cut off at its length limit, or by the provider.', state: 'cut_off' }
     : null,
   );
@@ -186,6 +189,7 @@
             <button type="button" class="button small" onclick={() => talk.command({ type: remedy, line: last.id })}>{remedy === 'continue' ? 'Continue' : 'Try again'}</button>
           {/if}
           {#if FOR_THE_OPERATOR.has(trouble.state)}<ConnectButton hasModel />{/if}
+          {#if talk.trouble !== null && talk.quotaReturnsAt && worlds.isOperator}<CheckSaving />{/if}
         </li>
       {/if}
     {/snippet}

@@ -11,6 +11,7 @@ use crate::ws::values::ValuesShape;
 use axum::Json;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
+use chrono::{DateTime, Utc};
 use parlor_crisis::shown_help::ShownHelp;
 use parlor_model::AnswerState;
 use parlor_model::talks::room::NamedRoomLine;
@@ -40,9 +41,12 @@ pub(crate) struct AnsweredLine {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<crate::word_sets::AnswerCauseName>)]
     cause: Option<AnswerState>,
+    /// With `no_credit`, when a daily quota at the provider returns; omitted if waiting won't help.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    quota_returns_at: Option<DateTime<Utc>>,
     /// The same in a sentence for the person.
     #[serde(skip_serializing_if = "Option::is_none")]
-    message: Option<&'static str>,
+    message: Option<String>,
     /// Your values afterwards; omitted if the world shows its players none.
     #[serde(skip_serializing_if = "ValuesShape::is_empty")]
     #[schema(required = false)]
@@ -70,9 +74,12 @@ pub(crate) struct AnsweredRoomLine {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<crate::word_sets::AnswerCauseName>)]
     cause: Option<AnswerState>,
+    /// With `no_credit`, when a daily quota at the provider returns; omitted if waiting won't help.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    quota_returns_at: Option<DateTime<Utc>>,
     /// The same in a sentence for the person.
     #[serde(skip_serializing_if = "Option::is_none")]
-    message: Option<&'static str>,
+    message: Option<String>,
     /// Your values afterwards; omitted if the world shows its players none.
     #[serde(skip_serializing_if = "ValuesShape::is_empty")]
     #[schema(required = false)]
@@ -139,6 +146,7 @@ fn body(
     let answer = answers.first().cloned();
     let message = state.map(state_in_words);
     let cause = state.and_then(AnswerState::cause);
+    let quota_returns_at = state.and_then(AnswerState::quota_returns_at);
     let state = state.map(AnswerState::general);
 
     match connection.family {
@@ -147,6 +155,7 @@ fn body(
             answer: answer.map(Into::into),
             state,
             cause,
+            quota_returns_at,
             message,
             values,
         })
@@ -157,6 +166,7 @@ fn body(
             answers: answers.into_iter().map(Into::into).collect(),
             state,
             cause,
+            quota_returns_at,
             message,
             values,
         })

@@ -98,6 +98,10 @@ fn no_words(character: &str, cause: &PortError) -> Problem {
         AnswerState::NoCredit => {
             "the account at its model's provider has no credit or quota left; add some"
         }
+        AnswerState::QuotaSpentUntil(at) => &format!(
+            "the daily quota at its model's provider is used up; try again at {}",
+            at.format("%H:%M UTC")
+        ),
         AnswerState::RateLimited => {
             "its model's provider limits the rate of requests; try again in a moment"
         }

@@ -221,6 +221,8 @@ pub enum AnswerState {
     UnknownModel,
     /// The account at the provider has no credit or quota left.
     NoCredit,
+    /// A daily quota at the provider is used up, and returns at this time.
+    QuotaSpentUntil(DateTime<Utc>),
     /// The provider wants fewer requests.
     RateLimited,
     /// The provider rejects the request itself.
@@ -246,7 +248,7 @@ impl AnswerState {
             Self::BadKey | Self::UnknownModel | Self::RateLimited | Self::BadRequest => {
                 Self::Unavailable
             }
-            Self::NoCredit => Self::OutOfBudget,
+            Self::NoCredit | Self::QuotaSpentUntil(_) => Self::OutOfBudget,
             Self::Outdated => Self::Stopped,
             Self::Filtered | Self::LineFiltered | Self::PromptFiltered | Self::OutOfBounds => {
                 Self::Refused
@@ -257,7 +259,18 @@ impl AnswerState {
 
     /// This state, if it is more exact than [`Self::general`].
     pub fn cause(self) -> Option<Self> {
-        (self != self.general()).then_some(self)
+        match self {
+            // Clients are told the time in a field of its own.
+            Self::QuotaSpentUntil(_) => Some(Self::NoCredit),
+            _ => (self != self.general()).then_some(self),
+        }
+    }
+
+    pub fn quota_returns_at(self) -> Option<DateTime<Utc>> {
+        match self {
+            Self::QuotaSpentUntil(at) => Some(at),
+            _ => None,
+        }
     }
 }
 

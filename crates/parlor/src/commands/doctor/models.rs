@@ -4,7 +4,7 @@
 use super::Finding;
 use super::roles::RunningRoles;
 use parlor_llm::dialect::try_out;
-use parlor_llm::model::{Model, ModelFault};
+use parlor_llm::model::{Model, ModelError, ModelFault};
 use parlor_llm::{ModelSpec, Models, Provider};
 use parlor_model::SystemClock;
 use parlor_server::config::{Config, connected_model};
@@ -148,7 +148,7 @@ async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World, config: &Config
         }
         Err(error) => {
             let detail = error.explained();
-            return Finding::bad(CHECK, detail, remedy(error.kind, spec, config));
+            return Finding::bad(CHECK, detail, remedy(&error, spec, config));
         }
     };
 
@@ -160,13 +160,16 @@ async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World, config: &Config
     Finding::good(CHECK, detail)
 }
 
-fn remedy(fault: ModelFault, spec: &ModelSpec, config: &Config) -> String {
+fn remedy(error: &ModelError, spec: &ModelSpec, config: &Config) -> String {
     let keys = config.keys().unwrap_or_default();
     let origin = spec.named().and_then(|named| keys.origin_of(named));
     let provider = spec.named().map(|named| named.provider());
     let variable = provider.map_or("the key's variable", Provider::key_variable);
 
-    match fault {
+    match error.kind {
+        _ if error.quota_returns_at.is_some() => {
+            "wait for the quota, or raise it at the provider".to_owned()
+        }
         ModelFault::BadKey if origin == Some(connected_model::ORIGIN) => {
             "connect it again on the page, with a key that the provider accepts".to_owned()
         }
