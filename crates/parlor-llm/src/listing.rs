@@ -1,8 +1,10 @@
 //! Asks a provider which models it has, and what it says about them.
 
 mod chat_models;
+mod loaded;
 mod temperature;
 
+pub(super) use loaded::are_loaded;
 pub use temperature::is_known_to_ignore_temperature;
 pub(super) use temperature::{FLASH_ALIASES, gemini_version, ignores_temperature};
 

@@ -75,6 +75,14 @@ impl Clients {
         at.renamed(&name)
     }
 
+    /// True if the server of `chat` says that it has both models in memory.
+    pub async fn are_loaded(&self, chat: &NamedModel, embedding: &NamedModel) -> bool {
+        let Ok(transport) = self.setup.transport(chat) else {
+            return false;
+        };
+        listing::are_loaded(&transport, &[chat.model(), embedding.model()]).await
+    }
+
     /// Creates a client with its own breaker, so that its failures don't block other models at the same endpoint.
     pub(super) fn apart(&self, named: &NamedModel) -> Result<Arc<dyn Model>, ClientBuildError> {
         let mut gate = Gate::new(named, &self.setup.options, Arc::clone(&self.setup.clock));

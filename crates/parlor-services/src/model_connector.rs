@@ -225,8 +225,8 @@ pub trait ModelConnector: Send + Sync {
     /// talks. The choice persists across restarts, and "on" ends when the provider changes.
     async fn switch_meaning_recall(&self, is_on: bool) -> Result<(), ConnectError>;
 
-    /// Switches on what suits the current model, unless the operator has decided otherwise. That is the check of every line
-    /// for a hosted model, and recall by meaning if it sends no earlier talks to a hosted provider.
+    /// Switches the check of every line and recall by meaning on or off as suits the current model, unless the operator has
+    /// decided on them.
     async fn preselect(&self) -> Result<(), ConnectError>;
 
     /// Estimates an answer of this model, or else of the current one. It asks the provider for the context size and the

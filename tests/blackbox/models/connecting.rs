@@ -563,10 +563,17 @@ async fn background_conversations_stay_scripted_until_the_model_is_enabled_for_t
 }
 
 #[tokio::test]
-async fn recall_by_meaning_is_preselected_only_on_request_and_ends_with_its_provider() {
+async fn recall_by_meaning_is_preselected_while_both_models_stay_loaded_and_ends_with_its_provider() {
     let (provider, other) = (provider().await, provider().await);
     let models = json!({ "data": [{ "id": "fake" }, { "id": "nomic-embed-text" }] });
     provider.describe("/v1/models", models);
+    let keep_loaded = |state_of_chat_model| {
+        let models = json!([
+            { "id": "fake", "state": state_of_chat_model },
+            { "id": "nomic-embed-text", "state": "loaded" },
+        ]);
+        provider.describe("/api/v0/models", json!({ "data": models }));
+    };
     provider.describe(
         "/v1/embeddings",
         json!({ "data": [{ "embedding": [1.0, 0.0] }] }),
@@ -588,7 +595,11 @@ async fn recall_by_meaning_is_preselected_only_on_request_and_ends_with_its_prov
         (&offer["on"], &offer["model"]["name"]),
         (&json!(false), &json!("nomic-embed-text"))
     );
-    connect(&api, &preselecting).await.expect(200);
+    for (state, is_on) in [("not-loaded", false), ("loaded", true), ("not-loaded", false), ("loaded", true)] {
+        keep_loaded(state);
+        connect(&api, &preselecting).await.expect(200);
+        assert_eq!(recall(&api).await["on"], is_on, "{state}");
+    }
     server.kill();
 
     let server = scratch.up(&[]).await;

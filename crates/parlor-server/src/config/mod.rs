@@ -21,6 +21,7 @@ mod urls;
 use self::connected_model::ConnectedModel;
 use self::file::SettingsFile;
 use self::known::KnownSettings;
+use self::page_limits::Preselected;
 use self::people::IssuerSettings;
 pub use self::redact::redact;
 use self::urls::{SERVERS, password, with_password, without_driver};
@@ -334,6 +335,7 @@ pub struct Config {
     page_limits: ModelLimits,
     /// The embedding model that was chosen on the page. It is `none` if the operator has switched recall by meaning off.
     pub(crate) page_embeddings: Option<ModelSpec>,
+    pub(crate) preselected: Preselected,
 }
 
 /// The settings file, read by the same crate as worlds (figment's own feature brings an older one).
@@ -459,6 +461,7 @@ impl Config {
             connected: None,
             page_limits: ModelLimits::default(),
             page_embeddings: None,
+            preselected: Preselected::default(),
         };
         let config = config.with_stored_limits()?;
         if config.is_set("llm") {

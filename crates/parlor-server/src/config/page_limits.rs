@@ -21,12 +21,22 @@ const NAMES: [&str; 6] = [
     "check_every_line",
 ];
 
+/// What Parlor has switched on by itself, and so decides anew for the next model.
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Preselected {
+    pub(crate) check_every_line: bool,
+    pub(crate) embeddings: bool,
+}
+
 #[derive(Serialize, Deserialize)]
 struct LimitsFile {
     #[serde(flatten)]
     limits: ModelLimits,
     #[serde(skip_serializing_if = "Option::is_none")]
     embeddings: Option<ModelSpec>,
+    #[serde(default)]
+    preselected: Preselected,
 }
 
 fn path(data_dir: &Path) -> PathBuf {
@@ -59,6 +69,7 @@ impl Config {
             let file: LimitsFile = serde_json::from_slice(&std::fs::read(&path)?)?;
             let mut config = self.with_page_limits(file.limits)?;
             config.page_embeddings = file.embeddings;
+            config.preselected = file.preselected;
             anyhow::Ok(config)
         };
         read().with_context(|| {
@@ -86,6 +97,9 @@ impl Config {
 
         let mut config = self.clone();
         config.page_limits = serde_json::from_value(entered)?;
+        config.preselected.check_every_line &=
+            config.page_limits.check_every_line == self.page_limits.check_every_line;
+
         let settings = &mut config.settings;
         settings.llm_context_tokens_max = merged.context_tokens_max;
         settings.llm_reply_tokens_max = merged.reply_tokens_max;
@@ -102,6 +116,7 @@ impl Config {
         let text = serde_json::to_string_pretty(&LimitsFile {
             limits: self.page_limits,
             embeddings: self.page_embeddings.clone(),
+            preselected: self.preselected,
         })?;
         replace_file(&path, &text).with_context(|| {
             format!(

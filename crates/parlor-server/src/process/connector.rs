@@ -1,6 +1,7 @@
 //! Connects a language model to a server while it runs.
 
 mod local_programs;
+mod preselection;
 mod recall;
 
 use crate::config::Config;
@@ -354,16 +355,7 @@ impl ModelConnector for LiveConnector {
     }
 
     async fn preselect(&self) -> Result<(), ConnectError> {
-        let limits = self.slot.current().config.settings.model_limits();
-        let is_hosted = self.default_model().is_some_and(|model| !model.is_local());
-        if is_hosted && limits.check_every_line.is_none() {
-            self.set_limits(ModelLimits {
-                check_every_line: Some(true),
-                ..limits
-            })
-            .await?;
-        }
-        self.preselect_recall().await
+        self.preselect_for_model().await
     }
 
     async fn typical_answer(

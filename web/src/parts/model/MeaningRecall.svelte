@@ -16,7 +16,8 @@
 
   function meaningOf({ name, host, local }: NonNullable<RecallState['model']>): string {
     const cost = local ? 'takes a moment of that machine’s time for each' : 'costs each line’s tokens once or twice, at a small fraction of the price of answers';
-    return `This sends every line, including all earlier talks, to ${name} at ${host}, and ${cost}.`;
+    const memory = local ? ' If both models don’t stay in memory, every answer waits for them to load.' : '';
+    return `This sends every line, including all earlier talks, to ${name} at ${host}, and ${cost}.${memory}`;
   }
 </script>
 

@@ -96,8 +96,9 @@ pub(crate) struct ConnectRequest {
     /// The ID of the workspace, for a key of Anthropic's that is not tied to one. An empty text means none. If it and
     /// `key` are left out, the one that is kept for this address is used.
     workspace: Option<String>,
-    /// Only for connecting. True: also switch on what suits the model, unless the operator has decided otherwise. That is
-    /// the check of every line if it is hosted, and recall by meaning if it is local or there are no talks yet.
+    /// Only for connecting. True: also switch on what suits the model, unless the operator has decided otherwise. For a
+    /// hosted model that is not listed as free, that is the check of every line, and recall by meaning if there are no talks
+    /// yet. For a local one, it is recall by meaning if both models stay loaded.
     #[serde(default)]
     preselect: bool,
 }

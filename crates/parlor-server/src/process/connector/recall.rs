@@ -3,14 +3,13 @@
 use super::{LIST_TIME_MAX, LiveConnector, failure, invalid};
 use crate::process::models;
 use parlor_llm::{ModelSpec, NamedModel};
-use parlor_model::ConversationId;
-use parlor_ports::PortResult;
-use parlor_ports::past_lines::TalkTablesKind;
 use parlor_services::model_connector::{ConnectError, EmbeddingModel, MeaningRecall};
-use uuid::Uuid;
 
-/// A world with this many chats or rooms counts as having talks, even if they are all empty.
-const TALKS_READ: u32 = 100;
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Chooser {
+    Operator,
+    Preselection,
+}
 
 impl LiveConnector {
     pub(super) fn default_model(&self) -> Option<NamedModel> {
@@ -19,7 +18,7 @@ impl LiveConnector {
         spec.named().cloned()
     }
 
-    async fn offered_embeddings(&self) -> Option<NamedModel> {
+    pub(super) async fn offered_embeddings(&self) -> Option<NamedModel> {
         let clients = self.clients(self.slot.current().keys.clone(), LIST_TIME_MAX);
         clients.embedding_model(&self.default_model()?).await
     }
@@ -52,72 +51,37 @@ impl LiveConnector {
             return Err(ConnectError::Invalid(why));
         }
         if !is_on {
-            return self.store_embeddings(ModelSpec::None).await;
+            return self.store_embeddings(Some(ModelSpec::None), Chooser::Operator).await;
         }
 
         let why = "the provider lists no embedding model: get one there, or name another provider's in the setting embeddings";
         let offered = self.offered_embeddings().await;
-        self.use_embeddings(offered.ok_or_else(|| ConnectError::Invalid(why.to_owned()))?)
-            .await
+        let model = offered.ok_or_else(|| ConnectError::Invalid(why.to_owned()))?;
+        self.try_embeddings(&model).await?;
+        self.store_embeddings(Some(ModelSpec::Named(model)), Chooser::Operator).await
     }
 
-    /// Switches recall by meaning on, unless somebody has decided on it, or it would send earlier talks to a hosted provider.
-    pub(super) async fn preselect_recall(&self) -> Result<(), ConnectError> {
-        let config = &self.slot.current().config;
-        if config.page_embeddings.is_some() || config.source_of_embeddings().is_some() {
-            return Ok(());
-        }
-        match self.offered_embeddings().await {
-            Some(model) if model.is_local() || self.has_talks().await == Ok(false) => {
-                self.use_embeddings(model).await
-            }
-            _ => Ok(()),
-        }
-    }
-
-    async fn use_embeddings(&self, model: NamedModel) -> Result<(), ConnectError> {
+    pub(super) async fn try_embeddings(&self, model: &NamedModel) -> Result<(), ConnectError> {
         let mut config = self.slot.current().config.clone();
         config.page_embeddings = Some(ModelSpec::Named(model.clone()));
         let trial = models::unmetered(&config, self.clock.clone()).map_err(invalid)?;
-        trial.try_embeddings().await.map_err(failure)?;
-
-        self.store_embeddings(ModelSpec::Named(model)).await
+        trial.try_embeddings().await.map_err(failure)
     }
 
-    async fn store_embeddings(&self, model: ModelSpec) -> Result<(), ConnectError> {
-        tracing::info!(%model, "the operator chose the embedding model");
+    /// With `None`, recall by meaning is off until somebody decides on it.
+    pub(super) async fn store_embeddings(
+        &self,
+        model: Option<ModelSpec>,
+        chooser: Chooser,
+    ) -> Result<(), ConnectError> {
+        tracing::info!(model = %model.clone().unwrap_or_default(), ?chooser, "the embedding model was chosen");
         self.change_page_settings(|config| {
             let mut config = config.clone();
-            config.page_embeddings = Some(model);
+            config.page_embeddings = model;
+            config.preselected.embeddings = chooser == Chooser::Preselection;
             models::check_prices(&self.runner.worlds().all(), &config)?;
             Ok(config)
         })
         .await
-    }
-
-    /// True if any chat or room has a line, also in a world that is closed.
-    async fn has_talks(&self) -> PortResult<bool> {
-        let store = self.runner.store();
-        let mut worlds = store.worlds().await?;
-        worlds.extend(
-            self.runner
-                .worlds()
-                .all()
-                .iter()
-                .map(|world| world.name.clone()),
-        );
-
-        for world in &worlds {
-            for kind in [TalkTablesKind::Chats, TalkTablesKind::Rooms] {
-                // No model has an empty name, so every line counts.
-                let talks = store
-                    .talks_to_embed(kind, world, "", ConversationId(Uuid::nil()), TALKS_READ)
-                    .await?;
-                if talks.len() >= TALKS_READ as usize || talks.iter().any(|(_, lines)| *lines > 0) {
-                    return Ok(true);
-                }
-            }
-        }
-        Ok(false)
     }
 }
