@@ -400,9 +400,14 @@ mod tests {
     #[test]
     fn a_name_never_changes_the_address() {
         let spec = named("openai:m@4bit@http://h:1/x@http/");
-        assert_eq!((spec.model(), &*spec.base()), ("m@4bit", "http://h:1/x@http"));
+        assert_eq!(
+            (spec.model(), &*spec.base()),
+            ("m@4bit", "http://h:1/x@http")
+        );
 
-        let path = named("gemini:a/b:c?d#e %2e\\f-1.0").model_in_path().to_string();
+        let path = named("gemini:a/b:c?d#e %2e\\f-1.0")
+            .model_in_path()
+            .to_string();
         assert_eq!(path, "a%2Fb%3Ac%3Fd%23e%20%252e%5Cf-1.0");
         assert!(NamedModel::new("openai", "m@http://other", Some("http://h")).is_err());
     }
