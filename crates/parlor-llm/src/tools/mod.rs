@@ -83,7 +83,9 @@ fn is_about_form(said: &str, model: &str, effort: Option<ReasoningEffort>) -> bo
         _ => &said,
     };
     said.split(|c: char| !c.is_alphanumeric())
-        .take_while(|word| !effort.is_some_and(|effort| RequestSetting::Effort(effort).is_meant_by(word)))
+        .take_while(|word| {
+            !effort.is_some_and(|effort| RequestSetting::Effort(effort).is_meant_by(word))
+        })
         .any(|word| FORM_STEMS.iter().any(|stem| word.starts_with(stem)))
 }
 
@@ -142,16 +144,29 @@ mod tests {
     fn an_error_is_about_what_it_mentions_first() {
         const MODEL: &str = "functiongemma-thinking";
         for (said, expected) in [
-            (r#"To turn thinking off, send {"type": "between_tools"}."#, false),
+            (
+                r#"To turn thinking off, send {"type": "between_tools"}."#,
+                false,
+            ),
             (r#""thinking.type.between_tools" is not supported."#, false),
-            (r#""functiongemma-thinking" does not support thinking"#, false),
-            ("library/functiongemma-thinking:latest does not support tools", true),
+            (
+                r#""functiongemma-thinking" does not support thinking"#,
+                false,
+            ),
+            (
+                "library/functiongemma-thinking:latest does not support tools",
+                true,
+            ),
             ("messages.1: Invalid `signature` in `thinking` block.", true),
             ("tools.0.input_schema: 'reasoning' has no type", true),
         ] {
             let effort = Some(ReasoningEffort::Off);
             assert_eq!(is_about_form(said, MODEL, effort), expected, "{said}");
         }
-        assert!(is_about_form("With thinking, no tool can be forced.", MODEL, None));
+        assert!(is_about_form(
+            "With thinking, no tool can be forced.",
+            MODEL,
+            None
+        ));
     }
 }

@@ -289,7 +289,10 @@ async fn a_refused_effort_costs_no_tools() {
     let sent = provider.requests();
     let efforts: Vec<_> = sent.iter().map(effort_of).collect();
     assert_eq!(efforts, ["disabled", "between_tools", "low", "low"]);
-    assert!(sent.iter().all(|one| one.body["tools"][0]["name"] == "pour"));
+    assert!(
+        sent.iter()
+            .all(|one| one.body["tools"][0]["name"] == "pour")
+    );
 }
 
 #[tokio::test]
