@@ -141,10 +141,21 @@ async fn lines_are_suspected_again_once_a_rejected_note_has_changed() {
         let ann = Guest::up(&chat.api, &format!("Ann{kind}")).await;
         let screen = Screen::begin(&chat, &ann, kind, &["tony-stark"], json!({})).await;
         screen.change(json!({ "note": "A walrus looks on." })).await;
-        assert_eq!(screen.say("Hello.").await["cause"], "prompt_filtered", "{kind}");
+        assert_eq!(
+            screen.say("Hello.").await["cause"],
+            "prompt_filtered",
+            "{kind}"
+        );
 
         screen.change(json!({ "note": "A gull looks on." })).await;
-        assert_eq!(screen.say(REJECTED).await["cause"], "line_filtered", "{kind}");
-        assert!(is_answered_by_model(&screen, "Is there tea?").await, "{kind}");
+        assert_eq!(
+            screen.say(REJECTED).await["cause"],
+            "line_filtered",
+            "{kind}"
+        );
+        assert!(
+            is_answered_by_model(&screen, "Is there tea?").await,
+            "{kind}"
+        );
     }
 }

@@ -54,14 +54,26 @@ impl StandingParts {
 pub(super) struct FilteredTalks(CachedMap<(ConversationId, Slug), StandingParts>);
 
 impl FilteredTalks {
-    pub(super) fn remember(&self, talk: ConversationId, runtime: &Arc<WorldRuntime>, prompt: &Prompt) {
+    pub(super) fn remember(
+        &self,
+        talk: ConversationId,
+        runtime: &Arc<WorldRuntime>,
+        prompt: &Prompt,
+    ) {
         let parts = Arc::new(StandingParts::of(runtime, prompt));
         let bytes = parts.texts.capacity() * size_of::<u64>();
-        self.0.place((talk, prompt.speaker.slug.clone())).set(&parts, bytes);
+        self.0
+            .place((talk, prompt.speaker.slug.clone()))
+            .set(&parts, bytes);
     }
 
     /// True if this prompt still has everything that the search could not rule out.
-    pub(super) fn is_known(&self, talk: ConversationId, runtime: &Arc<WorldRuntime>, prompt: &Prompt) -> bool {
+    pub(super) fn is_known(
+        &self,
+        talk: ConversationId,
+        runtime: &Arc<WorldRuntime>,
+        prompt: &Prompt,
+    ) -> bool {
         self.0
             .get(&(talk, prompt.speaker.slug.clone()))
             .is_some_and(|searched| searched.are_all_in(&StandingParts::of(runtime, prompt)))
