@@ -221,7 +221,10 @@ impl ErrorContext<'_> {
             .quota_returns_at(self.now)
             .filter(|_| matches!(kind, ModelFault::BudgetSpent | ModelFault::RateLimited));
         let waiting = quota_returns_at.map(|at| {
-            format!("its daily quota is used up: wait until {}", at.format("%H:%M UTC"))
+            format!(
+                "its daily quota is used up: wait until {}",
+                at.format("%H:%M UTC")
+            )
         });
         let advice = match clue {
             _ if let Some(waiting) = &waiting => waiting,
@@ -293,7 +296,9 @@ fn advice(kind: ModelFault) -> &'static str {
         ModelFault::BadKey => "set a key that it accepts",
         ModelFault::UnknownModel => "name a model that it has",
         ModelFault::RateLimited => "ask less often, or raise the quota",
-        ModelFault::BudgetSpent => "it has no credit or quota left: add some, or name another model",
+        ModelFault::BudgetSpent => {
+            "it has no credit or quota left: add some, or name another model"
+        }
         ModelFault::TooLong => {
             "the prompt is too long for it: lower llm_context_tokens_max, or [llm] context_tokens_max"
         }

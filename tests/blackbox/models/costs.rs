@@ -397,7 +397,8 @@ async fn a_daily_quota_says_when_it_returns() {
     let talk = chat.talk(&ann).await;
     let mut socket = talk.socket("&frames=2").await;
     let error = json!({"error": {"message": "Rate limit exceeded: free-models-per-day."}});
-    chat.provider.fail(Script::new(7).share(Fault::Says(429, error), 1.0));
+    chat.provider
+        .fail(Script::new(7).share(Fault::Says(429, error), 1.0));
 
     let response = talk.say("Are you there?").await;
     let mut frame = socket.until("status").await;
@@ -407,8 +408,14 @@ async fn a_daily_quota_says_when_it_returns() {
 
     for told in [response, frame] {
         assert_eq!(told["cause"], "no_credit");
-        assert!(text(&told["quota_returns_at"]).ends_with("T00:00:00Z"), "{told}");
-        assert!(text(&told["message"]).contains("returns at 00:00 UTC"), "{told}");
+        assert!(
+            text(&told["quota_returns_at"]).ends_with("T00:00:00Z"),
+            "{told}"
+        );
+        assert!(
+            text(&told["message"]).contains("returns at 00:00 UTC"),
+            "{told}"
+        );
     }
     assert_eq!(chat.provider.count(), 1);
 }
