@@ -563,7 +563,8 @@ async fn background_conversations_stay_scripted_until_the_model_is_enabled_for_t
 }
 
 #[tokio::test]
-async fn recall_by_meaning_is_preselected_while_both_models_stay_loaded_and_ends_with_its_provider() {
+async fn recall_by_meaning_is_preselected_while_both_models_stay_loaded_and_ends_with_its_provider()
+{
     let (provider, other) = (provider().await, provider().await);
     let models = json!({ "data": [{ "id": "fake" }, { "id": "nomic-embed-text" }] });
     provider.describe("/v1/models", models);
@@ -595,7 +596,12 @@ async fn recall_by_meaning_is_preselected_while_both_models_stay_loaded_and_ends
         (&offer["on"], &offer["model"]["name"]),
         (&json!(false), &json!("nomic-embed-text"))
     );
-    for (state, is_on) in [("not-loaded", false), ("loaded", true), ("not-loaded", false), ("loaded", true)] {
+    for (state, is_on) in [
+        ("not-loaded", false),
+        ("loaded", true),
+        ("not-loaded", false),
+        ("loaded", true),
+    ] {
         keep_loaded(state);
         connect(&api, &preselecting).await.expect(200);
         assert_eq!(recall(&api).await["on"], is_on, "{state}");

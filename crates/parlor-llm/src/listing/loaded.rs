@@ -20,7 +20,10 @@ pub(crate) async fn are_loaded(transport: &Transport, names: &[&str]) -> bool {
     };
 
     for address in addresses {
-        let request = transport.http.get(address).timeout(transport.options.timeout);
+        let request = transport
+            .http
+            .get(address)
+            .timeout(transport.options.timeout);
         if let Ok(list) = http::json::<Value>(request, LIST_BYTES_MAX).await
             && names.iter().all(|name| is_loaded_in(&list, name))
         {
@@ -34,7 +37,9 @@ fn is_loaded_in(list: &Value, name: &str) -> bool {
     // Ollama lists only what is loaded, and always with a tag.
     if let (Some(running), None) = (list["models"].as_array(), list.get("data")) {
         let tagged = format!("{name}:latest");
-        return running.iter().any(|entry| entry["name"] == name || entry["name"] == tagged);
+        return running
+            .iter()
+            .any(|entry| entry["name"] == name || entry["name"] == tagged);
     }
 
     list["data"].as_array().into_iter().flatten().any(|entry| {
@@ -54,7 +59,10 @@ mod tests {
             json!({"data": [{"id": "a", "state": "loaded"}, {"id": "b", "state": "not-loaded"}]}),
             json!({"data": [{"id": "a", "status": {"value": "loaded"}}, {"id": "b"}], "models": [{"name": "b"}]}),
         ] {
-            assert!(is_loaded_in(&list, "a") && !is_loaded_in(&list, "b"), "{list}");
+            assert!(
+                is_loaded_in(&list, "a") && !is_loaded_in(&list, "b"),
+                "{list}"
+            );
         }
     }
 }

@@ -59,10 +59,16 @@ impl LiveConnector {
         .await
     }
 
-    async fn preselect_recall(&self, chat: &NamedModel, cost: CallCost) -> Result<(), ConnectError> {
+    async fn preselect_recall(
+        &self,
+        chat: &NamedModel,
+        cost: CallCost,
+    ) -> Result<(), ConnectError> {
         let config = &self.slot.current().config;
         let current = &config.page_embeddings;
-        if config.source_of_embeddings().is_some() || current.is_some() && !config.preselected.embeddings {
+        if config.source_of_embeddings().is_some()
+            || current.is_some() && !config.preselected.embeddings
+        {
             return Ok(());
         }
 

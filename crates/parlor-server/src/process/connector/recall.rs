@@ -51,14 +51,17 @@ impl LiveConnector {
             return Err(ConnectError::Invalid(why));
         }
         if !is_on {
-            return self.store_embeddings(Some(ModelSpec::None), Chooser::Operator).await;
+            return self
+                .store_embeddings(Some(ModelSpec::None), Chooser::Operator)
+                .await;
         }
 
         let why = "the provider lists no embedding model: get one there, or name another provider's in the setting embeddings";
         let offered = self.offered_embeddings().await;
         let model = offered.ok_or_else(|| ConnectError::Invalid(why.to_owned()))?;
         self.try_embeddings(&model).await?;
-        self.store_embeddings(Some(ModelSpec::Named(model)), Chooser::Operator).await
+        self.store_embeddings(Some(ModelSpec::Named(model)), Chooser::Operator)
+            .await
     }
 
     pub(super) async fn try_embeddings(&self, model: &NamedModel) -> Result<(), ConnectError> {
