@@ -25,6 +25,7 @@ const provider = createServer(async (request, response) => {
   const send = (status, body) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   const reply = async () => `Line ${asked.length} of ${(await json(request)).model}.`;
   if (request.url === '/api/tags') return send(200, { models: [{ name: 'nomic-embed-text' }, { name: 'pebble' }, { name: 'boulder' }] });
+  if (request.url === '/api/ps') return send(200, { models: [{ name: 'nomic-embed-text:latest' }, { name: 'pebble:latest' }] });
   if (request.url === '/api/embed') return send(200, { embeddings: (await json(request)).input.map(() => [1, 0]) });
   if (request.url === '/api/chat') return send(200, { message: { content: await reply() }, done: true, done_reason: ending });
   if (!request.url.startsWith('/v1/')) return send(404, {});
@@ -78,9 +79,9 @@ test('a local model is connected in one click, and answers the next line of the 
   const elsewhere = await visit(browser, `${server.url}/worlds/companions/about`);
   await Promise.all([otherTab, elsewhere].map((one) => offer(one).waitFor()));
   await offer(page).click();
-  await page.getByRole('button', { name: 'Use Ollama' }).waitFor();
+  await page.getByRole('button', { name: 'Connect Ollama' }).waitFor();
   await checkSizes(page, 'model-sheet');
-  await press(page, 'Use Ollama');
+  await press(page, 'Connect Ollama');
   await page.getByRole('heading', { name: 'pebble is connected' }).waitFor();
   await page.getByRole('switch', { name: 'Recall by meaning', checked: true }).waitFor();
   await page.getByText(/including all earlier talks, to nomic-embed-text/).waitFor();
@@ -114,6 +115,7 @@ test('a wrong key is explained, and the right key lists, tests and connects a mo
   await offer(page).waitFor();
   await checkSizes(page, 'model-offer-ops');
   await offer(page).click();
+  await page.getByText('Another provider or model').click();
   await page.getByLabel('Provider', { exact: true }).selectOption('Anthropic');
   await page.getByLabel('Address').fill(address());
   await page.getByLabel('API key').fill(KEY);
@@ -135,13 +137,13 @@ test('a wrong key is explained, and the right key lists, tests and connects a mo
   await page.getByLabel('API key').fill(KEY);
   await press(page, 'List models');
   await page.getByRole('combobox', { name: 'Model', exact: true }).selectOption('heron');
-  await page.getByText(/at most 8,192.*That costs about \$0\.00/s).waitFor();
   await press(page, 'Test');
   await page.getByText(/It works.*of heron/).waitFor();
   await checkSizes(page, 'model-tested');
   assert.equal((await server.get('/api/worlds/friends')).model, null);
   await press(page, 'Connect');
   await page.getByRole('heading', { name: 'heron is connected' }).waitFor();
+  await page.getByText(/at most 8,192.*That costs about \$0\.00/s).waitFor();
 
   await server.kill();
   await server.run();
@@ -149,7 +151,7 @@ test('a wrong key is explained, and the right key lists, tests and connects a mo
   await press(page, 'Change the model');
   await page.getByRole('heading', { name: 'heron is connected' }).waitFor();
   await press(page, 'Disconnect');
-  await page.getByRole('heading', { name: 'The lines are scripted' }).waitFor();
+  await page.getByRole('heading', { name: /^On this computer/ }).waitFor();
   assert.equal((await server.get('/api/worlds/friends')).model, null);
   assert.deepEqual(page.faults, []);
 });
@@ -238,7 +240,7 @@ test('watched conversations stay scripted, and are labelled so, until the operat
   const page = await visit(browser, server.url);
   await page.locator('.transcript .speech').first().waitFor();
   await offer(page).click();
-  await press(page, 'Use Ollama');
+  await press(page, 'Connect Ollama');
   await page.getByRole('dialog').getByText(/calls an hour/).waitFor();
   await checkSizes(page, 'model-own-life-sheet');
   await press(page, 'Done');

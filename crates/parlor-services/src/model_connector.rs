@@ -35,6 +35,8 @@ pub struct DefaultModel {
 #[derive(Debug, Clone, Default)]
 pub struct ModelStatus {
     pub model: Option<DefaultModel>,
+    /// The model of Gemini's to offer to somebody who has chosen none.
+    pub usual_gemini_model: String,
     /// The model was connected through this port, and does not come from the settings.
     pub is_connected: bool,
     /// A key was given with it, and is kept.

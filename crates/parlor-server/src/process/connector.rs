@@ -16,8 +16,8 @@ use parlor_dialect::registry;
 use parlor_llm::dialect::try_out;
 use parlor_llm::model::{ModelError, ModelFault};
 use parlor_llm::{
-    ClientBuildError, ClientOptions, Clients, ModelSpec, NamedModel, Provider, ProviderKey,
-    ProviderKeys, SpecError, WorkspaceId,
+    ClientBuildError, ClientOptions, Clients, DEFAULT_MODEL, ModelSpec, NamedModel, Provider,
+    ProviderKey, ProviderKeys, SpecError, WorkspaceId,
 };
 use parlor_macros::outlined;
 use parlor_model::Clock;
@@ -289,6 +289,7 @@ impl ModelConnector for LiveConnector {
                 name: named.model().to_owned(),
                 address: named.url().map(str::to_owned),
             }),
+            usual_gemini_model: DEFAULT_MODEL.trim_start_matches("gemini:").to_owned(),
             is_connected: connected.is_some(),
             keeps_key: connected.is_some_and(|connected| connected.key.is_some()),
             workspace: connected

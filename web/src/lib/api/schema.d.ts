@@ -4233,6 +4233,11 @@ export interface components {
             line: components["schemas"]["LineShape"];
             /** @description The same in a sentence for the person. */
             message?: string | null;
+            /**
+             * Format: date-time
+             * @description With `no_credit`, when a daily quota at the provider returns; omitted if waiting won't help.
+             */
+            quota_returns_at?: string | null;
             state?: components["schemas"]["AnswerStateName"] | null;
             /** @description Your values afterwards; omitted if the world shows its players none. */
             values?: components["schemas"]["ValuesShape"];
@@ -4247,6 +4252,11 @@ export interface components {
             line: components["schemas"]["RoomLineShape"];
             /** @description The same in a sentence for the person. */
             message?: string | null;
+            /**
+             * Format: date-time
+             * @description With `no_credit`, when a daily quota at the provider returns; omitted if waiting won't help.
+             */
+            quota_returns_at?: string | null;
             state?: components["schemas"]["AnswerStateName"] | null;
             /** @description Your values afterwards; omitted if the world shows its players none. */
             values?: components["schemas"]["ValuesShape"];
@@ -4938,8 +4948,9 @@ export interface components {
             /** @description Its name at the provider. */
             model: string;
             /**
-             * @description Only for connecting. True: also switch on what suits the model, unless the operator has decided otherwise. That is
-             *     the check of every line if it is hosted, and recall by meaning if it is local or there are no talks yet.
+             * @description Only for connecting. True: also switch on what suits the model, unless the operator has decided otherwise. For a
+             *     hosted model that is not listed as free, that is the check of every line, and recall by meaning if there are no talks
+             *     yet. For a local one, it is recall by meaning if both models stay loaded.
              */
             preselect?: boolean;
             /** @description `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`. */
@@ -7644,6 +7655,8 @@ export interface components {
             obstacle: components["schemas"]["ModelObstacle"] | null;
             /** @description The worlds whose characters stay scripted with any model, because none has a dialect of kind `llm`. */
             scriptedWorlds: string[];
+            /** @description The model that a key of Gemini's gets unless another is named. */
+            usualGeminiModel: string;
             /** @description Present if strangers can use the model although sign-up is restricted. It names the remedy. */
             warning?: string | null;
             /** @description The ID of Anthropic's workspace, if one was given with it. */

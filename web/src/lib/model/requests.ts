@@ -24,7 +24,7 @@ export const modelRequests = {
   switchOwnLife: (world: string, usesModel: boolean) => ask(client.PUT('/api/worlds/{world}/own-life', { params: { path: { world } }, body: { usesModel } })),
   limits: () => ask(client.GET('/api/model/limits')),
   changeLimits: (body: LimitValues) => ask(client.PUT('/api/model/limits', { body })),
-  estimate: (candidate?: ConnectRequest) => ask(client.POST('/api/model/estimate', { body: { candidate: candidate ?? null } })),
+  estimate: () => ask(client.POST('/api/model/estimate', { body: { candidate: null } })),
   disconnect: () => ask(client.DELETE('/api/model')),
 };
 

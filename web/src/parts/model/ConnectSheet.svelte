@@ -6,9 +6,8 @@
   import Sheet from '../Sheet.svelte';
   import AnswerCost from './AnswerCost.svelte';
   import LimitsForm from './LimitsForm.svelte';
-  import LocalModels from './LocalModels.svelte';
+  import ModelChoice from './ModelChoice.svelte';
   import OwnLifeSwitch from './OwnLifeSwitch.svelte';
-  import ProviderForm from './ProviderForm.svelte';
 
   let { onclose }: { onclose: () => void } = $props();
 
@@ -17,7 +16,10 @@
   let isChoosing = $state(false);
   /** Counts the changes of the limits, after each of which the estimates are made again. */
   let limitChanges = $state(0);
-  let summary = $state<HTMLElement>();
+  let parts = $state<HTMLElement>();
+  const offersChoice = $derived(status !== null && !status.obstacle && (isChoosing || !status.current));
+  /** A world's file may name a model although the server has none. */
+  const hasModel = $derived(Boolean(status?.current) || worlds.all?.some(({ model }) => model !== null) === true);
   const scripted = $derived(status?.scriptedWorlds.map((name) => worlds.named(name)?.title ?? name) ?? []);
   const lives = $derived(worlds.all?.flatMap(({ name, title, ownLife }) => (ownLife?.canSwitch ? [{ name, title, ownLife }] : [])) ?? []);
 
@@ -44,10 +46,20 @@
     status = changed;
     failure = null;
     isChoosing = false;
-    // The button that was pressed is gone.
-    await tick();
-    summary?.focus();
+    await focusTop();
     await worlds.changed();
+  }
+
+  /** Moves the focus away from a button that disappears. */
+  async function focusTop(): Promise<void> {
+    await tick();
+    parts?.focus({ preventScroll: true });
+    parts?.parentElement?.scrollTo(0, 0);
+  }
+
+  function choose(wantsAnother: boolean): void {
+    isChoosing = wantsAnother;
+    void focusTop();
   }
 
   function limitsSaved(): void {
@@ -59,56 +71,52 @@
   const disconnect = (): Promise<unknown> => modelRequests.disconnect().then(show, (error) => (failure = reasonOf(error)));
 </script>
 
-<Sheet title="Connect a model" about="The model writes the characters’ answers for everybody on this server." {onclose}>
-  <div class="parts">
+<Sheet title="Connect a model" about="It writes the answers for everybody on this server." {onclose}>
+  <div class="parts" tabindex="-1" bind:this={parts}>
     {#if status}
-      <div class="now" class:speaks={status.current}>
-        <h3 tabindex="-1" bind:this={summary}>
-          {status.current ? `${status.current.model} is connected` : 'The lines are scripted'}
-        </h3>
-        {#if status.connected}
-          <p>Characters use it to answer you from now on, even after a restart.</p>
-        {:else if status.current && !status.obstacle}
-          <p>It is used because {status.keyVariables[status.current.provider]} is set. A model that you connect here takes its place.</p>
-        {/if}
-        {#if status.current?.address}<p class="soft">At {status.current.address}</p>{/if}
-        {#if status.current}
+      {#if status.current && !offersChoice}
+        <div class="now" role="status">
+          <h3>{status.current.model} is connected</h3>
+          {#if status.connected}
+            <p>Characters use it to answer you from now on, even after a restart.</p>
+          {:else if !status.obstacle}
+            <p>It is used because {status.keyVariables[status.current.provider]} is set. A model that you connect here takes its place.</p>
+          {/if}
+          {#if status.current.address}<p class="soft">At {status.current.address}</p>{/if}
           {#if estimate}<AnswerCost {estimate} />{/if}
-        {/if}
-        {#if scripted.length > 0}
-          <p class="soft">
-            Characters in {names(scripted)} stay scripted. To change that, edit the world or a copy of it: its text needs a section
-            under <code>[dialects]</code> with <code>kind = "llm"</code>.
-          </p>
-        {/if}
-      </div>
-      {#if status.warning}<p class="failure" role="alert">{sentence(status.warning)}</p>{/if}
-      {#if lives.length > 0 && !isChoosing}
-        <section aria-labelledby="own-life">
-          <h3 id="own-life">Also use the model when characters talk to each other</h3>
-          <p class="soft">Otherwise, what characters say and do without you is scripted and costs nothing. In a world that the server was started with, characters keep travelling even when nobody is watching.</p>
-          {#each lives as { name, title, ownLife } (name)}<OwnLifeSwitch world={name} life={ownLife} label={title} />{/each}
-        </section>
+          {#if scripted.length > 0}<p class="soft">The characters in {names(scripted)} keep their scripts, because they were made without a model.</p>{/if}
+        </div>
       {/if}
+      {#if status.warning}<p class="failure" role="alert">{sentence(status.warning)}</p>{/if}
+
       {#if status.obstacle}
         <p>{sentence(status.obstacle.detail)}</p>
-        {#if status.obstacle.code === 'roles_apart'}
-          <pre>PARLOR_LLM=openai:gpt-6-luna{'\n'}OPENAI_API_KEY=…</pre>
+      {:else if offersChoice}
+        <ModelChoice {status} {connect} />
+        {#if status.current}
+          <div class="ways"><button type="button" class="button" onclick={() => choose(false)}>Keep the current model</button></div>
         {/if}
-      {:else if status.connected && !isChoosing}
+      {:else}
         <div class="ways">
           <button type="button" class="button primary" onclick={onclose}>Done</button>
-          <button type="button" class="button" onclick={() => { isChoosing = true; summary?.focus(); }}>Choose another</button>
-          <button type="button" class="button" onclick={disconnect}>Disconnect</button>
+          <button type="button" class="button" onclick={() => choose(true)}>Choose another</button>
+          {#if status.connected}<button type="button" class="button" onclick={disconnect}>Disconnect</button>{/if}
         </div>
-      {:else}
-        <LocalModels {connect} />
-        <ProviderForm {status} {connect} {limitChanges} />
       {/if}
-      <!-- Connecting a model may switch something on. -->
-      {#key status}
-        <LimitsForm model={status.current?.model ?? null} ignoresTemperature={estimate?.ignoresTemperature === true} onsaved={limitsSaved} />
-      {/key}
+
+      {#if hasModel && !isChoosing}
+        {#if lives.length > 0}
+          <section aria-labelledby="own-life">
+            <h3 id="own-life">Also use the model when characters talk to each other</h3>
+            <p class="soft">Otherwise, what characters say and do without you is scripted and costs nothing. In a world that the server was started with, characters keep travelling even when nobody is watching.</p>
+            {#each lives as { name, title, ownLife } (name)}<OwnLifeSwitch world={name} life={ownLife} label={title} />{/each}
+          </section>
+        {/if}
+        <!-- Connecting a model may switch something on. -->
+        {#key status}
+          <LimitsForm model={status.current?.model ?? null} ignoresTemperature={estimate?.ignoresTemperature === true} onsaved={limitsSaved} />
+        {/key}
+      {/if}
     {:else if !failure}
       <p class="soft" role="status">One moment …</p>
     {/if}
@@ -121,6 +129,7 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: var(--s5);
+    outline: none;
   }
   .parts :global(h3) {
     font-size: var(--text-m);
@@ -138,26 +147,16 @@
     gap: var(--s2);
     font-size: var(--text-s);
   }
-  .now,
-  pre {
+  .now {
+    display: grid;
+    gap: var(--s1);
     padding: var(--s3) var(--s4);
     background: var(--panel-deep);
     border-radius: var(--round-m);
     font-size: var(--text-s);
     overflow-wrap: anywhere;
   }
-  .now {
-    display: grid;
-    gap: var(--s1);
-  }
-  .speaks h3 {
+  .now h3 {
     color: var(--good);
-  }
-  pre,
-  code {
-    margin: 0;
-    font-family: var(--mono);
-    font-size: var(--text-xs);
-    white-space: pre-wrap;
   }
 </style>

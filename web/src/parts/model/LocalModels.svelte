@@ -1,39 +1,61 @@
 <script lang="ts">
+  import { onMount } from 'svelte';
   import { type ConnectRequest, type FoundProvider, modelRequests, reasonOf, WAITING } from '../../lib/model/requests';
 
-  /** Lists the model servers on the server's machine. The search starts when this is mounted. */
+  /** Leads to a model on the server's machine, and keeps looking for one while it is mounted. */
   let { connect }: { connect: (request: ConnectRequest) => Promise<void> } = $props();
 
-  type Offer = FoundProvider & { chosen: string };
+  const LOOK_EVERY_MS = 2_000;
+  const FIRST_MODEL = { name: 'llama3.2', size: '2 GB' };
+  const isOwnComputer = ['localhost', '127.0.0.1', '[::1]'].includes(location.hostname);
 
-  let offers = $state<Offer[] | null>(null);
+  let found = $state.raw<FoundProvider[] | null>(null);
+  /** The model that was picked, by the address of its program. */
+  const picked = $state<Record<string, string>>({});
   let connecting = $state<string | null>(null);
+  let searchFailure = $state<string | null>(null);
   let failure = $state<string | null>(null);
 
+  const ready = $derived(found?.filter(({ models }) => models.length > 0) ?? []);
+  const empty = $derived(found?.filter(({ models }) => models.length === 0) ?? []);
+  const isOllamaEmpty = $derived(empty.some(({ provider }) => provider === 'ollama'));
+
+  onMount(() => {
+    let isMounted = true;
+    void (async () => {
+      while (isMounted) {
+        if (!document.hidden) await look();
+        await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
+      }
+    })();
+    return () => (isMounted = false);
+  });
+
   async function look(): Promise<void> {
-    offers = null;
-    failure = null;
+    if (connecting !== null) return;
     try {
-      const { items } = await modelRequests.discover();
-      offers = items.map((found) => ({ ...found, chosen: found.models[0] ?? '' }));
+      found = (await modelRequests.discover()).items;
+      searchFailure = null;
     } catch (error) {
-      offers = [];
-      failure = reasonOf(error);
+      found ??= [];
+      searchFailure = reasonOf(error);
     }
   }
-  void look();
 
   /** A program that runs at several addresses is told apart by its port. */
-  function titleOf({ title, address }: Offer): string {
-    const isOneOfSeveral = offers?.some((other) => other.title === title && other.address !== address);
+  function titleOf({ title, address }: FoundProvider): string {
+    const isOneOfSeveral = found?.some((other) => other.title === title && other.address !== address);
     return isOneOfSeveral ? `${title} (${new URL(address).port || address})` : title;
   }
 
-  async function take({ provider, address, chosen }: Offer): Promise<void> {
+  const modelOf = ({ address, models }: FoundProvider): string => models.find((model) => model === picked[address]) ?? models[0] ?? '';
+
+  async function take(program: FoundProvider): Promise<void> {
+    const { provider, address } = program;
     connecting = address;
     failure = null;
     try {
-      await connect({ provider, address, model: chosen });
+      await connect({ provider, address, model: modelOf(program) });
     } catch (error) {
       failure = reasonOf(error);
     } finally {
@@ -42,49 +64,58 @@
   }
 </script>
 
-<section aria-labelledby="local-models">
-  <h3 id="local-models">On the server’s machine</h3>
-  {#if offers === null}
-    <p class="soft" role="status">Looking for Ollama, LM Studio and llama.cpp …</p>
-  {:else if offers.length === 0}
-    <p class="soft">No Ollama, LM Studio or llama.cpp is running. <button type="button" class="again" onclick={look}>Look again</button></p>
+{#snippet pull()}<code>ollama pull {FIRST_MODEL.name}</code> in a terminal, which downloads a small model ({FIRST_MODEL.size}).{/snippet}
+
+<section class="way" aria-labelledby="local-models">
+  <h3 id="local-models">{isOwnComputer ? 'On this computer' : 'On the server’s computer'} <span class="soft">Private, but may be slow</span></h3>
+  {#if ready.length === 0}
+    <ol>
+      <li class:done={isOllamaEmpty}><a href="https://ollama.com/download" target="_blank" rel="noreferrer">Install Ollama</a>, and start it.</li>
+      <li>Run {@render pull()}</li>
+    </ol>
+    <div class="entry">
+      <p class="soft" role="status">{isOllamaEmpty ? 'Ollama is running, but has no model to talk with yet.' : 'Waiting for Ollama, LM Studio or llama.cpp …'}</p>
+      <button type="button" class="button primary" disabled>Connect</button>
+    </div>
   {/if}
-  {#each offers ?? [] as offer (offer)}
-    {@const title = titleOf(offer)}
-    {#if offer.models.length === 0}
-      <p class="soft">{title} is running, but has no model that can talk yet: download one there. <button type="button" class="again" onclick={look}>Look again</button></p>
-    {:else}
-      <div class="offer">
-        <select class="field" aria-label="Models of {title}" bind:value={offer.chosen}>
-          {#each offer.models as model}<option>{model}</option>{/each}
-        </select>
-        <button type="button" class="button primary" disabled={connecting !== null} onclick={() => take(offer)}>
-          {connecting === offer.address ? 'Connecting …' : `Use ${title}`}
-        </button>
-      </div>
+  {#each ready as program (program.address)}
+    {@const title = titleOf(program)}
+    <p role="status">{title} is running.</p>
+    <div class="entry">
+      <select class="field" aria-label="Models of {title}" bind:value={() => modelOf(program), (model) => (picked[program.address] = model)}>
+        {#each program.models as model}<option value={model}>{model}</option>{/each}
+      </select>
+      <button type="button" class="button primary" disabled={connecting !== null} onclick={() => take(program)}>
+        {connecting === program.address ? 'Connecting …' : 'Connect'}<span class="hidden-text">&nbsp;{title}</span>
+      </button>
+    </div>
+  {/each}
+  {#each empty as program (program.address)}
+    {#if program.provider !== 'ollama'}
+      <p class="soft">{titleOf(program)} is running, but has no model to talk with yet. Download one there.</p>
+    {:else if ready.length > 0}
+      <p class="soft">{titleOf(program)} has no model to talk with yet. Run {@render pull()}</p>
     {/if}
   {/each}
   {#if connecting}<p class="soft" role="status">{WAITING}</p>{/if}
-  {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+  {#if failure ?? searchFailure}<p class="failure" role="alert">{failure ?? searchFailure}</p>{/if}
 </section>
 
 <style>
-  section {
-    display: grid;
-    gap: var(--s2);
+  .done {
+    color: var(--ink-soft);
   }
-  p {
-    font-size: var(--text-s);
+  .done::after {
+    content: ' ✓';
+    color: var(--good);
   }
-  .offer {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) 9.5rem;
-    gap: var(--s2);
-  }
-  .again {
-    min-height: 1.5rem;
-    color: var(--ink);
-    text-decoration: underline var(--line-strong);
-    text-underline-offset: 0.2em;
+  code {
+    padding: 0 var(--s1);
+    background: var(--panel-deep);
+    border-radius: var(--round-s);
+    font-family: var(--mono);
+    font-size: var(--text-xs);
+    white-space: nowrap;
+    user-select: all;
   }
 </style>

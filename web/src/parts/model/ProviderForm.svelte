@@ -2,9 +2,9 @@
   import { tick } from 'svelte';
   import { duration } from '../../lib/figures';
   import { type ConnectRequest, type ModelState, modelRequests, reasonOf, WAITING } from '../../lib/model/requests';
-  import AnswerCost from './AnswerCost.svelte';
+  import GeminiTerms from './GeminiTerms.svelte';
 
-  let { status, connect, limitChanges }: { status: ModelState; connect: (request: ConnectRequest) => Promise<void>; limitChanges: number } = $props();
+  let { status, connect }: { status: ModelState; connect: (request: ConnectRequest) => Promise<void> } = $props();
 
   /** `example` is a sample address, for self-hosted providers that need no key. The `usual` address is filled in. */
   const PROVIDERS = [
@@ -16,11 +16,8 @@
     { title: 'Ollama', api: 'ollama', example: 'http://gpu:11434', needsAddress: true },
     { title: 'Another server with OpenAI’s API', api: 'openai', example: 'http://gpu:8000/v1', needsAddress: true },
   ] as const;
-  /**
-   * The list entry that switches back to typing a name. It can't clash with a model's name, which
-   * has no spaces.
-   */
-  const UNLISTED = 'Another name …';
+  /** The list entry that switches back to typing a name. No model's name has two dots in a row. */
+  const UNLISTED = '..';
 
   let provider = $state.raw<(typeof PROVIDERS)[number]>(PROVIDERS[0]);
   let address = $state('');
@@ -28,8 +25,6 @@
   let workspace = $state('');
   let model = $state('');
   let listed = $state.raw<string[]>([]);
-  /** The model that was last picked from the list or tested. Only then are its address and key known to be complete. */
-  let candidate = $state.raw<ConnectRequest | null>(null);
   let doing = $state<'list' | 'test' | 'connect' | null>(null);
   let outcome = $state('');
   let failure = $state<string | null>(null);
@@ -42,7 +37,6 @@
 
   function forgetAnswers(): void {
     listed = [];
-    candidate = null;
     outcome = '';
     failure = null;
   }
@@ -82,7 +76,6 @@
       listed = (await modelRequests.list(access)).items;
       if (listed.length === 0) outcome = 'It lists no models. Type the name of one.';
       else if (!listed.includes(model)) model = listed.length === 1 ? (listed[0] ?? '') : '';
-      candidate = listed.includes(model) ? { ...access, model } : null;
       await focusModel();
     });
   }
@@ -91,7 +84,6 @@
     if (!form?.reportValidity()) return;
     await attempt('test', async () => {
       const { reply, elapsedMs } = await modelRequests.test({ ...access, model });
-      candidate = { ...access, model };
       const time = duration(elapsedMs * 1_000);
       outcome = reply === null ? `It answered in ${time}, but not to “Hello!”.` : `It works. To “Hello!” it said “${reply}” in ${time}.`;
     });
@@ -104,7 +96,6 @@
 
   function chosen(): void {
     outcome = '';
-    candidate = model === UNLISTED ? null : { ...access, model };
     if (model !== UNLISTED) return;
     model = '';
     listed = [];
@@ -112,9 +103,7 @@
   }
 </script>
 
-<form aria-labelledby="model-elsewhere" onsubmit={submit} bind:this={form}>
-  <h3 id="model-elsewhere">From a provider, or another machine</h3>
-  <p class="soft hint">Such as OpenRouter, OpenAI, Anthropic or Gemini. KoboldCpp is in this list too, wherever it runs.</p>
+<form aria-label="Another provider or model" onsubmit={submit} bind:this={form}>
   <div>
     <label class="label" for="model-provider">Provider</label>
     <select id="model-provider" class="field" bind:value={provider} onchange={startOver}>
@@ -134,9 +123,7 @@
       <p id="model-key-hint" class="soft hint">Kept on the server in a private file, and never shown again.</p>
     </div>
   {/if}
-  {#if provider.api === 'gemini'}
-    <p class="soft hint">With a free key, <a href="https://ai.google.dev/gemini-api/terms" target="_blank" rel="noreferrer">Google’s terms</a> allow it to use your talks to improve its products, and to have people read them.</p>
-  {/if}
+  {#if provider.api === 'gemini'}<GeminiTerms />{/if}
   {#if provider.api === 'anthropic'}
     <div>
       <label class="label" for="model-workspace">Workspace ID</label>
@@ -150,8 +137,8 @@
       {#if listed.length > 0}
         <select id="model-name" class="field" required bind:value={model} onchange={chosen}>
           <option value="" disabled>Choose one of {listed.length}</option>
-          {#each listed as name}<option>{name}</option>{/each}
-          <option>{UNLISTED}</option>
+          {#each listed as name}<option value={name}>{name}</option>{/each}
+          <option value={UNLISTED}>Another name …</option>
         </select>
       {:else}
         <input id="model-name" class="field" autocomplete="off" autocapitalize="off" spellcheck="false" required placeholder="Its name" bind:value={model} />
@@ -159,15 +146,6 @@
       <button type="button" class="button" onclick={list}>{doing === 'list' ? 'Asking …' : 'List models'}</button>
     </div>
   </div>
-  {#if candidate?.model === model}
-    {#key limitChanges}
-      {#await modelRequests.estimate(candidate) then estimate}
-        <AnswerCost {estimate} />
-      {:catch}
-        <!-- Testing or connecting the model says what is wrong with it. -->
-      {/await}
-    {/key}
-  {/if}
   <div class="ways">
     <button type="submit" class="button primary">{doing === 'connect' ? 'Connecting …' : 'Connect'}</button>
     <button type="button" class="button" onclick={test}>{doing === 'test' ? 'Testing …' : 'Test'}</button>

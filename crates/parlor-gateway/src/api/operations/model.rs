@@ -20,6 +20,8 @@ pub(crate) struct ModelState {
     /// The model for worlds that name none; null if there is none.
     #[schema(required = true)]
     current: Option<CurrentModel>,
+    /// The model that a key of Gemini's gets unless another is named.
+    usual_gemini_model: String,
     /// It was connected with `PUT /api/model`, and does not come from the settings.
     connected: bool,
     /// A key was given with it, and is kept for its address.
@@ -283,6 +285,7 @@ fn state(app: &AppState) -> Json<ModelState> {
             model: model.name,
             address: model.address,
         }),
+        usual_gemini_model: status.usual_gemini_model,
         connected: status.is_connected,
         keeps_key: status.keeps_key,
         workspace: status.workspace,

@@ -1,1 +1,0 @@
-import{mt as e}from"./index-BLds-ZPR.js";var t=e(()=>({left:null}));export{t};

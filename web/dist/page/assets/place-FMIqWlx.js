@@ -1,0 +1,1 @@
+import{mt as e}from"./index-Db6WWYi-.js";var t=e(()=>({left:null}));export{t};
