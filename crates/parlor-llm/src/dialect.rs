@@ -497,9 +497,8 @@ impl ChatModel for LlmDialect {
             _ => {
                 let mut call =
                     Call::new(&**model, prompt.payer).in_context(self.configured_context);
-                // A small model is often undecided, and its verdict would then be a throw of dice. Many hosted models
-                // refuse a temperature.
-                if habits.is_local {
+                // A small model is often undecided, and its verdict would then be a throw of dice.
+                if habits.is_small {
                     call = call.without_chance();
                 }
                 question::ask(&call, question).await
