@@ -187,7 +187,9 @@ impl FakeProvider {
     /// Answers at `path` with `body`, as some servers do to describe their model. A path without a query matches any
     /// query that no other path has.
     pub fn describe(&self, path: &str, body: Value) {
-        self.shared.documents.lock().push((path.to_owned(), body));
+        let mut documents = self.shared.documents.lock();
+        documents.retain(|(known, _)| known != path);
+        documents.push((path.to_owned(), body));
     }
 
     /// From now on, requests fail according to this script.

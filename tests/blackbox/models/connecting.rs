@@ -210,9 +210,13 @@ async fn a_failed_connection_reports_the_reason_and_the_remedy_and_changes_nothi
             &dead_address,
             "listening there; check the address",
         ),
-        ("address", &broke_address, "used up: add more"),
+        (
+            "address",
+            &broke_address,
+            "no credit or quota left: add some",
+        ),
         ("address", "gpu:8000", "must begin with http"),
-        ("model", "a b", "not a valid model name"),
+        ("model", "../b", "not a valid model name"),
         ("provider", "nobody", "the providers are"),
     ] {
         let answer = connect(&api, &with(good.clone(), field, json!(value))).await;
