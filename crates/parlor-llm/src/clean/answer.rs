@@ -2,10 +2,11 @@
 //! invisible characters, the speaker's own label at the start, other speakers' turns and copies of the prompt's marks are
 //! removed.
 
+use super::beginning::{Beginning, Start};
 use super::labels::Speakers;
 use super::shape::{CUT, is_hidden, is_shaped, is_word_sign};
 use super::surroundings::{INDENT_MIN, Surroundings};
-use super::turns::{Beginning, Start, is_further_voice};
+use super::turns::is_further_voice;
 use parlor_model::text::markdown::is_block_row;
 use parlor_model::text::words::is_dense;
 

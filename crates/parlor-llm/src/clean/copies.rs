@@ -1,6 +1,6 @@
 //! Recognises where an answer to a person imitates the notes and marks of its prompt.
 
-use super::turns::{Beginning, Start};
+use super::beginning::{Beginning, Start};
 
 /// The prefix of a note in the prompt. No speaker's text starts with it.
 pub(crate) const NOTE_BEGINS: &str = "[Note:";

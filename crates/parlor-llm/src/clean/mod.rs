@@ -11,6 +11,7 @@
 //! - Nothing here decides what happens. Even a line that could not be cleaned is only text.
 
 mod answer;
+mod beginning;
 mod copies;
 mod doubt;
 mod labels;

@@ -1,6 +1,7 @@
 //! Decides whether a name and a colon begin somebody's turn ("Ines: I would love some.") or a list entry ("Dana: 12
 //! HP"). The decision depends on the text after the colon and on the row above.
 
+use super::beginning::{Beginning, Start};
 use super::labels::{Speakers, Whose};
 use super::shape::{is_colon, is_quote};
 use parlor_model::text::markdown::is_block_row;
@@ -18,32 +19,6 @@ const FIGURE_WORDS_MAX: usize = 4;
 const VALUE_WORDS_MAX: usize = 8;
 /// At most this many bytes of the row above are read.
 const ABOVE_BYTES_MAX: usize = 160;
-
-/// What a text turns out to begin with.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Beginning {
-    /// This may be a label. The next character may decide.
-    Unclear,
-    /// This is a label. The next word may decide what it introduces.
-    Labelled,
-    Text,
-    /// The speaker's own label, with its length in bytes.
-    OwnTurn(usize),
-    OthersTurn,
-    /// An imitation of Parlor's note.
-    Note,
-    /// An imitation of one of Parlor's marks, with its length in bytes.
-    Mark(usize),
-}
-
-/// The start of a row, or of a sentence in it.
-pub(super) struct Start<'t> {
-    pub(super) text: &'t str,
-    /// The last row before it that is not blank; `None` in the middle of a row.
-    pub(super) above: Option<&'t str>,
-    /// No more text will be added.
-    pub(super) is_whole: bool,
-}
 
 impl Start<'_> {
     pub(super) fn judge(&self, speakers: &Speakers) -> Beginning {
