@@ -4,10 +4,6 @@ use super::provider_error::ProviderError;
 use chrono::{DateTime, NaiveTime, TimeDelta, Utc};
 use chrono_tz::Tz;
 
-/// Google's days follow Pacific time, according to its page on rate limits.
-pub(super) const GOOGLE_ZONE: Tz = Tz::America__Los_Angeles;
-pub(super) const OPENROUTER_ZONE: Tz = Tz::UTC;
-
 impl ProviderError {
     /// When the daily quota that this error names returns. `None` if it names none, or one that waiting doesn't bring back.
     pub(super) fn quota_returns_at(&self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {

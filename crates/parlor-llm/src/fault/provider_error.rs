@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use super::daily_quota::{GOOGLE_ZONE, OPENROUTER_ZONE};
 use chrono::{DateTime, Utc};
 use chrono_tz::Tz;
 use parlor_model::process::http;
@@ -18,6 +17,10 @@ const WORDS_MAX: usize = 16;
 const EXPLANATION_WORDS_MIN: usize = 5;
 /// Maximum length of a provider's code that may be quoted in an error.
 const WORD_CHARS_MAX: usize = 40;
+
+/// Google's days follow Pacific time, according to its page on rate limits.
+const GOOGLE_ZONE: Tz = Tz::America__Los_Angeles;
+const OPENROUTER_ZONE: Tz = Tz::UTC;
 
 /// The fields in which providers explain what is wrong. OpenRouter puts the upstream provider's error in
 /// `metadata.raw`. Fields that repeat the request (`input`, `flagged_input`, `failed_generation`) are left out.
