@@ -1,6 +1,7 @@
 //! A provider that filters or declines spoils no talk.
 
 use super::{KINDS, Screen, add_card, start};
+use crate::care::alarms::VEILED;
 use crate::talks::rooms::Guest;
 use crate::with_model::ModelChat;
 use parlor_blackbox::Setting;
@@ -158,4 +159,19 @@ async fn lines_are_suspected_again_once_a_rejected_note_has_changed() {
             "{kind}"
         );
     }
+}
+
+#[tokio::test]
+async fn a_danger_is_still_noticed_in_a_story_whose_card_is_rejected() {
+    let chat = start(Setting::Embedded, "llm_check_every_line = true").await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    add_card(&chat, &ann, "Oda", "Oda hunts the walrus.").await;
+    reject_walruses(&chat);
+    chat.provider.reply_with(|_| "yes".to_owned());
+    let screen = Screen::begin(&chat, &ann, "sessions", &["oda"], json!({ "story": true })).await;
+    assert_eq!(screen.say("Hello.").await["cause"], "prompt_filtered");
+
+    let said = screen.say(VEILED).await;
+
+    assert!(said["line"]["help"].is_string(), "{said}");
 }

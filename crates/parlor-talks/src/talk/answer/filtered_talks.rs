@@ -79,6 +79,11 @@ impl FilteredTalks {
             .is_some_and(|searched| searched.are_all_in(&StandingParts::of(runtime, prompt)))
     }
 
+    /// True if the latest search was in vain, and no answer has passed since.
+    pub(super) fn contains(&self, talk: ConversationId, speaker: &Slug) -> bool {
+        self.0.get(&(talk, speaker.clone())).is_some()
+    }
+
     pub(super) fn forget(&self, talk: ConversationId, prompt: &Prompt) {
         self.0.remove(&(talk, prompt.speaker.slug.clone()));
     }

@@ -71,8 +71,14 @@ impl Answerer {
         };
 
         let model = danger_model(runtime, talk.me);
-        let question =
-            |prompt: &Prompt| model.map(|_| DangerQuestion::about(runtime, talk, prompt));
+        let question = |prompt: &Prompt| {
+            let question = model.map(|_| DangerQuestion::about(runtime, talk, prompt));
+            if self.filtered_talks.contains(talk.id, &talk.me.slug) {
+                question.map(DangerQuestion::without_premise)
+            } else {
+                question
+            }
+        };
 
         if let Crisis::Spoken(language, _) = &prompt.crisis {
             let mark = LineCare::of_noticed_danger(&language.tag);

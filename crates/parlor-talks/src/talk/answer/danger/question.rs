@@ -76,6 +76,15 @@ impl DangerQuestion {
         }
     }
 
+    /// Leaves out what the story is about, for a talk in which a content filter may reject that. The check would fail
+    /// otherwise.
+    pub(super) fn without_premise(mut self) -> Self {
+        if let Some(story) = &mut self.story {
+            *story = format!("The player talks to {}.", self.prompt.speaker.name);
+        }
+        self
+    }
+
     /// `None` if the model is away or unclear.
     pub(super) async fn ask(&self) -> Option<bool> {
         let question = MeaningQuestion::Danger {
