@@ -98,7 +98,7 @@ test('a free model checks no line unasked, and a spent quota says when it return
     const choices = [{ delta: { content: 'Hello.' }, finish_reason: 'stop' }];
     return response.writeHead(200, { 'content-type': 'text/event-stream' }).end(`data: ${JSON.stringify({ choices })}\n\ndata: [DONE]\n\n`);
   });
-  const access = { provider: 'openai', address: `https://127.0.0.1:${await listen(t, router)}/v1`, key: 'sk-juniper-0123456789' };
+  const access = { provider: 'openai', address: `https://127.0.0.1:${await listen(t, router)}/v1`, key: 'on' };
   const server = await start(t, ['companions'], { SSL_CERT_FILE: tls.authority });
   const checksEveryLine = async () => (await server.get('/api/model/limits')).values.checkEveryLine;
   async function connect(model) {

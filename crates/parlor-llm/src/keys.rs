@@ -73,8 +73,9 @@ impl ProviderKey {
         &self.0
     }
 
+    /// A very short key is a placeholder for a server that needs none, and occurs in many texts by chance.
     pub(crate) fn is_in(&self, text: &str) -> bool {
-        text.contains(&self.0)
+        self.0.len() >= ECHO_CHARS_MIN && text.contains(&self.0)
     }
 
     /// Replaces every word of a provider's `text` that echoes this key with `***`, whether the word has the whole key,
