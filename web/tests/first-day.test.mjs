@@ -126,6 +126,12 @@ test('a free model checks no line unasked, and a spent quota says when it return
   await page.getByText('The model now checks only').waitFor();
 
   isQuotaSpent = false;
+  await press(page, 'Change the model');
+  await press(page, 'Choose another');
+  await press(page, 'List models');
+  await page.getByRole('combobox', { name: 'Model', exact: true }).selectOption(FREE_MODEL);
+  await press(page, 'Connect');
+  await page.getByRole('heading', { name: `${FREE_MODEL} is connected` }).waitFor();
   assert.equal(await connect('heron'), false, 'the operator’s own choice stays');
   assert.deepEqual(page.faults, []);
 });

@@ -37,7 +37,7 @@
 
 <section aria-labelledby="danger-check">
   <h3 id="danger-check">Noticing danger</h3>
-  <p class="soft">Parlor shows helplines when somebody seems to be in danger. Its phrases miss most of what is only hinted at, and a model notices more.</p>
+  <p class="soft">Parlor shows helplines when somebody seems to be in danger. Its phrases miss most of what is only hinted at, and a model notices more. On a free quota, checking every line halves a day’s answers.</p>
   {#if source === undefined && limits.canChange}
     <div><SavedSwitch label="Have the model check every line" {isOn} meaning={cost} {save} /></div>
   {:else}

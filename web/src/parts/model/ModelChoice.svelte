@@ -7,12 +7,15 @@
 
   /** Shows the two shortest ways to a model, and all others on request. */
   let { status, connect }: { status: ModelState; connect: (request: ConnectRequest) => Promise<void> } = $props();
+
+  /** The sheet finds a local program by itself, but other models of a hosted provider are listed only in the form. */
+  const isHosted = $derived(status.current !== null && !status.current.address?.startsWith('http://'));
 </script>
 
 <div class="choice">
   <LocalModels {connect} />
   <HostedModel {status} {connect} />
-  <Fold title="Another provider or model" aside="OpenRouter, OpenAI, Anthropic, KoboldCpp …">
+  <Fold isOpen={isHosted} title="Another provider or model" aside="OpenRouter, OpenAI, Anthropic, KoboldCpp …">
     <ProviderForm {status} {connect} />
   </Fold>
 </div>

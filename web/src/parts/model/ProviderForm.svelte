@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { tick } from 'svelte';
+  import { tick, untrack } from 'svelte';
   import { duration } from '../../lib/figures';
   import { type ConnectRequest, type ModelState, modelRequests, reasonOf, WAITING } from '../../lib/model/requests';
   import GeminiTerms from './GeminiTerms.svelte';
@@ -19,10 +19,17 @@
   /** The list entry that switches back to typing a name. No model's name has two dots in a row. */
   const UNLISTED = '..';
 
-  let provider = $state.raw<(typeof PROVIDERS)[number]>(PROVIDERS[0]);
-  let address = $state('');
+  /** Somebody who chooses another model mostly stays with their provider. */
+  const current = untrack(() => status.current);
+  const ofCurrentApi = PROVIDERS.filter(({ api }) => api === current?.provider);
+  const currentProvider = current?.address
+    ? (ofCurrentApi.find((one) => 'usual' in one && one.usual === current.address) ?? ofCurrentApi.at(-1))
+    : ofCurrentApi[0];
+
+  let provider = $state.raw<(typeof PROVIDERS)[number]>(currentProvider ?? PROVIDERS[0]);
+  let address = $state(current?.address ?? '');
   let key = $state('');
-  let workspace = $state('');
+  let workspace = $state(untrack(() => status.workspace) ?? '');
   let model = $state('');
   let listed = $state.raw<string[]>([]);
   let doing = $state<'list' | 'test' | 'connect' | null>(null);

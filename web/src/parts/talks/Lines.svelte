@@ -136,7 +136,7 @@
     {#snippet face()}{@render faceOf(seating?.seat, name, line.role)}{/snippet}
     <time class="figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, today)}</time>
     {#if audience}<span class="audience">· {audience.words} <Names names={audience.names} /></span>{/if}
-    {#if line.isFallback}<span>· Scripted, since the language model gave no answer. The model doesn’t see this line, and another answer replaces it.</span>{/if}
+    {#if line.isFallback}<span>· Scripted, since the language model gave no answer. {name} won’t remember this line, and another answer replaces it.</span>{/if}
     {#if line.isUnmatched && !line.isFallback && anew === null}
       <span>· The script didn’t understand that.</span>
       {#if isLastAnswer && lacksModel}<ConnectButton inline />{/if}

@@ -1,0 +1,1 @@
+import{mt as e}from"./index-D4feACwO.js";var t=e(()=>({left:null}));export{t};

@@ -1,1 +1,0 @@
-import{mt as e}from"./index-Db6WWYi-.js";var t=e(()=>({left:null}));export{t};
