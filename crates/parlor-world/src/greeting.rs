@@ -8,7 +8,7 @@ use parlor_model::talks::branch::TalkLineage;
 use parlor_model::talks::room::{Room, SeatNumber};
 use parlor_model::talks::session::Session;
 use parlor_model::talks::story_date::StoryDate;
-use parlor_model::talks::talk_options::{Greeter, TalkOptions};
+use parlor_model::talks::talk_options::{GREETING_BYTES_MAX, Greeter, TalkOptions};
 use parlor_model::text::name::Name;
 use parlor_model::text::nameless::{NAMELESS, said_to};
 use std::sync::Arc;
@@ -58,9 +58,14 @@ impl GreetingMoment {
     }
 }
 
-/// Returns `None` if no words are left.
+/// Returns `None` if no words are left. Macros can make a short text very long, and lists show many greetings, so the
+/// result is cut.
 pub(super) fn fill_greeting(macros: &MacroValues, text: &str, to: &[Name]) -> Option<String> {
     let words = said_to(to, macros.fill("greeting", text).trim().to_owned());
+    if words.len() > GREETING_BYTES_MAX {
+        let end = words.floor_char_boundary(GREETING_BYTES_MAX - '…'.len_utf8());
+        return Some(format!("{}…", &words[..end]));
+    }
     (!words.is_empty()).then_some(words)
 }
 

@@ -158,34 +158,80 @@ async fn macro_expansion_in_a_stored_card_is_capped_and_the_card_can_be_deleted(
 }
 
 #[tokio::test]
-async fn pages_of_long_greetings_end_early_and_leave_nothing_out() {
+async fn pages_of_characters_with_long_greetings_end_early_and_leave_nothing_out() {
     let dir = tempfile::tempdir().unwrap();
     let (_server, api) = up(dir.path(), "").await;
     let ann = Signed::up(&api, "ann").await;
+    let greetings = vec!["rain ".repeat(6_000); 9];
     for number in 0..20 {
-        let card = json!({ "name": format!("Bo {number}"), "first_mes": "rain ".repeat(50_000) });
-        let added = post(&api, &ann, "/api/characters/add-card", card.to_string()).await;
-        let chat = json!({ "character": added["character"]["id"] });
-        post(&api, &ann, "/me/sessions", chat.to_string()).await;
+        let card = json!({ "name": format!("Bo {number}"), "first_mes": "Hi.", "alternate_greetings": greetings });
+        post(&api, &ann, "/api/characters/add-card", card.to_string()).await;
     }
 
-    for list in ["/characters?own=true&limit=50", "/me/sessions?limit=50"] {
-        let mut pages = vec![ann.get(&api, list).await.expect(200)];
-        while let Some(cursor) = pages.last().unwrap()["nextCursor"].as_str() {
-            pages.push(
-                ann.get(&api, &format!("{list}&cursor={cursor}"))
-                    .await
-                    .expect(200),
-            );
-        }
-        let items = pages
-            .iter()
-            .flat_map(|page| page["items"].as_array().unwrap());
-        let mut ids = Vec::from_iter(items.map(|item| item["id"].to_string()));
-        assert!(pages.len() > 1 && ids.len() == 20, "{list}");
-        ids.sort();
-        ids.dedup();
-        assert_eq!(ids.len(), 20, "{list}");
+    let list = "/characters?own=true&limit=50";
+    let mut pages = vec![ann.get(&api, list).await.expect(200)];
+    while let Some(cursor) = pages.last().unwrap()["nextCursor"].as_str() {
+        pages.push(
+            ann.get(&api, &format!("{list}&cursor={cursor}"))
+                .await
+                .expect(200),
+        );
+    }
+
+    let items = pages
+        .iter()
+        .flat_map(|page| page["items"].as_array().unwrap());
+    let mut ids = Vec::from_iter(items.map(|item| item["id"].to_string()));
+    assert!(pages.len() > 1 && ids.len() == 20);
+    ids.sort();
+    ids.dedup();
+    assert_eq!(ids.len(), 20);
+}
+
+#[tokio::test]
+async fn every_list_cuts_a_greeting_after_its_macros_are_filled_in() {
+    let dir = tempfile::tempdir().unwrap();
+    let (_server, api) = up(dir.path(), "").await;
+    let ann = Signed::up(&api, "ann").await;
+    let greeting = [
+        "{{setvar::a::",
+        &"дождь ".repeat(300),
+        "}}",
+        &"{{getvar::a}}".repeat(15),
+    ]
+    .concat();
+    let card = json!({ "name": "Bo", "first_mes": greeting });
+    post(&api, &ann, "/api/characters/add-card", card.to_string()).await;
+    post(
+        &api,
+        &ann,
+        "/me/sessions",
+        json!({ "character": "bo" }).to_string(),
+    )
+    .await;
+    post(
+        &api,
+        &ann,
+        "/me/rooms",
+        json!({ "characters": ["bo"] }).to_string(),
+    )
+    .await;
+
+    for list in [
+        "/characters?own=true",
+        "/me/sessions",
+        "/me/rooms",
+        "/me/rooms?chats=true",
+    ] {
+        let page = ann.get(&api, list).await.expect(200);
+        let last = page["items"].as_array().unwrap().last().unwrap();
+        let shown = last["greeting"].as_str().unwrap();
+        assert!(
+            (32_000..=32 << 10).contains(&shown.len()),
+            "{list}: {}",
+            shown.len()
+        );
+        assert!(shown.starts_with("дождь") && shown.ends_with('…'), "{list}");
     }
 }
 

@@ -13,8 +13,8 @@ pub const TITLE_CHARS_MAX: usize = 80;
 pub const NOTE_CHARS_MAX: usize = 2_000;
 /// The longest instruction for another answer, in characters.
 pub const INSTRUCTION_CHARS_MAX: usize = 1_000;
-/// The longest greeting of which a talk keeps a copy, in bytes.
-const KEPT_GREETING_BYTES_MAX: usize = 32 << 10;
+/// The longest greeting that is shown, and of which a talk keeps a copy, in bytes.
+pub const GREETING_BYTES_MAX: usize = 32 << 10;
 /// Beyond this many changes of a talk's date, the oldest are dropped.
 const TALK_DATES_MAX: usize = 500;
 
@@ -88,7 +88,7 @@ impl KeptGreeting {
 
     fn of(number: usize, greeter: Option<&impl Greeter>) -> Self {
         let text = greeter.and_then(|greeter| greeter.greeting_source(number));
-        Self(text.filter(|text| text.len() <= KEPT_GREETING_BYTES_MAX))
+        Self(text.filter(|text| text.len() <= GREETING_BYTES_MAX))
     }
 
     fn is_none(&self) -> bool {

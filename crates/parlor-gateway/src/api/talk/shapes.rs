@@ -154,10 +154,6 @@ impl SessionShape {
             SpeakerRole::Ai => self.character.as_deref().unwrap_or(&self.character_slug),
         }
     }
-
-    pub(crate) fn greeting_bytes(&self) -> usize {
-        self.options.greeting.as_ref().map_or(0, String::len)
-    }
 }
 
 /// The world of a chat, unless the chat has to wait until that is open again.

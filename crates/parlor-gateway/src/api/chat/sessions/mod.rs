@@ -7,7 +7,7 @@ mod import_cost;
 use crate::api::talk::door::TalkDoor;
 use crate::api::talk::options::NewSession;
 use crate::api::talk::shapes::{LastWords, SessionList, SessionShape};
-use crate::api::{PAGE_BYTES_MAX, cursor, limit};
+use crate::api::{cursor, limit};
 use crate::auth::{NamedPerson, Person};
 use crate::described::IntoParams;
 use crate::extract::{JsonBody, Query};
@@ -98,19 +98,14 @@ async fn list(
         talks.add_last_lines(&mut page.items).await?;
     }
 
-    let mut items = Vec::new();
-    let mut bytes = 0;
-    for listed in page.items {
-        if bytes >= PAGE_BYTES_MAX {
-            // Only the store knows the cursor of the shorter page.
-            page.next = chats(talks, owner, query, items.len() as u32).await?.next;
-            break;
-        }
-        items
-            .extend(shape_of(talks, listed, name).inspect(|shape| bytes += shape.greeting_bytes()));
-    }
-    let next_cursor = page.next.map(|cursor| cursor.to_string());
-    Ok(SessionList { items, next_cursor })
+    Ok(SessionList {
+        items: page
+            .items
+            .into_iter()
+            .filter_map(|listed| shape_of(talks, listed, name))
+            .collect(),
+        next_cursor: page.next.map(|cursor| cursor.to_string()),
+    })
 }
 
 async fn chats(
