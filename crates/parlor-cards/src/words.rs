@@ -8,12 +8,14 @@ use parlor_model::text::trimmed;
 const EXAMPLE_START: &str = "<start>";
 
 impl CardFields {
+    /// The greetings that are meant only for groups, each with its index in the format.
+    pub fn group_greetings(&self) -> impl Iterator<Item = (usize, &str)> {
+        self.greetings(true).skip(self.greetings(false).count())
+    }
+
     /// The greeting for groups that the dice of a conversation choose, with its index in the format.
     pub fn choose_group_greeting(&self, lasting: Dice) -> Option<(usize, &str)> {
-        let for_groups: Vec<_> = self
-            .greetings(true)
-            .skip(self.greetings(false).count())
-            .collect();
+        let for_groups: Vec<_> = self.group_greetings().collect();
         lasting.roll("card/greeting").pick(&for_groups).copied()
     }
 }

@@ -126,9 +126,15 @@ impl Character {
         };
         let macros = moment.macros(self.name_in_macros(), to, card.macro_allowance());
         let fields = card.fields();
-        let all = fields.greetings(false);
+        let all = fields.greetings(true);
         all.filter_map(|(number, text)| Some((number, fill_greeting(&macros, text, to)?)))
             .collect()
+    }
+
+    /// The number of the first greeting that is meant for a group, if the card has one. All later ones are too.
+    pub fn first_group_greeting(&self) -> Option<usize> {
+        let (number, _) = self.card.as_ref()?.fields().group_greetings().next()?;
+        Some(number)
     }
 
     /// The card's first message (0), or one of its other greetings. `None` if it has none with this number.
@@ -139,9 +145,7 @@ impl Character {
     /// As much of a greeting's text as is used.
     pub(super) fn greeting_text(&self, number: usize) -> Option<String> {
         let fields = self.card.as_ref()?.fields();
-        let (_, text) = fields
-            .greetings(false)
-            .find(|(found, _)| *found == number)?;
+        let (_, text) = fields.greetings(true).find(|(found, _)| *found == number)?;
         Some(text[..text.floor_char_boundary(TEXT_BYTES_MAX)].to_owned())
     }
 

@@ -96,13 +96,18 @@ impl Talks {
         owner: &Visitor,
         world: Option<&str>,
         cast: RoomCast,
-        choices: TalkChoices,
+        mut choices: TalkChoices,
     ) -> TalkResult<(Arc<Room>, String)> {
         let rooms = self.rooms()?;
         let planner = RoomPlanner::new(self, owner.account);
         let mut room = planner.plan(world, cast).await?;
 
-        let mut setup = choices.checked(planner.greeter(&room).as_deref())?;
+        let greeter = planner.greeter(&room);
+        if room.characters.len() > 1 && choices.changeable.greeting.is_none() {
+            choices.changeable.greeting = greeter.as_ref().and_then(|me| me.first_group_greeting());
+        }
+
+        let mut setup = choices.checked(greeter.as_deref())?;
         setup.options.greeting_zone = self.store.zone(owner.account).await?;
         self.apply_default_persona(owner, &mut setup).await?;
         room.setup = TalkSetup {

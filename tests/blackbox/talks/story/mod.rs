@@ -1,5 +1,6 @@
 //! The model gets the story that the screen shows.
 
+mod both_kinds;
 mod filters;
 mod long;
 mod random_talks;

@@ -58,7 +58,9 @@ export const isStory = (talk: AnyTalk, { character }: Company): boolean => talk.
  */
 export function greetingsOf(talk: AnyTalk, company: Company): GalleryCharacter['greetings'] {
   if (!(talk instanceof ChatTalk) && talk.room?.joined_in) return [];
-  return charactersOf(talk, company)[0]?.character?.greetings ?? [];
+  const [first, ...others] = charactersOf(talk, company);
+  const forGroups = others.length > 0 ? first?.character?.group_greetings : undefined;
+  return [...(first?.character?.greetings ?? []), ...(forGroups ?? [])];
 }
 
 /** True if an answer in a chat is slow because no process runs that would write it. */

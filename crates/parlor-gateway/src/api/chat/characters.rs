@@ -56,6 +56,10 @@ pub(crate) struct GalleryCharacter {
     greeting: Option<String>,
     /// All that a talk with them can open with.
     greetings: Vec<NumberedGreeting>,
+    /// Further greetings for a room with several characters, which opens with the first of them unless another is chosen.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    group_greetings: Vec<NumberedGreeting>,
     /// Who may see and talk with them: `public`, `unlisted` or `private`.
     #[schema(value_type = crate::word_sets::VisibilityName)]
     visibility: Visibility,
@@ -156,7 +160,12 @@ impl GalleryCharacter {
         let own = viewer.owns(character);
         let moment = world.greeting_at(app.clock.now(), greeted.zone.as_deref());
         let greeted = [greeted.name.as_deref().unwrap_or(NAMELESS).into()];
-        let greetings = character.greetings(&greeted, moment).into_iter();
+        let first_for_groups = character.first_group_greeting();
+        let (greetings, group_greetings) = character
+            .greetings(&greeted, moment)
+            .into_iter()
+            .map(|(number, text)| NumberedGreeting { number, text })
+            .partition(|greeting| first_for_groups.is_none_or(|first| greeting.number < first));
         let id = character_id(&world.name, &character.slug);
         Self {
             id,
@@ -168,9 +177,8 @@ impl GalleryCharacter {
             likes: character.likes.clone(),
             catchphrases: character.catchphrases.clone(),
             greeting: character.first_words(&greeted, moment),
-            greetings: greetings
-                .map(|(number, text)| NumberedGreeting { number, text })
-                .collect(),
+            greetings,
+            group_greetings,
             visibility: character.visibility,
             style: character.style,
             story: world.is_story_with(&[character], None),
@@ -185,7 +193,11 @@ impl GalleryCharacter {
 
     /// The size of the texts that can be long.
     fn text_bytes(&self) -> usize {
-        let greetings = self.greetings.iter().map(|greeting| &greeting.text);
+        let greetings = self
+            .greetings
+            .iter()
+            .chain(&self.group_greetings)
+            .map(|greeting| &greeting.text);
         let others = [&self.likes, &self.catchphrases].into_iter().flatten();
         let texts = greetings
             .chain(others)

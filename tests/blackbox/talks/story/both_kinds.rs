@@ -1,0 +1,46 @@
+//! Rules that hold for a chat and for a room.
+
+use super::{Screen, start};
+use crate::talks::rooms::Guest;
+use crate::with_model::ModelChat;
+use parlor_blackbox::Setting;
+use reqwest::Method;
+use serde_json::{Value, json};
+
+/// Returns the new character as the lists show it.
+async fn add(chat: &ModelChat, owner: &Guest, fields: Value) -> Value {
+    let card = json!({ "spec": "chara_card_v3", "spec_version": "3.0", "data": fields });
+    let added = owner
+        .ask(&chat.api, Method::POST, "/api/characters/add-card", card)
+        .await;
+    added.expect(201)["character"].take()
+}
+
+#[tokio::test]
+async fn only_a_table_of_several_prefers_the_group_greeting() {
+    let chat = start(Setting::Embedded, "").await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let card = json!({ "name": "Oda", "first_mes": "We are alone.", "group_only_greetings": ["Hello, all."] });
+    let oda = add(&chat, &ann, card).await;
+    assert_eq!(oda["greetings"].as_array().unwrap().len(), 1);
+    assert_eq!(
+        oda["group_greetings"],
+        json!([{ "number": 1, "text": "Hello, all." }])
+    );
+
+    for (kind, characters, options, expected) in [
+        ("sessions", &["oda"][..], json!({}), "We are alone."),
+        ("rooms", &["oda"], json!({}), "We are alone."),
+        ("rooms", &["oda", "tony-stark"], json!({}), "Hello, all."),
+        (
+            "rooms",
+            &["oda", "tony-stark"],
+            json!({ "greeting": 0 }),
+            "We are alone.",
+        ),
+    ] {
+        let screen = Screen::begin(&chat, &ann, kind, characters, options).await;
+        let talk = screen.request(Method::GET, "", Value::Null, 200).await;
+        assert_eq!(talk["greeting"], expected, "{kind}: {characters:?}");
+    }
+}
