@@ -71,21 +71,30 @@ fn name_in(room: &Room, world: &World, me: &Character) -> Name {
     }
 }
 
+/// Every departure can be undone, because a character that a person has just made may not have reached this process yet.
 fn follow_departures(room: &mut Room, world: &World) {
     let missing = &mut room.state.missing;
     for member in &mut room.members {
-        // A character that a person has just made, whose slug is an id, may not have reached this process yet.
-        let is_gone = slug_of(member).is_some_and(|slug| {
-            world.character(slug).is_none() && slug.as_str().parse::<Uuid>().is_err()
-        });
+        let Some(slug) = slug_of(member) else {
+            continue;
+        };
+        let is_gone = world
+            .character(slug)
+            .is_none_or(|me| !me.is_for(Some(room.owner)));
         let was_missing = missing.contains(&member.seat);
+        // A character of the world's file keeps its seat, since an edit may bring it back. A person's has an id for its slug.
+        let absence = if slug.as_str().parse::<Uuid>().is_ok() {
+            MemberStanding::Outside
+        } else {
+            MemberStanding::Away
+        };
 
-        if is_gone && member.standing == MemberStanding::Seated {
-            member.standing = MemberStanding::Away;
+        if is_gone && member.has_seat() && member.standing != absence {
+            member.standing = absence;
             missing.extend((!was_missing).then_some(member.seat));
         } else if !is_gone && was_missing {
             missing.retain(|seat| *seat != member.seat);
-            if member.standing == MemberStanding::Away {
+            if member.standing == absence {
                 member.standing = MemberStanding::Seated;
             }
         }

@@ -29,7 +29,8 @@ impl RoomRules {
         let (people, characters): (Vec<_>, Vec<_>) =
             room.seated().partition(|member| member.is_person());
         let is_gone = |member: &&RoomMember| self.character(room, member).is_none();
-        people.len() == 1 && !characters.is_empty() && characters.iter().all(is_gone)
+        let had_characters = !characters.is_empty() || !room.state.missing.is_empty();
+        people.len() == 1 && had_characters && characters.iter().all(is_gone)
     }
 
     /// The room as characters see it. If its only person chose no name, their placeholder needs no number, so they

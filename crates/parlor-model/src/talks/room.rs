@@ -95,7 +95,7 @@ pub struct RoomState {
     pub invitation: Option<String>,
     /// The order of the latest line.
     pub lines: u32,
-    /// The characters who are away from the table only because their world no longer has them.
+    /// The characters who have left the table only because their world no longer has them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub missing: Vec<SeatNumber>,
     /// The last seat number assigned.

@@ -1,8 +1,8 @@
 //! Rules that hold for a chat and for a room.
 
-use super::{Screen, start};
+use super::{KINDS, Screen, start};
 use crate::talks::rooms::Guest;
-use crate::with_model::ModelChat;
+use crate::with_model::{ModelChat, text};
 use parlor_blackbox::Setting;
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -42,5 +42,67 @@ async fn only_a_table_of_several_prefers_the_group_greeting() {
         let screen = Screen::begin(&chat, &ann, kind, characters, options).await;
         let talk = screen.request(Method::GET, "", Value::Null, 200).await;
         assert_eq!(talk["greeting"], expected, "{kind}: {characters:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_deleted_character_leaves_its_seat_and_the_others_go_on() {
+    let chat = start(Setting::Embedded, "").await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let doran = add(
+        &chat,
+        &ann,
+        json!({ "name": "Doran", "description": "A smith." }),
+    )
+    .await;
+    let table = Screen::begin(&chat, &ann, "rooms", &["doran", "tony-stark"], json!({})).await;
+    table.say("Doran, is the forge hot?").await;
+    let mut lone_talks = Vec::new();
+    for kind in KINDS {
+        lone_talks.push(Screen::begin(&chat, &ann, kind, &["doran"], json!({})).await);
+    }
+
+    let card = format!("/api/characters/id/{}", text(&doran["id"]));
+    ann.ask(&chat.api, Method::DELETE, &card, Value::Null)
+        .await
+        .expect(204);
+
+    let room = table.request(Method::GET, "", Value::Null, 200).await;
+    assert!(!room["members"].to_string().contains("Doran"), "{room}");
+    let said = table.say("Is that so?").await;
+    assert_eq!(said["answer"]["from"], "Tony Stark", "{said}");
+    assert!(
+        !chat
+            .provider
+            .requests()
+            .pop()
+            .unwrap()
+            .system
+            .contains("Doran")
+    );
+    assert_eq!(table.lines().await[1]["from"], "Doran");
+
+    for talk in lone_talks {
+        let path = format!("/me/{}/{}/messages", talk.kind, talk.id);
+        let refused = ann
+            .ask(
+                &chat.api,
+                Method::POST,
+                &path,
+                json!({ "content": "Hello?" }),
+            )
+            .await;
+        assert!(
+            refused.text.contains("character"),
+            "{}: {}",
+            talk.kind,
+            refused.text
+        );
+        assert!(
+            (400..500).contains(&refused.status),
+            "{}: {}",
+            talk.kind,
+            refused.text
+        );
     }
 }
