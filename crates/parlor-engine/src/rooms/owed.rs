@@ -1,5 +1,5 @@
-//! Turns that are taken also while their person is not connected, as all are in a chat: the answers to a line that
-//! came over HTTP, a check-in, and the answer that a chat still owed when it became a room.
+//! Turns that are taken also while their person is not connected, as all are in a chat: every answer to that person,
+//! a check-in, and all that follows from a line that came over HTTP.
 
 use super::answers::leads_on_from;
 use super::{RoomRules, queue, turn_after};
@@ -23,7 +23,7 @@ pub struct FirstLine {
 }
 
 impl RoomRules {
-    /// Has the answers to a line said to its sender even if they are not connected by then.
+    /// Has all that follows from a line said to its sender, even if they are not connected by then.
     pub fn owe_answers(room: &mut Room, line: &RoomLine) {
         let turns = room.state.turns.iter_mut();
         for turn in turns.filter(|turn| leads_on_from(turn, line)) {
@@ -109,7 +109,7 @@ impl RoomRules {
 
 /// True if the member in this seat is there for a turn's line. Somebody who has left the table is owed nothing.
 pub(super) fn attends(room: &Room, turn: &RoomTurn, seat: SeatNumber) -> bool {
-    let is_owed = turn.is_owed && turn.asker == seat;
+    let is_owed = (turn.is_owed || turn.kind == RoomTurnKind::Answer) && turn.asker == seat;
     room.member(seat).is_some_and(|member| {
         member.is_present() || (is_owed && member.standing == MemberStanding::Seated)
     })

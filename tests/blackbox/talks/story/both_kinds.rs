@@ -3,9 +3,10 @@
 use super::{KINDS, Screen, start};
 use crate::talks::rooms::Guest;
 use crate::with_model::{ModelChat, text};
-use parlor_blackbox::Setting;
+use parlor_blackbox::{Setting, Socket, until};
 use reqwest::Method;
 use serde_json::{Value, json};
+use std::time::Duration;
 
 /// Returns the new character as the lists show it.
 async fn add(chat: &ModelChat, owner: &Guest, fields: Value) -> Value {
@@ -104,5 +105,31 @@ async fn a_deleted_character_leaves_its_seat_and_the_others_go_on() {
             talk.kind,
             refused.text
         );
+    }
+}
+
+#[tokio::test]
+async fn the_answer_to_a_line_is_stored_although_its_person_has_left_the_page() {
+    let chat = start(Setting::Embedded, "").await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    chat.provider.set_latency(Duration::from_millis(500));
+
+    for kind in KINDS {
+        let screen = Screen::begin(&chat, &ann, kind, &["tony-stark"], json!({})).await;
+        let path = match kind {
+            "rooms" => format!("rooms/{}?token={}", screen.id, ann.token),
+            _ => format!("tony-stark?session={}&token={}", screen.id, ann.token),
+        };
+        let before = chat.provider.count();
+        let mut socket = Socket::connect(&chat.api.base, &path).await;
+        socket.say("Where is the key?").await.unwrap();
+        socket.until("typing").await;
+        drop(socket);
+
+        until("the answer", async || {
+            (screen.lines().await.len() == 2).then_some(())
+        })
+        .await;
+        assert_eq!(chat.provider.count() - before, 1, "{kind}");
     }
 }
