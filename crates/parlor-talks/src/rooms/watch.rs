@@ -40,22 +40,6 @@ impl RoomHost {
         Ok(local_rooms.entry(id).or_insert_with(new).clone())
     }
 
-    /// Refreshes the cast if this process doesn't know one of the room's characters, whom another may just have created.
-    /// They would otherwise count as deleted.
-    pub(super) async fn know_cast(&self, room: &Room) {
-        let Some(world) = self.parts.worlds().get(&room.world) else {
-            return;
-        };
-        let has_unknown = room
-            .members
-            .iter()
-            .filter_map(|member| member.character.as_ref())
-            .any(|me| world.character(&me.slug).is_none());
-        if has_unknown {
-            self.parts.runner.look_for_newcomers(&room.world).await;
-        }
-    }
-
     /// Runs the three loops concurrently, so that people still get the status `slow` while the store is unresponsive.
     pub(super) async fn watch(self: &Arc<Self>) {
         tokio::join!(

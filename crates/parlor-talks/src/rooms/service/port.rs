@@ -29,7 +29,6 @@ impl TalkPort for RoomService {
         let host = &self.0;
         let local = host.local_room(slot.talk).await?;
         let room = local.room()?;
-        host.know_cast(&room).await;
         let runtime = host.runtime_for(&room)?;
         let world = runtime.engine.world();
 
