@@ -100,7 +100,7 @@ async fn a_deleted_character_leaves_its_seat_and_the_others_go_on() {
             refused.text
         );
         assert!(
-            (400..500).contains(&refused.status),
+            refused.status.is_client_error(),
             "{}: {}",
             talk.kind,
             refused.text
@@ -117,8 +117,8 @@ async fn the_answer_to_a_line_is_stored_although_its_person_has_left_the_page() 
     for kind in KINDS {
         let screen = Screen::begin(&chat, &ann, kind, &["tony-stark"], json!({})).await;
         let path = match kind {
-            "rooms" => format!("rooms/{}?token={}", screen.id, ann.token),
-            _ => format!("tony-stark?session={}&token={}", screen.id, ann.token),
+            "rooms" => format!("rooms/{}?token={}", screen.id, ann.0.token),
+            _ => format!("tony-stark?session={}&token={}", screen.id, ann.0.token),
         };
         let before = chat.provider.count();
         let mut socket = Socket::connect(&chat.api.base, &path).await;
@@ -126,10 +126,7 @@ async fn the_answer_to_a_line_is_stored_although_its_person_has_left_the_page() 
         socket.until("typing").await;
         drop(socket);
 
-        until("the answer", async || {
-            (screen.lines().await.len() == 2).then_some(())
-        })
-        .await;
+        until("the answer", async || screen.lines().await.len() == 2).await;
         assert_eq!(chat.provider.count() - before, 1, "{kind}");
     }
 }
