@@ -6078,6 +6078,8 @@ export interface components {
             greeting: string | null;
             /** @description All that a talk with them can open with. */
             greetings: components["schemas"]["NumberedGreeting"][];
+            /** @description Further greetings for a room with several characters, which opens with the first of them unless another is chosen. */
+            group_greetings?: components["schemas"]["NumberedGreeting"][];
             /**
              * Format: uuid
              * @description The id to use with `/ws/{character_id}`.

@@ -1,1 +1,0 @@
-import{mt as e}from"./index-D4feACwO.js";var t=e(()=>({left:null}));export{t};

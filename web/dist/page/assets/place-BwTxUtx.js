@@ -1,0 +1,1 @@
+import{mt as e}from"./index-B92HuLQx.js";var t=e(()=>({left:null}));export{t};
