@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 
 /// Where a line was said.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum TalkKind {
+pub enum LineVenue {
     /// Among the characters of a world.
     World,
     /// Between a person and a character.
@@ -25,7 +25,7 @@ pub struct WitnessedLine {
     /// Its conversation, session or room.
     pub conversation: ConversationId,
     /// Which of the three it is.
-    pub talk: TalkKind,
+    pub talk: LineVenue,
     /// Its order within that conversation.
     pub order: u32,
     pub from: Name,
@@ -39,7 +39,7 @@ pub struct WitnessedLine {
 
 impl WitnessedLine {
     fn speaker(&self) -> Option<&Name> {
-        (self.talk != TalkKind::Fact && self.from != NARRATOR).then_some(&self.from)
+        (self.talk != LineVenue::Fact && self.from != NARRATOR).then_some(&self.from)
     }
 }
 
@@ -116,7 +116,7 @@ mod tests {
         WitnessedLine {
             id: MessageId(Uuid::from_u128(id)),
             conversation: ConversationId(Uuid::from_u128(100 - id)),
-            talk: TalkKind::World,
+            talk: LineVenue::World,
             order: 1,
             from: audience[0].into(),
             audience: audience.iter().map(|name| (*name).into()).collect(),

@@ -7,10 +7,10 @@ use super::summary::{DueSummary, Summaries};
 use crate::parts::MemoryParts;
 use crate::past_cache::UnembeddedLines;
 use crate::turn::{TalkHistory, TurnContext};
-use parlor_model::{ConversationId, MessageId};
+use parlor_model::{ConversationId, MessageId, TalkKind};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::AnswerRecall;
-use parlor_ports::past_lines::{LineRange, TalkTablesKind};
+use parlor_ports::past_lines::LineRange;
 use parlor_ports::stories::StoryPoint;
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::ChatModel;
@@ -47,9 +47,9 @@ impl AnswerTrace {
         let to_embed = embeds.then(|| UnembeddedLines {
             world: room.world.clone(),
             kind: if room.is_chat() {
-                TalkTablesKind::Chats
+                TalkKind::Chat
             } else {
-                TalkTablesKind::Rooms
+                TalkKind::Room
             },
             range: LineRange {
                 talk: room.id,

@@ -10,12 +10,12 @@ use crate::parts::MemoryParts;
 use crate::past_cache::off_thread;
 use crate::reach::people_in;
 use crate::search::{ROOMS_MAX, all_sources};
-use parlor_model::ConversationId;
 use parlor_model::talks::room::{Room, RoomLine};
+use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::NotebookMark;
-use parlor_ports::past_lines::{LineRange, TalkTablesKind};
+use parlor_ports::past_lines::LineRange;
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ranking::{EchoSearch, EchoingAnswer, GivenWords, TakenBack, TakenBackLine};
 use parlor_world::{PeopleMemory, World};
@@ -114,9 +114,9 @@ async fn has_talked_elsewhere_since(
     talk: &Room,
 ) -> PortResult<bool> {
     let kind = if talk.is_chat() {
-        TalkTablesKind::Chats
+        TalkKind::Chat
     } else {
-        TalkTablesKind::Rooms
+        TalkKind::Room
     };
     let first = LineRange {
         talk: talk.id,

@@ -9,15 +9,8 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::talks::room::RoomLine;
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{ConversationId, Slug, TalkKind};
 use uuid::Uuid;
-
-/// Which tables hold a talk.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum TalkTablesKind {
-    Chats,
-    Rooms,
-}
 
 /// The state of a chat. As long as it is unchanged, so are the chat's lines.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -72,12 +65,12 @@ pub trait PastLines: Send + Sync {
     /// versions.
     async fn past_lines(
         &self,
-        kind: TalkTablesKind,
+        kind: TalkKind,
         ranges: &[LineRange],
     ) -> PortResult<Vec<(ConversationId, RoomLine)>>;
 
     /// At least as many bytes as the texts of those lines have.
-    async fn past_bytes(&self, kind: TalkTablesKind, ranges: &[LineRange]) -> PortResult<u64>;
+    async fn past_bytes(&self, kind: TalkKind, ranges: &[LineRange]) -> PortResult<u64>;
 
     /// True if a line was said at `since` or later in one of the chats besides `except`. A chat that is as it was imported
     /// doesn't count.
@@ -99,7 +92,7 @@ pub trait PastLines: Send + Sync {
     /// embedded.
     async fn talks_to_embed(
         &self,
-        kind: TalkTablesKind,
+        kind: TalkKind,
         world: &Slug,
         model: &str,
         after: ConversationId,
@@ -109,7 +102,7 @@ pub trait PastLines: Send + Sync {
     /// The orders of the latest `limit` lines in a range that this model has not embedded, the latest first.
     async fn orders_to_embed(
         &self,
-        kind: TalkTablesKind,
+        kind: TalkKind,
         range: LineRange,
         model: &str,
         limit: u32,
@@ -119,7 +112,7 @@ pub trait PastLines: Send + Sync {
     /// and is skipped if that line is gone, has changed or is being changed. Returns how many were stored.
     async fn keep_embeddings(
         &self,
-        kind: TalkTablesKind,
+        kind: TalkKind,
         model: &str,
         embeddings: &[(LineEmbeddings, u32)],
     ) -> PortResult<u32>;

@@ -17,6 +17,6 @@ pub use completion::CompletionService;
 pub use service::{
     AwaitedAnswer, CaseLeads, CastView, ChatPartner, GivenFact, ImportSummaries, ImportedTalk,
     JoinedChat, LinePage, ListedTalk, OwnedTalk, PersonaWords, PlayerAccusation, RoomCast,
-    SeatRequest, StoredTalk, SubscriptionEvent, TalkExport, TalkExportLines, TalkForm, TalkRef,
-    TalkSeat, TalkSubscription, TalkTopics, TalkTracer, Talks, TracedTalk,
+    SeatRequest, StoredTalk, SubscriptionEvent, TalkExport, TalkExportLines, TalkRef, TalkSeat,
+    TalkSubscription, TalkTopics, TalkTracer, Talks, TracedTalk,
 };

@@ -4,7 +4,7 @@ use crate::stage::{now, world_of};
 use parlor_engine::Engine;
 use parlor_engine::rooms::{GOSSIP_LINES_MAX, PersonLine, RoomRules};
 use parlor_model::talks::room::{MemberStanding, Room, RoomCharacter, RoomLine, RoomState};
-use parlor_model::{ConversationId, MessageId, Slug};
+use parlor_model::{ConversationId, MessageId, Slug, TalkKind};
 use parlor_world::Character;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -52,6 +52,7 @@ impl Table {
         let engine = Engine::new(world.clone(), seed, Duration::ZERO).unwrap();
         let mut room = Room {
             id: ConversationId(Uuid::nil()),
+            kind: TalkKind::Room,
             world: world.name.clone(),
             owner: Uuid::nil(),
             revision: 1,

@@ -3,13 +3,13 @@
 use super::feelings::new_mood;
 use crate::ws::action::ActionShape;
 use parlor_engine::mood::TREATED_LINES_MAX;
-use parlor_model::Slug;
 use parlor_model::talks::room::{CHARACTER_SEAT, Room, RoomLine};
 use parlor_model::talks::session::character_id;
+use parlor_model::{Slug, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::webhooks::{WebhookDelivery, WebhookKind};
 use parlor_services::worlds::Worlds;
-use parlor_talks::{LinePage, StoredTalk, TalkForm, TalkRef, Talks};
+use parlor_talks::{LinePage, StoredTalk, TalkRef, Talks};
 use parlor_world::Character;
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -65,7 +65,7 @@ impl NotifiedTalk {
     async fn of(talks: &Talks, delivery: &WebhookDelivery) -> PortResult<Option<Self>> {
         let talk = TalkRef {
             id: delivery.talk,
-            form: delivery.in_room.then_some(TalkForm::Room),
+            kind: delivery.in_room.then_some(TalkKind::Room),
         };
         Ok(talks.load(talk).await?.map(Self))
     }

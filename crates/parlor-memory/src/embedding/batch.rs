@@ -3,9 +3,9 @@
 use crate::parts::MemoryParts;
 use crate::turn::chat_model;
 use parlor_model::talks::room::RoomLine;
-use parlor_model::{AccountId, ConversationId, Name, Slug};
+use parlor_model::{AccountId, ConversationId, Name, Slug, TalkKind};
 use parlor_ports::PortResult;
-use parlor_ports::past_lines::{LineEmbeddings, LineRange, TalkTablesKind};
+use parlor_ports::past_lines::{LineEmbeddings, LineRange};
 use parlor_ranking::recallable::is_recallable;
 use parlor_ranking::{Embedding, passages, text_to_embed};
 use parlor_runtime::WorldRuntime;
@@ -62,7 +62,7 @@ impl<'a> WorldEmbedding<'a> {
     /// Embeds the lines in `ranges` that lack embeddings. Calls `count` with the number of lines stored by each batch.
     pub(super) async fn embed(
         &self,
-        kind: TalkTablesKind,
+        kind: TalkKind,
         ranges: &[LineRange],
         mut count: impl FnMut(u32),
     ) -> PortResult<()> {
@@ -105,9 +105,9 @@ impl<'a> WorldEmbedding<'a> {
     }
 
     /// Returns the names of the participants in a talk.
-    async fn names(&self, kind: TalkTablesKind, talk: ConversationId) -> PortResult<Vec<Name>> {
+    async fn names(&self, kind: TalkKind, talk: ConversationId) -> PortResult<Vec<Name>> {
         let store = self.parts.store();
-        if kind == TalkTablesKind::Rooms {
+        if kind == TalkKind::Room {
             let members = store
                 .room(talk)
                 .await?
@@ -146,7 +146,7 @@ impl<'a> WorldEmbedding<'a> {
         }
     }
 
-    async fn store_batch(&self, kind: TalkTablesKind, lines: Vec<LineToEmbed>) -> PortResult<u32> {
+    async fn store_batch(&self, kind: TalkKind, lines: Vec<LineToEmbed>) -> PortResult<u32> {
         let embeddings = self.ask(&lines).await?;
         let packed = lines.iter().zip(embeddings).map(|(line, bytes)| {
             (

@@ -10,9 +10,9 @@ use self::batch::WorldEmbedding;
 use crate::parts::MemoryParts;
 use metrics::gauge;
 use parking_lot::Mutex;
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{ConversationId, Slug, TalkKind};
 use parlor_ports::PortResult;
-use parlor_ports::past_lines::{LineRange, TalkTablesKind};
+use parlor_ports::past_lines::LineRange;
 use parlor_runtime::lease::{HeldLease, LeaseTerm};
 use parlor_telemetry::metric;
 use std::collections::{BTreeMap, HashSet};
@@ -190,12 +190,12 @@ impl EmbeddingRole {
 struct TalksToEmbed<'a> {
     parts: &'a MemoryParts,
     embedding: &'a WorldEmbedding<'a>,
-    kinds_left: &'static [TalkTablesKind],
+    kinds_left: &'static [TalkKind],
     after: ConversationId,
 }
 
 /// Talks of one kind, each with how many of its lines lack embeddings.
-type TalkPageToEmbed = (TalkTablesKind, Vec<(ConversationId, u32)>);
+type TalkPageToEmbed = (TalkKind, Vec<(ConversationId, u32)>);
 
 impl<'a> TalksToEmbed<'a> {
     const START: ConversationId = ConversationId(Uuid::nil());
@@ -204,7 +204,7 @@ impl<'a> TalksToEmbed<'a> {
         Self {
             parts,
             embedding,
-            kinds_left: &[TalkTablesKind::Chats, TalkTablesKind::Rooms],
+            kinds_left: &[TalkKind::Chat, TalkKind::Room],
             after: Self::START,
         }
     }

@@ -1,10 +1,10 @@
 //! Keeps the index of a person's chats with a character up to date.
 
 use super::known_lines::{IndexUpdate, KnownLines, TalkUpdateNeeded};
-use parlor_model::ConversationId;
+use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
-use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange, TalkTablesKind};
+use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange};
 use parlor_ports::store::PersonMemoryStore;
 use std::collections::HashSet;
 
@@ -45,7 +45,7 @@ impl KnownLines {
             .map(|chat| self.update_for(chat))
             .chain(dropped)
             .collect();
-        if self.apply(store, TalkTablesKind::Chats, updates).await? == IndexUpdate::StartedOver {
+        if self.apply(store, TalkKind::Chat, updates).await? == IndexUpdate::StartedOver {
             return Ok(IndexUpdate::StartedOver);
         }
 

@@ -3,9 +3,9 @@
 use super::reading::{PAGE_LINES, PAST_LINES_MAX, READ_BYTES_MAX, latest_lines, pages};
 use metrics::counter;
 use parlor_crisis::CrisisHelp;
-use parlor_model::ConversationId;
 use parlor_model::talks::room::{Room, RoomLine};
-use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange, TalkTablesKind};
+use parlor_model::{ConversationId, TalkKind};
+use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange};
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
 use parlor_ranking::{Embedding, LineIndex};
@@ -91,7 +91,7 @@ impl KnownLines {
     pub(super) async fn apply(
         &mut self,
         store: &dyn PersonMemoryStore,
-        kind: TalkTablesKind,
+        kind: TalkKind,
         updates: Vec<TalkUpdateNeeded>,
     ) -> PortResult<IndexUpdate> {
         if updates.is_empty() {

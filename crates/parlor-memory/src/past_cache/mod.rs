@@ -20,9 +20,8 @@ use self::unembedded::EmbeddingQueue;
 use parking_lot::Mutex;
 use parlor_crisis::CrisisHelp;
 use parlor_model::process::cached::{Cached, CachedMap};
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{ConversationId, Slug, TalkKind};
 use parlor_ports::memories::Acquaintance;
-use parlor_ports::past_lines::TalkTablesKind;
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
 use std::sync::Arc;
@@ -63,10 +62,10 @@ impl PastSource {
         self.place.set(&self.index, EMPTY_BYTES + known.bytes());
     }
 
-    fn kind(&self) -> TalkTablesKind {
+    fn kind(&self) -> TalkKind {
         match self.key {
-            PastKey::Chats(_) => TalkTablesKind::Chats,
-            PastKey::Room(_) => TalkTablesKind::Rooms,
+            PastKey::Chats(_) => TalkKind::Chat,
+            PastKey::Room(_) => TalkKind::Room,
         }
     }
 }

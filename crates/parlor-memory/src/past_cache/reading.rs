@@ -1,11 +1,11 @@
 //! Reads lines from the store in pages, the latest first, up to a limit.
 
 use metrics::counter;
-use parlor_model::ConversationId;
 use parlor_model::process::cached::Cached;
 use parlor_model::talks::room::RoomLine;
+use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
-use parlor_ports::past_lines::{LineRange, TalkTablesKind};
+use parlor_ports::past_lines::LineRange;
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ranking::LineIndex;
 use parlor_telemetry::metric;
@@ -44,7 +44,7 @@ pub(super) struct ReadingTurn {
 /// Reads the latest lines of `ranges`, which must list the latest talk first.
 pub(super) async fn latest_lines(
     store: &dyn PersonMemoryStore,
-    kind: TalkTablesKind,
+    kind: TalkKind,
     ranges: &[LineRange],
 ) -> PortResult<ReadLines> {
     let mut unread = pages(ranges, PAGE_LINES);

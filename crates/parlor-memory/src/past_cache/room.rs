@@ -1,10 +1,10 @@
 //! Keeps the index of a room up to date. The index contains every line, regardless of who heard it.
 
 use super::known_lines::{IndexUpdate, KnownLines, TalkUpdateNeeded};
-use parlor_model::ConversationId;
 use parlor_model::talks::room::{Room, RoomMember};
+use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
-use parlor_ports::past_lines::{LineRange, TalkTablesKind};
+use parlor_ports::past_lines::LineRange;
 use parlor_ports::store::PersonMemoryStore;
 use std::sync::Arc;
 
@@ -37,9 +37,7 @@ impl KnownLines {
             },
             branched_from: room.state.branched_from.clone(),
         };
-        let result = self
-            .apply(store, TalkTablesKind::Rooms, vec![update])
-            .await?;
+        let result = self.apply(store, TalkKind::Room, vec![update]).await?;
         if result == IndexUpdate::Applied {
             self.room = Some(Arc::new(room));
         }

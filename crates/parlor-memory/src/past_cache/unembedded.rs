@@ -1,8 +1,8 @@
 //! Lines that this process has seen without embeddings.
 
 use parking_lot::Mutex;
-use parlor_model::{ConversationId, Slug};
-use parlor_ports::past_lines::{LineRange, TalkTablesKind};
+use parlor_model::{ConversationId, Slug, TalkKind};
+use parlor_ports::past_lines::LineRange;
 use std::collections::HashMap;
 
 /// Maximum number of queued talks. A talk that does not fit is queued again when its embeddings are next needed.
@@ -11,7 +11,7 @@ const TALKS_MAX: usize = 10_000;
 #[derive(Debug, Clone)]
 pub(crate) struct UnembeddedLines {
     pub(crate) world: Slug,
-    pub(crate) kind: TalkTablesKind,
+    pub(crate) kind: TalkKind,
     pub(crate) range: LineRange,
 }
 

@@ -30,13 +30,22 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use uuid::Uuid;
 
+/// How a talk is stored and carried.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum TalkKind {
+    /// One person and one character.
+    Chat,
+    Room,
+}
+
 #[derive(Debug, Clone, PartialEq)]
 pub struct Room {
     pub id: ConversationId,
+    pub kind: TalkKind,
     pub world: Slug,
     /// The account that made it.
     pub owner: Uuid,
-    /// Incremented by each change; 0 before it is stored.
+    /// Incremented by each change, beginning with 1. A chat has no revisions.
     pub revision: u32,
     pub created_at: DateTime<Utc>,
     /// When something was last said.

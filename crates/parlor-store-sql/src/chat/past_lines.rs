@@ -11,12 +11,10 @@ use crate::statement::{Statement, statements};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::room::RoomLine;
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{ConversationId, Slug, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
-use parlor_ports::past_lines::{
-    ChatProgress, ChatTotals, LineEmbeddings, LineRange, PastLines, TalkTablesKind,
-};
+use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineEmbeddings, LineRange, PastLines};
 use uuid::Uuid;
 
 /// PostgreSQL's ranges in $1 to $3, as `r`.
@@ -115,11 +113,11 @@ impl PastLines for dyn Database {
 
     async fn past_lines(
         &self,
-        kind: TalkTablesKind,
+        kind: TalkKind,
         ranges: &[LineRange],
     ) -> PortResult<Vec<(ConversationId, RoomLine)>> {
         const DOING: &str = "read past talks";
-        if kind == TalkTablesKind::Rooms {
+        if kind == TalkKind::Room {
             return self.rows(DOING, in_ranges(&ROOM_LINES, ranges, None)).await;
         }
         let lines = self
@@ -129,10 +127,10 @@ impl PastLines for dyn Database {
         Ok(lines.into_iter().map(as_room_line).collect())
     }
 
-    async fn past_bytes(&self, kind: TalkTablesKind, ranges: &[LineRange]) -> PortResult<u64> {
+    async fn past_bytes(&self, kind: TalkKind, ranges: &[LineRange]) -> PortResult<u64> {
         let statement = match kind {
-            TalkTablesKind::Chats => &CHAT_BYTES,
-            TalkTablesKind::Rooms => &ROOM_BYTES,
+            TalkKind::Chat => &CHAT_BYTES,
+            TalkKind::Room => &ROOM_BYTES,
         };
         let sums = in_ranges(statement, ranges, None);
         let sums: Vec<u64> = self.rows("measure past talks", sums).await?;
@@ -161,15 +159,15 @@ impl PastLines for dyn Database {
 
     async fn talks_to_embed(
         &self,
-        kind: TalkTablesKind,
+        kind: TalkKind,
         world: &Slug,
         model: &str,
         after: ConversationId,
         limit: u32,
     ) -> PortResult<Vec<(ConversationId, u32)>> {
         let statement = match kind {
-            TalkTablesKind::Chats => &CHATS_TO_EMBED,
-            TalkTablesKind::Rooms => &ROOMS_TO_EMBED,
+            TalkKind::Chat => &CHATS_TO_EMBED,
+            TalkKind::Room => &ROOMS_TO_EMBED,
         };
         let list = query!(*statement, world, model, after, limit);
         self.rows("look for talks to embed", list).await
@@ -177,14 +175,14 @@ impl PastLines for dyn Database {
 
     async fn orders_to_embed(
         &self,
-        kind: TalkTablesKind,
+        kind: TalkKind,
         range: LineRange,
         model: &str,
         limit: u32,
     ) -> PortResult<Vec<u32>> {
         let statement = match kind {
-            TalkTablesKind::Chats => &CHAT_LINES_TO_EMBED,
-            TalkTablesKind::Rooms => &ROOM_LINES_TO_EMBED,
+            TalkKind::Chat => &CHAT_LINES_TO_EMBED,
+            TalkKind::Room => &ROOM_LINES_TO_EMBED,
         };
         let list = query!(
             *statement,
@@ -199,13 +197,13 @@ impl PastLines for dyn Database {
 
     async fn keep_embeddings(
         &self,
-        kind: TalkTablesKind,
+        kind: TalkKind,
         model: &str,
         embeddings: &[(LineEmbeddings, u32)],
     ) -> PortResult<u32> {
         let statement = match kind {
-            TalkTablesKind::Chats => &KEEP_OF_CHATS,
-            TalkTablesKind::Rooms => &KEEP_OF_ROOMS,
+            TalkKind::Chat => &KEEP_OF_CHATS,
+            TalkKind::Room => &KEEP_OF_ROOMS,
         };
         let keep = query!(
             *statement,

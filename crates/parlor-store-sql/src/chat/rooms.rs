@@ -5,17 +5,17 @@ use super::room_commit::{RoomRevision, append_at_once, void_summaries, write_lin
 use super::summaries::VOID_OF_ROOM;
 use super::{chat_to_room, deliveries, room_lines};
 use crate::database::Database;
-use crate::decode_fields;
 use crate::error::SqlResult;
 use crate::parameter::each;
 use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use crate::translate::DatabaseKind;
+use crate::{ColumnReader, DecodeRow};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::room::{Room, RoomLine, RoomMember, SeatNumber};
-use parlor_model::{ConversationId, MessageId};
+use parlor_model::{ConversationId, MessageId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter, RoomStore};
 use parlor_ports::session_edits::SessionState;
@@ -28,8 +28,20 @@ pub(super) const COLUMNS: &str =
     (SELECT {jsonb_agg(member ORDER BY seat)|'[' || group_concat(member, ',' ORDER BY seat) || ']'}
      FROM room_members WHERE {room_id = r.id|room = r.seq})";
 
-decode_fields! {
-    Room: id, world, owner, revision, created_at, updated_at, state, members;
+impl DecodeRow for Room {
+    fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self> {
+        Ok(Self {
+            kind: TalkKind::Room,
+            id: DecodeRow::decode(row)?,
+            world: DecodeRow::decode(row)?,
+            owner: DecodeRow::decode(row)?,
+            revision: DecodeRow::decode(row)?,
+            created_at: DecodeRow::decode(row)?,
+            updated_at: DecodeRow::decode(row)?,
+            state: DecodeRow::decode(row)?,
+            members: DecodeRow::decode(row)?,
+        })
+    }
 }
 
 statements! {

@@ -10,7 +10,7 @@ use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::room::{Room, RoomCharacter, RoomLine};
 use parlor_model::talks::session::title_of;
 use parlor_model::text::nameless::NAMELESS;
-use parlor_model::{ConversationId, Name, Session};
+use parlor_model::{ConversationId, Name, Session, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::PIECE_LINES;
 use parlor_ports::session_edits::SessionState;
@@ -41,7 +41,9 @@ impl RoomHost {
             let me = me.ok_or_else(|| partner_missing(&chat.world, Some(world)))?;
 
             let mut room = Room::of_chat(&chat, me.name.clone(), NAMELESS.into());
-            (room.revision, room.state.lines) = (1, seen.lines);
+            room.kind = TalkKind::Room;
+            room.revision = 1;
+            room.state.lines = seen.lines;
             room.state.was_chat = true;
             let name = chat.person_name(owner.name.as_deref());
             seat(rules, &mut room, name, newcomer.clone())?;

@@ -8,7 +8,7 @@ use parlor_model::talks::room::{
 };
 use parlor_model::talks::session::title_of;
 use parlor_model::talks::transcript::TranscriptSpeaker;
-use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole};
+use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole, TalkKind};
 use parlor_services::rooms::{JoinedTalk, NewRoom};
 use parlor_services::talk::error::TalkError;
 use parlor_services::talk::visitor::Visitor;
@@ -33,6 +33,7 @@ impl RoomHost {
         let persona = setup.options.persona.take();
         let mut room = Room {
             id: ConversationId((self.ids)()),
+            kind: TalkKind::Room,
             world: new.world.clone(),
             owner: owner.account,
             revision: 1,

@@ -2,10 +2,10 @@
 
 use crate::talk::answer::Answerer;
 use crate::talk::prompt_view::PromptViewer;
-use crate::{StoredTalk, TalkForm, TalkRef, Talks};
+use crate::{StoredTalk, TalkRef, Talks};
 use parlor_model::talks::room::{Room, TalkChange};
 use parlor_model::talks::talk_options::is_unprintable;
-use parlor_model::{AccountId, ConversationId, MessageId};
+use parlor_model::{AccountId, ConversationId, MessageId, TalkKind};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
 use parlor_ports::stories::StoryPoint;
@@ -38,7 +38,7 @@ impl Talks {
         talk: TalkRef,
         command: TalkCommand,
     ) -> TalkResult<TalkOutcome> {
-        let port = self.port(self.form_of(talk).await?)?;
+        let port = self.port(self.kind_of(talk).await?)?;
         port.command(visitor, talk.id, (self.ids)(), command).await
     }
 
@@ -58,7 +58,7 @@ impl Talks {
             .dated(&found.room.state.options.dates, latest)?;
 
         let changes_memories = change.is_separate.is_some() && latest.is_some();
-        let changed = if found.form() == TalkForm::Room {
+        let changed = if found.kind() == TalkKind::Room {
             Arc::unwrap_or_clone(self.change_room(account, talk.id, change).await?).into()
         } else {
             if let Some((chat, choice)) = found.chat.as_ref().zip(change.persona.as_ref()) {
@@ -115,7 +115,7 @@ impl Talks {
             self.withhold_answers_to_talk(&found.room).await?;
         }
 
-        let port = self.port(self.form_of(talk).await?)?;
+        let port = self.port(self.kind_of(talk).await?)?;
         match port.delete(account, talk.id).await {
             Err(TalkError::UnknownSession(_)) => Err(talk.unknown()),
             deleted => deleted,

@@ -1,8 +1,8 @@
 //! Reads all of a person's talks with all that they know of them, a little at a time.
 
-use crate::{StoredTalk, TalkForm, Talks};
-use parlor_model::ConversationId;
+use crate::{StoredTalk, Talks};
 use parlor_model::talks::room::{NamedRoomLine, Room};
+use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
 use parlor_ports::room_store::RoomLineFilter;
@@ -40,7 +40,7 @@ pub struct TalkExportLines {
 
 impl Talks {
     /// Begins an export. It includes the rooms in which the person no longer has a seat.
-    pub async fn export(&self, account: Uuid, form: TalkForm) -> PortResult<TalkExport> {
+    pub async fn export(&self, account: Uuid, kind: TalkKind) -> PortResult<TalkExport> {
         let mut export = TalkExport {
             talks: self.clone(),
             account,
@@ -49,9 +49,9 @@ impl Talks {
             rooms: VecDeque::new(),
         };
 
-        match form {
-            TalkForm::Chat => export.read_chats(None).await?,
-            TalkForm::Room => {
+        match kind {
+            TalkKind::Chat => export.read_chats(None).await?,
+            TalkKind::Room => {
                 let seated = self.store.rooms_of(account, u32::MAX).await?;
                 export.rooms = seated.into_iter().map(|room| room.id).collect();
                 let mut others = self.store.rooms_without_seat(account).await?;

@@ -71,7 +71,7 @@ impl Talks {
         line: RoomLine,
         witnesses: &CastCircle,
     ) -> TalkResult<()> {
-        self.port(talk.form())?
+        self.port(talk.kind())?
             .narrate(talk.room.id, line, witnesses)
             .await
     }
@@ -88,7 +88,7 @@ impl Talks {
                 name: None,
             };
             let delete = TalkCommand::Edit(id, LineEdit::Delete);
-            let talk = TalkRef::new(talk.room.id, talk.form());
+            let talk = TalkRef::new(talk.room.id, talk.kind());
             self.command(&owner, talk, delete).await?;
         }
         Ok(true)

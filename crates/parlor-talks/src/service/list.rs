@@ -48,7 +48,8 @@ impl Talks {
     ) -> PortResult<Page<ListedTalk>> {
         let filter = SessionFilter { owner, with };
         let page = self.store.sessions(&filter, after, limit).await?;
-        self.know_partners(&page.items).await;
+        let partners = page.items.iter().map(|chat| (&chat.world, &chat.character));
+        self.know_characters(partners.collect()).await;
         let items = page.items.into_iter().map(|chat| ListedTalk {
             talk: self.of_chat(chat),
             last: None,

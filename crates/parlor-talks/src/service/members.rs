@@ -2,9 +2,9 @@
 
 use crate::error::unknown_character;
 use crate::service::planner::RoomPlanner;
-use crate::{TalkForm, TalkRef, Talks};
+use crate::{TalkRef, Talks};
 use parlor_model::talks::room::{Room, RoomCharacter};
-use parlor_model::{ConversationId, Name, Slug};
+use parlor_model::{ConversationId, Name, Slug, TalkKind};
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::visitor::Visitor;
@@ -35,7 +35,7 @@ impl Talks {
         }
 
         let room = self
-            .find(owner, TalkRef::new(talk.id, TalkForm::Room))
+            .find(owner, TalkRef::new(talk.id, TalkKind::Room))
             .await?;
         let (character, name) = self.newcomer(owner, &room.room.world, character).await?;
         self.rearrange(owner, talk.id, RoomCommand::Bring(character, name))
@@ -49,8 +49,8 @@ impl Talks {
         room: ConversationId,
         command: RoomCommand,
     ) -> TalkResult<Arc<Room>> {
-        let talk = self.locate(account, TalkRef::new(room, TalkForm::Room));
-        if talk.await?.form == Some(TalkForm::Chat) {
+        let talk = self.locate(account, TalkRef::new(room, TalkKind::Room));
+        if talk.await?.kind == Some(TalkKind::Chat) {
             let why = "nobody comes or goes in a chat: invite somebody to make it a room";
             return Err(TalkError::Impossible(why));
         }
@@ -86,7 +86,7 @@ impl Talks {
         match self.load(talk.id.into()).await? {
             Some(found) if found.room.owner == owner => Ok(found.chat.map(|chat| chat.world)),
             // The room's own rules refuse a member who is not its owner.
-            Some(found) if talk.form != Some(TalkForm::Chat) && found.chat.is_none() => Ok(None),
+            Some(found) if talk.kind != Some(TalkKind::Chat) && found.chat.is_none() => Ok(None),
             _ => Err(talk.unknown()),
         }
     }

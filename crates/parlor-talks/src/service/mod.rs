@@ -38,7 +38,7 @@ pub use personas::PersonaWords;
 pub use planner::RoomCast;
 pub use playthroughs::GivenFact;
 pub use seat::{SeatRequest, TalkSeat};
-pub use stored::{LinePage, StoredTalk, TalkForm, TalkRef};
+pub use stored::{LinePage, StoredTalk, TalkRef};
 pub use subscription::{JoinedChat, SubscriptionEvent, TalkSubscription};
 pub use topics::TalkTopics;
 pub use tracer::{TalkTracer, TracedTalk};
@@ -48,7 +48,7 @@ use crate::error;
 use crate::rooms::RoomService;
 use crate::talk::parts::TalkParts;
 use parlor_model::id::Ids;
-use parlor_model::{AccountId, Slug};
+use parlor_model::{AccountId, Slug, TalkKind};
 use parlor_ports::store::TalkStore;
 use parlor_runtime::ids::random_id;
 use parlor_services::chat::Chat;
@@ -146,10 +146,10 @@ impl Talks {
     }
 
     /// The one place that chooses who carries out a change to a talk.
-    fn port(&self, form: TalkForm) -> TalkResult<&dyn TalkPort> {
-        Ok(match form {
-            TalkForm::Chat => &**self.chats()?,
-            TalkForm::Room => self.rooms()?,
+    fn port(&self, kind: TalkKind) -> TalkResult<&dyn TalkPort> {
+        Ok(match kind {
+            TalkKind::Chat => &**self.chats()?,
+            TalkKind::Room => self.rooms()?,
         })
     }
 

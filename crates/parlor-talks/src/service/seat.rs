@@ -1,11 +1,11 @@
 //! A person's seat in a talk, for as long as they are subscribed to it.
 
 use crate::service::awaited::{AskedLine, AwaitedAnswer};
-use crate::{CastView, TalkForm, TalkRef, Talks};
+use crate::{CastView, TalkRef, Talks};
 use chrono::{DateTime, Utc};
 use parlor_model::talks::plot::CastCircle;
 use parlor_model::talks::room::{NamedRoomLine, Room, RoomLine};
-use parlor_model::{MessageId, Session, SessionLine};
+use parlor_model::{MessageId, Session, SessionLine, TalkKind};
 use parlor_ports::PortError;
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
@@ -38,15 +38,15 @@ impl TalkSeat {
         self.slot
     }
 
-    pub fn form(&self) -> TalkForm {
+    pub fn kind(&self) -> TalkKind {
         match self.chat {
-            Some(_) => TalkForm::Chat,
-            None => TalkForm::Room,
+            Some(_) => TalkKind::Chat,
+            None => TalkKind::Room,
         }
     }
 
     fn port(&self) -> TalkResult<&dyn TalkPort> {
-        self.talks.port(self.form())
+        self.talks.port(self.kind())
     }
 
     /// False once a chat's character is hidden from the person. If the character has left the cast, saying a line
@@ -68,7 +68,7 @@ impl TalkSeat {
     }
 
     pub async fn command(&self, command: TalkCommand) -> TalkResult<TalkOutcome> {
-        let talk = TalkRef::new(self.slot.talk, self.form());
+        let talk = TalkRef::new(self.slot.talk, self.kind());
         self.talks.command(&self.visitor, talk, command).await
     }
 
@@ -136,9 +136,9 @@ impl TalkSeat {
         };
 
         let store = &*self.talks.store;
-        Ok(match self.form() {
-            TalkForm::Chat => AwaitedAnswer::in_chat(store, talk, asked).await?,
-            TalkForm::Room => AwaitedAnswer::in_room(store, self.slot, talk, asked).await?,
+        Ok(match self.kind() {
+            TalkKind::Chat => AwaitedAnswer::in_chat(store, talk, asked).await?,
+            TalkKind::Room => AwaitedAnswer::in_room(store, self.slot, talk, asked).await?,
         })
     }
 

@@ -5,7 +5,7 @@ use parlor_engine::rooms::{GOSSIP_LINES_MAX, RoomRules};
 use parlor_model::talks::room::{NamedRoomLine, Room, RoomLine};
 use parlor_model::talks::withheld::WithheldReason;
 use parlor_model::text::nameless::NAMELESS;
-use parlor_model::{ConversationId, MessageId, Name, Session};
+use parlor_model::{ConversationId, MessageId, Name, Session, Slug, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_services::talk::error::{TalkError, TalkResult};
@@ -13,37 +13,30 @@ use parlor_world::{Character, World};
 use std::sync::Arc;
 use uuid::Uuid;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum TalkForm {
-    /// One person and one character.
-    Chat,
-    Room,
-}
-
 /// Names a talk. A chat keeps its id when it becomes a room.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TalkRef {
     pub id: ConversationId,
-    /// If this is set, a talk of the other form counts as unknown, and no lookup is needed to change the talk.
-    pub form: Option<TalkForm>,
+    /// If this is set, a talk of the other kind counts as unknown, and no lookup is needed to change the talk.
+    pub kind: Option<TalkKind>,
 }
 
 impl From<ConversationId> for TalkRef {
     fn from(id: ConversationId) -> Self {
-        Self { id, form: None }
+        Self { id, kind: None }
     }
 }
 
 impl TalkRef {
-    pub fn new(id: ConversationId, form: TalkForm) -> Self {
-        let form = Some(form);
-        Self { id, form }
+    pub fn new(id: ConversationId, kind: TalkKind) -> Self {
+        let kind = Some(kind);
+        Self { id, kind }
     }
 
     pub(crate) fn unknown(self) -> TalkError {
-        match self.form {
-            Some(TalkForm::Chat) => TalkError::UnknownSession(self.id),
-            Some(TalkForm::Room) => TalkError::UnknownRoom,
+        match self.kind {
+            Some(TalkKind::Chat) => TalkError::UnknownSession(self.id),
+            Some(TalkKind::Room) => TalkError::UnknownRoom,
             None => TalkError::UnknownTalk(self.id),
         }
     }
@@ -65,11 +58,8 @@ impl From<Room> for StoredTalk {
 }
 
 impl StoredTalk {
-    pub fn form(&self) -> TalkForm {
-        match self.chat {
-            Some(_) => TalkForm::Chat,
-            None => TalkForm::Room,
-        }
+    pub fn kind(&self) -> TalkKind {
+        self.room.kind
     }
 
     /// Gives the person in a chat the name that they have there, as they would have it in a room.
@@ -124,17 +114,26 @@ impl LinePage {
 impl Talks {
     /// The talk with this id, whoever it belongs to.
     pub async fn load(&self, talk: TalkRef) -> PortResult<Option<StoredTalk>> {
-        if talk.form != Some(TalkForm::Room)
+        if talk.kind != Some(TalkKind::Room)
             && let Some(chat) = self.store.session(talk.id).await?
         {
-            self.know_partners(std::slice::from_ref(&chat)).await;
+            self.know_characters(vec![(&chat.world, &chat.character)])
+                .await;
             return Ok(Some(self.of_chat(chat)));
         }
-        if talk.form == Some(TalkForm::Chat) {
+        if talk.kind == Some(TalkKind::Chat) {
             return Ok(None);
         }
-        let room = self.store.room(talk.id).await?;
-        Ok(room.map(|room| self.with_current_cast(room).into()))
+
+        let Some(room) = self.store.room(talk.id).await? else {
+            return Ok(None);
+        };
+        let seated = room
+            .seated()
+            .filter_map(|member| Some((&room.world, &member.character.as_ref()?.slug)))
+            .collect();
+        self.know_characters(seated).await;
+        Ok(Some(self.with_current_cast(room).into()))
     }
 
     /// The talk with this id, if the person has a seat in it.
@@ -151,19 +150,19 @@ impl Talks {
     /// Finds out where a talk that a person names as a chat or as a room is stored. Their own chat may be named as a
     /// room, and the room that it has become as a chat.
     pub async fn locate(&self, account: Uuid, named: TalkRef) -> TalkResult<TalkRef> {
-        let (form, is_theirs) = match self.store.session(named.id).await? {
-            Some(chat) => (TalkForm::Chat, chat.owner == account),
-            None if named.form == Some(TalkForm::Room) => return Ok(named),
+        let (kind, is_theirs) = match self.store.session(named.id).await? {
+            Some(chat) => (TalkKind::Chat, chat.owner == account),
+            None if named.kind == Some(TalkKind::Room) => return Ok(named),
             None => match self.store.room(named.id).await? {
                 Some(room) => (
-                    TalkForm::Room,
+                    TalkKind::Room,
                     room.owner == account && room.began_as_chat(),
                 ),
                 None => return Ok(named),
             },
         };
-        match is_theirs || named.form == Some(form) {
-            true => Ok(TalkRef::new(named.id, form)),
+        match is_theirs || named.kind == Some(kind) {
+            true => Ok(TalkRef::new(named.id, kind)),
             false => Err(named.unknown()),
         }
     }
@@ -177,22 +176,21 @@ impl Talks {
         Ok(rooms)
     }
 
-    /// The form of a talk. It is looked up only if the caller hasn't named it.
-    pub(crate) async fn form_of(&self, talk: TalkRef) -> TalkResult<TalkForm> {
-        match talk.form {
-            Some(form) => Ok(form),
-            None => Ok(self.load(talk).await?.ok_or_else(|| talk.unknown())?.form()),
+    /// The kind of a talk. It is looked up only if the caller hasn't named it.
+    pub(crate) async fn kind_of(&self, talk: TalkRef) -> TalkResult<TalkKind> {
+        match talk.kind {
+            Some(kind) => Ok(kind),
+            None => Ok(self.load(talk).await?.ok_or_else(|| talk.unknown())?.kind()),
         }
     }
 
-    /// Refreshes the casts if one of these chats is with an unknown character, whom another process may just have
-    /// created.
-    pub(crate) async fn know_partners(&self, chats: &[Session]) {
-        let has_unknown = chats.iter().any(|chat| {
-            let world = self.worlds.get(&chat.world);
-            world.is_some_and(|world| {
-                !world.is_closed() && world.character(&chat.character).is_none()
-            })
+    /// Refreshes the casts if one of these characters, each named with its world, is unknown. Another process may just have
+    /// created it.
+    pub(crate) async fn know_characters(&self, characters: Vec<(&Slug, &Slug)>) {
+        let has_unknown = characters.into_iter().any(|(world, character)| {
+            self.worlds
+                .get(world)
+                .is_some_and(|world| !world.is_closed() && world.character(character).is_none())
         });
         if has_unknown && let Some(service) = &self.chats {
             service.look_for_newcomers().await;
@@ -228,7 +226,7 @@ impl Talks {
     ) -> TalkResult<Vec<NamedRoomLine>> {
         let id = talk.room.id;
         let seat = talk.room.seat_of(reader);
-        let seat = seat.ok_or_else(|| TalkRef::new(id, talk.form()).unknown())?;
+        let seat = seat.ok_or_else(|| TalkRef::new(id, talk.kind()).unknown())?;
 
         let lines = match &talk.chat {
             Some(chat) => self.chat_lines(chat, page).await?,
@@ -251,7 +249,7 @@ impl Talks {
         let room = &talk.room;
         let seat = room.seat_of(reader);
         let mut filter = RoomLineFilter {
-            heard_by: Some(seat.ok_or_else(|| TalkRef::new(room.id, talk.form()).unknown())?),
+            heard_by: Some(seat.ok_or_else(|| TalkRef::new(room.id, talk.kind()).unknown())?),
             ..page.in_room(room.id).in_pieces()
         };
         let lines = self.matching_lines(room, filter).await?;

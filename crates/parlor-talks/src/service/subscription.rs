@@ -1,9 +1,9 @@
 //! A person's subscription to a talk: the lines that they have missed, and then everything that happens in it.
 
-use crate::{AwaitedAnswer, TalkForm, TalkRef, TalkSeat, Talks};
+use crate::{AwaitedAnswer, TalkRef, TalkSeat, Talks};
 use parking_lot::Mutex;
 use parlor_model::talks::room::{NamedRoomLine, Room, SeatNumber};
-use parlor_model::{MessageId, Session};
+use parlor_model::{MessageId, Session, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_services::chat::{JoinRequest, SessionChoice};
@@ -117,8 +117,8 @@ impl Talks {
         after: Option<LastLine>,
         pieces: bool,
     ) -> TalkResult<(Arc<Room>, TalkSubscription)> {
-        let chat = match talk.form {
-            Some(TalkForm::Room) => None,
+        let chat = match talk.kind {
+            Some(TalkKind::Room) => None,
             _ => self.find(visitor.account, talk).await?.chat,
         };
         let Some(chat) = chat else {

@@ -1,9 +1,8 @@
 //! Finds the lines of a talk that carry a piece of information, whoever heard them. It needs only a store, so that a
 //! command can search while no server runs.
 
-use crate::TalkForm;
 use parlor_model::talks::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine};
-use parlor_model::{AccountId, ConversationId, Session};
+use parlor_model::{AccountId, ConversationId, Session, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::TalkStore;
@@ -24,7 +23,7 @@ pub struct TalkTracer<'a> {
 
 /// What was found in one talk.
 pub struct TracedTalk {
-    pub form: TalkForm,
+    pub kind: TalkKind,
     /// How many lines the talk has.
     pub length: u32,
     /// The wanted lines, the lines that they pass on, and the gossip that passes any of those on. In no order.
@@ -36,7 +35,7 @@ impl TalkTracer<'_> {
     pub async fn trace(&self, id: ConversationId) -> PortResult<Option<TracedTalk>> {
         if let Some(chat) = self.store.session(id).await? {
             return Ok(Some(TracedTalk {
-                form: TalkForm::Chat,
+                kind: TalkKind::Chat,
                 length: chat.lines,
                 lines: self.in_chat(&chat).await?,
             }));
@@ -46,7 +45,7 @@ impl TalkTracer<'_> {
             return Ok(None);
         };
         Ok(Some(TracedTalk {
-            form: TalkForm::Room,
+            kind: TalkKind::Room,
             length: room.state.lines,
             lines: self.in_room(&room).await?,
         }))

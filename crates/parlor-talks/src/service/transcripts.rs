@@ -3,14 +3,16 @@
 use super::imported_lines::session_lines;
 use crate::service::planner::RoomPlanner;
 use crate::talk::title::title_from_line;
-use crate::{ChatPartner, TalkForm, TalkRef, Talks};
+use crate::{ChatPartner, TalkRef, Talks};
 use chrono::{DateTime, Utc};
 use parlor_model::talks::branch::BRANCH_BYTES_PER_LINE;
 use parlor_model::talks::room::{CHARACTER_SEAT, Room, TalkChange, TalkSetup};
 use parlor_model::talks::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
 use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use parlor_model::text::nameless::NAMELESS;
-use parlor_model::{ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole};
+use parlor_model::{
+    ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole, TalkKind,
+};
 use parlor_ports::PortError;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_services::chat::ImportCost;
@@ -40,7 +42,7 @@ impl Talks {
         id: ConversationId,
         mut after: u32,
     ) -> TalkResult<(ChatTranscript, Option<u32>)> {
-        let wanted = TalkRef::new(id, TalkForm::Chat);
+        let wanted = TalkRef::new(id, TalkKind::Chat);
         let talk = self.find(owner.account, wanted).await?;
         let chat = talk.chat.as_ref().ok_or_else(|| wanted.unknown())?;
         let own_name = owner.name.as_deref();

@@ -6,8 +6,7 @@ use super::room_memory::room;
 use super::rooms::line;
 use super::sessions::{ann, append, at, begun, ben, id, told};
 use parlor_model::talks::room::Room;
-use parlor_model::{AccountId, ConversationId, LineEdit};
-use parlor_ports::past_lines::TalkTablesKind::{self, Chats, Rooms};
+use parlor_model::{AccountId, ConversationId, LineEdit, TalkKind};
 use parlor_ports::past_lines::{LineEmbeddings, LineRange};
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::session_edits::LineReplacement;
@@ -27,7 +26,7 @@ fn all_of(talk: ConversationId) -> LineRange {
 /// Stores embeddings of the first revision of these lines, and returns how many were taken.
 async fn embed(
     store: &Arc<dyn Store>,
-    kind: TalkTablesKind,
+    kind: TalkKind,
     talk: ConversationId,
     orders: &[u32],
 ) -> u32 {
@@ -102,7 +101,7 @@ pub async fn past_lines_are_those_of_one_person_with_one_character(store: Arc<dy
         all_of(id(1)),
     ];
     let lines = store
-        .past_lines(Chats, &ranges)
+        .past_lines(TalkKind::Chat, &ranges)
         .await
         .expect("they can be read");
     assert!(lines.iter().all(|(_, line)| line.account == Some(ann())));
@@ -121,7 +120,7 @@ pub async fn long_lines_of_a_chat_can_be_measured_and_read_in_pieces(store: Arc<
     };
     append(&store, (1..=5).map(long).collect()).await;
     assert_eq!(
-        store.past_bytes(Chats, &[all_of(id(1))]).await,
+        store.past_bytes(TalkKind::Chat, &[all_of(id(1))]).await,
         Ok(1_500_000)
     );
 
@@ -176,10 +175,17 @@ pub async fn a_later_line_in_another_chat_with_the_character_is_found(store: Arc
 pub async fn embeddings_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
     let appended = append(&store, (1..=3).map(|order| told(1, order)).collect()).await;
-    assert_eq!(embed(&store, Chats, id(1), &[1, 2, 9]).await, 2);
+    assert_eq!(embed(&store, TalkKind::Chat, id(1), &[1, 2, 9]).await, 2);
     let world = slug("companions");
-    let lacking =
-        |model| store.talks_to_embed(Chats, &world, model, ConversationId(Uuid::nil()), 9);
+    let lacking = |model| {
+        store.talks_to_embed(
+            TalkKind::Chat,
+            &world,
+            model,
+            ConversationId(Uuid::nil()),
+            9,
+        )
+    };
     assert_eq!(lacking("small").await, Ok(vec![(id(1), 1)]));
     assert_eq!(lacking("large").await, Ok(vec![(id(1), 3)]));
 
@@ -192,23 +198,23 @@ pub async fn embeddings_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
         taken_back: None,
     };
     store.replace_line(&edit).await.expect("it can be changed");
-    assert_eq!(embed(&store, Chats, id(1), &[1]).await, 0);
+    assert_eq!(embed(&store, TalkKind::Chat, id(1), &[1]).await, 0);
     assert_eq!(embedded(&store, id(1)).await, [2]);
     assert_eq!(
         store
-            .orders_to_embed(Chats, all_of(id(1)), "small", 9)
+            .orders_to_embed(TalkKind::Chat, all_of(id(1)), "small", 9)
             .await,
         Ok(vec![3, 1])
     );
     let lines = store
-        .past_lines(Chats, &[all_of(id(1))])
+        .past_lines(TalkKind::Chat, &[all_of(id(1))])
         .await
         .expect("they can be read");
     assert_eq!(lines[0].1.changes.revision, 1);
     assert!(lines[0].1.changes.versions.is_empty());
 
     assert_eq!(store.delete_session(id(1), ann()).await, Ok(true));
-    assert_eq!(embed(&store, Chats, id(1), &[3]).await, 0);
+    assert_eq!(embed(&store, TalkKind::Chat, id(1), &[3]).await, 0);
     assert!(embedded(&store, id(1)).await.is_empty());
 }
 
@@ -224,23 +230,29 @@ pub async fn embeddings_go_with_the_lines_of_a_room(store: Arc<dyn Store>) {
         line(3, ben(), &[11, 2]),
     ];
     assert_eq!(store.commit_room(&room, &[], &lines).await, Ok(true));
-    let read = store.past_lines(Rooms, &[all_of(room.id)]).await;
+    let read = store.past_lines(TalkKind::Room, &[all_of(room.id)]).await;
     assert_eq!(
         read,
         Ok(lines.iter().map(|line| (room.id, line.clone())).collect())
     );
-    assert_eq!(embed(&store, Rooms, room.id, &[1, 2, 3]).await, 3);
+    assert_eq!(embed(&store, TalkKind::Room, room.id, &[1, 2, 3]).await, 3);
 
     room.revision += 1;
     let deleted = lines[0].edited(&LineEdit::Delete).expect("it is there");
     assert_eq!(store.commit_room(&room, &[], &[deleted]).await, Ok(true));
-    assert_eq!(embed(&store, Rooms, room.id, &[1]).await, 0);
+    assert_eq!(embed(&store, TalkKind::Room, room.id, &[1]).await, 0);
     assert_eq!(embedded(&store, room.id).await, [2, 3]);
-    let lacking = store.talks_to_embed(Rooms, &room.world, "small", ConversationId(Uuid::nil()), 9);
+    let lacking = store.talks_to_embed(
+        TalkKind::Room,
+        &room.world,
+        "small",
+        ConversationId(Uuid::nil()),
+        9,
+    );
     assert_eq!(lacking.await, Ok(vec![(room.id, 1)]));
     assert_eq!(
         store
-            .orders_to_embed(Rooms, all_of(room.id), "small", 9)
+            .orders_to_embed(TalkKind::Room, all_of(room.id), "small", 9)
             .await,
         Ok(vec![1])
     );

@@ -6,7 +6,7 @@ use super::sessions::{ann, at, ben, id};
 use futures::future::join_all;
 use parlor_model::talks::earlier_personas::EarlierPersonas;
 use parlor_model::talks::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState};
-use parlor_model::{AccountId, LineChanges, LineEdit, MessageId, SpeakerRole};
+use parlor_model::{AccountId, LineChanges, LineEdit, MessageId, SpeakerRole, TalkKind};
 use parlor_ports::room_store::{RoomCommit, RoomLineFilter};
 use parlor_ports::store::Store;
 use std::sync::Arc;
@@ -34,6 +34,7 @@ pub(super) async fn room_of_both(store: &Arc<dyn Store>) -> Room {
     };
     let room = Room {
         id: id(1),
+        kind: TalkKind::Room,
         world: slug("friends"),
         owner: ann(),
         revision: 1,

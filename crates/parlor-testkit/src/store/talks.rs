@@ -8,7 +8,7 @@ use parlor_model::talks::care::{CareLevel, Emergency};
 use parlor_model::talks::plot::LinePlot;
 use parlor_model::talks::room::{Room, RoomLine, TalkChange, TalkOptions};
 use parlor_model::{
-    AccountId, FactId, HistoryMark, LineCare, LineEdit, LineMarks, Session, SessionLine,
+    AccountId, FactId, HistoryMark, LineCare, LineEdit, LineMarks, Session, SessionLine, TalkKind,
 };
 use parlor_ports::memories::PersonMemory;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
@@ -40,6 +40,7 @@ async fn chat(store: &Arc<dyn Store>, lines: u32) -> Vec<SessionLine> {
 async fn planned_room(store: &Arc<dyn Store>) -> Room {
     let room = Room::of_chat(&found(store, 1).await, "Odd".into(), "Ann".into());
     Room {
+        kind: TalkKind::Room,
         revision: 1,
         ..room
     }

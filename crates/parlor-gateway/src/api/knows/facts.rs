@@ -2,7 +2,7 @@
 //! fact's first witnesses.
 
 use chrono::DateTime;
-use parlor_engine::knowledge::{TalkKind, WitnessedLine};
+use parlor_engine::knowledge::{LineVenue, WitnessedLine};
 use parlor_model::talks::plot::{CircleMember, LinePlot};
 use parlor_model::talks::room::NARRATOR;
 use parlor_model::{ConversationId, FactId, MessageId, Name, Slug};
@@ -124,7 +124,7 @@ fn as_line(world: Option<&World>, fact: Fact) -> WitnessedLine {
     WitnessedLine {
         id: MessageId(fact.id.0),
         conversation: ConversationId(Uuid::nil()),
-        talk: TalkKind::Fact,
+        talk: LineVenue::Fact,
         order: 0,
         from: NARRATOR.into(),
         audience: witnesses_of(world, &fact),

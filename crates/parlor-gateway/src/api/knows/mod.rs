@@ -14,7 +14,7 @@ use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_engine::companions::CompanionRules;
-use parlor_engine::knowledge::{TalkKind, WitnessedLine, witnesses};
+use parlor_engine::knowledge::{LineVenue, WitnessedLine, witnesses};
 use parlor_macros::operation;
 use parlor_model::{Name, Slug};
 use parlor_ports::store::Store;
@@ -89,10 +89,10 @@ impl From<WitnessedLine> for WitnessedLineShape {
             conversation_id: line.conversation.0,
             order: line.order,
             talk: match line.talk {
-                TalkKind::World => "world",
-                TalkKind::Session => "session",
-                TalkKind::Room => "room",
-                TalkKind::Fact => "fact",
+                LineVenue::World => "world",
+                LineVenue::Session => "session",
+                LineVenue::Room => "room",
+                LineVenue::Fact => "fact",
             },
             from: line.from.into(),
             audience: crate::json::strings(line.audience),

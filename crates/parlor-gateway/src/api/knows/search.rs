@@ -3,16 +3,17 @@
 
 use super::facts::TracedFacts;
 use chrono::{DateTime, Utc};
-use parlor_engine::knowledge::{TalkKind, WitnessedLine, link_to_sources, put_in_order};
+use parlor_engine::knowledge::{LineVenue, WitnessedLine, link_to_sources, put_in_order};
 use parlor_model::talks::room::RoomLine;
 use parlor_model::text::words;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, Message, MessageId, MessageKind, Name, Slug,
+    TalkKind,
 };
 use parlor_ports::PortResult;
 use parlor_ports::recall::{SearchRequest, Sort};
 use parlor_ports::store::{ConversationFilter, MessageCursor, Store};
-use parlor_talks::{TalkForm, TalkTracer, TracedTalk};
+use parlor_talks::{TalkTracer, TracedTalk};
 use parlor_world::World;
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
@@ -192,7 +193,7 @@ impl<'a> LineSearch<'a> {
             let line = WitnessedLine {
                 id: message.id,
                 conversation: message.conversation_id,
-                talk: TalkKind::World,
+                talk: LineVenue::World,
                 order: message.order,
                 from: message.from,
                 audience: audience.unwrap_or(message.to),
@@ -290,9 +291,9 @@ impl<'a> LineSearch<'a> {
             let line = WitnessedLine {
                 id: named.line.id,
                 conversation: id,
-                talk: match talk.form {
-                    TalkForm::Chat => TalkKind::Session,
-                    TalkForm::Room => TalkKind::Room,
+                talk: match talk.kind {
+                    TalkKind::Chat => LineVenue::Session,
+                    TalkKind::Room => LineVenue::Room,
                 },
                 order: named.line.order,
                 from: named.from,

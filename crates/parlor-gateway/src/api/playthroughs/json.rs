@@ -3,10 +3,10 @@
 use crate::described::ToSchema;
 use crate::ws::values::ValuesShape;
 use chrono::{DateTime, Utc};
-use parlor_model::Slug;
 use parlor_model::talks::plot::{Playthrough, ValueMap};
+use parlor_model::{Slug, TalkKind};
 use parlor_ports::playthroughs::{ListedSave, LoadedSave};
-use parlor_talks::{StoredTalk, TalkForm};
+use parlor_talks::StoredTalk;
 use parlor_world::World;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -98,7 +98,7 @@ impl PlaythroughShape {
             let characters = seated.filter_map(|member| Some(&member.character.as_ref()?.slug));
             PlaythroughTalk {
                 id: talk.room.id.0,
-                kind: kind(talk.form() == TalkForm::Chat),
+                kind: kind(talk.kind() == TalkKind::Chat),
                 characters: addresses(world, characters),
                 saved_as: None,
             }

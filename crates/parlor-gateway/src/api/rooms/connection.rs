@@ -17,9 +17,9 @@ use axum::extract::{FromRef, State};
 use axum::http::{HeaderMap, Method};
 use axum::response::Response;
 use axum::routing::get;
-use parlor_model::ConversationId;
+use parlor_model::{ConversationId, TalkKind};
 use parlor_services::talk::error::{TalkError, TalkResult};
-use parlor_talks::{TalkForm, TalkRef};
+use parlor_talks::TalkRef;
 use serde::Deserialize;
 
 const ROUTE: &str = "/ws/rooms/{id}";
@@ -96,7 +96,7 @@ async fn join(
 
     let after = query.after.as_deref().map(last_line);
     let pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
-    let named = TalkRef::new(room, TalkForm::Room);
+    let named = TalkRef::new(room, TalkKind::Room);
     let talk = endpoint.talks.locate(visitor.account, named).await?;
     let (talk, subscription) = endpoint
         .talks

@@ -8,10 +8,10 @@ use crate::state::AppState;
 use axum::extract::{FromRef, FromRequestParts, MatchedPath};
 use axum::http::request::Parts;
 use parlor_accounts::Auth;
-use parlor_model::{ConversationId, MessageId};
+use parlor_model::{ConversationId, MessageId, TalkKind};
 use parlor_services::talk::error::TalkResult;
 use parlor_services::talk::visitor::Visitor;
-use parlor_talks::{StoredTalk, TalkForm, TalkRef, Talks};
+use parlor_talks::{StoredTalk, TalkRef, Talks};
 use tokio_util::sync::CancellationToken;
 
 /// The parts of a process that the shared handlers use. A gateway has them, and so has the role `chat-ws`.
@@ -81,11 +81,11 @@ impl RouteFamily {
         }
     }
 
-    /// The form of the talks for which these routes were made.
-    pub(crate) fn form(self) -> TalkForm {
+    /// The kind of the talks for which these routes were made.
+    pub(crate) fn kind(self) -> TalkKind {
         match self {
-            Self::Sessions => TalkForm::Chat,
-            Self::Rooms => TalkForm::Room,
+            Self::Sessions => TalkKind::Chat,
+            Self::Rooms => TalkKind::Room,
         }
     }
 }
@@ -102,12 +102,12 @@ pub(crate) struct TalkPath {
 pub(crate) struct LinePath(pub(crate) TalkPath, pub(crate) MessageId);
 
 impl TalkPath {
-    /// The talk in the form that its path suggests.
+    /// The talk, as the kind that its path suggests.
     pub(crate) fn named(self) -> TalkRef {
-        TalkRef::new(self.id, self.family.form())
+        TalkRef::new(self.id, self.family.kind())
     }
 
-    /// The talk in the form in which it is stored.
+    /// The talk, as the kind that it is stored as.
     pub(crate) async fn locate(self, talks: &Talks, person: &Person) -> TalkResult<TalkRef> {
         talks.locate(person.account.0, self.named()).await
     }

@@ -23,10 +23,10 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
-use parlor_model::{LineEdit, MessageId};
+use parlor_model::{LineEdit, MessageId, TalkKind};
 use parlor_services::rooms::LastLine;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
-use parlor_talks::{SeatRequest, StoredTalk, TalkForm};
+use parlor_talks::{SeatRequest, StoredTalk};
 
 async fn command(
     door: &TalkDoor,
@@ -102,7 +102,7 @@ pub(crate) async fn say(
     let mut request = line.into_request(&*door.talks.ids);
     // A chat and its routes ignore `to` and `whisper`.
     let talk = path.locate(&door.talks, &person).await?;
-    if path.family == RouteFamily::Rooms && talk.form == Some(TalkForm::Room) {
+    if path.family == RouteFamily::Rooms && talk.kind == Some(TalkKind::Room) {
         request = said(request, body.to.as_ref(), body.whisper.as_ref())?;
     }
     if let SeatRequest::Line(line) = &mut request {

@@ -2,7 +2,7 @@
 
 use super::{
     MemberStanding, NARRATOR_SEAT, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState,
-    SeatNumber, SeatPersona, TalkOptions,
+    SeatNumber, SeatPersona, TalkKind, TalkOptions,
 };
 use crate::conversations::conversation::SpeakerRole;
 use crate::talks::earlier_personas::EarlierPersonas;
@@ -16,9 +16,8 @@ pub const CHARACTER_SEAT: SeatNumber = 1;
 pub const PERSON_SEAT: SeatNumber = 2;
 
 impl Room {
-    /// True for what [`Self::of_chat`] returns, and false for a stored room.
     pub fn is_chat(&self) -> bool {
-        self.revision == 0
+        self.kind == TalkKind::Chat
     }
 
     /// True for a room that a chat has become. One that was stored without that mark is known by the chat's lines.
@@ -64,6 +63,7 @@ impl Room {
 
         Self {
             id: session.id,
+            kind: TalkKind::Chat,
             world: session.world.clone(),
             owner: session.owner,
             revision: 0,

@@ -6,11 +6,10 @@ use crate::chat::{PATIENCE, Place, ann, bob};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::plot::CastCircle;
 use parlor_model::talks::room::{Room, RoomLine, TalkChange};
-use parlor_model::{ConversationId, LineEdit, MessageId, Roll, SpeakerRole};
+use parlor_model::{ConversationId, LineEdit, MessageId, Roll, SpeakerRole, TalkKind};
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_services::talk::connection::TalkUpdate;
-use parlor_talks::TalkForm;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
@@ -207,8 +206,8 @@ impl<'a> Table<'a> {
         let mut all = String::new();
         for seat in &self.seats {
             let mut exported = String::new();
-            for form in [TalkForm::Chat, TalkForm::Room] {
-                let mut export = talks.export(seat.who.account, form).await.unwrap();
+            for kind in [TalkKind::Chat, TalkKind::Room] {
+                let mut export = talks.export(seat.who.account, kind).await.unwrap();
                 while let Some(mut talk) = export.next_talk().await.unwrap() {
                     exported += &format!("{:?}", talk.known);
                     while let lines @ [_, ..] = &talk.next_lines().await.unwrap()[..] {

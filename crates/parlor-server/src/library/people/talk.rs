@@ -6,7 +6,7 @@ use crate::library::lines::SeatView;
 use crate::library::{ParlorError, ParlorLine, TalkEvents};
 use parlor_model::talks::room::{RoomLine, TalkChange};
 use parlor_model::talks::talk_options::ReplyLength;
-use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId};
+use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, TalkKind};
 use parlor_ports::retention::UsedThing;
 use parlor_services::rooms::{LastLine, RoomCommand};
 use parlor_services::talk::command::TalkCommand;
@@ -15,7 +15,7 @@ use parlor_services::talk::error::TalkError;
 use parlor_services::talk::line::SentRoomLine;
 use parlor_services::talk::visitor::Visitor;
 use parlor_talks::{
-    AwaitedAnswer, CastView, LinePage, SeatRequest, StoredTalk, SubscriptionEvent, TalkForm,
+    AwaitedAnswer, CastView, LinePage, SeatRequest, StoredTalk, SubscriptionEvent,
     TalkSubscription, Talks,
 };
 use std::sync::Arc;
@@ -107,7 +107,7 @@ impl TalkHandle {
 
             let answered = parts.shutdown.run_until_cancelled(async {
                 let is_whisper = matches!(&request, SeatRequest::Line(line) if line.whisper);
-                if is_whisper && subscription.seat.form() == TalkForm::Chat {
+                if is_whisper && subscription.seat.kind() == TalkKind::Chat {
                     return Err(ParlorError::Invalid(
                         "a chat has no whispers: use `say`".to_owned(),
                     ));

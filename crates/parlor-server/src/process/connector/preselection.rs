@@ -4,9 +4,8 @@
 use super::recall::Chooser;
 use super::{DISCOVERY_TIME_MAX, LiveConnector};
 use parlor_llm::{ModelSpec, NamedModel};
-use parlor_model::ConversationId;
+use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
-use parlor_ports::past_lines::TalkTablesKind;
 use parlor_services::model_connector::{ConnectError, ModelConnector, ModelLimits};
 use uuid::Uuid;
 
@@ -116,7 +115,7 @@ impl LiveConnector {
         );
 
         for world in &worlds {
-            for kind in [TalkTablesKind::Chats, TalkTablesKind::Rooms] {
+            for kind in [TalkKind::Chat, TalkKind::Room] {
                 // No model has an empty name, so every line counts.
                 let talks = store
                     .talks_to_embed(kind, world, "", ConversationId(Uuid::nil()), TALKS_READ)

@@ -11,7 +11,7 @@ use crate::transaction::SqlTransaction;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::plot::AbandonedSpan;
 use parlor_model::talks::room::{Room, RoomLine};
-use parlor_model::{ConversationId, ConversationStatus, Session, Slug};
+use parlor_model::{ConversationId, ConversationStatus, Session, Slug, TalkKind};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::NotebookMark;
 use parlor_ports::playthroughs::{
@@ -193,6 +193,7 @@ async fn restore_chat(
 async fn restore_room(tx: &SqlTransaction, of: &WorldPlayer, saved: SavedRoom, now: DateTime<Utc>) {
     let room = Room {
         id: saved.id,
+        kind: TalkKind::Room,
         world: of.world.clone(),
         owner: of.owner,
         revision: 1,

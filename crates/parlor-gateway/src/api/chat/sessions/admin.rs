@@ -15,9 +15,9 @@ use axum::Json;
 use axum::extract::State;
 use axum::response::Response;
 use parlor_macros::operation;
-use parlor_model::ConversationId;
 use parlor_model::people::account::Username;
-use parlor_talks::{TalkForm, TalkRef};
+use parlor_model::{ConversationId, TalkKind};
+use parlor_talks::TalkRef;
 
 /// Somebody's talks with characters
 ///
@@ -74,7 +74,7 @@ pub(crate) async fn messages_of(
     Id(id): Id<ConversationId>,
     Query(query): Query<LinesQuery>,
 ) -> Result<Response, Problem> {
-    let session = door.talks.load(TalkRef::new(id, TalkForm::Chat)).await?;
+    let session = door.talks.load(TalkRef::new(id, TalkKind::Chat)).await?;
     let session = session.ok_or_else(|| {
         Problem::not_found("unknown_session", format!("there is no session {id}"))
     })?;

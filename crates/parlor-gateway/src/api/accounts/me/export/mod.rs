@@ -23,14 +23,14 @@ use json::{
     ExportedAttempt, ExportedCharacter, ExportedCompanion, ExportedFriendship, ExportedHousehold,
     ExportedPersona, ExportedRunaway, ExportedSummaries,
 };
-use parlor_model::AccountId;
 use parlor_model::people::account::Account as OwnAccount;
+use parlor_model::{AccountId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::belongings::Home;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_ports::store::Store;
-use parlor_talks::{OwnedTalk, TalkExportLines, TalkForm, Talks};
+use parlor_talks::{OwnedTalk, TalkExportLines, Talks};
 use serde::Serialize;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -119,9 +119,9 @@ impl ExportWriter {
         self.playthroughs(owner.0).await?;
 
         self.begin("rooms");
-        let mut owned = self.talks(owner.0, TalkForm::Room).await?;
+        let mut owned = self.talks(owner.0, TalkKind::Room).await?;
         self.begin("sessions");
-        owned.extend(self.talks(owner.0, TalkForm::Chat).await?);
+        owned.extend(self.talks(owner.0, TalkKind::Chat).await?);
         self.begin("summaries");
         self.summaries(owned).await?;
         self.begin("earlierCharacters");
@@ -283,9 +283,9 @@ impl ExportWriter {
     }
 
     /// Writes the person's chats, or their rooms, and returns those that the person owns.
-    async fn talks(&mut self, account: Uuid, form: TalkForm) -> Result<Vec<OwnedTalk>, BrokenOff> {
+    async fn talks(&mut self, account: Uuid, kind: TalkKind) -> Result<Vec<OwnedTalk>, BrokenOff> {
         let mut owned = Vec::new();
-        let mut export = self.talks.export(account, form).await?;
+        let mut export = self.talks.export(account, kind).await?;
         while let Some(talk) = export.next_talk().await? {
             owned.extend(talk.as_owned());
             let head = match &talk.known.chat {
@@ -304,7 +304,7 @@ impl ExportWriter {
             let mut unread = Some(talk);
             while let Some(lines) = unread {
                 self.out.flush_if_full().await?;
-                let write = move || next_lines(lines.clone(), form).boxed();
+                let write = move || next_lines(lines.clone(), kind).boxed();
                 let (part, rest) = ResponsePart::make(PartKind::File, write).await?;
                 self.out.items(part).await?;
                 unread = rest;
@@ -347,13 +347,13 @@ impl ExportWriter {
 /// Writes the next lines of a talk. Also returns what remains of it, unless there were none.
 async fn next_lines(
     mut talk: TalkExportLines,
-    form: TalkForm,
+    kind: TalkKind,
 ) -> Result<(Vec<u8>, Option<TalkExportLines>), Problem> {
     let lines = talk.next_lines().await?;
     let rest = (!lines.is_empty()).then_some(talk);
-    let json = match form {
-        TalkForm::Chat => json_items(lines.iter().map(|line| ExportedLine::of(&line.line))),
-        TalkForm::Room => json_items(lines.into_iter().map(RoomLineShape::of)),
+    let json = match kind {
+        TalkKind::Chat => json_items(lines.iter().map(|line| ExportedLine::of(&line.line))),
+        TalkKind::Room => json_items(lines.into_iter().map(RoomLineShape::of)),
     };
     Ok((json, rest))
 }
