@@ -14,7 +14,7 @@ async fn add(chat: &ModelChat, owner: &Guest, fields: Value) -> Value {
     let added = owner
         .ask(&chat.api, Method::POST, "/api/characters/add-card", card)
         .await;
-    added.expect(201)["character"].take()
+    added.expect(200)["character"].take()
 }
 
 #[tokio::test]
