@@ -41,7 +41,7 @@ async fn only_a_table_of_several_prefers_the_group_greeting() {
         ),
     ] {
         let screen = Screen::begin(&chat, &ann, kind, characters, options).await;
-        let talk = screen.request(Method::GET, "", Value::Null, 200).await;
+        let talk = screen.change(json!({ "title": "Evening" })).await;
         assert_eq!(talk["greeting"], expected, "{kind}: {characters:?}");
     }
 }
