@@ -151,7 +151,7 @@ impl Table {
 }
 
 #[test]
-fn an_owed_answer_is_said_to_its_asker_unless_they_have_left_the_table() {
+fn an_answer_is_said_to_its_asker_unless_they_have_left_the_table() {
     let hears_answer = |is_owed: bool, standing| {
         let mut table = Table::new(&json!({ "lines_max": 1 }), &["Ann", "Bob"], 7);
         let line = table.say("Ann", "Ross, any news?", &[]);
@@ -169,9 +169,10 @@ fn an_owed_answer_is_said_to_its_asker_unless_they_have_left_the_table() {
         assert!(after.pending.is_empty());
         answer.audience.contains(&line.seat)
     };
-    assert!(hears_answer(true, MemberStanding::Seated));
-    assert!(!hears_answer(true, MemberStanding::Away));
-    assert!(!hears_answer(false, MemberStanding::Seated));
+    for is_owed in [true, false] {
+        assert!(hears_answer(is_owed, MemberStanding::Seated));
+        assert!(!hears_answer(is_owed, MemberStanding::Away));
+    }
 }
 
 #[test]
