@@ -59,8 +59,7 @@ impl Conduct {
                 [1, 2].into_iter().chain(5..said - 1).collect()
             }
             Self::Asks => vec![1, 2, 3, 4, 7, 8],
-            Self::AsksAndIsKilled => vec![1],
-            Self::StepsAwayElsewhere => vec![1, 2],
+            Self::AsksAndIsKilled | Self::StepsAwayElsewhere => vec![1, 2],
             Self::SteppedAwayBefore
             | Self::StepsAwayWhileFrozen
             | Self::ClosesWhileFrozen
