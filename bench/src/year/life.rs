@@ -8,7 +8,7 @@ use parlor_engine::companions::newcomers;
 use parlor_engine::mechanics::bots::Bots;
 use parlor_engine::opening::OpeningRequest;
 use parlor_engine::travel;
-use parlor_model::talks::room::TalkOptions;
+use parlor_model::talks::talk::TalkOptions;
 use parlor_model::{
     Account, AccountId, AccountRole, Clock, ConversationId, ConversationStatus, Dice, LineMarks,
     ManualClock, MessageId, OutboxRow, RunId, Session, Slug, SpeakerRole,

@@ -4,18 +4,18 @@ use super::{CrisisHelp, Pain, SentencePain};
 use chrono::{DateTime, Utc};
 use parlor_model::MessageId;
 use parlor_model::talks::care::{CareLevel, CareStretch, LineCare};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 
 impl CrisisHelp {
     /// These phrases as they apply to a line: for a story or for real life. A line that has raised an alarm is no longer
     /// fiction.
-    pub fn for_line(&self, line: &RoomLine) -> &Self {
+    pub fn for_line(&self, line: &TalkLine) -> &Self {
         let has_alarmed = line.crisis_care().is_some_and(|care| care.parts > 0);
         self.reading(!has_alarmed && line.changes.in_story.unwrap_or(self.is_story()))
     }
 
     /// The mark for a line on its own, without regard to earlier lines.
-    pub fn care_for(&self, line: &RoomLine) -> Option<LineCare> {
+    pub fn care_for(&self, line: &TalkLine) -> Option<LineCare> {
         self.for_line(line)
             .pain_of_sentence(&line.text, &[])?
             .care()

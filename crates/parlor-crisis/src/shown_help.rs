@@ -3,7 +3,7 @@
 
 use crate::{Crisis, CrisisHelp, CrisisLanguage, Danger};
 use parlor_model::SpeakerRole;
-use parlor_model::talks::room::{RoomLine, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, TalkLine};
 
 /// Where to get help, as shown to one reader.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -27,7 +27,7 @@ impl ShownHelp {
     pub fn with_line(
         help: Option<&CrisisHelp>,
         reader: SeatNumber,
-        line: &RoomLine,
+        line: &TalkLine,
     ) -> Option<Self> {
         let help = help.filter(|_| !line.changes.false_alarm && !line.changes.deleted)?;
         let emergency = line.crisis_care().and_then(|care| care.emergency);

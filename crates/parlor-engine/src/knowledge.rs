@@ -1,7 +1,7 @@
 //! Who knows something, since when and from whom, derived from the audiences of the lines that carry it.
 
 use chrono::{DateTime, Utc};
-use parlor_model::talks::room::NARRATOR;
+use parlor_model::talks::talk::NARRATOR;
 use parlor_model::{ConversationId, MessageId, Name};
 use std::collections::{HashMap, HashSet};
 

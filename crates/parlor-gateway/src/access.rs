@@ -26,7 +26,7 @@ use axum::http::request::Parts;
 use parlor_accounts::{AccountError, Auth, invalid_token};
 use parlor_model::people::account::AccountRole;
 use parlor_model::talks::plot::FactPoster;
-use parlor_model::talks::room::Room;
+use parlor_model::talks::talk::Talk;
 use parlor_ports::accounts::AccountStore;
 use parlor_ports::catalogue::CatalogueListing;
 use parlor_ports::keys::{KEY_SIGN, KeyRecord};
@@ -291,7 +291,7 @@ impl Viewer {
     }
 
     /// True if they may make something happen in a talk, given that they may enter its world.
-    pub(crate) fn may_narrate_in(&self, talk: &Room) -> bool {
+    pub(crate) fn may_narrate_in(&self, talk: &Talk) -> bool {
         self.account() == Some(talk.owner) || self.as_poster() > FactPoster::Visitor
     }
 

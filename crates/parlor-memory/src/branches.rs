@@ -3,7 +3,7 @@
 
 use chrono::{DateTime, Utc};
 use parlor_model::ConversationId;
-use parlor_model::talks::room::Room;
+use parlor_model::talks::talk::Talk;
 use parlor_ranking::{IndexedTalk, LineIndex};
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub(crate) struct RelatedTalks {
 }
 
 impl RelatedTalks {
-    pub(crate) fn of(room: &Room, indexes: &[Arc<LineIndex>]) -> Self {
+    pub(crate) fn of(room: &Talk, indexes: &[Arc<LineIndex>]) -> Self {
         let lines_of = |talk| indexes.iter().flat_map(move |index| index.lines_of(talk));
         let first: foldhash::HashSet<_> = lines_of(room.id)
             .take(FIRST_LINES)

@@ -5,7 +5,7 @@
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};
 use parlor_model::talks::plot::Playthrough;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::talks::withheld::WithheldReason;
 use parlor_model::{LineKey, LineOrigin, Slug};
 use parlor_ports::PortResult;
@@ -61,13 +61,13 @@ impl Forgetting {
 
     /// Returns true if the person whom the line is by, to or about has made the character forget
     /// it.
-    pub fn covers(&self, line: &RoomLine) -> bool {
+    pub fn covers(&self, line: &TalkLine) -> bool {
         self.covers_origin(line, LineOrigin::of(line))
     }
 
     /// Returns true if a line is excluded from every prompt, even in its own talk, because it was
     /// imported as hidden, was rejected by a filter, was removed from the notebook, or is a withheld answer.
-    pub(crate) fn hides(&self, line: &RoomLine) -> bool {
+    pub(crate) fn hides(&self, line: &TalkLine) -> bool {
         line.changes.hidden || self.is_removed(line) || self.is_withheld(line, LineKey::of_wording)
     }
 
@@ -75,7 +75,7 @@ impl Forgetting {
     /// the marks on the screen both follow from this.
     pub fn withholds(
         &self,
-        line: &RoomLine,
+        line: &TalkLine,
         asker: Option<Uuid>,
         playthrough: &Playthrough,
     ) -> Option<WithheldReason> {
@@ -96,23 +96,23 @@ impl Forgetting {
     }
 
     /// Like [`Self::hides`], and also true for an answer that drew on a deleted talk, or on a changed line of a story.
-    pub(crate) fn hides_from_recall(&self, line: &RoomLine) -> bool {
+    pub(crate) fn hides_from_recall(&self, line: &TalkLine) -> bool {
         self.hides(line) || self.is_withheld(line, LineKey::of_recalled_wording)
     }
 
-    fn is_removed(&self, line: &RoomLine) -> bool {
+    fn is_removed(&self, line: &TalkLine) -> bool {
         let key = LineKey::of(line.id, line.at);
         line.account
             .is_some_and(|person| self.hidden.contains(&(person, key)))
     }
 
-    fn is_withheld(&self, line: &RoomLine, key_of: fn(&RoomLine) -> LineKey) -> bool {
+    fn is_withheld(&self, line: &TalkLine, key_of: fn(&TalkLine) -> LineKey) -> bool {
         let keys = self.withheld.get(&line.at.timestamp_micros());
         keys.is_some_and(|keys| keys.contains(&key_of(line)))
     }
 
     /// Like [`Self::covers`], but checks the line that this one derives from.
-    pub(crate) fn covers_origin(&self, line: &RoomLine, origin: LineOrigin) -> bool {
+    pub(crate) fn covers_origin(&self, line: &TalkLine, origin: LineOrigin) -> bool {
         line.account.is_some_and(|person| {
             origin.at <= self.until(person) || self.hidden.contains(&(person, origin.key))
         })

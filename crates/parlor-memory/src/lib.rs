@@ -48,7 +48,7 @@ use self::summary::{DueSummary, Summaries};
 use crate::past_cache::{PastSource, off_thread};
 use crate::turn::{TalkHistory, TurnContext};
 use metrics::histogram;
-use parlor_model::talks::room::{Privacy, RoomLine};
+use parlor_model::talks::talk::{Privacy, TalkLine};
 use parlor_model::{ChatTask, HistoryMark, Name};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
@@ -300,7 +300,7 @@ impl TalkMemory {
         search: MemorySearch,
         context: &TurnContext<'_>,
         history: &TalkHistory,
-        in_sight: &[RoomLine],
+        in_sight: &[TalkLine],
         room: MemoryRoom,
         event: Option<&str>,
     ) -> PortResult<Arc<TurnRecall>> {
@@ -415,7 +415,7 @@ async fn first_room(
 }
 
 /// Returns the reason for a check-in, or else the last consecutive lines of another speaker, up to the one to answer.
-fn said_last(context: &TurnContext<'_>, lines: &[RoomLine]) -> String {
+fn said_last(context: &TurnContext<'_>, lines: &[TalkLine]) -> String {
     if let ChatTask::CheckIn(reason) = &context.turn.task {
         return reason.clone();
     }

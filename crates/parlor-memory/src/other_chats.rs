@@ -3,7 +3,7 @@
 use super::search::MemorySearch;
 use chrono::{DateTime, Utc};
 use foldhash::HashMap;
-use parlor_model::talks::room::TalkOptions;
+use parlor_model::talks::talk::TalkOptions;
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{AccountId, ConversationId, Name};
 use parlor_ports::PortResult;

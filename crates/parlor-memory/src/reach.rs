@@ -17,7 +17,7 @@ use crate::past_cache::{PastSnapshot, PastSource};
 use foldhash::HashMap;
 use parlor_engine::rooms::{Hearers, RoomRules};
 use parlor_model::talks::memory_source::MemorySource;
-use parlor_model::talks::room::{CHARACTER_SEAT, NARRATOR, Privacy, Room, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{CHARACTER_SEAT, NARRATOR, Privacy, SeatNumber, Talk, TalkLine};
 use parlor_model::text::likeness::NamesInTalk;
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{Name, SpeakerRole};
@@ -90,13 +90,13 @@ enum SourceKind {
 }
 
 struct OtherRoom {
-    room: Arc<Room>,
+    room: Arc<Talk>,
     character: SeatNumber,
     /// The current listeners' seats in that room, with `None` for a character who has no seat
     /// there.
     listeners: Vec<Option<SeatNumber>>,
     /// A copy of the room whose members have the names that they have in the current talk.
-    renamed: OnceCell<Room>,
+    renamed: OnceCell<Talk>,
 }
 
 pub(crate) struct MemoryReach<'a> {
@@ -169,7 +169,7 @@ impl<'a> MemoryReach<'a> {
         let line = &found.indexed.line;
         let account = line.account?;
         let here = &self.reading.search.current_talk.as_ref()?.room;
-        let in_room = |room: &Room| {
+        let in_room = |room: &Talk| {
             let member = room.person(account)?;
             Some(match room.earlier_persona(member.seat, line.at) {
                 Some(earlier) => (earlier.id, earlier.name.clone()),
@@ -245,7 +245,7 @@ impl<'a> MemoryReach<'a> {
 
     /// True if a line of the current talk would be in the history, were there room for it. A person who has had
     /// everything forgotten gets no summary of what they said before.
-    pub(crate) fn is_in_story(&self, current: &CurrentTalk, line: &RoomLine) -> bool {
+    pub(crate) fn is_in_story(&self, current: &CurrentTalk, line: &TalkLine) -> bool {
         let MemoryReading {
             search, forgetting, ..
         } = self.reading;
@@ -259,7 +259,7 @@ impl<'a> MemoryReach<'a> {
                 .is_none()
     }
 
-    fn is_known_here(&self, current: &CurrentTalk, line: &RoomLine) -> bool {
+    fn is_known_here(&self, current: &CurrentTalk, line: &TalkLine) -> bool {
         let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
         let listens = |person| self.reading.search.listeners.contains(&person);
         let is_shared = hearers(current).may_hear(line);
@@ -270,7 +270,7 @@ impl<'a> MemoryReach<'a> {
             && !is_gossip_about_absent
     }
 
-    fn is_known_from(&self, other: &OtherRoom, line: &RoomLine) -> bool {
+    fn is_known_from(&self, other: &OtherRoom, line: &TalkLine) -> bool {
         let search = &self.reading.search;
         let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
         let may_hear = match line.passes_on {
@@ -334,7 +334,7 @@ impl RecallScope for MemoryReach<'_> {
 
 impl SourceKind {
     /// Returns `None` for a separate room, and for one in which the character, or a person who is listening, has no seat.
-    fn of(search: &MemorySearch, room: Option<Arc<Room>>) -> Option<Self> {
+    fn of(search: &MemorySearch, room: Option<Arc<Talk>>) -> Option<Self> {
         let Some(room) = room else {
             return Some(Self::Chats);
         };
@@ -383,9 +383,9 @@ impl SourceKind {
 }
 
 impl OtherRoom {
-    fn renamed(&self, current: Option<&CurrentTalk>) -> &Room {
+    fn renamed(&self, current: Option<&CurrentTalk>) -> &Talk {
         self.renamed.get_or_init(|| {
-            let mut room = Room::clone(&self.room);
+            let mut room = Talk::clone(&self.room);
             match current {
                 Some(current) => RoomRules::name_as_in(&mut room, &current.room),
                 None => RoomRules::tell_apart(&mut room),

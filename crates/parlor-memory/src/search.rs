@@ -6,7 +6,7 @@ use crate::turn::{TalkHistory, TurnContext};
 use chrono::{DateTime, Utc};
 use parlor_crisis::CrisisHelp;
 use parlor_model::talks::plot::Playthrough;
-use parlor_model::talks::room::{Room, RoomCharacter, SeatNumber};
+use parlor_model::talks::talk::{RoomCharacter, SeatNumber, Talk};
 use parlor_model::{ConversationId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
@@ -41,7 +41,7 @@ pub(crate) struct MemorySearch {
 
 /// The talk in which the character is about to speak.
 pub(crate) struct CurrentTalk {
-    pub(crate) room: Room,
+    pub(crate) room: Talk,
     pub(crate) speaker: SeatNumber,
     pub(crate) character: Option<RoomCharacter>,
     pub(crate) audience: Vec<SeatNumber>,

@@ -10,8 +10,8 @@ use super::search::CurrentTalk;
 use super::summary::with_deeds;
 use crate::turn::TalkHistory;
 use foldhash::HashMap;
-use parlor_model::talks::room::{Room, RoomLine};
 use parlor_model::talks::story_date::{StoryCalendar, StoryDate};
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{MessageKind, Name};
 use parlor_ports::stories::StoryPoint;
 use parlor_ranking::StoryDigest;
@@ -89,7 +89,7 @@ struct StoryStep<'a> {
 
 enum StoryWords<'a> {
     Greeting(String),
-    Line(&'a RoomLine),
+    Line(&'a TalkLine),
 }
 
 impl StoryPlan {
@@ -235,7 +235,7 @@ fn hearing_of(current: &CurrentTalk, steps: &[StoryStep<'_>]) -> PromptStory {
 
 impl DueStory {
     fn of(
-        room: &Room,
+        room: &Talk,
         calendar: &StoryCalendar,
         base: Option<StoryPoint>,
         steps: &[StoryStep<'_>],
@@ -282,7 +282,7 @@ fn add_dates(lines: &mut [PromptLine], steps: &[StoryStep<'_>], calendar: &Story
 }
 
 impl StoryStep<'_> {
-    fn line(&self, room: &Room) -> PromptLine {
+    fn line(&self, room: &Talk) -> PromptLine {
         let text = match &self.words {
             StoryWords::Greeting(text) => text.clone(),
             StoryWords::Line(line) if line.whisper => {

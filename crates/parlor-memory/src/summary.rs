@@ -6,7 +6,7 @@ use crate::turn::chat_model;
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_model::talks::memory_source::MemorySource;
-use parlor_model::talks::room::{Room, RoomLine};
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{AnswerState, ConversationId, MessageKind};
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::store::PersonMemoryStore;
@@ -42,7 +42,7 @@ async fn until_cache_is_free(model: &dyn ChatModel, speaker: &Character) {
     }
 }
 
-fn is_pinned(room: &Room) -> bool {
+fn is_pinned(room: &Talk) -> bool {
     room.state.lines > UNPINNED_LINES
 }
 
@@ -84,7 +84,7 @@ impl Summaries {
     pub(crate) async fn pin(
         &self,
         world: &World,
-        room: &Room,
+        room: &Talk,
         of: &Acquaintance,
         first_in_sight: u32,
         memory: &mut PersonMemory,
@@ -212,7 +212,7 @@ impl Summaries {
     }
 }
 
-pub(crate) fn with_deeds(line: &RoomLine) -> String {
+pub(crate) fn with_deeds(line: &TalkLine) -> String {
     match line.changes.plot.deeds() {
         Some(deeds) => format!("{} (Action taken: {deeds})", line.text),
         None => line.text.clone(),

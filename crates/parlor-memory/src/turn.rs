@@ -2,7 +2,7 @@
 
 use parlor_engine::rooms::Hearers;
 use parlor_model::talks::plot::Playthrough;
-use parlor_model::talks::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
+use parlor_model::talks::talk::{RoomTurn, SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_model::text::likeness::look_alike;
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{LineCare, MessageId, Name, Session};
@@ -18,9 +18,9 @@ use uuid::Uuid;
 const GUARDED_CAST_MAX: usize = 200;
 
 pub struct TurnContext<'a> {
-    pub room: &'a Room,
+    pub room: &'a Talk,
     pub turn: &'a RoomTurn,
-    pub speaker: &'a RoomMember,
+    pub speaker: &'a TalkMember,
     pub me: Arc<Character>,
     /// The seats that can hear the turn, including the speaker's.
     pub audience: Vec<SeatNumber>,
@@ -30,7 +30,7 @@ pub struct TurnContext<'a> {
 pub struct TalkHistory {
     /// The latest lines, oldest first, and then the one to answer or continue. For a model, that one is put back into its
     /// place once the rules that look at the last line have been applied.
-    pub lines: Vec<RoomLine>,
+    pub lines: Vec<TalkLine>,
     /// The id of the line that is being written.
     pub answer: MessageId,
     /// The character does not know the lines with this order or a higher one.
@@ -92,7 +92,7 @@ impl TurnContext<'_> {
     }
 
     /// False for deleted lines, and for lines heard by an earlier character with the same slug.
-    pub fn is_own_memory(&self, line: &RoomLine) -> bool {
+    pub fn is_own_memory(&self, line: &TalkLine) -> bool {
         !line.changes.deleted && self.me.since.is_none_or(|since| since <= line.at)
     }
 
@@ -105,18 +105,18 @@ impl TurnContext<'_> {
 }
 
 /// A chat as its character sees it. `own_name` is the name of the owner's account.
-pub fn chat_for_prompts(session: &Session, me: &Character, own_name: Option<&str>) -> Room {
+pub fn chat_for_prompts(session: &Session, me: &Character, own_name: Option<&str>) -> Talk {
     // A person with the character's own name would be mistaken for it.
     let person = session.person_name(own_name);
     let person = person.filter(|name| !look_alike(name, &me.name));
-    Room::of_chat(session, me.name.clone(), person.unwrap_or(NAMELESS).into())
+    Talk::of_chat(session, me.name.clone(), person.unwrap_or(NAMELESS).into())
 }
 
 /// The character in a seat, under the name that they have there.
 pub fn character_at(
     runtime: &WorldRuntime,
-    room: &Room,
-    member: &RoomMember,
+    room: &Talk,
+    member: &TalkMember,
 ) -> Option<Arc<Character>> {
     let mut me = runtime.engine.rooms()?.character(room, member)?.clone();
     if me.name != member.name {

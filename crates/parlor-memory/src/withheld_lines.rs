@@ -5,7 +5,7 @@ use crate::parts::MemoryParts;
 use crate::turn::{character_at, chat_model};
 use parlor_engine::rooms::Hearers;
 use parlor_model::LineKey;
-use parlor_model::talks::room::{NamedRoomLine, Room, RoomLine};
+use parlor_model::talks::talk::{NamedTalkLine, Talk, TalkLine};
 use parlor_model::talks::withheld::WithheldReason;
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
@@ -15,9 +15,9 @@ use uuid::Uuid;
 /// For each line, why one of the characters who heard it doesn't have it when it answers `reader`.
 pub async fn withheld_reasons(
     parts: &MemoryParts,
-    talk: &Room,
+    talk: &Talk,
     reader: Uuid,
-    lines: &[NamedRoomLine],
+    lines: &[NamedTalkLine],
 ) -> PortResult<Vec<Option<WithheldReason>>> {
     let store = &**parts.store();
     let playthrough = parts
@@ -46,7 +46,7 @@ pub async fn withheld_reasons(
             character_at(runtime, talk, member).is_some_and(|me| chat_model(runtime, &me).is_some())
         });
 
-        for (reason, NamedRoomLine { line, .. }) in reasons.iter_mut().zip(lines) {
+        for (reason, NamedTalkLine { line, .. }) in reasons.iter_mut().zip(lines) {
             if reason.is_none() && !line.changes.deleted && line.audience.contains(&member.seat) {
                 let is_private = has_model && hearers.lack_unshared(line);
                 *reason = forgetting
@@ -61,9 +61,9 @@ pub async fn withheld_reasons(
 /// Undoes this person's removal of a line from their notebooks. A correction of it stays, as an entry of its own.
 pub async fn return_to_notebooks(
     store: &dyn PersonMemoryStore,
-    talk: &Room,
+    talk: &Talk,
     person: Uuid,
-    line: &RoomLine,
+    line: &TalkLine,
 ) -> PortResult<()> {
     let key = LineKey::of(line.id, line.at);
     for of in Acquaintance::all_in(talk)

@@ -10,7 +10,7 @@ use crate::parts::MemoryParts;
 use crate::past_cache::off_thread;
 use crate::reach::people_in;
 use crate::search::{ROOMS_MAX, all_sources};
-use parlor_model::talks::room::{Room, RoomLine};
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
@@ -25,8 +25,8 @@ use std::sync::Arc;
 /// Withholds the answers that drew on a line whose text is replaced by `replacement`, or deleted if that is empty.
 pub async fn withhold_for_line(
     parts: &MemoryParts,
-    talk: &Room,
-    line: &RoomLine,
+    talk: &Talk,
+    line: &TalkLine,
     replacement: &str,
 ) -> PortResult<()> {
     let taken_back = TakenBack::Lines(vec![TakenBackLine::of(line, replacement)]);
@@ -48,7 +48,7 @@ pub async fn withhold(
     parts: &MemoryParts,
     of: &Acquaintance,
     taken_back: TakenBack,
-    said_in: Option<&Room>,
+    said_in: Option<&Talk>,
 ) -> PortResult<()> {
     let store = &**parts.store();
     if let (TakenBack::Talk(_), Some(talk)) = (&taken_back, said_in)
@@ -61,7 +61,7 @@ pub async fn withhold(
     let recalls_other_talks = world
         .as_ref()
         .is_none_or(|world| world.memory.people == PeopleMemory::Always);
-    let is_solo_story = |talk: &Room| {
+    let is_solo_story = |talk: &Talk| {
         world
             .as_ref()
             .is_some_and(|world| world.is_solo_story(talk))
@@ -111,7 +111,7 @@ pub async fn withhold(
 async fn has_talked_elsewhere_since(
     store: &dyn PersonMemoryStore,
     of: &Acquaintance,
-    talk: &Room,
+    talk: &Talk,
 ) -> PortResult<bool> {
     let kind = if talk.is_chat() {
         TalkKind::Chat
@@ -145,7 +145,7 @@ async fn echoing_answers(
     world: Option<Arc<World>>,
     of: &Acquaintance,
     taken_back: TakenBack,
-    said_in: Option<&Room>,
+    said_in: Option<&Talk>,
 ) -> PortResult<Vec<EchoingAnswer>> {
     let store = &**parts.store();
     let members = said_in.iter().flat_map(|talk| &talk.members);
@@ -186,7 +186,7 @@ async fn echoing_answers(
 /// The members' names, and the descriptions of their personas if only single lines are taken back.
 async fn names_and_personas(
     store: &dyn PersonMemoryStore,
-    talk: &Room,
+    talk: &Talk,
     taken_back: &TakenBack,
 ) -> PortResult<Vec<String>> {
     let mut texts = Vec::new();
@@ -218,9 +218,9 @@ async fn names_and_personas(
 async fn find_talk(
     store: &dyn PersonMemoryStore,
     talk: ConversationId,
-) -> PortResult<Option<Room>> {
+) -> PortResult<Option<Talk>> {
     match store.session(talk).await? {
-        Some(chat) => Ok(Some(Room::of_chat(&chat, "".into(), "".into()))),
+        Some(chat) => Ok(Some(Talk::of_chat(&chat, "".into(), "".into()))),
         None => store.room(talk).await,
     }
 }

@@ -4,7 +4,7 @@ use super::branches::RelatedTalks;
 use super::forgetting::Forgetting;
 use super::search::MemorySearch;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, LineChanges, LineKey, SessionLine, SpeakerRole};
 use parlor_ports::memories::PersonMemory;
 use parlor_ranking::LineIndex;
@@ -52,7 +52,7 @@ pub(crate) fn written_index(
     index
 }
 
-fn as_line(person: Uuid, key: LineKey, at: DateTime<Utc>, text: &str) -> RoomLine {
+fn as_line(person: Uuid, key: LineKey, at: DateTime<Utc>, text: &str) -> TalkLine {
     let line = SessionLine {
         id: key.id_at(at),
         order: 1,
@@ -63,5 +63,5 @@ fn as_line(person: Uuid, key: LineKey, at: DateTime<Utc>, text: &str) -> RoomLin
         changes: LineChanges::default(),
         care: None,
     };
-    RoomLine::of_chat(line, person)
+    TalkLine::of_chat(line, person)
 }

@@ -4,7 +4,7 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::talks::room::{Room, RoomCharacter, RoomLine, SeatNumber, TalkOptions};
+use parlor_model::talks::talk::{RoomCharacter, SeatNumber, Talk, TalkLine, TalkOptions};
 use parlor_model::{ConversationId, Session, Slug};
 use uuid::Uuid;
 
@@ -19,7 +19,7 @@ pub struct Acquaintance {
 
 impl Acquaintance {
     /// Each person who is or was in a talk, with each of its characters.
-    pub fn all_in(talk: &Room) -> Vec<Self> {
+    pub fn all_in(talk: &Talk) -> Vec<Self> {
         let mut all = Vec::new();
         for owner in talk.members.iter().filter_map(|member| member.account) {
             let characters = talk.members.iter().filter_map(|one| one.character.as_ref());
@@ -160,5 +160,5 @@ pub trait Memories: Send + Sync {
     async fn room_characters(&self, person: Uuid) -> PortResult<Vec<(Slug, RoomCharacter)>>;
 
     /// The latest lines of a room that match, oldest first, without their other versions.
-    async fn heard_lines(&self, filter: &HeardLineFilter) -> PortResult<Vec<RoomLine>>;
+    async fn heard_lines(&self, filter: &HeardLineFilter) -> PortResult<Vec<TalkLine>>;
 }

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::talks::memory_source::MemorySource;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, LineKey, MessageId, Slug};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -32,7 +32,7 @@ pub struct NotebookMark {
 impl NotebookMark {
     /// Keeps an answer out of prompts, because it drew on a line that was taken back. A new version of the answer is not
     /// affected. The notebook doesn't show such a mark.
-    pub fn withholding(answer: &RoomLine) -> Self {
+    pub fn withholding(answer: &TalkLine) -> Self {
         Self {
             key: LineKey::of_wording(answer),
             talk: None,
@@ -44,7 +44,7 @@ impl NotebookMark {
     }
 
     /// Like [`Self::withholding`], but the answer stays in the history of its own talk.
-    pub fn withholding_from_recall(answer: &RoomLine) -> Self {
+    pub fn withholding_from_recall(answer: &TalkLine) -> Self {
         Self {
             key: LineKey::of_recalled_wording(answer),
             ..Self::withholding(answer)

@@ -8,7 +8,7 @@ use crate::memories::Acquaintance;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, Slug, TalkKind};
 use uuid::Uuid;
 
@@ -67,7 +67,7 @@ pub trait PastLines: Send + Sync {
         &self,
         kind: TalkKind,
         ranges: &[LineRange],
-    ) -> PortResult<Vec<(ConversationId, RoomLine)>>;
+    ) -> PortResult<Vec<(ConversationId, TalkLine)>>;
 
     /// At least as many bytes as the texts of those lines have.
     async fn past_bytes(&self, kind: TalkKind, ranges: &[LineRange]) -> PortResult<u64>;

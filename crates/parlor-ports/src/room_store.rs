@@ -1,14 +1,14 @@
 //! Where rooms are stored. Part of the store; like sessions, they appear in no list, search or live view of a world.
 //!
 //! Deleting an account deletes its rooms. Other rooms lose its member and the lines that name it as
-//! [`RoomLine::account`] and a title that it gave ([`Room::forget_title_by`]), and their revision is incremented.
+//! [`TalkLine::account`] and a title that it gave ([`Talk::forget_title_by`]), and their revision is incremented.
 
 use crate::error::PortResult;
 use crate::session_edits::SessionState;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::talks::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_model::{ConversationId, MessageId};
 use std::ops::RangeInclusive;
 use uuid::Uuid;
@@ -18,7 +18,7 @@ pub const PIECE_LINES: u32 = 200;
 const PIECE_BYTES: u32 = 512 << 10;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct RoomLineFilter {
+pub struct TalkLineFilter {
     pub room: ConversationId,
     /// Only those with this seat in their audience.
     pub heard_by: Option<SeatNumber>,
@@ -35,7 +35,7 @@ pub struct RoomLineFilter {
     pub bytes_max: Option<u32>,
 }
 
-impl RoomLineFilter {
+impl TalkLineFilter {
     /// The first lines of a room.
     pub fn first(room: ConversationId, limit: u32) -> Self {
         Self {
@@ -89,13 +89,13 @@ impl RoomLineFilter {
 /// A room and the lines to write with it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RoomCommit {
-    pub room: Room,
-    pub lines: Vec<RoomLine>,
+    pub room: Talk,
+    pub lines: Vec<TalkLine>,
 }
 
 impl RoomCommit {
     /// The members to write: all of them for a new room, and none for an existing one.
-    pub fn new_members(&self) -> &[RoomMember] {
+    pub fn new_members(&self) -> &[TalkMember] {
         match self.room.revision {
             1 => &self.room.members,
             _ => &[],
@@ -109,40 +109,40 @@ impl RoomCommit {
 pub trait RoomStore: Send + Sync {
     /// Writes a room, the given members and the given lines in one transaction, if its revision is one more than the
     /// stored one (1 for a new room). Returns false and writes nothing otherwise, or if the room already has a line
-    /// with a new line's id. A line with [`RoomLine::changes`] is not new: it replaces the line with its id, whose
-    /// text is erased from the files. The room's characters then lose those summaries of its [`RoomLine::account`]
+    /// with a new line's id. A line with [`TalkLine::changes`] is not new: it replaces the line with its id, whose
+    /// text is erased from the files. The room's characters then lose those summaries of its [`TalkLine::account`]
     /// that cover it. A note is replaced in a commit without lines, and is then erased too.
     ///
     /// # Errors
     /// Retryable if the store is unavailable; either everything or nothing was written.
     async fn commit_room(
         &self,
-        room: &Room,
-        members: &[&RoomMember],
-        lines: &[RoomLine],
+        room: &Talk,
+        members: &[&TalkMember],
+        lines: &[TalkLine],
     ) -> PortResult<bool>;
 
     /// Like [`Self::commit_room`] for several rooms in one transaction: all are written, or none.
     async fn commit_rooms(&self, commits: Vec<RoomCommit>) -> PortResult<bool>;
 
     /// Turns the session with this room's id and owner into the room, whose revision is 1, in one transaction. Its
-    /// lines become [`RoomLine::of_chat`], and its events that wait in the outbox are dropped. Summaries and pending
+    /// lines become [`TalkLine::of_chat`], and its events that wait in the outbox are dropped. Summaries and pending
     /// deliveries stay, and webhooks are told nothing. Returns false and does nothing unless the session still has the
     /// `lines` and `changes` of `seen`.
-    async fn chat_to_room(&self, room: &Room, seen: SessionState) -> PortResult<bool>;
+    async fn chat_to_room(&self, room: &Talk, seen: SessionState) -> PortResult<bool>;
 
     /// Writes a new room with lines that were said earlier, in one transaction. Webhooks are told nothing. Returns false
     /// and writes nothing if the room exists.
     async fn import_room(&self, new: RoomCommit) -> PortResult<bool>;
 
     /// One room with all its members.
-    async fn room(&self, id: ConversationId) -> PortResult<Option<Room>>;
+    async fn room(&self, id: ConversationId) -> PortResult<Option<Talk>>;
 
     /// The rooms in which a person has a seat, most recently active first.
-    async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>>;
+    async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Talk>>;
 
     /// The ids of the rooms that name a person who has no seat there, newest first. These include other people's
-    /// branches, which must not be revealed to the person, so check [`Room::is_known_to`].
+    /// branches, which must not be revealed to the person, so check [`Talk::is_known_to`].
     async fn rooms_without_seat(&self, account: Uuid) -> PortResult<Vec<ConversationId>>;
 
     /// The rooms that name a person, with or without a seat, and have a line with this id. Each is returned with that
@@ -151,7 +151,7 @@ pub trait RoomStore: Send + Sync {
         &self,
         account: Uuid,
         line: MessageId,
-    ) -> PortResult<Vec<(Room, RoomLine)>>;
+    ) -> PortResult<Vec<(Talk, TalkLine)>>;
 
     /// The revisions of rooms, in any order; those that are gone are left out.
     async fn room_revisions(
@@ -160,9 +160,9 @@ pub trait RoomStore: Send + Sync {
     ) -> PortResult<Vec<(ConversationId, u32)>>;
 
     /// Lines of a room, oldest first.
-    async fn room_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<RoomLine>>;
+    async fn room_lines(&self, filter: TalkLineFilter) -> PortResult<Vec<TalkLine>>;
 
-    async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<RoomLine>>;
+    async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<TalkLine>>;
 
     /// Deletes a room with all its lines, and its characters' summaries of the people who have any there.
     async fn delete_room(&self, id: ConversationId) -> PortResult<()>;

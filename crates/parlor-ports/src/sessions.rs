@@ -7,11 +7,11 @@
 
 use crate::error::PortResult;
 use crate::page::{Cursor, Page};
-use crate::room_store::RoomLineFilter;
+use crate::room_store::TalkLineFilter;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::talks::room::TalkChange;
+use parlor_model::talks::talk::TalkChange;
 use parlor_model::{
     ConversationId, EventBody, LineChanges, LineMarks, MessageId, OutboxRow, Session, SessionLine,
     Slug, SpeakerRole,
@@ -121,7 +121,7 @@ pub trait Sessions: Send + Sync {
 
     /// The lines of a session that match a filter, oldest first. A session has no seats and no gossip, so the filter's
     /// conditions on those are ignored.
-    async fn matching_session_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<SessionLine>>;
+    async fn matching_session_lines(&self, filter: TalkLineFilter) -> PortResult<Vec<SessionLine>>;
 
     /// Like [`Self::lines_since`], but with only the first 1,000 characters of each text, and without other versions.
     async fn line_beginnings_since(

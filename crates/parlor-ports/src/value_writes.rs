@@ -11,7 +11,7 @@ use crate::sessions::{AppendResult, NewLine};
 use async_trait::async_trait;
 use parlor_macros::delegable;
 use parlor_model::talks::plot::{BrokenBound, ValueMap, ValueRules};
-use parlor_model::talks::room::RoomMember;
+use parlor_model::talks::talk::TalkMember;
 
 /// The result of a write. If it would break a bound, nothing is written.
 pub type Bounded<T> = Result<T, BrokenBound>;
@@ -55,7 +55,7 @@ pub trait ValueWrites: Send + Sync {
     async fn commit_with_values(
         &self,
         commits: Vec<RoomCommit>,
-        members: Vec<RoomMember>,
+        members: Vec<TalkMember>,
         rules: &ValueRules,
     ) -> PortResult<Bounded<bool>>;
 

@@ -12,7 +12,7 @@ use foldhash::{HashMap, HashSet};
 use parlor_model::LineKey;
 use parlor_model::conversations::conversation::SpeakerRole;
 use parlor_model::id::ConversationId;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 
 /// If no more uncommon words than this are taken back, repeating any one of them counts. Among more, some would be
 /// repeated by chance.
@@ -45,7 +45,7 @@ impl GivenWords {
 /// An answer that drew on what is taken back.
 #[derive(Debug, Clone)]
 pub struct EchoingAnswer {
-    pub line: RoomLine,
+    pub line: TalkLine,
     pub talk: ConversationId,
     /// False if the answer can only have recalled the words from another talk.
     pub shares_talk: bool,
@@ -121,7 +121,7 @@ pub struct EchoSearch<'a> {
     pub taken_back: &'a TakenBack,
     pub given: &'a GivenWords,
     /// Returns true for a line that is already excluded from prompts.
-    pub is_gone: &'a dyn Fn(&RoomLine) -> bool,
+    pub is_gone: &'a dyn Fn(&TalkLine) -> bool,
 }
 
 impl<'a> EchoSearch<'a> {

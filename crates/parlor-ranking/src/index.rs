@@ -10,7 +10,7 @@ use foldhash::HashMap;
 use parlor_crisis::CrisisHelp;
 use parlor_model::conversations::conversation::SpeakerRole;
 use parlor_model::id::{ConversationId, MessageId};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{LineKey, LineOrigin};
 use std::sync::{Arc, OnceLock};
 
@@ -42,7 +42,7 @@ pub(super) struct Posting {
 
 #[derive(Debug, Clone)]
 pub struct IndexedLine {
-    pub line: RoomLine,
+    pub line: TalkLine,
     pub key: LineKey,
     /// For a character's line, the person's line that it answers. For gossip, the line that was
     /// originally passed on.
@@ -201,7 +201,7 @@ impl LineIndex {
     pub fn append(
         &mut self,
         phrases: &CrisisHelp,
-        lines: impl IntoIterator<Item = (ConversationId, RoomLine)>,
+        lines: impl IntoIterator<Item = (ConversationId, TalkLine)>,
     ) {
         let mut known_terms = TermCache::default();
         let sorted = self.by_time.len().saturating_sub(1);
@@ -225,7 +225,7 @@ impl LineIndex {
         phrases: &CrisisHelp,
         known_terms: &mut TermCache,
         talk: usize,
-        line: RoomLine,
+        line: TalkLine,
     ) {
         let slot = self.lines.len() as Slot;
         let place = self.talks[talk].slots.len() as u32;
@@ -295,7 +295,7 @@ impl LineIndex {
 
     /// If `last` completes a sentence about a crisis that spans several lines, excludes the
     /// sentence's first line and everything after it from recall.
-    fn withhold_earlier_parts(&mut self, talk: usize, last: &RoomLine) {
+    fn withhold_earlier_parts(&mut self, talk: usize, last: &TalkLine) {
         let mut parts = last.crisis_care().map_or(0, |care| care.parts);
         for slot in self.talks[talk].slots.iter().rev() {
             let Some(earlier) = self.lines[*slot as usize].as_mut().filter(|_| parts > 1) else {
@@ -323,7 +323,7 @@ impl LineIndex {
     }
 
     /// Records the next line of a talk. Returns false if a crisis excludes it from recall.
-    fn note(&mut self, talk: usize, line: &RoomLine, is_painful: bool) -> bool {
+    fn note(&mut self, talk: usize, line: &TalkLine, is_painful: bool) -> bool {
         let talk = &mut self.talks[talk];
         if line.role == SpeakerRole::User && !line.changes.deleted {
             talk.first_said.get_or_insert(LineKey::of(line.id, line.at));
@@ -361,7 +361,7 @@ impl LineIndex {
     /// Removes a talk's indexed lines, starting at the first that differs from `lines`, and leaves
     /// in `lines` only those that must now be appended. A new version of the last answer therefore
     /// reindexes one line, not the whole talk.
-    pub fn drop_changed(&mut self, talk: ConversationId, lines: &mut Vec<RoomLine>) {
+    pub fn drop_changed(&mut self, talk: ConversationId, lines: &mut Vec<TalkLine>) {
         let Some(&number) = self.talk_numbers.get(&talk) else {
             return;
         };

@@ -9,7 +9,7 @@ use parlor_model::LineOrigin;
 use parlor_model::conversations::conversation::SpeakerRole;
 use parlor_model::id::MessageId;
 use parlor_model::talks::care::GENTLE_LINES;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::text::words;
 use std::hash::BuildHasher;
 use std::sync::OnceLock;
@@ -24,7 +24,7 @@ pub fn is_recallable(phrases: &CrisisHelp, text: &str) -> bool {
 }
 
 /// True if a line speaks of a danger, or did so before it was edited.
-pub(crate) fn tells_of_crisis(phrases: &CrisisHelp, line: &RoomLine) -> bool {
+pub(crate) fn tells_of_crisis(phrases: &CrisisHelp, line: &TalkLine) -> bool {
     line.crisis_care().is_some_and(|care| care.parts > 0)
         || !is_recallable(phrases.for_line(line), &line.text)
 }
@@ -48,7 +48,7 @@ pub(crate) struct TalkSoFar {
 impl TalkSoFar {
     /// Records the next line. Returns false for a line that is protected because of a crisis, and for an answer to a
     /// line that is unknown or deleted.
-    pub(crate) fn note(&mut self, line: &RoomLine, is_painful: bool) -> bool {
+    pub(crate) fn note(&mut self, line: &TalkLine, is_painful: bool) -> bool {
         let person = person_of(line);
         let is_marked = is_painful || line.crisis_care().is_some();
         if line.is_narration() {
@@ -87,7 +87,7 @@ impl TalkSoFar {
     }
 
     /// The line that a character's next line answers, if that one may be recalled.
-    pub(crate) fn answered_by(&self, line: &RoomLine) -> Option<LineOrigin> {
+    pub(crate) fn answered_by(&self, line: &TalkLine) -> Option<LineOrigin> {
         let person = person_of(line).filter(|_| line.role == SpeakerRole::Ai)?;
         let latest = self.plain.iter().find(|(other, _)| *other == person);
         latest.map(|(_, line)| *line)
@@ -95,7 +95,7 @@ impl TalkSoFar {
 }
 
 /// The person who said it or whom it answers.
-fn person_of(line: &RoomLine) -> Option<Uuid> {
+fn person_of(line: &TalkLine) -> Option<Uuid> {
     line.account
         .filter(|_| line.passes_on.is_none() && !line.is_narration())
 }

@@ -5,8 +5,8 @@ use super::respelling::is_respelling;
 use parlor_model::conversations::conversation::SpeakerRole;
 use parlor_model::id::ConversationId;
 use parlor_model::talks::care::CareLevel;
-use parlor_model::talks::room::RoomLine;
 use parlor_model::talks::session::LineEdit;
+use parlor_model::talks::talk::TalkLine;
 use siphasher::sip128::{Hasher128, SipHasher13};
 use std::hash::Hasher;
 use uuid::Uuid;
@@ -83,7 +83,7 @@ fn text_digest(text: &str) -> u128 {
 
 /// The edit that gives a line a new text and leaves its summaries in place. After a correction of spelling, they still count as
 /// written from it.
-pub fn amendment(line: &RoomLine, text: String) -> LineEdit {
+pub fn amendment(line: &TalkLine, text: String) -> LineEdit {
     let digest = if is_respelling(&line.text, &text) {
         line.changes
             .amended

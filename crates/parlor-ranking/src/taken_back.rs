@@ -9,7 +9,7 @@ use parlor_cards::with_names;
 use parlor_model::LineKey;
 use parlor_model::id::ConversationId;
 use parlor_model::talks::persona::Persona;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::text::words::{
     self, Word, ends_sentence, ends_sentence_or_row, is_dense, is_filler,
 };
@@ -82,7 +82,7 @@ pub(super) struct LostWord {
 }
 
 impl TakenBackLine {
-    pub fn of(line: &RoomLine, replacement: &str) -> Self {
+    pub fn of(line: &TalkLine, replacement: &str) -> Self {
         Self {
             key: LineKey::of(line.id, line.at),
             at: line.at,

@@ -2,7 +2,7 @@ use super::*;
 use chrono::{DateTime, TimeDelta};
 use parlor_crisis::CrisisHelp;
 use parlor_model::conversations::conversation::SpeakerRole::{self, Ai, User};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine};
 use uuid::Uuid;
 
@@ -18,7 +18,7 @@ fn talk(number: u128) -> ConversationId {
     ConversationId(Uuid::from_u128(number))
 }
 
-fn line(order: u32, role: SpeakerRole, text: &str) -> RoomLine {
+fn line(order: u32, role: SpeakerRole, text: &str) -> TalkLine {
     let line = SessionLine {
         id: MessageId(Uuid::from_u128(u128::from(order) << 64)),
         order,
@@ -29,7 +29,7 @@ fn line(order: u32, role: SpeakerRole, text: &str) -> RoomLine {
         changes: LineChanges::default(),
         care: None,
     };
-    RoomLine::of_chat(line, Uuid::nil())
+    TalkLine::of_chat(line, Uuid::nil())
 }
 
 /// Builds an index from lines that are each given with the number of their chat.
@@ -345,9 +345,9 @@ fn narration_that_shares_a_name_with_a_line_is_not_an_echo() {
     let asked = "Have you seen Brannock?";
     let mut index = index_of(&[(1, User, asked), (1, Ai, "Not today.")]);
     let third = line(3, Ai, "Brannock has sailed away.");
-    let event = RoomLine {
+    let event = TalkLine {
         order: third.order,
-        ..RoomLine::narration(third.id, third.text, third.at)
+        ..TalkLine::narration(third.id, third.text, third.at)
     };
     index.append(&CrisisHelp::default(), [(talk(1), event)]);
 

@@ -7,7 +7,7 @@ use crate::talk::port::TalkPort;
 use crate::talk::turn::TurnNews;
 use crate::talk::visitor::Visitor;
 use async_trait::async_trait;
-use parlor_model::talks::room::TalkSetup;
+use parlor_model::talks::talk::TalkSetup;
 use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, Slug};
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::error::PortResult;

@@ -1,7 +1,7 @@
 //! What people ask of rooms.
 
 use chrono::{DateTime, Utc};
-use parlor_model::talks::room::{RoomCharacter, SeatNumber, TalkChange, TalkSetup};
+use parlor_model::talks::talk::{RoomCharacter, SeatNumber, TalkChange, TalkSetup};
 use parlor_model::{MessageId, Name, Slug};
 use uuid::Uuid;
 

@@ -4,7 +4,7 @@
 use crate::watchers::Watchers;
 use parking_lot::RwLock;
 use parlor_model::Slug;
-use parlor_model::talks::room::Room;
+use parlor_model::talks::talk::Talk;
 use parlor_world::World;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -68,7 +68,7 @@ impl Worlds {
     }
 
     /// The world in which this talk can go on, unless it has to wait for a closed one.
-    pub fn hosting(&self, talk: &Room) -> Option<Arc<World>> {
+    pub fn hosting(&self, talk: &Talk) -> Option<Arc<World>> {
         self.get(&talk.world).filter(|world| world.hosts(talk))
     }
 

@@ -8,7 +8,7 @@ use parlor_model::people::check_in::CheckIn;
 use parlor_model::retention::RetentionState;
 use parlor_model::talks::care::{CareStretch, LineCare};
 use parlor_model::talks::plot::{Playthrough, PostedFact};
-use parlor_model::talks::room::{RoomLine, RoomMember, RoomState, TalkOptions};
+use parlor_model::talks::talk::{TalkLine, TalkMember, TalkOptions, TalkState};
 use parlor_model::{
     AccountId, Activity, ConversationId, ConversationKind, ConversationStatus, Difficulty,
     LatencyBreakdown, LineChanges, LineKey, MessageId, MessageKind, Mood, Move, MoveState, MovedBy,
@@ -185,6 +185,6 @@ decode_columns! {
     Vec<PastConversation> => |column| Ok(PastConversation::from_bytes(&column.bytes()?));
 
     CareStretch, CheckIn, LineCare, RecoveryRecord, RetentionState, RoleReport, Topic => |column| column.json();
-    Move, Playthrough, PostedFact, RoomLine, RoomState, Vec<(String, String)>, WorldOutline => |column| column.json();
-    LineChanges, ConversationDetails, TalkOptions, Vec<ConversationId>, Vec<RoomMember> => |column| column.json_or_default();
+    Move, Playthrough, PostedFact, TalkLine, TalkState, Vec<(String, String)>, WorldOutline => |column| column.json();
+    LineChanges, ConversationDetails, TalkOptions, Vec<ConversationId>, Vec<TalkMember> => |column| column.json_or_default();
 }

@@ -10,12 +10,12 @@ use chrono::{DateTime, Utc};
 use parlor_engine::rooms::RoomRules;
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::people::check_in::LATE_MAX;
-use parlor_model::talks::room::{CHARACTER_SEAT, PERSON_SEAT, Room, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{CHARACTER_SEAT, PERSON_SEAT, SeatNumber, Talk, TalkLine};
 use parlor_model::{AccountId, ConversationStatus, MessageId, Session};
 use parlor_ports::PortResult;
 use parlor_ports::check_ins::KeptCheckIn;
 use parlor_ports::memories::Acquaintance;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::sessions::SessionFilter;
 use parlor_ports::store::TalkStore;
 use parlor_services::rooms::ROOMS_LISTED_MAX;
@@ -42,7 +42,7 @@ pub struct CheckInWatch {
 enum SharedTalk {
     Chat(Box<Session>),
     Room {
-        room: Box<Room>,
+        room: Box<Talk>,
         character: SeatNumber,
         person: SeatNumber,
     },
@@ -181,7 +181,7 @@ impl SharedTalk {
                 let after = session.lines.saturating_sub(UNANSWERED_MAX);
                 let lines = store.session_lines(session.id, after, UNANSWERED_MAX);
                 let lines = lines.await?.into_iter();
-                let lines = Vec::from_iter(lines.map(|one| RoomLine::of_chat(one, session.owner)));
+                let lines = Vec::from_iter(lines.map(|one| TalkLine::of_chat(one, session.owner)));
                 Ok(unanswered(&lines, CHARACTER_SEAT, PERSON_SEAT))
             }
             Self::Room {
@@ -189,7 +189,7 @@ impl SharedTalk {
                 character,
                 person,
             } => {
-                let latest = RoomLineFilter::latest_of(room.id, *person, ROOM_LINES_MAX);
+                let latest = TalkLineFilter::latest_of(room.id, *person, ROOM_LINES_MAX);
                 let lines = store.room_lines(latest.in_pieces()).await?;
                 Ok(unanswered(&lines, *character, *person))
             }
@@ -197,8 +197,8 @@ impl SharedTalk {
     }
 }
 
-fn unanswered(lines: &[RoomLine], character: SeatNumber, person: SeatNumber) -> usize {
+fn unanswered(lines: &[TalkLine], character: SeatNumber, person: SeatNumber) -> usize {
     let since = lines.iter().rev().take_while(|line| line.seat != person);
-    let is_to_them = |line: &&RoomLine| line.seat == character && line.to.contains(&person);
+    let is_to_them = |line: &&TalkLine| line.seat == character && line.to.contains(&person);
     since.filter(is_to_them).count()
 }

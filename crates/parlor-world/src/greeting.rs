@@ -5,9 +5,9 @@ use chrono::{DateTime, FixedOffset, Utc};
 use parlor_cards::{MacroAllowance, MacroValues, SharedMacros, with_names};
 use parlor_model::process::dice::Dice;
 use parlor_model::talks::branch::TalkLineage;
-use parlor_model::talks::room::{Room, SeatNumber};
 use parlor_model::talks::session::Session;
 use parlor_model::talks::story_date::StoryDate;
+use parlor_model::talks::talk::{SeatNumber, Talk};
 use parlor_model::talks::talk_options::{GREETING_BYTES_MAX, Greeter, TalkOptions};
 use parlor_model::text::name::Name;
 use parlor_model::text::nameless::{NAMELESS, said_to};
@@ -113,7 +113,7 @@ impl World {
 
     /// The first character in a talk, whose greeting opens it. `None` if the person joined in, because they are not
     /// greeted then, and if the talk was imported.
-    pub fn greeter_in(&self, room: &Room) -> Option<(SeatNumber, &Character)> {
+    pub fn greeter_in(&self, room: &Talk) -> Option<(SeatNumber, &Character)> {
         let first = room.members.iter().find(|member| !member.is_person());
         let first = first.filter(|_| !room.state.joined_in && !room.state.options.is_imported)?;
         let character = self.character(&first.character.as_ref()?.slug)?;
@@ -121,7 +121,7 @@ impl World {
     }
 
     /// The greeting that [`Self::greeter_in`] says to the owner, with the greeter's seat. It is not stored as a line.
-    pub fn greeting_in(&self, room: &Room) -> Option<(SeatNumber, String)> {
+    pub fn greeting_in(&self, room: &Talk) -> Option<(SeatNumber, String)> {
         let (seat, character) = self.greeter_in(room)?;
         let owner = room.person(room.owner)?.name.clone();
         let moment = GreetingMoment::of(&room.lineage(), &room.state.options, Some(self));
@@ -130,7 +130,7 @@ impl World {
     }
 
     /// The variables that a talk's greeting sets, if the character at `seat` said it.
-    pub fn greeting_variables(&self, room: &Room, seat: SeatNumber) -> Option<Arc<SharedMacros>> {
+    pub fn greeting_variables(&self, room: &Talk, seat: SeatNumber) -> Option<Arc<SharedMacros>> {
         let (_, character) = self
             .greeter_in(room)
             .filter(|(greeter, _)| *greeter == seat)?;

@@ -48,7 +48,7 @@ use parlor_model::conversations::topic::Topic;
 use parlor_model::retention::Retention;
 use parlor_model::steps::injected_fault::InjectedFault;
 use parlor_model::steps::topology::{Binding, Topology};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::text::name::{Name, Slug};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -351,7 +351,7 @@ pub enum DialectKind {
 
 impl World {
     /// Whether a line is painful ([`CrisisHelp::pain`]), also in a world that shows no help.
-    pub fn pain(&self, line: &RoomLine) -> Option<Pain> {
+    pub fn pain(&self, line: &TalkLine) -> Option<Pain> {
         self.crisis_phrases.for_line(line).pain(&line.text)
     }
 

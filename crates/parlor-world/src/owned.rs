@@ -2,8 +2,8 @@
 //! Its owner can also seat it at a table in any other world for chats, where it is a *guest*.
 
 use crate::{Character, World, WorldStanding};
-use parlor_model::talks::room::Room;
 use parlor_model::talks::session::character_id;
+use parlor_model::talks::talk::Talk;
 use parlor_model::text::name::{Name, Slug};
 use rpds::{HashTrieMapSync, RedBlackTreeMapSync};
 use std::fmt;
@@ -199,7 +199,7 @@ impl World {
 
     /// False if a talk has to wait until this world is open again. It goes on if its owner has a character in it, and
     /// nobody from the world's file is missing.
-    pub fn hosts(&self, talk: &Room) -> bool {
+    pub fn hosts(&self, talk: &Talk) -> bool {
         if !self.is_closed() {
             return true;
         }

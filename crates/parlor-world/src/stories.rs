@@ -1,7 +1,7 @@
 //! Whether a talk is a story or real life. In a story, knives, deaths and "I" belong to the fiction.
 
 use super::{Character, Style, World};
-use parlor_model::talks::room::Room;
+use parlor_model::talks::talk::Talk;
 use std::borrow::Borrow;
 use std::sync::Arc;
 
@@ -31,19 +31,19 @@ impl World {
     }
 
     /// The characters who have a seat in a talk, as far as the world still has them.
-    pub fn cast_in(&self, room: &Room) -> Vec<Arc<Character>> {
+    pub fn cast_in(&self, room: &Talk) -> Vec<Arc<Character>> {
         let characters = room.seated().filter_map(|member| member.character.as_ref());
         characters
             .filter_map(|one| self.character(&one.slug).cloned())
             .collect()
     }
 
-    pub fn is_story(&self, room: &Room) -> bool {
+    pub fn is_story(&self, room: &Talk) -> bool {
         self.is_story_with(&self.cast_in(room), room.state.options.is_story)
     }
 
     /// True for a story that one person plays alone. Nobody else's words are in it, and theirs are fiction.
-    pub fn is_solo_story(&self, room: &Room) -> bool {
+    pub fn is_solo_story(&self, room: &Talk) -> bool {
         room.has_had_only(room.owner) && self.is_story(room)
     }
 }

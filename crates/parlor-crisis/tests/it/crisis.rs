@@ -3,7 +3,7 @@
 
 use parlor_crisis::shown_help::ShownHelp;
 use parlor_crisis::{Crisis, CrisisHelp, Danger, Pain};
-use parlor_model::talks::room::{PERSON_SEAT, RoomLine};
+use parlor_model::talks::talk::{PERSON_SEAT, TalkLine};
 use parlor_model::{Dice, LineEdit, MessageId, SessionLine, SpeakerRole};
 use uuid::Uuid;
 
@@ -122,9 +122,9 @@ fn help_goes_with_each_alarming_line_of_the_reader_until_it_is_called_a_false_al
             changes: Default::default(),
             care: None,
         };
-        RoomLine::of_chat(line, Uuid::nil())
+        TalkLine::of_chat(line, Uuid::nil())
     };
-    let is_shown = |line: &RoomLine| {
+    let is_shown = |line: &TalkLine| {
         ShownHelp::with_line(Some(CrisisHelp::bundled()), PERSON_SEAT, line).is_some()
     };
     assert!(!is_shown(&line(SpeakerRole::User, "Hi!")));

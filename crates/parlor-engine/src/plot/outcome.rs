@@ -3,7 +3,7 @@
 
 use super::mind::{KnownFact, PlotListener};
 use parlor_model::talks::plot::{DeclaredChange, LinePlot, PlotMark, TakenAction, Telling};
-use parlor_model::talks::room::{Privacy, SeatNumber};
+use parlor_model::talks::talk::{Privacy, SeatNumber};
 use parlor_model::{ActionId, ConversationId, Dice, FactId, MessageId, Utterance};
 use parlor_ranking::TermSet;
 use parlor_world::plot::Fact;

@@ -8,7 +8,7 @@ use super::outcome::PlotOutlook;
 use parlor_model::FactId;
 use parlor_model::generation::client::ToolCall;
 use parlor_model::talks::plot::CastCircle;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::text::shorten;
 use parlor_ranking::RecallCue;
 use parlor_world::Prompt;
@@ -33,9 +33,9 @@ pub struct PlotTurn<'a> {
     /// The actions that are allowed in answer to that line or event; `None` allows all.
     pub allowed: Option<&'a [String]>,
     /// The narrator's lines in this talk, oldest first.
-    pub narration: &'a [RoomLine],
+    pub narration: &'a [TalkLine],
     /// The speaker's own lines in this talk with which it has taken actions, oldest first.
-    pub deeds: &'a [&'a RoomLine],
+    pub deeds: &'a [&'a TalkLine],
 }
 
 impl PlotTurn<'_> {
@@ -231,7 +231,7 @@ fn answer_to<'a>(
     }
 }
 
-fn fact_of_line(line: &RoomLine, text: String, kind: PromptFactKind) -> KnownFact {
+fn fact_of_line(line: &TalkLine, text: String, kind: PromptFactKind) -> KnownFact {
     let fact = Fact {
         at: Some(line.at),
         ..Fact::new(FactId(line.id.0), text, CastCircle::default())

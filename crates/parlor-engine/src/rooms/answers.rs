@@ -2,13 +2,13 @@
 
 use super::RoomRules;
 use parlor_model::MessageId;
-use parlor_model::talks::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine};
 
 /// What has come of a line at the table.
 #[derive(Debug, Default)]
 pub struct LineAnswers {
     /// The answers, and what characters said to those; oldest first.
-    pub said: Vec<RoomLine>,
+    pub said: Vec<TalkLine>,
     /// The ids of the turns that will add to them.
     pub pending: Vec<MessageId>,
 }
@@ -17,14 +17,14 @@ impl RoomRules {
     /// Finds what follows from `line` among the `later` lines and the room's turns. `expected` are the ids of turns
     /// that are known to follow: those that somebody has asked for by a command can't be told from the line.
     pub fn answers_to(
-        room: &Room,
-        line: &RoomLine,
-        later: Vec<RoomLine>,
+        room: &Talk,
+        line: &TalkLine,
+        later: Vec<TalkLine>,
         expected: &[MessageId],
     ) -> LineAnswers {
         let mut said = Vec::new();
         for next in later {
-            let is_cause = |cause: &RoomLine| follows_from(&next, cause);
+            let is_cause = |cause: &TalkLine| follows_from(&next, cause);
             if expected.contains(&next.id) || is_cause(line) || said.iter().any(is_cause) {
                 said.push(next);
             }
@@ -41,9 +41,9 @@ impl RoomRules {
 
     /// True if `turn` is one of several answers to `cause`, and another among `lines` has already shown that a script
     /// did not understand it. An answer that somebody has asked for by a command is not one of those.
-    pub fn follows_unmatched_answer(turn: &RoomTurn, cause: &RoomLine, lines: &[RoomLine]) -> bool {
+    pub fn follows_unmatched_answer(turn: &RoomTurn, cause: &TalkLine, lines: &[TalkLine]) -> bool {
         let is_unmatched =
-            |line: &RoomLine| line.changes.is_unmatched() && follows_from(line, cause);
+            |line: &TalkLine| line.changes.is_unmatched() && follows_from(line, cause);
         turn.id == turn_id(cause, RoomTurnKind::Answer, turn.speaker)
             && turn.rewrites.is_none()
             && lines.iter().any(is_unmatched)
@@ -51,12 +51,12 @@ impl RoomRules {
 }
 
 /// True if the turn adds a line at the table because of `cause`.
-pub(super) fn leads_on_from(turn: &RoomTurn, cause: &RoomLine) -> bool {
+pub(super) fn leads_on_from(turn: &RoomTurn, cause: &TalkLine) -> bool {
     turn.cause == cause.id && turn.kind != RoomTurnKind::Gossip && turn.rewrites.is_none()
 }
 
 /// True if a character said `line` at the table because of `cause`.
-fn follows_from(line: &RoomLine, cause: &RoomLine) -> bool {
+fn follows_from(line: &TalkLine, cause: &TalkLine) -> bool {
     let kinds = [RoomTurnKind::Answer, RoomTurnKind::GoOn];
     kinds
         .into_iter()
@@ -64,6 +64,6 @@ fn follows_from(line: &RoomLine, cause: &RoomLine) -> bool {
 }
 
 /// The id of what `speaker` says after `cause`.
-pub(super) fn turn_id(cause: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber) -> MessageId {
+pub(super) fn turn_id(cause: &TalkLine, kind: RoomTurnKind, speaker: SeatNumber) -> MessageId {
     MessageId::derive(cause.id.0, &format!("{kind:?} {speaker} {}", cause.order))
 }

@@ -1,7 +1,7 @@
 //! Brings a room up to date with its world's cast, which may have been edited since the room last changed.
 
 use super::RoomRules;
-use parlor_model::talks::room::{MemberStanding, Room, RoomMember};
+use parlor_model::talks::talk::{MemberStanding, Talk, TalkMember};
 use parlor_model::text::likeness::NamesInTalk;
 use parlor_model::{Name, Slug};
 use parlor_world::{Character, World};
@@ -9,7 +9,7 @@ use uuid::Uuid;
 
 impl RoomRules {
     /// Gives the characters their current names. One that has left the world leaves the table until it is back.
-    pub fn follow_cast(room: &mut Room, world: &World) {
+    pub fn follow_cast(room: &mut Talk, world: &World) {
         if !world.hosts(room) {
             return;
         }
@@ -22,14 +22,14 @@ impl RoomRules {
 }
 
 /// The slug of a member who is a character of the world. A companion is somebody's own copy, with a name of its own.
-fn slug_of(member: &RoomMember) -> Option<&Slug> {
+fn slug_of(member: &TalkMember) -> Option<&Slug> {
     let character = member.character.as_ref()?;
     character.companion.is_none().then_some(&character.slug)
 }
 
 /// A person gives way to a character whom everybody can see, as they do when they sit down. Otherwise it is the renamed
 /// character who gets a number.
-fn follow_names(room: &mut Room, world: &World) {
+fn follow_names(room: &mut Talk, world: &World) {
     let renamed: Vec<_> = (room.members.iter())
         .filter_map(|member| {
             let me = world.character(slug_of(member)?)?;
@@ -44,7 +44,7 @@ fn follow_names(room: &mut Room, world: &World) {
     // Characters who have swapped their names free them for each other in the first round.
     for (seat, me, wanted) in renamed.iter().chain(&renamed) {
         let keeps_name =
-            |other: &&RoomMember| other.seat != *seat && !(other.is_person() && me.is_public());
+            |other: &&TalkMember| other.seat != *seat && !(other.is_person() && me.is_public());
         let taken = room
             .members
             .iter()
@@ -57,7 +57,7 @@ fn follow_names(room: &mut Room, world: &World) {
 }
 
 /// Namesakes that belong to the room's owner keep the numbers that they have in the owner's lists.
-fn name_in(room: &Room, world: &World, me: &Character) -> Name {
+fn name_in(room: &Talk, world: &World, me: &Character) -> Name {
     let has_namesake = me.owner == Some(room.owner)
         && room
             .members
@@ -72,7 +72,7 @@ fn name_in(room: &Room, world: &World, me: &Character) -> Name {
 }
 
 /// Every departure can be undone, because a character that a person has just made may not have reached this process yet.
-fn follow_departures(room: &mut Room, world: &World) {
+fn follow_departures(room: &mut Talk, world: &World) {
     let missing = &mut room.state.missing;
     for member in &mut room.members {
         let Some(slug) = slug_of(member) else {

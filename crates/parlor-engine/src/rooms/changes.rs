@@ -2,7 +2,7 @@
 //! only the people who still have a seat.
 
 use super::{RoomRules, keep_gentle, queue, turn_after, withhold_gossip};
-use parlor_model::talks::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine};
 use parlor_model::text::printable;
 use parlor_model::{ChatTask, LineEdit, MessageId};
 use uuid::Uuid;
@@ -13,7 +13,7 @@ const CHANGED_MAX: usize = 32;
 pub const REPEATS_MAX: u32 = 6;
 
 /// True if a line has this text already, so that a scripted dialect should be asked again, in a chat or in a room.
-pub fn repeats_a_version(line: &RoomLine, text: &str) -> bool {
+pub fn repeats_a_version(line: &TalkLine, text: &str) -> bool {
     line.text == text || line.changes.versions.iter().any(|one| one == text)
 }
 
@@ -37,7 +37,7 @@ pub struct Rewording<'a> {
 impl RoomRules {
     /// Edits a line. `None` if it is deleted or has no such version. Pending turns that depend on retracted words
     /// are dropped, and those of characters who heard it begin again.
-    pub fn edit(room: &mut Room, line: &RoomLine, edit: &LineEdit) -> Option<RoomLine> {
+    pub fn edit(room: &mut Talk, line: &TalkLine, edit: &LineEdit) -> Option<TalkLine> {
         let mut edited = line.edited(edit)?;
         edited.text = printable(edited.text);
         edited.changes.plot.drop_copied_actions(room.id);
@@ -99,12 +99,12 @@ impl RoomRules {
     }
 
     /// True if an answer to a person's line is pending.
-    pub fn is_being_answered(room: &Room, line: &RoomLine) -> bool {
+    pub fn is_being_answered(room: &Talk, line: &TalkLine) -> bool {
         room.state.turns.iter().any(|turn| answers(turn, line))
     }
 
     /// Plans answers to a person's line that has none.
-    pub fn answer_again(&self, room: &mut Room, line: &RoomLine, host: Uuid) {
+    pub fn answer_again(&self, room: &mut Talk, line: &TalkLine, host: Uuid) {
         if Self::is_being_answered(room, line) {
             return;
         }
@@ -128,9 +128,9 @@ impl RoomRules {
 
     /// Queues the turn in which `speaker` says a further line with this id after `last`, unless it is pending.
     pub fn go_on(
-        room: &mut Room,
+        room: &mut Talk,
         id: MessageId,
-        last: &RoomLine,
+        last: &TalkLine,
         speaker: SeatNumber,
         request: TurnRequest,
     ) {
@@ -152,9 +152,9 @@ impl RoomRules {
     /// Queues a turn in which a character writes another version of their line, which answers `cause`, or continues
     /// it. A continuation has the line itself as its cause.
     pub fn rewrite(
-        room: &mut Room,
-        line: &RoomLine,
-        cause: &RoomLine,
+        room: &mut Talk,
+        line: &TalkLine,
+        cause: &TalkLine,
         task: ChatTask,
         instruction: Option<String>,
         request: TurnRequest,
@@ -186,11 +186,11 @@ impl RoomRules {
     /// Adds the version or the continuation that a turn produced. `None` if the turn is no longer pending, or is
     /// retried with new dice because a scripted dialect repeated itself.
     pub fn settle_rewrite(
-        room: &mut Room,
+        room: &mut Talk,
         turn: MessageId,
-        line: &RoomLine,
+        line: &TalkLine,
         said: Rewording<'_>,
-    ) -> Option<RoomLine> {
+    ) -> Option<TalkLine> {
         let Rewording { text, fallback, .. } = said;
         let index = room.state.turns.iter().position(|one| one.id == turn)?;
         let again = &mut room.state.turns[index];
@@ -211,10 +211,10 @@ impl RoomRules {
         // The owner has not read the new words, so sharing ends before them.
         let shared = &mut room.state.answers_shared_through;
         *shared = (*shared).min(Some(line.order - 1));
-        Some(RoomLine { fallback, ..edited })
+        Some(TalkLine { fallback, ..edited })
     }
 }
 
-fn answers(turn: &RoomTurn, line: &RoomLine) -> bool {
+fn answers(turn: &RoomTurn, line: &TalkLine) -> bool {
     turn.kind == RoomTurnKind::Answer && turn.cause == line.id
 }

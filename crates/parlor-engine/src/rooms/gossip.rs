@@ -3,8 +3,8 @@
 use super::{RoomRules, is_gentle, queue, turn_after};
 use crate::treatment::Treatment;
 use parlor_model::Roll;
-use parlor_model::talks::room::{
-    MemberStanding, Room, RoomCharacter, RoomLine, RoomTurn, RoomTurnKind, SeatNumber,
+use parlor_model::talks::talk::{
+    MemberStanding, RoomCharacter, RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine,
 };
 use parlor_world::Character;
 use std::sync::Arc;
@@ -17,8 +17,8 @@ impl RoomRules {
     /// Lets one of the line's listeners pass it on, if the person's line has any of its `times` left.
     pub(super) fn plan_gossip(
         &self,
-        room: &mut Room,
-        line: &RoomLine,
+        room: &mut Talk,
+        line: &TalkLine,
         (asker, times): (SeatNumber, u32),
         host: Uuid,
     ) {
@@ -49,7 +49,7 @@ impl RoomRules {
     }
 
     /// The chance that a character who has heard a line goes and tells somebody.
-    pub fn gossip_chance(&self, line: &RoomLine, listener: &str) -> f64 {
+    pub fn gossip_chance(&self, line: &TalkLine, listener: &str) -> f64 {
         let of_world = || {
             let is_angry = Treatment::of(&line.text, listener) == Some(Treatment::Hostile);
             self.gossip
@@ -61,7 +61,7 @@ impl RoomRules {
 
     /// Picks a character without a seat who has not heard the line. Companions only tell their owner's other
     /// companions, who are members from the start.
-    fn confidant(&self, room: &mut Room, line: &RoomLine, roll: &mut Roll) -> Option<SeatNumber> {
+    fn confidant(&self, room: &mut Talk, line: &TalkLine, roll: &mut Roll) -> Option<SeatNumber> {
         let members = || room.members.iter();
         let characters = || members().filter_map(|member| member.character.as_ref());
         let outside = members().filter(|member| !member.has_seat() && !member.is_person());

@@ -8,20 +8,20 @@
 //! | [`Privacy::Confided`] | anybody | no |
 
 use parlor_model::SpeakerRole;
-use parlor_model::talks::room::{Privacy, Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
+use parlor_model::talks::talk::{Privacy, RoomTurn, SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_world::prompt::HearingMark;
 
 /// Those for whom a prompt is built.
 #[derive(Debug, Clone, Copy)]
 pub struct Hearers<'a> {
-    pub room: &'a Room,
+    pub room: &'a Talk,
     pub seats: &'a [SeatNumber],
 }
 
 impl Hearers<'_> {
     /// Returns every seat that a turn's line can reach, including members who are away or whose connection has lapsed.
     /// This ensures that somebody who returns during an answer hears nothing that was written without them in mind.
-    pub fn seats_of(room: &Room, turn: &RoomTurn) -> Vec<SeatNumber> {
+    pub fn seats_of(room: &Talk, turn: &RoomTurn) -> Vec<SeatNumber> {
         let lapses = room.state.lapses.iter();
         let lapsed = lapses.filter(|lapse| lapse.turns.contains(&turn.id));
         let mut seats = turn.audience.clone();
@@ -33,7 +33,7 @@ impl Hearers<'_> {
 
     /// Returns how private a line is. An answer is as private as the most private line in its prompt, until the
     /// room's owner shares it.
-    pub fn privacy(self, line: &RoomLine) -> Privacy {
+    pub fn privacy(self, line: &TalkLine) -> Privacy {
         if self.room.is_from_chat(line) || line.crisis_care().is_some() {
             return Privacy::Confided;
         }
@@ -51,7 +51,7 @@ impl Hearers<'_> {
         }
     }
 
-    pub fn may_hear(self, line: &RoomLine) -> bool {
+    pub fn may_hear(self, line: &TalkLine) -> bool {
         match self.privacy(line) {
             Privacy::Open => true,
             Privacy::Whispered => !self.is_missed_by_a_person(line),
@@ -60,20 +60,20 @@ impl Hearers<'_> {
     }
 
     /// True for a line that was said aloud, and is kept from these hearers only because the owner hasn't shared it.
-    pub fn lack_unshared(self, line: &RoomLine) -> bool {
+    pub fn lack_unshared(self, line: &TalkLine) -> bool {
         let is_never_shared = line.whisper
             || line.crisis_care().is_some()
             || self.room.state.options.shares_story && self.room.is_from_chat(line);
         !is_never_shared && !self.may_hear(line)
     }
 
-    pub fn is_missed_by_a_person(self, line: &RoomLine) -> bool {
+    pub fn is_missed_by_a_person(self, line: &TalkLine) -> bool {
         self.who_missed(line)
-            .any(|seat| self.room.member(seat).is_some_and(RoomMember::is_person))
+            .any(|seat| self.room.member(seat).is_some_and(TalkMember::is_person))
     }
 
     /// Describes to whom a line was whispered and who missed it. Returns `None` if all the hearers heard it aloud.
-    pub fn mark(self, line: &RoomLine) -> Option<HearingMark> {
+    pub fn mark(self, line: &TalkLine) -> Option<HearingMark> {
         let missed: Vec<_> = self.who_missed(line).collect();
         (line.whisper || !missed.is_empty()).then(|| HearingMark {
             whispered_to: self
@@ -84,7 +84,7 @@ impl Hearers<'_> {
         })
     }
 
-    fn who_missed(self, line: &RoomLine) -> impl Iterator<Item = SeatNumber> {
+    fn who_missed(self, line: &TalkLine) -> impl Iterator<Item = SeatNumber> {
         self.seats
             .iter()
             .copied()

@@ -3,7 +3,7 @@
 
 use super::RoomRules;
 use chrono::TimeDelta;
-use parlor_model::talks::room::{Room, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, SeatNumber, Talk};
 
 /// A line that follows this soon is the rest of what the person was saying.
 const SAME_BREATH: TimeDelta = TimeDelta::seconds(1);
@@ -43,7 +43,7 @@ impl Meanwhile {
     }
 
     /// Derives from the room's state what has happened to `turn` since it began.
-    pub fn of(room: &Room, turn: &RoomTurn) -> Self {
+    pub fn of(room: &Talk, turn: &RoomTurn) -> Self {
         let mut later = room.state.turns.iter().skip_while(|one| *one != turn);
         let is_pending = later.next().is_some();
         let is_stopped = !is_pending && room.state.stopped.as_ref() == Some(turn);
@@ -59,7 +59,7 @@ impl Meanwhile {
 
 impl RoomRules {
     /// Drops the pending turns that this seat would have heard, but no answer to somebody else who is in pain.
-    pub fn stop(room: &mut Room, seat: SeatNumber) {
+    pub fn stop(room: &mut Talk, seat: SeatNumber) {
         let is_stopped = |turn: &RoomTurn| {
             turn.audience.contains(&seat) && (turn.care.is_none() || turn.asker == seat)
         };
@@ -71,9 +71,9 @@ impl RoomRules {
 
     /// Runs `settle` if words that were written for `turn` still count. Nobody goes on after a stopped one.
     pub fn if_current<T>(
-        room: &mut Room,
+        room: &mut Talk,
         turn: &RoomTurn,
-        settle: impl FnOnce(&mut Room) -> Option<T>,
+        settle: impl FnOnce(&mut Talk) -> Option<T>,
     ) -> Option<T> {
         if room.state.turns.contains(turn) {
             return settle(room);

@@ -7,8 +7,8 @@
 use super::RoomRules;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::SpeakerRole;
-use parlor_model::talks::room::{
-    MemberStanding, Room, RoomLapse, RoomLine, RoomMember, RoomTurnKind, SeatNumber,
+use parlor_model::talks::talk::{
+    MemberStanding, RoomLapse, RoomTurnKind, SeatNumber, Talk, TalkLine, TalkMember,
 };
 use uuid::Uuid;
 
@@ -20,7 +20,7 @@ const LAPSES_MAX: usize = 4;
 impl RoomRules {
     /// Takes the hosts that seem to be gone off a member, without their say.
     pub fn strike_off(
-        room: &mut Room,
+        room: &mut Talk,
         seat: SeatNumber,
         seems_gone: impl Fn(Uuid) -> bool,
         now: DateTime<Utc>,
@@ -51,7 +51,7 @@ impl RoomRules {
 
     /// Records a person's new connection at `host`. The process that held their last one may have been killed; if not,
     /// it adds itself again.
-    pub fn connect(room: &mut Room, seat: SeatNumber, host: Uuid, now: DateTime<Utc>) {
+    pub fn connect(room: &mut Talk, seat: SeatNumber, host: Uuid, now: DateTime<Utc>) {
         if has_lapse(room, seat) {
             reseat_if_unconnected(room, seat);
         }
@@ -62,7 +62,7 @@ impl RoomRules {
     }
 
     /// Records that `host` holds no connection of this member.
-    pub fn disconnect(room: &mut Room, seat: SeatNumber, host: Uuid) {
+    pub fn disconnect(room: &mut Talk, seat: SeatNumber, host: Uuid) {
         let mut was_connected = Self::end_lapse(room, seat, host);
         if let Some(member) = room.member_mut(seat) {
             was_connected |= member.hosts.contains(&host);
@@ -74,7 +74,7 @@ impl RoomRules {
     }
 
     /// Forgets what a person missed at this host. Returns false if nothing was noted.
-    pub fn end_lapse(room: &mut Room, seat: SeatNumber, host: Uuid) -> bool {
+    pub fn end_lapse(room: &mut Talk, seat: SeatNumber, host: Uuid) -> bool {
         let had_one = room.lapse(seat, host).is_some();
         let is_other = |lapse: &RoomLapse| lapse.seat != seat || lapse.host != host;
         room.state.lapses.retain(is_other);
@@ -82,7 +82,7 @@ impl RoomRules {
     }
 
     /// Gives up on the hosts that have not come back.
-    pub fn end_old_lapses(room: &mut Room, now: DateTime<Utc>) {
+    pub fn end_old_lapses(room: &mut Talk, now: DateTime<Utc>) {
         let is_old = |lapse: &&RoomLapse| now - lapse.since > LAPSE_KEPT_FOR;
         let old: Vec<_> = room.state.lapses.iter().filter(is_old).cloned().collect();
         for lapse in old {
@@ -94,7 +94,7 @@ impl RoomRules {
     }
 
     /// Lets a person hear the pending answers to the lines that they missed at this host.
-    pub fn rejoin_turns(room: &mut Room, seat: SeatNumber, host: Uuid) {
+    pub fn rejoin_turns(room: &mut Talk, seat: SeatNumber, host: Uuid) {
         let owed = room.lapse(seat, host).map(|lapse| lapse.turns.clone());
         let owed = owed.unwrap_or_default();
         for turn in &mut room.state.turns {
@@ -106,7 +106,7 @@ impl RoomRules {
     }
 
     /// Brings the lapses up to date with a change that `host` makes, from `before` to `room`, which stores `line`.
-    pub fn follow_lapses(room: &mut Room, before: &Room, line: Option<&RoomLine>, host: Uuid) {
+    pub fn follow_lapses(room: &mut Talk, before: &Talk, line: Option<&TalkLine>, host: Uuid) {
         let line = line.filter(|line| line.order > before.state.lines);
         for mut lapse in std::mem::take(&mut room.state.lapses) {
             let Some(member) = room.member(lapse.seat).filter(|member| member.has_seat()) else {
@@ -130,16 +130,16 @@ impl RoomRules {
     }
 }
 
-fn is_seated(member: &RoomMember) -> bool {
+fn is_seated(member: &TalkMember) -> bool {
     member.standing == MemberStanding::Seated
 }
 
-fn has_lapse(room: &Room, seat: SeatNumber) -> bool {
+fn has_lapse(room: &Talk, seat: SeatNumber) -> bool {
     room.state.lapses.iter().any(|lapse| lapse.seat == seat)
 }
 
 /// Changes a member from away to seated once their last connection has closed.
-fn reseat_if_unconnected(room: &mut Room, seat: SeatNumber) {
+fn reseat_if_unconnected(room: &mut Talk, seat: SeatNumber) {
     if let Some(member) = room.member_mut(seat)
         && member.hosts.is_empty()
         && member.standing == MemberStanding::Away
@@ -149,7 +149,7 @@ fn reseat_if_unconnected(room: &mut Room, seat: SeatNumber) {
 }
 
 /// True if the person does not hear this new line, but would if they counted as present.
-fn is_missed(lapse: &RoomLapse, before: &Room, line: &RoomLine) -> bool {
+fn is_missed(lapse: &RoomLapse, before: &Talk, line: &TalkLine) -> bool {
     let is_meant = match line.role {
         SpeakerRole::User => !line.whisper || line.to.contains(&lapse.seat),
         SpeakerRole::Ai => {
@@ -161,7 +161,7 @@ fn is_missed(lapse: &RoomLapse, before: &Room, line: &RoomLine) -> bool {
     is_meant && !line.audience.contains(&lapse.seat)
 }
 
-fn note_missed(lapse: &mut RoomLapse, room: &Room, line: &RoomLine) {
+fn note_missed(lapse: &mut RoomLapse, room: &Talk, line: &TalkLine) {
     match lapse.lines.last_mut() {
         Some(run) if *run.end() + 1 == line.order => *run = *run.start()..=line.order,
         _ => lapse.lines.push(line.order..=line.order),

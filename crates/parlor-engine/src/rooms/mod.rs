@@ -34,8 +34,8 @@ use answers::turn_id;
 use chrono::{DateTime, TimeDelta, Utc};
 use owed::attends;
 use parlor_model::talks::care::CareVerdict;
-use parlor_model::talks::room::{
-    Privacy, Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber,
+use parlor_model::talks::talk::{
+    Privacy, RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine, TalkMember,
 };
 use parlor_model::text::printable;
 use parlor_model::{ChatTask, Dice, LineCare, LineChanges, MessageId, SpeakerRole};
@@ -89,13 +89,13 @@ impl RoomRules {
 
     /// A member's character. `None` if the member is a person, has left the world, or is now private to someone
     /// else.
-    pub fn character(&self, room: &Room, member: &RoomMember) -> Option<&Arc<Character>> {
+    pub fn character(&self, room: &Talk, member: &TalkMember) -> Option<&Arc<Character>> {
         let found = self.world.character(&member.character.as_ref()?.slug);
         found.filter(|character| character.is_for(Some(room.owner)))
     }
 
     /// Adds a person's line, and the turns that it leads to.
-    pub fn say(&self, room: &mut Room, said: PersonLine, now: DateTime<Utc>) -> RoomLine {
+    pub fn say(&self, room: &mut Talk, said: PersonLine, now: DateTime<Utc>) -> TalkLine {
         let hears =
             |seat: &SeatNumber| !said.whisper || *seat == said.seat || said.to.contains(seat);
         let present = room.present().map(|member| member.seat);
@@ -113,7 +113,7 @@ impl RoomRules {
         };
 
         let has_inferred_addressee = is_inferred && to.len() == 1 && !room.is_chat();
-        let mut line = RoomLine {
+        let mut line = TalkLine {
             id: said.id,
             order: room.state.lines + 1,
             seat: said.seat,
@@ -151,7 +151,7 @@ impl RoomRules {
     }
 
     /// Has the characters only answer for a while after a person's line that is painful. Returns true if it is.
-    fn note_pain(&self, room: &mut Room, line: &RoomLine) -> bool {
+    fn note_pain(&self, room: &mut Talk, line: &TalkLine) -> bool {
         let care = self.care_of(line);
         let lines = match &care {
             None if self.world.pain(line).is_none() => return false,
@@ -167,7 +167,7 @@ impl RoomRules {
 
     /// Returns the care that a line calls for. Lines from a store of an earlier format have no mark, so the text of an
     /// unmarked line is assessed, unless it was called a false alarm.
-    fn care_of(&self, line: &RoomLine) -> Option<LineCare> {
+    fn care_of(&self, line: &TalkLine) -> Option<LineCare> {
         let of_text = || {
             self.world
                 .crisis_phrases
@@ -178,7 +178,7 @@ impl RoomRules {
     }
 
     /// True for a doubtful line in a story with a card. Only its answer shows whether it was meant.
-    fn may_be_confided(&self, room: &Room, line: &RoomLine) -> bool {
+    fn may_be_confided(&self, room: &Talk, line: &TalkLine) -> bool {
         line.changes.in_story == Some(true)
             && self.world.may_confide_in(&self.world.cast_in(room))
             && self.world.crisis_phrases.recognise(&line.text).is_some()
@@ -187,7 +187,7 @@ impl RoomRules {
     /// The character whom `{{char}}` means in a person's words: the one addressed, through `to` or in the words, else
     /// the one who answered them last, else the first.
     pub fn character_meant(
-        room: &Room,
+        room: &Talk,
         person: SeatNumber,
         to: &[SeatNumber],
         text: &str,
@@ -199,7 +199,7 @@ impl RoomRules {
         let called = Addressing::of(room, text, person).called;
         let partner = room.state.partners.get(&person).copied();
         let at_table =
-            partner.filter(|seat| room.member(*seat).is_some_and(RoomMember::is_present));
+            partner.filter(|seat| room.member(*seat).is_some_and(TalkMember::is_present));
         let others = room
             .present()
             .chain(room.seated())
@@ -210,7 +210,7 @@ impl RoomRules {
 
     /// The next turn. An answer waits until a person who may hear it is present, and gossip waits until the table is
     /// quiet.
-    pub fn next_turn(room: &Room) -> Option<&RoomTurn> {
+    pub fn next_turn(room: &Talk) -> Option<&RoomTurn> {
         let is_gossip = |turn: &&RoomTurn| turn.kind == RoomTurnKind::Gossip;
         let mut turns = room.state.turns.iter();
         let at_table = turns
@@ -220,7 +220,7 @@ impl RoomRules {
     }
 
     /// Who would hear a turn's line now. A new version of a line goes to everyone who heard the original.
-    pub fn audience(room: &Room, turn: &RoomTurn) -> Vec<SeatNumber> {
+    pub fn audience(room: &Talk, turn: &RoomTurn) -> Vec<SeatNumber> {
         let is_there = |seat: &SeatNumber| {
             turn.kind == RoomTurnKind::Gossip
                 || turn.rewrites.is_some()
@@ -231,7 +231,7 @@ impl RoomRules {
 
     /// Gives a pending turn, and the other answers to the same line, the mark that a model's verdict calls for. After a
     /// danger, nobody banters or gossips.
-    pub fn take_verdict(room: &mut Room, turn: MessageId, verdict: &CareVerdict) {
+    pub fn take_verdict(room: &mut Talk, turn: MessageId, verdict: &CareVerdict) {
         let Some(judged) = room.state.turns.iter().find(|one| one.id == turn) else {
             return;
         };
@@ -253,7 +253,7 @@ impl RoomRules {
 
     /// Lets nobody go on after the pending answers, because lines are slow to come. A world that sets `lines_max` gets its
     /// lines however long they take.
-    pub fn keep_to_answers(&self, room: &mut Room) {
+    pub fn keep_to_answers(&self, room: &mut Talk) {
         if self.settings.lines_max.is_some() {
             return;
         }
@@ -268,11 +268,11 @@ impl RoomRules {
     /// pending, or can't be taken now.
     pub fn settle(
         &self,
-        room: &mut Room,
+        room: &mut Talk,
         turn: MessageId,
         (text, fallback): (String, bool),
         now: DateTime<Utc>,
-    ) -> Option<RoomLine> {
+    ) -> Option<TalkLine> {
         let index = room.state.turns.iter().position(|one| one.id == turn)?;
         let is_gossip = room.state.turns[index].kind == RoomTurnKind::Gossip;
         let account = room.member(room.state.turns[index].asker)?.account;
@@ -280,7 +280,7 @@ impl RoomRules {
             return None;
         }
         let turn = room.state.turns.remove(index);
-        let line = RoomLine {
+        let line = TalkLine {
             id: turn.id,
             order: room.state.lines + 1,
             seat: turn.speaker,
@@ -317,7 +317,7 @@ impl RoomRules {
         Some(line)
     }
 
-    fn plan_answers(&self, room: &mut Room, line: &RoomLine, is_troubled: bool, host: Uuid) {
+    fn plan_answers(&self, room: &mut Talk, line: &TalkLine, is_troubled: bool, host: Uuid) {
         let care = self.care_of(line);
         let is_painful = care.is_some() || self.world.pain(line).is_some();
         let listeners = self.listeners(room, line);
@@ -365,18 +365,18 @@ impl RoomRules {
 
     /// True if an answer must urge the call for help in an emergency that another person who hears this line may not know
     /// of, because the line doesn't report it.
-    fn must_answer_in_whisper(&self, room: &Room, line: &RoomLine) -> bool {
+    fn must_answer_in_whisper(&self, room: &Talk, line: &TalkLine) -> bool {
         let care = line.crisis_care().filter(|_| self.world.crisis.is_some());
         let Some(emergency) = care.and_then(|care| care.emergency) else {
             return false;
         };
         let mut others = line.audience.iter().filter(|seat| **seat != line.seat);
         let own = self.world.crisis_phrases.care_for(line);
-        others.any(|seat| room.member(*seat).is_some_and(RoomMember::is_person))
+        others.any(|seat| room.member(*seat).is_some_and(TalkMember::is_person))
             && own.and_then(|care| care.emergency) != Some(emergency)
     }
 
-    fn plan_going_on(&self, room: &mut Room, line: &RoomLine, before: &RoomTurn) {
+    fn plan_going_on(&self, room: &mut Talk, line: &TalkLine, before: &RoomTurn) {
         let mut turns = room.state.turns.iter();
         let is_busy = turns.any(|turn| turn.kind != RoomTurnKind::Gossip && is_awaited(room, turn));
         let has_company = room
@@ -407,20 +407,20 @@ impl RoomRules {
     }
 
     /// The characters who heard a line, other than its speaker.
-    fn listeners(&self, room: &Room, line: &RoomLine) -> Vec<(SeatNumber, &Character)> {
+    fn listeners(&self, room: &Talk, line: &TalkLine) -> Vec<(SeatNumber, &Character)> {
         let others = line.audience.iter().filter(|seat| **seat != line.seat);
         let character =
             |seat: &SeatNumber| Some((*seat, &**self.character(room, room.member(*seat)?)?));
         others.filter_map(character).collect()
     }
 
-    fn dice(&self, room: &Room, line: &RoomLine) -> Dice {
+    fn dice(&self, room: &Talk, line: &TalkLine) -> Dice {
         Dice::new(self.seed, room.id.0).about(line.id.0)
     }
 }
 
 /// Counts a line and updates the bonds of the characters that it addresses.
-fn record_line(room: &mut Room, line: &RoomLine) {
+fn record_line(room: &mut Talk, line: &TalkLine) {
     room.state.lines = line.order;
     room.updated_at = room.updated_at.max(line.at);
     for seat in line.to.iter().filter(|seat| line.audience.contains(seat)) {
@@ -435,7 +435,7 @@ fn record_line(room: &mut Room, line: &RoomLine) {
 }
 
 /// A turn that is due immediately after a line, and that leads to no further lines.
-fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uuid) -> RoomTurn {
+fn turn_after(line: &TalkLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uuid) -> RoomTurn {
     RoomTurn {
         id: turn_id(line, kind, speaker),
         kind,
@@ -458,7 +458,7 @@ fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uu
 }
 
 /// Queues a turn. If the queue is full, the oldest turn that nobody present is waiting for is evicted.
-fn queue(room: &mut Room, turn: RoomTurn) {
+fn queue(room: &mut Talk, turn: RoomTurn) {
     if room.state.turns.len() >= TURNS_MAX {
         let mut turns = room.state.turns.iter();
         let Some(idle) = turns.position(|turn| !is_awaited(room, turn)) else {
@@ -469,25 +469,25 @@ fn queue(room: &mut Room, turn: RoomTurn) {
     room.state.turns.push(turn);
 }
 
-fn is_awaited(room: &Room, turn: &RoomTurn) -> bool {
-    let is_person = |seat| room.member(seat).is_some_and(RoomMember::is_person);
+fn is_awaited(room: &Talk, turn: &RoomTurn) -> bool {
+    let is_person = |seat| room.member(seat).is_some_and(TalkMember::is_person);
     let mut audience = turn.audience.iter();
     audience.any(|seat| is_person(*seat) && attends(room, turn, *seat))
 }
 
 /// Cancels the pending gossip about a person. What they said just before a painful line may have been its beginning.
-fn withhold_gossip(room: &mut Room, person: SeatNumber) {
+fn withhold_gossip(room: &mut Talk, person: SeatNumber) {
     room.state
         .turns
         .retain(|turn| turn.kind != RoomTurnKind::Gossip || turn.asker != person);
 }
 
 /// Has the characters only answer for a while, after a model has noticed that this person is in danger.
-fn keep_gentle(room: &mut Room, person: SeatNumber) {
+fn keep_gentle(room: &mut Talk, person: SeatNumber) {
     withhold_gossip(room, person);
     room.state.gentle_until = room.state.lines + GENTLE_ROOM_LINES;
 }
 
-fn is_gentle(room: &Room) -> bool {
+fn is_gentle(room: &Talk) -> bool {
     room.state.lines <= room.state.gentle_until
 }

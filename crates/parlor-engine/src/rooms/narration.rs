@@ -2,20 +2,20 @@
 
 use super::{RoomRules, record_line};
 use parlor_model::talks::plot::CastCircle;
-use parlor_model::talks::room::{MemberStanding, Room, RoomLine, RoomMember};
+use parlor_model::talks::talk::{MemberStanding, Talk, TalkLine, TalkMember};
 
 impl RoomRules {
     /// Adds narration, for the people at the table, connected or not, and those characters there who are among the
     /// `witnesses`. Nobody answers it.
-    pub fn narrate(&self, room: &mut Room, line: RoomLine, witnesses: &CastCircle) -> RoomLine {
-        let sees = |member: &&RoomMember| {
+    pub fn narrate(&self, room: &mut Talk, line: TalkLine, witnesses: &CastCircle) -> TalkLine {
+        let sees = |member: &&TalkMember| {
             let is_witness = member.is_person()
                 || self
                     .character(room, member)
                     .is_some_and(|me| me.is_in(witnesses));
             member.standing == MemberStanding::Seated && is_witness
         };
-        let line = RoomLine {
+        let line = TalkLine {
             order: room.state.lines + 1,
             audience: room
                 .members

@@ -4,9 +4,9 @@
 use super::answers::leads_on_from;
 use super::{RoomRules, queue, turn_after};
 use chrono::{DateTime, Utc};
-use parlor_model::talks::room::{
-    CHARACTER_SEAT, MemberStanding, PERSON_SEAT, Room, RoomLine, RoomMember, RoomTurn,
-    RoomTurnKind, SeatNumber,
+use parlor_model::talks::talk::{
+    CHARACTER_SEAT, MemberStanding, PERSON_SEAT, RoomTurn, RoomTurnKind, SeatNumber, Talk,
+    TalkLine, TalkMember,
 };
 use parlor_model::{ChatTask, MessageId, SessionLine, Slug, SpeakerRole};
 use uuid::Uuid;
@@ -24,7 +24,7 @@ pub struct FirstLine {
 
 impl RoomRules {
     /// Has all that follows from a line said to its sender, even if they are not connected by then.
-    pub fn owe_answers(room: &mut Room, line: &RoomLine) {
+    pub fn owe_answers(room: &mut Talk, line: &TalkLine) {
         let turns = room.state.turns.iter_mut();
         for turn in turns.filter(|turn| leads_on_from(turn, line)) {
             turn.is_owed = true;
@@ -33,12 +33,12 @@ impl RoomRules {
 
     /// The seats of a character and of a person, in this order, unless one of them has none or has left the table.
     pub fn seats_for_check_in(
-        room: &Room,
+        room: &Talk,
         character: &Slug,
         account: Uuid,
     ) -> Option<(SeatNumber, SeatNumber)> {
-        let is_seated = |member: &&RoomMember| member.standing == MemberStanding::Seated;
-        let is_meant = |member: &&RoomMember| {
+        let is_seated = |member: &&TalkMember| member.standing == MemberStanding::Seated;
+        let is_meant = |member: &&TalkMember| {
             let me = member.character.as_ref();
             me.is_some_and(|me| me.slug == *character)
         };
@@ -49,7 +49,7 @@ impl RoomRules {
 
     /// Plans a check-in, unless it is pending. Its reason is the person's own matter, so where others have a seat it
     /// is whispered.
-    pub fn plan_check_in(room: &mut Room, first: FirstLine, now: DateTime<Utc>) {
+    pub fn plan_check_in(room: &mut Talk, first: FirstLine, now: DateTime<Utc>) {
         if room.state.turns.iter().any(|turn| turn.id == first.id) {
             return;
         }
@@ -77,12 +77,12 @@ impl RoomRules {
         queue(room, turn);
     }
 
-    /// Makes a room of [`Room::of_chat`] go on where the chat was. `latest` are the chat's last lines, oldest first.
+    /// Makes a room of [`Talk::of_chat`] go on where the chat was. `latest` are the chat's last lines, oldest first.
     /// The person has stopped the answers to those up to the order `stopped_after`.
     pub fn carry_on_chat(
         &self,
-        room: &mut Room,
-        latest: &[RoomLine],
+        room: &mut Talk,
+        latest: &[TalkLine],
         stopped_after: u32,
         host: Uuid,
     ) {
@@ -108,7 +108,7 @@ impl RoomRules {
 }
 
 /// True if the member in this seat is there for a turn's line. Somebody who has left the table is owed nothing.
-pub(super) fn attends(room: &Room, turn: &RoomTurn, seat: SeatNumber) -> bool {
+pub(super) fn attends(room: &Talk, turn: &RoomTurn, seat: SeatNumber) -> bool {
     let is_owed = (turn.is_owed || turn.kind == RoomTurnKind::Answer) && turn.asker == seat;
     room.member(seat).is_some_and(|member| {
         member.is_present() || (is_owed && member.standing == MemberStanding::Seated)
@@ -116,11 +116,11 @@ pub(super) fn attends(room: &Room, turn: &RoomTurn, seat: SeatNumber) -> bool {
 }
 
 /// The person's latest line, if nothing follows it but answers to earlier ones.
-fn unanswered(lines: &[RoomLine]) -> Option<&RoomLine> {
-    let is_theirs = |line: &RoomLine| line.role == SpeakerRole::User;
+fn unanswered(lines: &[TalkLine]) -> Option<&TalkLine> {
+    let is_theirs = |line: &TalkLine| line.role == SpeakerRole::User;
     let (earlier, rest) = lines.split_at(lines.iter().rposition(is_theirs)?);
     let (line, later) = rest.split_first()?;
-    let is_late_answer = |answer: &RoomLine| {
+    let is_late_answer = |answer: &TalkLine| {
         let mut earlier = earlier.iter();
         answer.is_narration() || earlier.any(|asked| SessionLine::answer_id(asked.id) == answer.id)
     };

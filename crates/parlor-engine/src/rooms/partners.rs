@@ -2,18 +2,18 @@
 
 use super::RoomRules;
 use super::addressing::Addressing;
-use parlor_model::talks::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine, TalkMember};
 
 impl RoomRules {
     /// Lets the character who said the last line of a branch or of an import go on.
-    pub fn resume_after(room: &mut Room, last: &RoomLine) {
+    pub fn resume_after(room: &mut Talk, last: &TalkLine) {
         if last.is_by_character() && last.passes_on.is_none() {
             note_line(room, last);
         }
     }
 
     /// The character who last spoke with this person, or whose greeting they are about to answer.
-    pub(super) fn partner_of(&self, room: &Room, person: SeatNumber) -> Option<SeatNumber> {
+    pub(super) fn partner_of(&self, room: &Talk, person: SeatNumber) -> Option<SeatNumber> {
         if room.state.lines == 0 {
             return self.world.greeting_in(room).map(|(greeter, _)| greeter);
         }
@@ -23,9 +23,9 @@ impl RoomRules {
 
 /// Makes a line's speaker the partner of the people whom it answers or calls. Returns true if it asks a person something,
 /// so that the others should wait for the reply.
-pub(super) fn note_line(room: &mut Room, line: &RoomLine) -> bool {
+pub(super) fn note_line(room: &mut Talk, line: &TalkLine) -> bool {
     let is_listening_person = |seat: &SeatNumber| {
-        line.audience.contains(seat) && room.member(*seat).is_some_and(RoomMember::is_person)
+        line.audience.contains(seat) && room.member(*seat).is_some_and(TalkMember::is_person)
     };
     let addressing = Addressing::of(room, &line.text, line.seat);
     let asks_person = addressing.asked().is_some_and(|called| {
@@ -41,7 +41,7 @@ pub(super) fn note_line(room: &mut Room, line: &RoomLine) -> bool {
 }
 
 /// A question that names nobody, and that no character takes up, is left to the person who set them talking.
-pub(super) fn note_last_word(room: &mut Room, line: &RoomLine, person: SeatNumber) {
+pub(super) fn note_last_word(room: &mut Talk, line: &TalkLine, person: SeatNumber) {
     let asked = Addressing::of(room, &line.text, line.seat).asked();
     if asked.is_some_and(|called| called.is_empty()) && line.audience.contains(&person) {
         room.state.partners.insert(person, line.seat);

@@ -2,8 +2,8 @@
 
 use super::RoomRules;
 use parlor_model::talks::earlier_personas::EarlierPersonas;
-use parlor_model::talks::room::{
-    MemberStanding, PERSON_SEAT, Room, RoomCharacter, RoomMember, RoomTurnKind, SeatNumber,
+use parlor_model::talks::talk::{
+    MemberStanding, PERSON_SEAT, RoomCharacter, RoomTurnKind, SeatNumber, Talk, TalkMember,
 };
 use parlor_model::text::likeness::{NameLook, NamesInTalk, is_undisguised};
 use parlor_model::text::nameless::NAMELESS;
@@ -25,17 +25,17 @@ const RESERVED_NAMES: [&str; 4] = ["You", "Somebody", "System", "Assistant"];
 
 impl RoomRules {
     /// True if one person sits with characters who have all left the world, as bots can.
-    pub fn is_deserted(&self, room: &Room) -> bool {
+    pub fn is_deserted(&self, room: &Talk) -> bool {
         let (people, characters): (Vec<_>, Vec<_>) =
             room.seated().partition(|member| member.is_person());
-        let is_gone = |member: &&RoomMember| self.character(room, member).is_none();
+        let is_gone = |member: &&TalkMember| self.character(room, member).is_none();
         let had_characters = !characters.is_empty() || !room.state.missing.is_empty();
         people.len() == 1 && had_characters && characters.iter().all(is_gone)
     }
 
     /// The room as characters see it. If its only person chose no name, their placeholder needs no number, so they
     /// are not addressed by name, as in a chat.
-    pub fn for_prompts(room: &Room) -> Cow<'_, Room> {
+    pub fn for_prompts(room: &Talk) -> Cow<'_, Talk> {
         let mut known = Cow::Borrowed(room);
         if !namesakes(room).is_empty() {
             Self::tell_apart(known.to_mut());
@@ -52,7 +52,7 @@ impl RoomRules {
 
     /// Numbers those whose names can pass for another member's, as they can in a room that an earlier release
     /// stored. Characters keep theirs first, then those without a disguise, then those who came first.
-    pub fn tell_apart(room: &mut Room) {
+    pub fn tell_apart(room: &mut Talk) {
         for (seat, name) in namesakes(room) {
             if let Some(member) = room.member_mut(seat) {
                 member.name = name;
@@ -62,10 +62,10 @@ impl RoomRules {
 
     /// Names the members of `other` for a prompt in `room`: a member of both rooms gets their name in `room`, and
     /// nobody else gets a name that could be mistaken for one of its members.
-    pub fn name_as_in(other: &mut Room, room: &Room) {
+    pub fn name_as_in(other: &mut Talk, room: &Talk) {
         let mut taken = NamesInTalk::of(room.members.iter().map(|member| member.name.as_str()));
         for member in &mut other.members {
-            let is_same = |one: &&RoomMember| {
+            let is_same = |one: &&TalkMember| {
                 one.account == member.account && one.character == member.character
             };
             member.name = match room.members.iter().find(is_same) {
@@ -78,7 +78,7 @@ impl RoomRules {
     /// Seats a person, or gives them their old seat back under their current name.
     pub fn seat_person(
         &self,
-        room: &mut Room,
+        room: &mut Talk,
         account: Uuid,
         name: Option<&str>,
     ) -> Result<SeatNumber, SeatRefusal> {
@@ -114,7 +114,7 @@ impl RoomRules {
     /// Brings a character to the table.
     pub fn seat_character(
         &self,
-        room: &mut Room,
+        room: &mut Talk,
         character: RoomCharacter,
         name: &str,
     ) -> Result<SeatNumber, SeatRefusal> {
@@ -129,7 +129,7 @@ impl RoomRules {
 
     /// Makes a character a member, unless they are one.
     pub fn add_character(
-        room: &mut Room,
+        room: &mut Talk,
         character: RoomCharacter,
         name: &str,
         standing: MemberStanding,
@@ -147,7 +147,7 @@ impl RoomRules {
     }
 
     /// Changes a member's standing. A character who leaves the table loses their pending turns there.
-    pub fn set_standing(room: &mut Room, seat: SeatNumber, standing: MemberStanding) {
+    pub fn set_standing(room: &mut Talk, seat: SeatNumber, standing: MemberStanding) {
         let Some(member) = room.member_mut(seat) else {
             return;
         };
@@ -162,8 +162,8 @@ impl RoomRules {
     }
 
     /// Stops characters talking among themselves if someone has come to the table since `before`.
-    pub fn make_room_for_newcomers(room: &mut Room, before: &Room) {
-        let was_there = |seat| before.member(seat).is_some_and(RoomMember::is_present);
+    pub fn make_room_for_newcomers(room: &mut Talk, before: &Talk) {
+        let was_there = |seat| before.member(seat).is_some_and(TalkMember::is_present);
         if room.present().any(|member| !was_there(member.seat)) {
             let turns = &mut room.state.turns;
             turns.retain(|turn| turn.kind != RoomTurnKind::GoOn || turn.whisper);
@@ -172,22 +172,22 @@ impl RoomRules {
 
     /// The seated members whom a text fits: by number, name, slug, or a word of their name. An exact name counts no
     /// more than a word, or a whisper would reach someone who chose their name to intercept it.
-    pub fn members_called<'a>(&self, room: &'a Room, text: &str) -> Vec<&'a RoomMember> {
+    pub fn members_called<'a>(&self, room: &'a Talk, text: &str) -> Vec<&'a TalkMember> {
         if let Ok(seat) = text.trim().parse() {
             return Vec::from_iter(room.member(seat).filter(|member| member.has_seat()));
         }
         let wanted = NameLook::of(text);
         let is_wanted = |name: &str| wanted.is_like(&NameLook::of(name));
-        let is_called = |member: &&RoomMember| {
+        let is_called = |member: &&TalkMember| {
             let character = self.character(room, member).into_iter();
             let slugs = character.flat_map(|me| [&me.slug, me.address()]);
             is_wanted(&member.name) || slugs.map(Slug::as_str).any(is_wanted)
         };
-        let has_word = |member: &RoomMember| member.name.split_whitespace().any(is_wanted);
-        let fits = |member: &&RoomMember| is_called(member) || has_word(member);
+        let has_word = |member: &TalkMember| member.name.split_whitespace().any(is_wanted);
+        let fits = |member: &&TalkMember| is_called(member) || has_word(member);
         let mut found: Vec<_> = room.seated().filter(fits).collect();
         // The world's own characters intercept nothing, and companions may be copies of one: "Biscuit", "Biscuit 2".
-        let is_of_world = |member: &&RoomMember| {
+        let is_of_world = |member: &&TalkMember| {
             let character = self.character(room, member);
             character.is_some_and(|me| me.owner.is_none())
         };
@@ -203,7 +203,7 @@ impl RoomRules {
 }
 
 fn add(
-    room: &mut Room,
+    room: &mut Talk,
     account: Option<Uuid>,
     character: Option<RoomCharacter>,
     standing: MemberStanding,
@@ -213,7 +213,7 @@ fn add(
         room.state.confided_through = room.state.lines;
     }
     room.state.seats += 1;
-    room.members.push(RoomMember {
+    room.members.push(TalkMember {
         seat: room.state.seats,
         name: "".into(),
         account,
@@ -228,14 +228,14 @@ fn add(
 }
 
 /// The wanted name, with a number appended if it can pass for another member's or a reserved one.
-fn free_name(room: &Room, seat: SeatNumber, wanted: &str, reserved: Vec<&str>) -> Name {
+fn free_name(room: &Talk, seat: SeatNumber, wanted: &str, reserved: Vec<&str>) -> Name {
     let others = room.members.iter().filter(|member| member.seat != seat);
     let others = others.map(|member| member.name.as_str());
     NamesInTalk::of(others.chain(reserved)).take(wanted)
 }
 
 /// The names under which others than the member in `seat` have spoken before.
-fn earlier_names(room: &Room, seat: SeatNumber) -> impl Iterator<Item = &str> {
+fn earlier_names(room: &Talk, seat: SeatNumber) -> impl Iterator<Item = &str> {
     room.members
         .iter()
         .filter(move |member| member.seat != seat)
@@ -244,13 +244,13 @@ fn earlier_names(room: &Room, seat: SeatNumber) -> impl Iterator<Item = &str> {
 }
 
 /// The first names of those characters in the room whose names have several words.
-fn first_names(room: &Room) -> impl Iterator<Item = &str> {
+fn first_names(room: &Talk) -> impl Iterator<Item = &str> {
     let characters = room.members.iter().filter(|member| !member.is_person());
     characters.filter_map(|member| Some(member.name.split_once(' ')?.0))
 }
 
 /// Returns the members whose names look like another's, each with a numbered name.
-fn namesakes(room: &Room) -> Vec<(SeatNumber, Name)> {
+fn namesakes(room: &Talk) -> Vec<(SeatNumber, Name)> {
     let mut members: Vec<_> = room.members.iter().collect();
     members.sort_by_key(|one| (!is_undisguised(&one.name), one.seat));
     let (people, characters): (Vec<_>, Vec<_>) =

@@ -2,7 +2,7 @@
 
 use super::addressing::{Addressing, is_question};
 use parlor_model::Dice;
-use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::text::words::{self, is_filler};
 use parlor_world::Character;
 
@@ -28,8 +28,8 @@ const STEM_CHARS: usize = 5;
 
 /// The listener with the highest stake, if it reaches `bar`.
 pub(super) fn keenest(
-    room: &Room,
-    line: &RoomLine,
+    room: &Talk,
+    line: &TalkLine,
     listeners: &[(SeatNumber, &Character)],
     bar: f64,
     dice: Dice,

@@ -4,7 +4,7 @@ use crate::rooms::Table;
 use crate::stage::now;
 use chrono::TimeDelta;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::room::{MemberStanding, RoomLine};
+use parlor_model::talks::talk::{MemberStanding, TalkLine};
 use proptest::prelude::*;
 use serde_json::json;
 use uuid::Uuid;
@@ -24,15 +24,15 @@ fn table(seed: u64) -> Table {
 
 fn change(
     table: &mut Table,
-    change: impl FnOnce(&mut Table) -> Option<RoomLine>,
-) -> Option<RoomLine> {
+    change: impl FnOnce(&mut Table) -> Option<TalkLine>,
+) -> Option<TalkLine> {
     let before = table.room.clone();
     let line = change(table);
     RoomRules::follow_lapses(&mut table.room, &before, line.as_ref(), OTHER);
     line
 }
 
-fn step(table: &mut Table, what: u8) -> Option<RoomLine> {
+fn step(table: &mut Table, what: u8) -> Option<TalkLine> {
     match what {
         0 => Some(table.say("Bob", "Ross, and you, Rachel?", &[])),
         1 => Some(table.say("Bob", "psst", &["Ross"])),

@@ -8,7 +8,7 @@ use parlor_engine::plot::{
 };
 use parlor_model::files::file_problem::FileProblems;
 use parlor_model::talks::plot::CaseLine;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, Dice, LineChanges, MessageId, MessageKind, Utterance};
 use parlor_world::plot::{FactBook, ReactionKind};
 use parlor_world::prompt::PromptPlot;
@@ -139,10 +139,10 @@ impl Player {
         self.lines.push(CaseLine {
             talk: scene.talk,
             seat: 2,
-            line: RoomLine {
+            line: TalkLine {
                 audience: vec![1, 2],
                 changes: LineChanges::of_plot(marks),
-                ..RoomLine::narration(scene.turn, words, at)
+                ..TalkLine::narration(scene.turn, words, at)
             },
         });
         (plot, outlook, scene)

@@ -7,7 +7,7 @@ use parlor_engine::plot::{
 };
 use parlor_model::files::file_problem::FileProblems;
 use parlor_model::talks::plot::{CaseLine, CastCircle};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, Dice, FactId, LineChanges, MessageId, MessageKind, Utterance};
 use parlor_world::plot::{Fact, FactBook};
 use parlor_world::prompt::PromptPlot;
@@ -115,10 +115,10 @@ fn after(world: &Arc<World>, question: &str, answer: &str) -> PlotListener {
     let (_, outlook) = ask(world, "aino", question, &scene.people);
     let told = outlook.maybe_told(&scene, answer);
     let plot = outlook.outcome(&scene, &Utterance::new(answer), &told[..told.len().min(1)]);
-    let line = RoomLine {
+    let line = TalkLine {
         audience: vec![1, 2],
         changes: LineChanges::of_plot(plot),
-        ..RoomLine::narration(scene.turn, answer.to_owned(), DateTime::UNIX_EPOCH)
+        ..TalkLine::narration(scene.turn, answer.to_owned(), DateTime::UNIX_EPOCH)
     };
     PlotListener {
         case: PlayerCase::of(vec![CaseLine {

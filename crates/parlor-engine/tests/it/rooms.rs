@@ -3,7 +3,7 @@
 use crate::stage::{now, world_of};
 use parlor_engine::Engine;
 use parlor_engine::rooms::{GOSSIP_LINES_MAX, PersonLine, RoomRules};
-use parlor_model::talks::room::{MemberStanding, Room, RoomCharacter, RoomLine, RoomState};
+use parlor_model::talks::talk::{MemberStanding, RoomCharacter, Talk, TalkLine, TalkState};
 use parlor_model::{ConversationId, MessageId, Slug, TalkKind};
 use parlor_world::Character;
 use proptest::prelude::*;
@@ -26,7 +26,7 @@ const SEATED: usize = 6;
 
 pub(crate) struct Table {
     pub(crate) engine: Engine,
-    pub(crate) room: Room,
+    pub(crate) room: Talk,
     said: u128,
 }
 
@@ -50,7 +50,7 @@ impl Table {
             json!({ "rooms": settings }),
         );
         let engine = Engine::new(world.clone(), seed, Duration::ZERO).unwrap();
-        let mut room = Room {
+        let mut room = Talk {
             id: ConversationId(Uuid::nil()),
             kind: TalkKind::Room,
             world: world.name.clone(),
@@ -58,7 +58,7 @@ impl Table {
             revision: 1,
             created_at: now(),
             updated_at: now(),
-            state: RoomState::default(),
+            state: TalkState::default(),
             members: Vec::new(),
         };
         let rules = engine.rooms().unwrap();
@@ -105,7 +105,7 @@ impl Table {
         found.iter().map(|member| member.name.as_str()).collect()
     }
 
-    pub(crate) fn say(&mut self, who: &str, text: &str, whisper: &[&str]) -> RoomLine {
+    pub(crate) fn say(&mut self, who: &str, text: &str, whisper: &[&str]) -> TalkLine {
         self.said += 1;
         let line = PersonLine {
             id: MessageId(Uuid::from_u128(self.said)),
@@ -136,7 +136,7 @@ impl Table {
     }
 
     /// Takes all turns, each with these words.
-    fn play(&mut self, text: &str) -> Vec<RoomLine> {
+    fn play(&mut self, text: &str) -> Vec<TalkLine> {
         let mut lines = Vec::new();
         while let Some(turn) = RoomRules::next_turn(&self.room).map(|turn| turn.id) {
             let rules = self.engine.rooms().unwrap();
@@ -456,7 +456,7 @@ fn in_a_stored_room_the_member_with_the_lookalike_name_gets_the_number() {
     let mut table = Table::new(&json!({}), &["Cy", "Bob Miller", "Dee"], 7);
     table.room.members[SEATED].name = "Вob  Miller".into();
     table.room.members[SEATED + 2].name = "Ross:".into();
-    let names = |room: &Room| {
+    let names = |room: &Talk| {
         Vec::from_iter(
             room.members[SEATED..]
                 .iter()

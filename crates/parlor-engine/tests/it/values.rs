@@ -6,7 +6,7 @@ use parlor_model::talks::plot::{
     DeclaredChange, LinePlot, PlayerValues, PlotMark, StoryValue, TakenAction, ValueRules,
     ValuedLine,
 };
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ActionId, ConversationId, LineEdit, MessageId};
 use parlor_world::vocabulary::Vocabulary;
 use serde_json::{Value, json};
@@ -84,14 +84,14 @@ impl Purse {
         json!(self.values.current(&self.rules))
     }
 
-    fn follow(&mut self, line: RoomLine) -> RoomLine {
+    fn follow(&mut self, line: TalkLine) -> TalkLine {
         let lines = [ValuedLine::in_room(TALK, &line)];
         self.values = self.values.following(lines, &self.rules).unwrap();
         line
     }
 
     /// Adds an action to the latest version of a line.
-    fn act(&mut self, mut line: RoomLine, change: Value) -> RoomLine {
+    fn act(&mut self, mut line: TalkLine, change: Value) -> TalkLine {
         self.actions += 1;
         line.changes
             .add_plot(LinePlot(vec![PlotMark::Action(TakenAction {
@@ -110,15 +110,15 @@ impl Purse {
         self.follow(line)
     }
 
-    fn say(&mut self, change: Value) -> RoomLine {
+    fn say(&mut self, change: Value) -> TalkLine {
         let at = DateTime::from_timestamp(self.actions.into(), 0).unwrap();
         self.act(
-            RoomLine::narration(MessageId(Uuid::nil()), "There.".to_owned(), at),
+            TalkLine::narration(MessageId(Uuid::nil()), "There.".to_owned(), at),
             change,
         )
     }
 
-    fn edit(&mut self, line: &RoomLine, edit: &LineEdit) -> RoomLine {
+    fn edit(&mut self, line: &TalkLine, edit: &LineEdit) -> TalkLine {
         self.follow(line.edited(edit).unwrap())
     }
 }

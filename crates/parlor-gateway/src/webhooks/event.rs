@@ -3,8 +3,8 @@
 use super::feelings::new_mood;
 use crate::ws::action::ActionShape;
 use parlor_engine::mood::TREATED_LINES_MAX;
-use parlor_model::talks::room::{CHARACTER_SEAT, Room, RoomLine};
 use parlor_model::talks::session::character_id;
+use parlor_model::talks::talk::{CHARACTER_SEAT, Talk, TalkLine};
 use parlor_model::{Slug, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::webhooks::{WebhookDelivery, WebhookKind};
@@ -103,7 +103,7 @@ impl NotifiedTalk {
         talks: &Talks,
         delivery: &WebhookDelivery,
         most: usize,
-    ) -> PortResult<Vec<RoomLine>> {
+    ) -> PortResult<Vec<TalkLine>> {
         let limit = delivery.order.min(u32::try_from(most).unwrap_or(u32::MAX));
         let page = LinePage {
             after: Some(delivery.order - limit),
@@ -151,7 +151,7 @@ impl NotifiedTalk {
     }
 
     /// Adds to a character's line the values of the person whom it answered, as they are now.
-    async fn add_values(&self, talks: &Talks, line: &RoomLine, data: &mut Value) -> PortResult<()> {
+    async fn add_values(&self, talks: &Talks, line: &TalkLine, data: &mut Value) -> PortResult<()> {
         let Some(player) = line.account.filter(|_| line.is_by_character()) else {
             return Ok(());
         };
@@ -166,7 +166,7 @@ impl NotifiedTalk {
 
 /// Adds a line's facts and actions. The event for a new line has the actions that it was said with, and the event for
 /// a change has those that were added later.
-fn add_plot(line: &RoomLine, delivery: &WebhookDelivery, data: &mut Value) {
+fn add_plot(line: &TalkLine, delivery: &WebhookDelivery, data: &mut Value) {
     let is_change = delivery.kind != WebhookKind::Line;
     let taken_here = line
         .changes
@@ -193,7 +193,7 @@ fn add_plot(line: &RoomLine, delivery: &WebhookDelivery, data: &mut Value) {
 }
 
 /// Adds who said a line of a room and which people heard it, so that a receiver can keep it from the others.
-fn name_witnesses(room: &Room, line: &RoomLine, data: &mut Value) {
+fn name_witnesses(room: &Talk, line: &TalkLine, data: &mut Value) {
     let speaker = room.member(line.seat);
     let character = speaker.and_then(|member| member.character.as_ref());
     let audience = line.audience.iter();

@@ -3,7 +3,7 @@
 use parlor_engine::mood;
 use parlor_engine::treatment::Treatment;
 use parlor_model::SpeakerRole;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use serde_json::{Value, json};
 
 /// Labels for the range -1 to 1, in the same steps that a language model is given.
@@ -11,7 +11,7 @@ const MOODS: [&str; 5] = ["furious", "annoyed", "even", "good", "delighted"];
 const BONDS: [&str; 5] = ["grudge", "tense", "even", "fond", "dear"];
 
 /// The character's mood after the last of these lines, if that line changed it.
-pub(super) fn new_mood(lines: &[RoomLine], name: &str) -> Option<Value> {
+pub(super) fn new_mood(lines: &[TalkLine], name: &str) -> Option<Value> {
     let theirs = lines.iter().filter(|line| line.role == SpeakerRole::User);
     let treatments: Vec<_> = theirs.map(|line| Treatment::of(&line.text, name)).collect();
     let after = |treatments: &[Option<Treatment>]| {

@@ -6,7 +6,7 @@ use crate::ws::line::LineFrame;
 use crate::ws::values::ValuesShape;
 use axum::extract::ws::Utf8Bytes;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ActionId, AnswerState, ConversationId, MessageId, SpeakerRole};
 use parlor_services::talk::error::TalkError;
 use serde::Serialize;
@@ -163,7 +163,7 @@ pub(crate) fn state_in_words(state: AnswerState) -> String {
 }
 
 impl<'a> ServerFrame<'a> {
-    pub(crate) fn line(session_id: ConversationId, line: &'a RoomLine) -> Self {
+    pub(crate) fn line(session_id: ConversationId, line: &'a TalkLine) -> Self {
         let said = LineFrame::of(session_id, line);
         match line.role {
             SpeakerRole::User => Self::Echo(said),
@@ -171,7 +171,7 @@ impl<'a> ServerFrame<'a> {
         }
     }
 
-    pub(crate) fn changed(session_id: ConversationId, line: &'a RoomLine) -> Self {
+    pub(crate) fn changed(session_id: ConversationId, line: &'a TalkLine) -> Self {
         Self::Changed(LineFrame::of(session_id, line))
     }
 
@@ -238,7 +238,7 @@ mod tests {
             changes: LineChanges::default(),
             care: None,
         };
-        let line = RoomLine::of_chat(line, Uuid::nil());
+        let line = TalkLine::of_chat(line, Uuid::nil());
         let session = ConversationId(Uuid::from_u128(1));
         let frame: Value =
             serde_json::from_str(ServerFrame::line(session, &line).text().as_str()).unwrap();
@@ -252,7 +252,7 @@ mod tests {
             "timestamp": "1970-01-01T00:00:00.000000Z",
         });
         assert_eq!(frame, expected);
-        let said = RoomLine {
+        let said = TalkLine {
             role: SpeakerRole::User,
             ..line
         };

@@ -8,7 +8,7 @@ use crate::described::ToSchema;
 use crate::ws::action::ActionShape;
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_crisis::shown_help::ShownHelp;
-use parlor_model::talks::room::{NamedRoomLine, Room, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{NamedTalkLine, SeatNumber, Talk, TalkLine};
 use parlor_model::talks::withheld::WithheldReason;
 use parlor_model::{ConversationId, Name, SpeakerRole};
 use parlor_services::worlds::Worlds;
@@ -79,7 +79,7 @@ macro_rules! line_shape {
         }
 
         impl $name {
-            fn new(line: &RoomLine, ($($field,)*): ($($($kind)+,)*)) -> Self {
+            fn new(line: &TalkLine, ($($field,)*): ($($($kind)+,)*)) -> Self {
                 let changes = &line.changes;
                 let has_versions = !changes.versions.is_empty();
                 Self {
@@ -197,15 +197,15 @@ line_shape! {
 /// A line, with the crisis help that its reader is shown with it.
 #[derive(Clone)]
 pub(crate) struct ShownLine {
-    pub(crate) named: NamedRoomLine,
+    pub(crate) named: NamedTalkLine,
     pub(crate) help: Option<String>,
     /// True if its role doesn't tell who said it: there are more than two, or its speaker has changed their persona since.
     pub(crate) needs_name: bool,
     pub(crate) withheld: Option<WithheldReason>,
 }
 
-impl From<NamedRoomLine> for ShownLine {
-    fn from(named: NamedRoomLine) -> Self {
+impl From<NamedTalkLine> for ShownLine {
+    fn from(named: NamedTalkLine) -> Self {
         Self {
             named,
             help: None,
@@ -216,9 +216,9 @@ impl From<NamedRoomLine> for ShownLine {
 }
 
 /// Attaches to each line the crisis help that this account was shown with it.
-pub(crate) fn with_help<'a, Lines: IntoIterator<Item = NamedRoomLine>>(
+pub(crate) fn with_help<'a, Lines: IntoIterator<Item = NamedTalkLine>>(
     worlds: &Worlds,
-    talk: &'a Room,
+    talk: &'a Talk,
     reader: Uuid,
     lines: Lines,
 ) -> impl Iterator<Item = ShownLine> + use<'a, Lines> {
@@ -265,7 +265,7 @@ impl From<ShownLine> for RoomLineShape {
             ..
         }: ShownLine,
     ) -> Self {
-        let NamedRoomLine {
+        let NamedTalkLine {
             line,
             from,
             to,
@@ -290,7 +290,7 @@ impl From<ShownLine> for RoomLineShape {
 }
 
 impl RoomLineShape {
-    pub(crate) fn of(named: NamedRoomLine) -> Self {
+    pub(crate) fn of(named: NamedTalkLine) -> Self {
         ShownLine::from(named).into()
     }
 
@@ -300,13 +300,13 @@ impl RoomLineShape {
 }
 
 impl ExportedLine {
-    pub(crate) fn of(line: &RoomLine) -> Self {
+    pub(crate) fn of(line: &TalkLine) -> Self {
         Self::new(line, (line.fallback, line.said_at()))
     }
 }
 
 impl LineFrame {
-    pub(crate) fn of(talk: ConversationId, line: &RoomLine) -> Self {
+    pub(crate) fn of(talk: ConversationId, line: &TalkLine) -> Self {
         let mut frame = Self::new(line, (talk.0, line.fallback, frame_time(line.said_at())));
 
         // A frame has either all four of these fields or none.

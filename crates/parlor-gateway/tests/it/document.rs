@@ -7,7 +7,7 @@ use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
 use jsonschema::Validator;
-use parlor_model::talks::room::TalkOptions;
+use parlor_model::talks::talk::TalkOptions;
 use parlor_model::{
     AccountId, ConversationStatus, LineMarks, Message, MessageId, Session, SpeakerRole,
 };

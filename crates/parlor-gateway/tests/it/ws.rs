@@ -11,7 +11,7 @@ use parlor_gateway::{
 };
 use parlor_model::people::account::{Account, AccountRole, Username};
 use parlor_model::talks::plot::CastCircle;
-use parlor_model::talks::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine, TalkOptions};
+use parlor_model::talks::talk::{NamedTalkLine, PERSON_SEAT, Talk, TalkLine, TalkOptions};
 use parlor_model::{
     AccountId, ConversationId, ConversationStatus, ManualClock, MessageId, Session, SessionLine,
     SpeakerRole,
@@ -85,7 +85,7 @@ impl Chat for FakeChat {
             branched_from: Vec::new(),
             options: TalkOptions::default(),
         });
-        let room = Arc::new(Room::of_chat(&session, "Tony".into(), "Tom".into()));
+        let room = Arc::new(Talk::of_chat(&session, "Tony".into(), "Tom".into()));
         let connection = TalkConnection {
             slot,
             room,
@@ -122,14 +122,14 @@ impl TalkPort for FakeChat {
         _: TalkSlot,
         _: &Visitor,
         line: SentRoomLine,
-    ) -> Result<Option<NamedRoomLine>, TalkError> {
+    ) -> Result<Option<NamedTalkLine>, TalkError> {
         Ok(Some(named(said(line.id, line.text))))
     }
 
     async fn narrate(
         &self,
         _: ConversationId,
-        _: RoomLine,
+        _: TalkLine,
         _: &CastCircle,
     ) -> Result<(), TalkError> {
         Ok(())
@@ -177,9 +177,9 @@ fn told(line: SessionLine) -> TalkUpdate {
     TalkUpdate::line(named(line))
 }
 
-fn named(line: SessionLine) -> NamedRoomLine {
-    NamedRoomLine {
-        line: RoomLine::of_chat(line, TOM),
+fn named(line: SessionLine) -> NamedTalkLine {
+    NamedTalkLine {
+        line: TalkLine::of_chat(line, TOM),
         from: "Tony".into(),
         to: Vec::new(),
         audience: Vec::new(),

@@ -2,7 +2,7 @@
 
 use crate::parts::MemoryParts;
 use crate::turn::chat_model;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{AccountId, ConversationId, Name, Slug, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineEmbeddings, LineRange};
@@ -131,7 +131,7 @@ impl<'a> WorldEmbedding<'a> {
             .collect())
     }
 
-    fn to_embed(&self, talk: ConversationId, line: &RoomLine, names: &[Name]) -> LineToEmbed {
+    fn to_embed(&self, talk: ConversationId, line: &TalkLine, names: &[Name]) -> LineToEmbed {
         let phrases = &self.runtime.engine.world().crisis_phrases;
         let is_wanted =
             !line.fallback && line.crisis_care().is_none() && is_recallable(phrases, &line.text);

@@ -3,7 +3,7 @@
 use super::reading::{PAGE_LINES, PAST_LINES_MAX, READ_BYTES_MAX, latest_lines, pages};
 use metrics::counter;
 use parlor_crisis::CrisisHelp;
-use parlor_model::talks::room::{Room, RoomLine};
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange};
 use parlor_ports::store::PersonMemoryStore;
@@ -29,7 +29,7 @@ const ASKED_TALKS_MAX: usize = 64;
 pub struct PastSnapshot {
     pub index: Arc<LineIndex>,
     /// `None` for chats, and for a room that is gone.
-    pub(crate) room: Option<Arc<Room>>,
+    pub(crate) room: Option<Arc<Talk>>,
 }
 
 #[derive(Default)]
@@ -41,7 +41,7 @@ pub(super) struct KnownLines {
     model: String,
     pub(super) chats: HashMap<ConversationId, ChatProgress>,
     pub(super) totals: ChatTotals,
-    pub(super) room: Option<Arc<Room>>,
+    pub(super) room: Option<Arc<Talk>>,
 }
 
 /// The update that the index needs for one talk.
@@ -123,7 +123,7 @@ impl KnownLines {
         Ok(IndexUpdate::Applied)
     }
 
-    fn add_lines(&mut self, updates: &[TalkUpdateNeeded], read: Vec<(ConversationId, RoomLine)>) {
+    fn add_lines(&mut self, updates: &[TalkUpdateNeeded], read: Vec<(ConversationId, TalkLine)>) {
         let index = Arc::make_mut(&mut self.index);
         let mut by_talk: HashMap<_, Vec<_>> = HashMap::new();
         for (talk, line) in read {

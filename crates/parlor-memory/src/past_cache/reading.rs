@@ -2,7 +2,7 @@
 
 use metrics::counter;
 use parlor_model::process::cached::Cached;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::LineRange;
@@ -28,7 +28,7 @@ static LONG_READINGS: Semaphore = Semaphore::const_new(1);
 
 pub(super) struct ReadLines {
     /// Oldest first.
-    pub(super) lines: Vec<(ConversationId, RoomLine)>,
+    pub(super) lines: Vec<(ConversationId, TalkLine)>,
     /// About how much memory they will take in an index.
     pub(super) bytes: usize,
     /// Keep it until the lines are indexed.

@@ -1,7 +1,7 @@
 //! Keeps the index of a room up to date. The index contains every line, regardless of who heard it.
 
 use super::known_lines::{IndexUpdate, KnownLines, TalkUpdateNeeded};
-use parlor_model::talks::room::{Room, RoomMember};
+use parlor_model::talks::talk::{Talk, TalkMember};
 use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::LineRange;
@@ -47,8 +47,8 @@ impl KnownLines {
 
 /// Whether the room's earlier lines are unchanged. They change when a line is edited, when somebody is given access to
 /// them, and when an account is deleted or taken over.
-fn has_only_grown(before: &Room, now: &Room) -> bool {
-    let is_there = |member: &RoomMember| {
+fn has_only_grown(before: &Talk, now: &Talk) -> bool {
+    let is_there = |member: &TalkMember| {
         now.member(member.seat)
             .is_some_and(|same| same.account == member.account)
     };

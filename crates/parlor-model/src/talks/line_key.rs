@@ -1,7 +1,7 @@
 //! How memory refers to a line.
 
 use crate::id::MessageId;
-use crate::talks::room::RoomLine;
+use crate::talks::talk::TalkLine;
 use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
@@ -17,7 +17,7 @@ impl LineKey {
     }
 
     /// A key that identifies a line only for as long as its text is unchanged, and until it is restored.
-    pub fn of_wording(line: &RoomLine) -> Self {
+    pub fn of_wording(line: &TalkLine) -> Self {
         let key = Uuid::new_v5(&Self::of(line.id, line.at).0, line.text.as_bytes());
         Self(Uuid::from_u128(
             key.as_u128() ^ u128::from(line.changes.restorations),
@@ -25,7 +25,7 @@ impl LineKey {
     }
 
     /// Like [`Self::of_wording`], for a mark that applies only to recall.
-    pub fn of_recalled_wording(line: &RoomLine) -> Self {
+    pub fn of_recalled_wording(line: &TalkLine) -> Self {
         Self(Uuid::new_v5(&Self::of_wording(line).0, b"recall"))
     }
 
@@ -43,7 +43,7 @@ pub struct LineOrigin {
 }
 
 impl LineOrigin {
-    pub fn of(line: &RoomLine) -> Self {
+    pub fn of(line: &TalkLine) -> Self {
         Self {
             key: LineKey::of(line.id, line.at),
             at: line.at,

@@ -68,7 +68,7 @@ pub struct TalkOptions {
     /// True if it began with the lines of a file. Its greeting is among those, so the card's is left out.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_imported: bool,
-    /// Who the owner is in a chat. A room has one for each person ([`crate::talks::room::RoomState::personas`]).
+    /// Who the owner is in a chat. A room has one for each person ([`crate::talks::talk::TalkState::personas`]).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub persona: Option<ChosenPersona>,
     /// Who the owner of a chat was before. A room keeps this with each member.
@@ -207,7 +207,7 @@ pub struct TalkChange {
     pub dates: Option<Vec<TalkDate>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shares_story: Option<bool>,
-    /// See [`crate::talks::room::RoomState::answers_shared_through`]. A chat ignores it.
+    /// See [`crate::talks::talk::TalkState::answers_shared_through`]. A chat ignores it.
     #[serde(skip)]
     pub shares_answers: Option<bool>,
     /// In a room, every person may change this for themselves.

@@ -3,7 +3,7 @@
 use crate::notebook::NotebookMark;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::plot::Playthrough;
-use parlor_model::talks::room::{RoomLine, RoomMember, RoomState, TalkOptions};
+use parlor_model::talks::talk::{TalkLine, TalkMember, TalkOptions, TalkState};
 use parlor_model::{ConversationId, MessageId, SessionLine, Slug};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -48,9 +48,9 @@ pub struct SavedRoom {
     pub id: ConversationId,
     pub created_at: DateTime<Utc>,
     pub updated_at: DateTime<Utc>,
-    pub state: RoomState,
-    pub members: Vec<RoomMember>,
-    pub lines: Vec<RoomLine>,
+    pub state: TalkState,
+    pub members: Vec<TalkMember>,
+    pub lines: Vec<TalkLine>,
 }
 
 /// The lasting parts of a [`PersonMemory`](crate::memories::PersonMemory).

@@ -4,7 +4,7 @@ use chrono::TimeDelta;
 use parlor_bus::EmbeddedBus;
 use parlor_cache::{MemoryCache, RedisCache};
 use parlor_model::people::account::{Account, AccountRole};
-use parlor_model::talks::room::TalkSetup;
+use parlor_model::talks::talk::TalkSetup;
 use parlor_model::{
     AccountId, Clock, ConversationId, ConversationStatus, MessageId, SessionLine, Slug,
     SpeakerRole, SystemClock,

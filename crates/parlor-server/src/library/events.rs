@@ -2,7 +2,7 @@
 
 use super::lines::{ParlorLine, SeatView};
 use futures::Stream;
-use parlor_model::talks::room::NamedRoomLine;
+use parlor_model::talks::talk::NamedTalkLine;
 use parlor_model::{AnswerState, Name};
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_services::talk::error::TalkResult;
@@ -91,7 +91,7 @@ pub(super) struct EventBacklog {
 
 impl EventBacklog {
     /// The next of the lines that come before the order `before`.
-    async fn next(&mut self, before: u32) -> TalkResult<Vec<NamedRoomLine>> {
+    async fn next(&mut self, before: u32) -> TalkResult<Vec<NamedTalkLine>> {
         let page = LinePage {
             after: Some(self.after),
             before: Some(before),

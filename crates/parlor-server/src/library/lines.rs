@@ -3,7 +3,7 @@
 use parlor_crisis::CrisisHelp;
 use parlor_crisis::shown_help::ShownHelp;
 use parlor_model::Name;
-use parlor_model::talks::room::{CHARACTER_SEAT, NamedRoomLine, Room, SeatNumber};
+use parlor_model::talks::talk::{CHARACTER_SEAT, NamedTalkLine, SeatNumber, Talk};
 use parlor_model::text::nameless::NAMELESS;
 use parlor_services::talk::visitor::Visitor;
 use parlor_services::worlds::Worlds;
@@ -71,7 +71,7 @@ pub(super) struct SeatView {
 }
 
 impl SeatView {
-    pub(super) fn new(worlds: &Worlds, talk: &Room, reader: &Visitor) -> Self {
+    pub(super) fn new(worlds: &Worlds, talk: &Talk, reader: &Visitor) -> Self {
         let name = reader.name.as_deref().filter(|_| talk.is_chat());
         Self {
             seat: talk.seat_of(reader.account).unwrap_or_default(),
@@ -83,7 +83,7 @@ impl SeatView {
         }
     }
 
-    pub(super) fn show(&self, named: &NamedRoomLine) -> ParlorLine {
+    pub(super) fn show(&self, named: &NamedTalkLine) -> ParlorLine {
         let line = &named.line;
         let own_name = self
             .name_in_chat

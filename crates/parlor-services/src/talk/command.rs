@@ -1,6 +1,6 @@
 //! What a person does in a talk besides saying a line.
 
-use parlor_model::talks::room::{NamedRoomLine, RoomLine};
+use parlor_model::talks::talk::{NamedTalkLine, TalkLine};
 use parlor_model::{ConversationId, LineEdit, MessageId};
 
 /// A person may change their own lines, and a character's that was said because of them or in a talk that they own.
@@ -36,13 +36,13 @@ pub enum TalkCommand {
 #[derive(Debug, Clone, PartialEq)]
 pub enum TalkOutcome {
     /// This line of the person's is being answered.
-    Answering(RoomLine),
+    Answering(TalkLine),
     /// A character says a further line after this one. If the command was a repetition, it may have been said already.
-    GoingOn(RoomLine),
+    GoingOn(TalkLine),
     /// This line of a character's is being regenerated or continued.
-    Rewriting(RoomLine),
+    Rewriting(TalkLine),
     /// The line after the change.
-    Changed(NamedRoomLine),
+    Changed(NamedTalkLine),
     Stopped,
     AlarmDismissed,
     /// The id of the new talk.

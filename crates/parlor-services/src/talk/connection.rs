@@ -1,8 +1,8 @@
 //! A connection to a talk, and the updates that it receives.
 
-use parlor_model::talks::room::{NamedRoomLine, Room, SeatNumber};
+use parlor_model::talks::talk::{NamedTalkLine, SeatNumber, Talk};
 use parlor_model::{AnswerState, ConversationId, MessageId, Name};
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use uuid::Uuid;
@@ -25,9 +25,9 @@ pub struct TalkSlot {
 #[derive(Debug, Clone, PartialEq)]
 pub enum TalkUpdate {
     /// New lines, oldest first. All the lines that a process finds at once take one slot in the connection's queue.
-    Lines(Vec<Arc<NamedRoomLine>>),
+    Lines(Vec<Arc<NamedTalkLine>>),
     /// A line has changed to this.
-    Changed(Arc<NamedRoomLine>),
+    Changed(Arc<NamedTalkLine>),
     /// A character is writing a line.
     Typing(SeatNumber, Name),
     /// Only for connections that asked for pieces.
@@ -47,7 +47,7 @@ pub enum TalkUpdate {
         is_over: bool,
     },
     /// Somebody joined or left; holds the current room.
-    Presence(Arc<Room>),
+    Presence(Arc<Talk>),
     /// Earlier lines, names or the title have changed in ways that are not reported individually.
     Outdated,
     /// The room had assumed that this connection was lost. No line follows until [`crate::talk::port::TalkPort::confirm`] is
@@ -59,7 +59,7 @@ pub enum TalkUpdate {
 
 impl TalkUpdate {
     /// One new line.
-    pub fn line(line: NamedRoomLine) -> Self {
+    pub fn line(line: NamedTalkLine) -> Self {
         Self::Lines(vec![Arc::new(line)])
     }
 }
@@ -78,15 +78,15 @@ pub struct AnswerPiece {
 #[derive(Debug, Default)]
 pub struct MissedLines {
     /// A filter for the lines before `latest`, if they are too large to hold in memory at once.
-    pub earlier: Option<RoomLineFilter>,
+    pub earlier: Option<TalkLineFilter>,
     /// Oldest first.
-    pub latest: Vec<NamedRoomLine>,
+    pub latest: Vec<NamedTalkLine>,
 }
 
 pub struct TalkConnection {
     pub slot: TalkSlot,
-    /// The talk as it was on connecting; a chat as [`Room::of_chat`] sees it.
-    pub room: Arc<Room>,
+    /// The talk as it was on connecting; a chat as [`Talk::of_chat`] sees it.
+    pub room: Arc<Talk>,
     pub missed: MissedLines,
     /// Updates from now on. Ends with [`TalkUpdate::Gone`], or without it if they read too slowly.
     pub updates: mpsc::Receiver<TalkUpdate>,

@@ -8,7 +8,7 @@ use super::visitor::Visitor;
 use async_trait::async_trait;
 use parlor_model::ConversationId;
 use parlor_model::talks::plot::CastCircle;
-use parlor_model::talks::room::{NamedRoomLine, RoomLine};
+use parlor_model::talks::talk::{NamedTalkLine, TalkLine};
 use uuid::Uuid;
 
 /// Chats and rooms both implement it. Every change is on disk when its call returns, and everybody who may know of it is
@@ -25,14 +25,14 @@ pub trait TalkPort: Send + Sync {
         slot: TalkSlot,
         visitor: &Visitor,
         line: SentRoomLine,
-    ) -> TalkResult<Option<NamedRoomLine>>;
+    ) -> TalkResult<Option<NamedTalkLine>>;
 
-    /// Adds a [`RoomLine::narration`], unless the talk has a line with its id. In a room, its audience is the people at
+    /// Adds a [`TalkLine::narration`], unless the talk has a line with its id. In a room, its audience is the people at
     /// the table and the `witnesses` among the characters. In a chat, both seats hear every line.
     async fn narrate(
         &self,
         talk: ConversationId,
-        line: RoomLine,
+        line: TalkLine,
         witnesses: &CastCircle,
     ) -> TalkResult<()>;
 

@@ -1,7 +1,7 @@
 //! What the writer of a room's turn reports to the process that holds the room, which may be the same process.
 
 use parlor_model::talks::care::CareVerdict;
-use parlor_model::talks::room::Privacy;
+use parlor_model::talks::talk::Privacy;
 use parlor_model::{AnswerState, LineMarks};
 use serde::{Deserialize, Serialize};
 

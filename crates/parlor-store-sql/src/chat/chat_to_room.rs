@@ -8,7 +8,7 @@ use crate::error::SqlResult;
 use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
-use parlor_model::talks::room::{Room, RoomLine};
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_ports::session_edits::SessionState;
 use parlor_ports::sessions::LINES_SINCE_MAX;
 
@@ -19,7 +19,7 @@ statements! {
 /// See [`parlor_ports::room_store::RoomStore::chat_to_room`].
 pub(super) async fn convert(
     tx: &SqlTransaction,
-    room: &Room,
+    room: &Talk,
     seen: SessionState,
 ) -> SqlResult<bool> {
     tx.run(query!(LOCK_OWNER, room.id)).await;
@@ -40,7 +40,7 @@ pub(super) async fn convert(
             .await?;
         let lines: Vec<_> = lines
             .into_iter()
-            .map(|line| RoomLine::of_chat(line, room.owner))
+            .map(|line| TalkLine::of_chat(line, room.owner))
             .collect();
         tx.run(write_lines(room.id, &lines)).await;
     }

@@ -4,7 +4,7 @@ use crate::parameter::each;
 use crate::query::{Query, query};
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
-use parlor_model::talks::room::{Room, RoomLine};
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, LineChanges, SessionLine};
 use uuid::Uuid;
 
@@ -32,7 +32,7 @@ statements! {
 }
 
 /// For new and changed lines of a room.
-pub(super) fn of_room_lines(room: &Room, lines: &[RoomLine]) -> Query {
+pub(super) fn of_room_lines(room: &Talk, lines: &[TalkLine]) -> Query {
     query!(
         ROOM_LINES,
         room.id,

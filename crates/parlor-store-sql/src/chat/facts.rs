@@ -7,7 +7,7 @@ use crate::query::query;
 use crate::statement::statements;
 use async_trait::async_trait;
 use parlor_model::talks::plot::{CaseLine, PostedFact};
-use parlor_model::talks::room::{PERSON_SEAT, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{PERSON_SEAT, SeatNumber, TalkLine};
 use parlor_model::{ConversationId, FactId, SessionLine, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::facts::{FactChange, FactPosting, FactStore};
@@ -104,12 +104,12 @@ impl FactStore for dyn Database {
         let in_chats: Vec<(ConversationId, SessionLine)> = self
             .rows(DOING, query!(CASE_IN_CHATS, world, person))
             .await?;
-        let in_rooms: Vec<(ConversationId, SeatNumber, RoomLine)> = self
+        let in_rooms: Vec<(ConversationId, SeatNumber, TalkLine)> = self
             .rows(DOING, query!(CASE_IN_ROOMS, world, person))
             .await?;
         let in_chats = in_chats
             .into_iter()
-            .map(|(talk, line)| (talk, PERSON_SEAT, RoomLine::of_chat(line, person)));
+            .map(|(talk, line)| (talk, PERSON_SEAT, TalkLine::of_chat(line, person)));
         Ok(in_chats
             .chain(in_rooms)
             .map(|(talk, seat, line)| CaseLine { talk, seat, line })

@@ -9,7 +9,7 @@ use crate::query::query;
 use crate::statement::statements;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::room::{RoomCharacter, RoomLine, TalkOptions};
+use parlor_model::talks::talk::{RoomCharacter, TalkLine, TalkOptions};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory};
@@ -157,7 +157,7 @@ impl Memories for dyn Database {
             .await
     }
 
-    async fn heard_lines(&self, filter: &HeardLineFilter) -> PortResult<Vec<RoomLine>> {
+    async fn heard_lines(&self, filter: &HeardLineFilter) -> PortResult<Vec<TalkLine>> {
         let list = query!(
             HEARD,
             filter.room,

@@ -10,7 +10,7 @@ use crate::query::{Query, query};
 use crate::statement::{Statement, statements};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, Slug, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
@@ -115,7 +115,7 @@ impl PastLines for dyn Database {
         &self,
         kind: TalkKind,
         ranges: &[LineRange],
-    ) -> PortResult<Vec<(ConversationId, RoomLine)>> {
+    ) -> PortResult<Vec<(ConversationId, TalkLine)>> {
         const DOING: &str = "read past talks";
         if kind == TalkKind::Room {
             return self.rows(DOING, in_ranges(&ROOM_LINES, ranges, None)).await;
@@ -123,7 +123,7 @@ impl PastLines for dyn Database {
         let lines = self
             .rows(DOING, in_ranges(&CHAT_LINES, ranges, None))
             .await?;
-        let as_room_line = |(talk, owner, line)| (talk, RoomLine::of_chat(line, owner));
+        let as_room_line = |(talk, owner, line)| (talk, TalkLine::of_chat(line, owner));
         Ok(lines.into_iter().map(as_room_line).collect())
     }
 

@@ -8,7 +8,7 @@ use crate::query::{Query, query};
 use crate::statement::{SKIP, statements};
 use crate::transaction::SqlTransaction;
 use parlor_model::ConversationId;
-use parlor_model::talks::room::{Room, RoomLine, RoomMember};
+use parlor_model::talks::talk::{Talk, TalkLine, TalkMember};
 
 /// What members and lines hold to name the room $1.
 const ROOM_KEY: &str = "{$1|(SELECT seq FROM rooms WHERE id = $1)}";
@@ -49,7 +49,7 @@ statements! {
 
 /// Builds the single statement with which PostgreSQL stores nearly every line. The room must exist, and no earlier line
 /// may change.
-pub(super) fn append_at_once(room: &Room, members: &[&RoomMember], lines: &[RoomLine]) -> Query {
+pub(super) fn append_at_once(room: &Talk, members: &[&TalkMember], lines: &[TalkLine]) -> Query {
     query!(
         APPEND_AT_ONCE,
         room.id,
@@ -72,9 +72,9 @@ pub(super) struct RoomRevision {
 
 impl RoomRevision {
     pub(super) fn new<'a>(
-        room: &Room,
-        members: impl IntoIterator<Item = &'a RoomMember>,
-        lines: &[RoomLine],
+        room: &Talk,
+        members: impl IntoIterator<Item = &'a TalkMember>,
+        lines: &[TalkLine],
     ) -> Self {
         let members: Vec<_> = members.into_iter().collect();
         let new_lines = lines.iter().filter(|line| line.changes.is_none());
@@ -132,8 +132,8 @@ impl RoomRevision {
 }
 
 /// Builds the query that inserts or overwrites lines. It changes nothing else, such as the room or its deliveries.
-pub(super) fn write_lines(room: ConversationId, lines: &[RoomLine]) -> Query {
-    let audience = |line: &RoomLine| {
+pub(super) fn write_lines(room: ConversationId, lines: &[TalkLine]) -> Query {
+    let audience = |line: &TalkLine| {
         let seats: Vec<_> = line.audience.iter().map(u32::to_string).collect();
         format!(" {} ", seats.join(" "))
     };
@@ -150,7 +150,7 @@ pub(super) fn write_lines(room: ConversationId, lines: &[RoomLine]) -> Query {
 }
 
 /// Voids the summaries that cover those of the lines that have changed.
-pub(super) fn void_summaries(room: ConversationId, lines: &[RoomLine]) -> Vec<Query> {
+pub(super) fn void_summaries(room: ConversationId, lines: &[TalkLine]) -> Vec<Query> {
     let changed = lines.iter().filter(|line| !line.changes.is_none());
     changed
         .map(|line| query!(VOID_OF_ROOM_LINE, room, line.at, line.account))

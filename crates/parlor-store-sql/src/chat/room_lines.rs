@@ -3,7 +3,7 @@
 use super::fragments::IN_ROOM;
 use crate::query::{Query, query};
 use crate::statement::statements;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 
 /// $4 is a seat that heard them, $5 a person about whom they are gossip.
 const MATCHING: &str = "AND {line_order|ord} > $2 AND {line_order|ord} < $3
@@ -22,7 +22,7 @@ statements! {
 }
 
 /// The query gives the lines in any order.
-pub(super) fn list(filter: RoomLineFilter) -> Query {
+pub(super) fn list(filter: TalkLineFilter) -> Query {
     let statement = if filter.latest { &LATEST } else { &EARLIEST };
     query!(
         *statement,

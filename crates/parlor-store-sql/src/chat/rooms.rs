@@ -14,10 +14,10 @@ use crate::translate::DatabaseKind;
 use crate::{ColumnReader, DecodeRow};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_model::{ConversationId, MessageId, TalkKind};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter, RoomStore};
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomStore, TalkLineFilter};
 use parlor_ports::session_edits::SessionState;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -28,7 +28,7 @@ pub(super) const COLUMNS: &str =
     (SELECT {jsonb_agg(member ORDER BY seat)|'[' || group_concat(member, ',' ORDER BY seat) || ']'}
      FROM room_members WHERE {room_id = r.id|room = r.seq})";
 
-impl DecodeRow for Room {
+impl DecodeRow for Talk {
     fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self> {
         Ok(Self {
             kind: TalkKind::Room,
@@ -83,9 +83,9 @@ statements! {
 impl RoomStore for dyn Database {
     async fn commit_room(
         &self,
-        room: &Room,
-        members: &[&RoomMember],
-        lines: &[RoomLine],
+        room: &Talk,
+        members: &[&TalkMember],
+        lines: &[TalkLine],
     ) -> PortResult<bool> {
         const DOING: &str = "store a room";
         let voids = void_summaries(room.id, lines);
@@ -115,7 +115,7 @@ impl RoomStore for dyn Database {
         .await
     }
 
-    async fn chat_to_room(&self, room: &Room, seen: SessionState) -> PortResult<bool> {
+    async fn chat_to_room(&self, room: &Talk, seen: SessionState) -> PortResult<bool> {
         let room = room.clone();
         self.transaction("make a room of a chat", move |tx| async move {
             chat_to_room::convert(&tx, &room, seen).await
@@ -140,12 +140,12 @@ impl RoomStore for dyn Database {
         .await
     }
 
-    async fn room(&self, id: ConversationId) -> PortResult<Option<Room>> {
+    async fn room(&self, id: ConversationId) -> PortResult<Option<Talk>> {
         let find = query!(ONE, id);
         self.row("read a room", find).await
     }
 
-    async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>> {
+    async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Talk>> {
         let list = query!(OF_PERSON, account, limit);
         self.rows("list somebody's rooms", list).await
     }
@@ -159,7 +159,7 @@ impl RoomStore for dyn Database {
         &self,
         account: Uuid,
         line: MessageId,
-    ) -> PortResult<Vec<(Room, RoomLine)>> {
+    ) -> PortResult<Vec<(Talk, TalkLine)>> {
         let list = query!(WITH_LINE, account, line);
         self.rows("look for copies of a line", list).await
     }
@@ -172,14 +172,14 @@ impl RoomStore for dyn Database {
         self.rows("look for rooms that have changed", list).await
     }
 
-    async fn room_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<RoomLine>> {
+    async fn room_lines(&self, filter: TalkLineFilter) -> PortResult<Vec<TalkLine>> {
         let list = room_lines::list(filter);
-        let mut lines: Vec<RoomLine> = self.rows("read the lines of a room", list).await?;
+        let mut lines: Vec<TalkLine> = self.rows("read the lines of a room", list).await?;
         lines.sort_by_key(|line| line.order);
         Ok(lines)
     }
 
-    async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<RoomLine>> {
+    async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<TalkLine>> {
         let find = query!(LINE, room, id);
         self.row("read a line of a room", find).await
     }
@@ -220,7 +220,7 @@ impl RoomStore for dyn Database {
 pub(super) async fn commit_all(
     tx: &SqlTransaction,
     commits: &[RoomCommit],
-    members: &[RoomMember],
+    members: &[TalkMember],
 ) -> bool {
     let mut by_id: Vec<_> = commits.iter().enumerate().collect();
     by_id.sort_by_key(|(_, commit)| commit.room.id);
@@ -257,7 +257,7 @@ pub(super) async fn delete(tx: &SqlTransaction, room: ConversationId) {
 /// account is deleted, which takes its seats and lines along.
 pub(super) async fn forget_account(tx: &SqlTransaction, account: Uuid) -> SqlResult<()> {
     tx.run(query!(LOCK_OF_PERSON, account)).await;
-    for mut room in tx.rows::<Room>(query!(OF_OTHERS, account)).await? {
+    for mut room in tx.rows::<Talk>(query!(OF_OTHERS, account)).await? {
         if room.forget_title_by(account) {
             room.revision += 1;
             RoomRevision::new(&room, [], &[]).write(tx).await;
@@ -273,18 +273,18 @@ pub(super) async fn forget_account(tx: &SqlTransaction, account: Uuid) -> SqlRes
 /// Leaves one seat wherever both a guest and the account that they sign in to are members. The guest's rooms must be
 /// locked.
 pub(super) async fn merge_seats(tx: &SqlTransaction, guest: Uuid, account: Uuid) -> SqlResult<()> {
-    for mut room in tx.rows::<Room>(query!(OF_BOTH, guest, account)).await? {
+    for mut room in tx.rows::<Talk>(query!(OF_BOTH, guest, account)).await? {
         let Some(merge) = room.merge_guest(guest, account) else {
             continue;
         };
         room.revision += 1;
         RoomRevision::new(&room, &room.members, &[]).write(tx).await;
-        let mut filter = RoomLineFilter {
+        let mut filter = TalkLineFilter {
             heard_by: Some(merge.from),
-            ..RoomLineFilter::first(room.id, PIECE_LINES).in_pieces()
+            ..TalkLineFilter::first(room.id, PIECE_LINES).in_pieces()
         };
         loop {
-            let mut lines: Vec<RoomLine> = tx.rows(room_lines::list(filter)).await?;
+            let mut lines: Vec<TalkLine> = tx.rows(room_lines::list(filter)).await?;
             let Some(last) = lines.iter().map(|line| line.order).max() else {
                 break;
             };

@@ -9,12 +9,12 @@ use crate::query::{Query, query};
 use crate::statement::{SKIP, Statement, statements};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::room::TalkChange;
 use parlor_model::talks::session::character_id;
+use parlor_model::talks::talk::TalkChange;
 use parlor_model::{ConversationId, MessageId, Session, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::sessions::{LINES_SINCE_MAX, SessionFilter, Sessions, sessions_page};
 use uuid::Uuid;
 
@@ -138,9 +138,9 @@ impl Sessions for dyn Database {
         self.rows("read lines of a session", list).await
     }
 
-    async fn matching_session_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<SessionLine>> {
+    async fn matching_session_lines(&self, filter: TalkLineFilter) -> PortResult<Vec<SessionLine>> {
         let statement = if filter.latest { &LATEST } else { &EARLIEST };
-        let RoomLineFilter {
+        let TalkLineFilter {
             room,
             after,
             before,

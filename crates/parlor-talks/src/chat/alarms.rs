@@ -5,8 +5,8 @@ use crate::talk::answer::ChatMarks;
 use async_trait::async_trait;
 use parlor_macros::outlined;
 use parlor_model::talks::plot::ValueRules;
-use parlor_model::talks::room::TalkChange;
 use parlor_model::talks::session::title_of;
+use parlor_model::talks::talk::TalkChange;
 use parlor_model::{ConversationId, LineEdit, SessionLine};
 use parlor_ports::PortResult;
 

@@ -3,7 +3,7 @@
 use super::events::AnswerRequest;
 use super::parts::ChatParts;
 use parlor_model::people::account::Account;
-use parlor_model::talks::room::TalkOptions;
+use parlor_model::talks::talk::TalkOptions;
 use parlor_model::{AnswerTask, ConversationId, ConversationStatus, EventId, MessageId, Session};
 use parlor_ports::PortResult;
 use parlor_world::{Character, World};

@@ -7,7 +7,7 @@
 
 use super::events::AnswerRequest;
 use super::parts::ChatParts;
-use parlor_model::talks::room::{Room, RoomTurn};
+use parlor_model::talks::talk::{RoomTurn, Talk};
 use parlor_model::{AnswerTask, ConversationId, EventId};
 use parlor_ports::PortResult;
 use parlor_services::chat::SessionPush;
@@ -35,7 +35,7 @@ impl ChatParts {
     pub(crate) async fn ask_mind(
         &self,
         (world, me): (&World, &Character),
-        (room, turn): (&Room, &RoomTurn),
+        (room, turn): (&Talk, &RoomTurn),
         event: EventId,
         tell: impl Fn(TurnNews),
     ) -> PortResult<TurnEnd> {

@@ -16,13 +16,13 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::has_talks;
 use parlor_macros::outlined;
-use parlor_model::talks::room::{Room, TalkSetup};
+use parlor_model::talks::talk::{Talk, TalkSetup};
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{
     ConversationId, ConversationStatus, MessageId, Session, SessionLine, Slug, SpeakerRole,
 };
 use parlor_ports::PortResult;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::store::TalkStore;
 use parlor_runtime::lease::{HeldLease, LeaseRenewal};
 use parlor_services::chat::{
@@ -228,9 +228,9 @@ impl ChatService {
 
         // Always read the latest line, to see whether it is unanswered.
         let read_from = from.min(session.lines.saturating_sub(1));
-        let latest = RoomLineFilter {
+        let latest = TalkLineFilter {
             limit: MISSED_MAX,
-            ..RoomLineFilter::last_piece(id, read_from, session.lines)
+            ..TalkLineFilter::last_piece(id, read_from, session.lines)
         };
         let mut lines = store.matching_session_lines(latest).await?;
         let is_from_person =
@@ -241,9 +241,9 @@ impl ChatService {
         };
 
         let missed = if lines.first().is_some_and(|line| line.order > from + 1) {
-            MissedChatLines::Unread(RoomLineFilter {
+            MissedChatLines::Unread(TalkLineFilter {
                 before: latest.before,
-                ..RoomLineFilter::piece_after(id, from)
+                ..TalkLineFilter::piece_after(id, from)
             })
         } else {
             lines.retain(|line| line.order > from);
@@ -303,7 +303,7 @@ impl Chat for ChatService {
         let person = session.person_name(join.visitor.name.as_deref());
         let person = person.unwrap_or(NAMELESS);
         let found = FoundChat {
-            room: Room::of_chat(&session, me.name.clone(), person.into()),
+            room: Talk::of_chat(&session, me.name.clone(), person.into()),
             session,
             missed,
             waits,

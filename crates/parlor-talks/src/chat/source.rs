@@ -5,11 +5,11 @@ use super::awaited_turns::AwaitedTurns;
 use crate::talk::hub::{ConnectionPermit, NewListener, OpenTalk, TalkHub};
 use async_trait::async_trait;
 use parlor_macros::outlined;
-use parlor_model::talks::room::{CHARACTER_SEAT, NamedRoomLine, PERSON_SEAT, Room, RoomLine};
+use parlor_model::talks::talk::{CHARACTER_SEAT, NamedTalkLine, PERSON_SEAT, Talk, TalkLine};
 use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::cache::SessionHolder;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_services::chat::{Courier, JoinRequest, JoinResult, SessionNotice, SessionPush};
 use parlor_services::talk::connection::{
     AnswerPiece, MissedLines, TalkConnection, TalkSlot, TalkUpdate,
@@ -27,7 +27,7 @@ pub struct ChatSource {
     /// The session as it was when this process's latest client joined it.
     session: Arc<Session>,
     /// The same session as a room, with its seats.
-    room: Arc<Room>,
+    room: Arc<Talk>,
     /// The order of its latest line, as far as this process knows.
     lines: u32,
     /// Since when a person's line has been waiting for an answer.
@@ -38,14 +38,14 @@ pub struct ChatSource {
     /// found in the store.
     changed: Option<(MessageId, u32)>,
     /// Lines that arrived out of order for some client.
-    early: Vec<Arc<NamedRoomLine>>,
+    early: Vec<Arc<NamedTalkLine>>,
 }
 
 /// The stored state of a chat at the time when a client joins it.
 pub(crate) struct FoundChat {
     pub(crate) session: Session,
     /// The same session as a room, with its seats.
-    pub(crate) room: Room,
+    pub(crate) room: Talk,
     pub(crate) missed: MissedChatLines,
     /// True if its latest line has no answer yet.
     pub(crate) waits: bool,
@@ -55,7 +55,7 @@ pub(crate) enum MissedChatLines {
     /// Oldest first.
     Read(Vec<SessionLine>),
     /// They are too large to be held at once, so they are read as the client takes them.
-    Unread(RoomLineFilter),
+    Unread(TalkLineFilter),
 }
 
 impl ChatHub {
@@ -117,7 +117,7 @@ impl ChatHub {
 
     /// The session as it was when this process's latest client joined it, and its seats; `None` once this client has
     /// left or was dropped.
-    pub(crate) fn session(&self, slot: TalkSlot) -> Option<(Arc<Session>, Arc<Room>)> {
+    pub(crate) fn session(&self, slot: TalkSlot) -> Option<(Arc<Session>, Arc<Talk>)> {
         self.with(slot.talk, |open| {
             let is_listening = open.listeners.is_listening(slot);
             is_listening.then(|| (open.source.session.clone(), open.source.room.clone()))
@@ -195,12 +195,12 @@ impl ChatHub {
     }
 }
 
-fn named(room: &Room, line: SessionLine) -> NamedRoomLine {
-    room.named(RoomLine::of_chat(line, room.owner))
+fn named(room: &Talk, line: SessionLine) -> NamedTalkLine {
+    room.named(TalkLine::of_chat(line, room.owner))
 }
 
 impl ChatSource {
-    fn new(session: Arc<Session>, room: Arc<Room>) -> Self {
+    fn new(session: Arc<Session>, room: Arc<Talk>) -> Self {
         Self {
             lines: session.lines,
             session,
@@ -323,7 +323,7 @@ impl OpenTalk<ChatSource> {
         }
     }
 
-    fn tell_line(&mut self, named: &Arc<NamedRoomLine>) {
+    fn tell_line(&mut self, named: &Arc<NamedTalkLine>) {
         let order = named.line.order;
         self.listeners
             .tell_lines(std::slice::from_ref(named), order..=order);

@@ -12,7 +12,7 @@ use crate::talk::parts::TalkParts;
 use async_trait::async_trait;
 use parlor_crisis::Crisis;
 use parlor_macros::outlined;
-use parlor_model::talks::room::PERSON_SEAT;
+use parlor_model::talks::talk::PERSON_SEAT;
 use parlor_model::text::likeness::{NamesInTalk, look_alike};
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{ConversationId, Dice, Name, Slug};

@@ -5,12 +5,12 @@ use super::{RoomHost, rules};
 use crate::talk::quota::BRANCH_BYTES_MAX;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::branch::BRANCH_BYTES_PER_LINE;
-use parlor_model::talks::room::{
-    MemberStanding, Room, RoomLine, RoomMember, RoomState, SeatNumber,
+use parlor_model::talks::talk::{
+    MemberStanding, SeatNumber, Talk, TalkLine, TalkMember, TalkState,
 };
 use parlor_model::{ConversationId, LineChanges, MessageId};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
 use parlor_services::talk::error::TalkError;
 use uuid::Uuid;
 
@@ -19,7 +19,7 @@ pub(super) struct NewBranch {
     pub(super) id: ConversationId,
     pub(super) owner: Uuid,
     /// The lines that they heard in the source room.
-    pub(super) lines: Vec<RoomLine>,
+    pub(super) lines: Vec<TalkLine>,
     /// The line at which they branch off. If it is theirs, it is answered.
     pub(super) last: MessageId,
 }
@@ -33,12 +33,12 @@ impl RoomHost {
     pub(super) async fn branch(
         &self,
         local: &LocalRoom,
-        seen: &Room,
+        seen: &Talk,
         new: NewBranch,
     ) -> Result<Option<ConversationId>, TalkError> {
         let locked = local.lock().await;
         locked.refresh().await?;
-        let mut source = Room::clone(&*local.room()?);
+        let mut source = Talk::clone(&*local.room()?);
         if !has_same_past(&source, seen) {
             return Ok(None);
         }
@@ -63,11 +63,11 @@ impl RoomHost {
         room: ConversationId,
         seat: SeatNumber,
         through: u32,
-    ) -> PortResult<(Vec<RoomLine>, u64)> {
-        let mut filter = RoomLineFilter {
+    ) -> PortResult<(Vec<TalkLine>, u64)> {
+        let mut filter = TalkLineFilter {
             heard_by: Some(seat),
             before: through + 1,
-            ..RoomLineFilter::first(room, PIECE_LINES).in_pieces()
+            ..TalkLineFilter::first(room, PIECE_LINES).in_pieces()
         };
         let mut copies = Vec::new();
         let mut bytes = 0;
@@ -79,7 +79,7 @@ impl RoomHost {
                 let texts = line.changes.versions.iter().chain([&line.text]);
                 bytes += texts.map(|text| text.len() as u64).sum::<u64>()
                     + u64::from(BRANCH_BYTES_PER_LINE);
-                copies.push(RoomLine {
+                copies.push(TalkLine {
                     changes: LineChanges {
                         revision: 0,
                         ..line.changes
@@ -92,7 +92,7 @@ impl RoomHost {
     }
 
     /// Builds the branch's room. Other people keep their names in it, but count as never having had a seat.
-    fn branch_of(&self, source: &Room, new: &NewBranch) -> Result<Room, TalkError> {
+    fn branch_of(&self, source: &Talk, new: &NewBranch) -> Result<Talk, TalkError> {
         let seat = source.seat_of(new.owner).ok_or(TalkError::UnknownRoom)?;
         let copied = new.lines.last().filter(|line| line.id == new.last);
         let last = copied.ok_or(TalkError::UnknownLine(new.last))?;
@@ -101,13 +101,13 @@ impl RoomHost {
         let lineage = source.lineage().branch(new.id, last.at, now);
         let mut before = source.state.clone();
         before.personas.retain(|of, _| *of == seat);
-        let mut room = Room {
+        let mut room = Talk {
             id: new.id,
             owner: new.owner,
             revision: 1,
             created_at: lineage.created_at,
             updated_at: lineage.created_at,
-            state: RoomState {
+            state: TalkState {
                 title: before.title,
                 titled_by: source.title_giver(),
                 branched_from: lineage.branched_from,
@@ -122,7 +122,7 @@ impl RoomHost {
                 seats: before.seats,
                 lines: last.order,
                 gentle_until: before.gentle_until,
-                ..RoomState::default()
+                ..TalkState::default()
             },
             ..source.clone()
         };
@@ -149,8 +149,8 @@ impl RoomHost {
 
 /// Checks that the room's past is still as in `seen`. Returns false if a line or its audience has changed, or an
 /// account has been deleted or handed over with its lines.
-fn has_same_past(room: &Room, seen: &Room) -> bool {
-    let is_kept = |member: &RoomMember| {
+fn has_same_past(room: &Talk, seen: &Talk) -> bool {
+    let is_kept = |member: &TalkMember| {
         let now = room.member(member.seat);
         now.is_some_and(|now| now.account == member.account)
     };

@@ -5,7 +5,7 @@ use super::RoomHost;
 use super::local::{LocalRoom, LockedRoom};
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::room::{Room, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk};
 use parlor_services::talk::connection::TalkSlot;
 use parlor_services::talk::error::TalkError;
 use std::sync::Arc;
@@ -43,7 +43,7 @@ impl RoomHost {
         self.dead_hosts(&[]).await?;
         locked.refresh().await?;
 
-        let come_back = |room: &mut Room| {
+        let come_back = |room: &mut Talk| {
             local.note_connections(room, self.id);
             RoomRules::rejoin_turns(room, seat, self.id);
         };
@@ -59,7 +59,7 @@ impl RoomHost {
                 store.add_to_audience(seen.id, seat, orders.clone()).await?;
             }
 
-            let finish = |room: &mut Room| {
+            let finish = |room: &mut Talk| {
                 // An edit writes its whole line, and may have restored the old audience.
                 let is_edited = room.state.changes != seen.state.changes;
                 let missed = room.lapse(seat, self.id).map(|current| &current.lines);

@@ -7,8 +7,8 @@ use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
 use crate::talk::guests;
 use crate::talk::title::is_titled_by_a_line;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::room::{Room, RoomCharacter, RoomLine};
 use parlor_model::talks::session::title_of;
+use parlor_model::talks::talk::{RoomCharacter, Talk, TalkLine};
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{ConversationId, Name, Session, TalkKind};
 use parlor_ports::PortResult;
@@ -25,7 +25,7 @@ impl RoomHost {
         owner: &Visitor,
         id: ConversationId,
         newcomer: Option<(RoomCharacter, Name)>,
-    ) -> Result<Arc<Room>, TalkError> {
+    ) -> Result<Arc<Talk>, TalkError> {
         let (chat, _) = self.own_chat(owner, id).await?;
         self.may_have_another_room(owner.account).await?;
         if owner.is_guest() {
@@ -40,7 +40,7 @@ impl RoomHost {
             let me = world.partner(&chat.character, owner.account);
             let me = me.ok_or_else(|| partner_missing(&chat.world, Some(world)))?;
 
-            let mut room = Room::of_chat(&chat, me.name.clone(), NAMELESS.into());
+            let mut room = Talk::of_chat(&chat, me.name.clone(), NAMELESS.into());
             room.kind = TalkKind::Room;
             room.revision = 1;
             room.state.lines = seen.lines;
@@ -80,10 +80,10 @@ impl RoomHost {
         chat.zip(state).ok_or(TalkError::UnknownSession(id))
     }
 
-    async fn latest_lines(&self, chat: &Session, seen: SessionState) -> PortResult<Vec<RoomLine>> {
+    async fn latest_lines(&self, chat: &Session, seen: SessionState) -> PortResult<Vec<TalkLine>> {
         let after = seen.lines.saturating_sub(PIECE_LINES);
         let lines = self.store().session_lines(chat.id, after, PIECE_LINES);
-        let of_room = |line| RoomLine::of_chat(line, chat.owner);
+        let of_room = |line| TalkLine::of_chat(line, chat.owner);
         Ok(lines.await?.into_iter().map(of_room).collect())
     }
 }
@@ -91,7 +91,7 @@ impl RoomHost {
 /// Names the owner according to the rules of rooms, and seats the newcomer.
 fn seat(
     rules: &RoomRules,
-    room: &mut Room,
+    room: &mut Talk,
     owner_name: Option<&str>,
     newcomer: Option<(RoomCharacter, Name)>,
 ) -> Result<(), TalkError> {
@@ -102,7 +102,7 @@ fn seat(
     seated.map(drop).map_err(full)
 }
 
-fn title_of_characters(room: &Room) -> String {
+fn title_of_characters(room: &Talk) -> String {
     let characters = room.seated().filter(|member| !member.is_person());
     let names = Vec::from_iter(characters.map(|member| member.name.as_str()));
     title_of(&names.join(", "))

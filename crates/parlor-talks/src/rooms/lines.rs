@@ -8,10 +8,10 @@ use crate::talk::commands::{CommandRun, FurtherLine, NEAR_LINES, TalkTables, cau
 use async_trait::async_trait;
 use parlor_engine::rooms::{RoomRules, TurnRequest};
 use parlor_macros::outlined;
-use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId, SessionLine};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_services::talk::error::TalkError;
 use parlor_services::talk::visitor::Visitor;
@@ -55,7 +55,7 @@ impl RoomTables<'_> {
     /// Changes the pending turns on behalf of the person, and starts those that are assigned to this process.
     async fn plan(
         &self,
-        plan: impl Fn(&mut Room, TurnRequest) + Send + Sync,
+        plan: impl Fn(&mut Talk, TurnRequest) + Send + Sync,
     ) -> Result<(), TalkError> {
         let locked = self.local.lock().await;
         let planned = locked.change(|room| {
@@ -75,14 +75,14 @@ impl RoomTables<'_> {
 #[async_trait]
 #[outlined]
 impl TalkTables for RoomTables<'_> {
-    type Copies = Vec<RoomLine>;
+    type Copies = Vec<TalkLine>;
 
-    async fn talk(&self) -> Result<Room, TalkError> {
+    async fn talk(&self) -> Result<Talk, TalkError> {
         self.local.lock().await.refresh().await?;
-        Ok(Room::clone(&*self.local.room()?))
+        Ok(Talk::clone(&*self.local.room()?))
     }
 
-    async fn line(&self, id: MessageId) -> PortResult<Option<RoomLine>> {
+    async fn line(&self, id: MessageId) -> PortResult<Option<TalkLine>> {
         self.host.store().room_line(self.local.id, id).await
     }
 
@@ -91,11 +91,11 @@ impl TalkTables for RoomTables<'_> {
         seat: SeatNumber,
         order: u32,
         limit: u32,
-    ) -> PortResult<Vec<RoomLine>> {
-        let filter = RoomLineFilter {
+    ) -> PortResult<Vec<TalkLine>> {
+        let filter = TalkLineFilter {
             heard_by: Some(seat),
             after: order,
-            ..RoomLineFilter::first(self.local.id, limit)
+            ..TalkLineFilter::first(self.local.id, limit)
         };
         self.host.store().room_lines(filter).await
     }
@@ -105,23 +105,23 @@ impl TalkTables for RoomTables<'_> {
         seat: SeatNumber,
         order: u32,
         limit: u32,
-    ) -> PortResult<Vec<RoomLine>> {
-        let filter = RoomLineFilter {
+    ) -> PortResult<Vec<TalkLine>> {
+        let filter = TalkLineFilter {
             before: order,
-            ..RoomLineFilter::latest_of(self.local.id, seat, limit)
+            ..TalkLineFilter::latest_of(self.local.id, seat, limit)
         };
         self.host.store().room_lines(filter).await
     }
 
-    fn seat_called(&self, talk: &Room, who: &str) -> Result<SeatNumber, TalkError> {
+    fn seat_called(&self, talk: &Talk, who: &str) -> Result<SeatNumber, TalkError> {
         find_seat(rules(&*self.host.runtime_for(talk)?)?, talk, who)
     }
 
-    async fn is_being_answered(&self, talk: &Room, line: &RoomLine) -> PortResult<bool> {
+    async fn is_being_answered(&self, talk: &Talk, line: &TalkLine) -> PortResult<bool> {
         Ok(RoomRules::is_being_answered(talk, line))
     }
 
-    async fn answer(&self, line: &RoomLine) -> Result<(), TalkError> {
+    async fn answer(&self, line: &TalkLine) -> Result<(), TalkError> {
         let runtime = self.host.runtime_for(&*self.local.room()?)?;
         let rules = rules(&runtime)?;
         self.plan(|room, request| rules.answer_again(room, line, request.host))
@@ -130,7 +130,7 @@ impl TalkTables for RoomTables<'_> {
 
     async fn rewrite(
         &self,
-        line: &RoomLine,
+        line: &TalkLine,
         task: ChatTask,
         instruction: Option<String>,
     ) -> Result<(), TalkError> {
@@ -172,10 +172,10 @@ impl TalkTables for RoomTables<'_> {
             .await
     }
 
-    async fn edit(&self, line: &RoomLine, edit: &LineEdit) -> Result<Option<RoomLine>, TalkError> {
+    async fn edit(&self, line: &TalkLine, edit: &LineEdit) -> Result<Option<TalkLine>, TalkError> {
         let locked = self.local.lock().await;
         if !edit.takes_back() {
-            let change = |room: &mut Room, line: &RoomLine| Ok(RoomRules::edit(room, line, edit));
+            let change = |room: &mut Talk, line: &TalkLine| Ok(RoomRules::edit(room, line, edit));
             return locked.change_line(line.id, change).await;
         }
         let host = self.host;
@@ -187,9 +187,9 @@ impl TalkTables for RoomTables<'_> {
 
     async fn copies(
         &self,
-        talk: &Room,
-        last: &RoomLine,
-    ) -> Result<(Vec<RoomLine>, u64), TalkError> {
+        talk: &Talk,
+        last: &TalkLine,
+    ) -> Result<(Vec<TalkLine>, u64), TalkError> {
         let seat = talk.seat_of(self.account).ok_or(TalkError::UnknownRoom)?;
         self.host.check_rooms_of(self.account).await?;
         Ok(self.host.copies(talk.id, seat, last.order).await?)
@@ -197,9 +197,9 @@ impl TalkTables for RoomTables<'_> {
 
     async fn branch(
         &self,
-        talk: &Room,
-        last: &RoomLine,
-        lines: Vec<RoomLine>,
+        talk: &Talk,
+        last: &TalkLine,
+        lines: Vec<TalkLine>,
     ) -> Result<Option<ConversationId>, TalkError> {
         let branch = NewBranch {
             id: ConversationId(self.id),

@@ -6,10 +6,10 @@ use crate::talk::hub::NewListener;
 use crate::talk::parts::TalkParts;
 use crate::talk::values::{moves_values, rules_of};
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::{RoomCommit, RoomLineFilter};
+use parlor_ports::room_store::{RoomCommit, TalkLineFilter};
 use parlor_ports::store::TalkRecords;
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_services::talk::error::TalkError;
@@ -28,7 +28,7 @@ pub(super) struct LocalRoom {
     store: Arc<dyn TalkRecords>,
     worlds: Worlds,
     /// `None` once it is gone.
-    room: watch::Sender<Option<Arc<Room>>>,
+    room: watch::Sender<Option<Arc<Talk>>>,
     /// Held from reading the room until all local listeners are notified of the change, so that they get lines in
     /// order.
     changing: Mutex<()>,
@@ -44,7 +44,7 @@ pub(super) struct LockedRoom<'a> {
 }
 
 impl LocalRoom {
-    pub(super) fn new(parts: &TalkParts, hub: Arc<RoomHub>, room: Room, host: Uuid) -> Self {
+    pub(super) fn new(parts: &TalkParts, hub: Arc<RoomHub>, room: Talk, host: Uuid) -> Self {
         Self {
             id: room.id,
             host,
@@ -58,11 +58,11 @@ impl LocalRoom {
     }
 
     /// The room as this process knows it.
-    pub(super) fn room(&self) -> Result<Arc<Room>, TalkError> {
+    pub(super) fn room(&self) -> Result<Arc<Talk>, TalkError> {
         self.room.borrow().clone().ok_or(TalkError::UnknownRoom)
     }
 
-    pub(super) fn changes(&self) -> watch::Receiver<Option<Arc<Room>>> {
+    pub(super) fn changes(&self) -> watch::Receiver<Option<Arc<Talk>>> {
         self.room.subscribe()
     }
 
@@ -78,7 +78,7 @@ impl LocalRoom {
     }
 
     /// Records in the room which members are connected to `host`, based on the local listeners.
-    pub(super) fn note_connections(&self, room: &mut Room, host: Uuid) {
+    pub(super) fn note_connections(&self, room: &mut Talk, host: Uuid) {
         self.hub.note_in(room, host);
     }
 
@@ -101,12 +101,12 @@ impl LockedRoom<'_> {
     /// existed.
     pub(super) async fn change(
         &self,
-        mut change: impl FnMut(&mut Room) -> Result<Option<RoomLine>, TalkError> + Send,
-    ) -> Result<Option<RoomLine>, TalkError> {
+        mut change: impl FnMut(&mut Talk) -> Result<Option<TalkLine>, TalkError> + Send,
+    ) -> Result<Option<TalkLine>, TalkError> {
         let store = &self.local.store;
         for _ in 0..CHANGE_TRIES_MAX {
             let before = self.local.room()?;
-            let mut room = Room::clone(&before);
+            let mut room = Talk::clone(&before);
             if let Some(world) = self.local.worlds.get(&room.world) {
                 RoomRules::follow_cast(&mut room, &world);
             }
@@ -118,7 +118,7 @@ impl LockedRoom<'_> {
             }
 
             room.revision += 1;
-            let is_changed = |member: &&RoomMember| before.member(member.seat) != Some(*member);
+            let is_changed = |member: &&TalkMember| before.member(member.seat) != Some(*member);
             let changed: Vec<_> = room.members.iter().filter(is_changed).collect();
             if self.commit(&room, &changed, line.as_ref()).await? {
                 self.publish(&before, Some(room), Vec::from_iter(line));
@@ -138,9 +138,9 @@ impl LockedRoom<'_> {
     /// Stores the room's next revision. Returns false if another change came first.
     async fn commit(
         &self,
-        room: &Room,
-        members: &[&RoomMember],
-        line: Option<&RoomLine>,
+        room: &Talk,
+        members: &[&TalkMember],
+        line: Option<&TalkLine>,
     ) -> Result<bool, TalkError> {
         let store = &self.local.store;
         let Some(line) = line.filter(|line| moves_values(room.id, line)) else {
@@ -160,8 +160,8 @@ impl LockedRoom<'_> {
     }
 
     /// Like [`Self::change`], for a change that adds no line and can't be refused.
-    pub(super) async fn update(&self, update: impl Fn(&mut Room) + Sync) -> Result<(), TalkError> {
-        let change = |room: &mut Room| {
+    pub(super) async fn update(&self, update: impl Fn(&mut Talk) + Sync) -> Result<(), TalkError> {
+        let change = |room: &mut Talk| {
             update(room);
             Ok(None)
         };
@@ -172,8 +172,8 @@ impl LockedRoom<'_> {
     pub(super) async fn change_line(
         &self,
         id: MessageId,
-        mut change: impl FnMut(&mut Room, &RoomLine) -> Result<Option<RoomLine>, TalkError> + Send,
-    ) -> Result<Option<RoomLine>, TalkError> {
+        mut change: impl FnMut(&mut Talk, &TalkLine) -> Result<Option<TalkLine>, TalkError> + Send,
+    ) -> Result<Option<TalkLine>, TalkError> {
         for _ in 0..CHANGE_TRIES_MAX {
             let seen = self.local.room()?;
             let line = self.local.store.room_line(self.local.id, id).await?;
@@ -223,12 +223,12 @@ impl LockedRoom<'_> {
     }
 
     /// All lines after the order `after`, up to and including `last`.
-    pub(super) async fn lines_between(&self, after: u32, last: u32) -> PortResult<Vec<RoomLine>> {
+    pub(super) async fn lines_between(&self, after: u32, last: u32) -> PortResult<Vec<TalkLine>> {
         let mut lines = Vec::new();
-        let mut filter = RoomLineFilter {
+        let mut filter = TalkLineFilter {
             after,
             before: last + 1,
-            ..RoomLineFilter::first(self.local.id, READ_AT_ONCE)
+            ..TalkLineFilter::first(self.local.id, READ_AT_ONCE)
         };
         while filter.after < last {
             let more = self.local.store.room_lines(filter).await?;
@@ -238,7 +238,7 @@ impl LockedRoom<'_> {
         Ok(lines)
     }
 
-    fn publish(&self, before: &Room, room: Option<Room>, lines: Vec<RoomLine>) {
+    fn publish(&self, before: &Talk, room: Option<Talk>, lines: Vec<TalkLine>) {
         let room = room.map(Arc::new);
         match &room {
             Some(room) => self.local.hub.publish_revision(before, room, lines),

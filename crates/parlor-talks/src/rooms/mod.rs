@@ -36,7 +36,7 @@ use crate::talk::quota::LineQuota;
 use local::LocalRoom;
 use parking_lot::Mutex;
 use parlor_engine::rooms::{RoomRules, SeatRefusal};
-use parlor_model::talks::room::Room;
+use parlor_model::talks::talk::Talk;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::cache::Cache;
 use parlor_ports::store::TalkStore;
@@ -122,7 +122,7 @@ impl RoomHost {
     }
 
     /// The runtime in which an existing room goes on.
-    fn runtime_for(&self, room: &Room) -> Result<Arc<WorldRuntime>, TalkError> {
+    fn runtime_for(&self, room: &Talk) -> Result<Arc<WorldRuntime>, TalkError> {
         let runtime = self.parts.runtime(&room.world);
         let runtime = runtime.filter(|runtime| runtime.engine.world().hosts(room));
         runtime.ok_or_else(|| closed(&room.world))

@@ -3,10 +3,10 @@
 use super::{RoomHost, full, impossible, rules};
 use crate::talk::guests;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::room::{
-    MemberStanding, NARRATOR_SEAT, Privacy, Room, RoomLine, RoomState, SeatNumber,
-};
 use parlor_model::talks::session::title_of;
+use parlor_model::talks::talk::{
+    MemberStanding, NARRATOR_SEAT, Privacy, SeatNumber, Talk, TalkLine, TalkState,
+};
 use parlor_model::talks::transcript::TranscriptSpeaker;
 use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole, TalkKind};
 use parlor_services::rooms::{JoinedTalk, NewRoom};
@@ -20,7 +20,7 @@ impl RoomHost {
         &self,
         owner: &Visitor,
         new: &NewRoom,
-    ) -> Result<(Room, Vec<SeatNumber>), TalkError> {
+    ) -> Result<(Talk, Vec<SeatNumber>), TalkError> {
         let runtime = self.runtime(&new.world)?;
         let rules = rules(&runtime)?;
         self.may_have_another_room(owner.account).await?;
@@ -31,7 +31,7 @@ impl RoomHost {
         let now = self.parts.clock().now();
         let mut setup = new.setup.clone();
         let persona = setup.options.persona.take();
-        let mut room = Room {
+        let mut room = Talk {
             id: ConversationId((self.ids)()),
             kind: TalkKind::Room,
             world: new.world.clone(),
@@ -39,9 +39,9 @@ impl RoomHost {
             revision: 1,
             created_at: now,
             updated_at: now,
-            state: RoomState {
+            state: TalkState {
                 options: setup.options,
-                ..RoomState::default()
+                ..TalkState::default()
             },
             members: Vec::new(),
         };
@@ -63,7 +63,7 @@ impl RoomHost {
 }
 
 /// Fills a new room from the conversation that its owner is joining. Returns the room's first lines.
-pub(super) fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<RoomLine> {
+pub(super) fn join_in(room: &mut Talk, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<TalkLine> {
     let audience: Vec<_> = room.members.iter().map(|member| member.seat).collect();
     for (companion, name) in talk.companions {
         RoomRules::add_character(room, companion, &name, MemberStanding::Outside);
@@ -77,7 +77,7 @@ pub(super) fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -
         };
         room.state.lines += 1;
         room.state.spoke.insert(*seat, room.state.lines);
-        lines.push(RoomLine {
+        lines.push(TalkLine {
             id: MessageId::derive(room.id.0, &room.state.lines.to_string()),
             order: room.state.lines,
             seat: *seat,
@@ -100,10 +100,10 @@ pub(super) fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -
 
 /// Fills a new room from an imported group chat, as if all had been said aloud there. Returns the room's lines.
 pub(super) fn take_over(
-    room: &mut Room,
+    room: &mut Talk,
     seats: &[SeatNumber],
     imported: Vec<(TranscriptSpeaker, SessionLine)>,
-) -> Result<Vec<RoomLine>, TalkError> {
+) -> Result<Vec<TalkLine>, TalkError> {
     let person = room.seat_of(room.owner).ok_or(TalkError::UnknownRoom)?;
     let audience: Vec<_> = room.members.iter().map(|member| member.seat).collect();
 
@@ -124,12 +124,12 @@ pub(super) fn take_over(
         room.state.lines = line.order;
         room.created_at = room.created_at.min(line.at);
         room.updated_at = room.updated_at.max(line.at);
-        lines.push(RoomLine {
+        lines.push(TalkLine {
             seat,
             to,
             audience: audience.clone(),
             drawn_from: Privacy::Open,
-            ..RoomLine::of_chat(line, room.owner)
+            ..TalkLine::of_chat(line, room.owner)
         });
     }
 

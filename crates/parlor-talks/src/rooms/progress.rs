@@ -4,7 +4,7 @@ use super::local::LocalRoom;
 use parking_lot::Mutex;
 use parlor_engine::rooms::{Interruption, Meanwhile, RoomRules};
 use parlor_model::ChatTask;
-use parlor_model::talks::room::{Privacy, RoomTurn};
+use parlor_model::talks::talk::{Privacy, RoomTurn};
 use parlor_services::talk::connection::{AnswerPiece, TalkUpdate};
 use parlor_services::talk::turn::TurnNews;
 use std::sync::Arc;

@@ -10,10 +10,10 @@ use crate::talk::commands::busy;
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::room::{MemberStanding, Room, RoomCharacter, RoomMember, SeatNumber};
+use parlor_model::talks::talk::{MemberStanding, RoomCharacter, SeatNumber, Talk, TalkMember};
 use parlor_model::talks::transcript::TranscriptSpeaker;
 use parlor_model::{AccountId, ConversationId, Name, SessionLine};
-use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
 use parlor_services::rooms::{
     LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomCommand,
 };
@@ -31,7 +31,7 @@ impl RoomService {
         &self,
         owner: &Visitor,
         new: NewRoom,
-    ) -> Result<(Arc<Room>, String), TalkError> {
+    ) -> Result<(Arc<Talk>, String), TalkError> {
         let host = &self.0;
         let (mut room, seats) = host.new_room(owner, &new).await?;
         let code = host.invitation_to(room.id);
@@ -52,7 +52,7 @@ impl RoomService {
         owner: &Visitor,
         new: NewRoom,
         lines: Vec<(TranscriptSpeaker, SessionLine)>,
-    ) -> Result<Room, TalkError> {
+    ) -> Result<Talk, TalkError> {
         let (mut room, seats) = self.0.new_room(owner, &new).await?;
         let lines = take_over(&mut room, &seats, lines)?;
         let commit = RoomCommit {
@@ -70,7 +70,7 @@ impl RoomService {
         owner: &Visitor,
         chat: ConversationId,
         newcomer: Option<(RoomCharacter, Name)>,
-    ) -> Result<Arc<Room>, TalkError> {
+    ) -> Result<Arc<Talk>, TalkError> {
         self.0.make_of_chat(owner, chat, newcomer).await
     }
 
@@ -79,7 +79,7 @@ impl RoomService {
         &self,
         owner: Uuid,
         room: ConversationId,
-    ) -> Result<(Arc<Room>, String), TalkError> {
+    ) -> Result<(Arc<Talk>, String), TalkError> {
         let code = self.0.invitation_to(room);
         let changed = self.0.change_afresh(room, |room| {
             check_owner(room, owner)?;
@@ -95,7 +95,7 @@ impl RoomService {
     }
 
     /// The room to which an invitation, given by its code or link, currently admits people.
-    pub async fn invited_to(&self, invitation: &str) -> Result<Room, TalkError> {
+    pub async fn invited_to(&self, invitation: &str) -> Result<Talk, TalkError> {
         let code = code_of(invitation);
         let room = self.0.store().room(room_of(code)?).await?;
         let room = room.filter(|room| room.invitation() == Some(digest(code).as_str()));
@@ -113,7 +113,7 @@ impl RoomService {
         &self,
         visitor: &Visitor,
         invitation: &str,
-    ) -> Result<Arc<Room>, TalkError> {
+    ) -> Result<Arc<Talk>, TalkError> {
         let host = &self.0;
         let account = visitor.account;
         let code = code_of(invitation);
@@ -156,7 +156,7 @@ impl RoomService {
         account: Uuid,
         room: ConversationId,
         command: RoomCommand,
-    ) -> Result<Arc<Room>, TalkError> {
+    ) -> Result<Arc<Talk>, TalkError> {
         self.0.quota.take(account).await?;
         self.0
             .change_afresh(room, |room| self.0.carry_out(room, account, &command))
@@ -250,8 +250,8 @@ impl RoomHost {
     pub(super) async fn change_afresh(
         self: &Arc<Self>,
         id: ConversationId,
-        mut change: impl FnMut(&mut Room) -> Result<(), TalkError> + Send,
-    ) -> Result<Arc<Room>, TalkError> {
+        mut change: impl FnMut(&mut Talk) -> Result<(), TalkError> + Send,
+    ) -> Result<Arc<Talk>, TalkError> {
         let local = self.local_room(id).await?;
         let locked = local.lock().await;
         locked.refresh().await?;
@@ -263,7 +263,7 @@ impl RoomHost {
 
     fn carry_out(
         &self,
-        room: &mut Room,
+        room: &mut Talk,
         account: Uuid,
         command: &RoomCommand,
     ) -> Result<(), TalkError> {
@@ -276,7 +276,7 @@ impl RoomHost {
                     Some(who) => find_seat(rules(&*runtime?)?, room, who)?,
                     None => own,
                 };
-                if seat != own && room.member(seat).is_some_and(RoomMember::is_person) {
+                if seat != own && room.member(seat).is_some_and(TalkMember::is_person) {
                     return Err(impossible("people come and go by themselves"));
                 }
                 let standing = if *is_present {
@@ -308,7 +308,7 @@ impl RoomHost {
             }
             RoomCommand::Remove(seat) => {
                 check_owner(room, account)?;
-                if !room.member(*seat).is_some_and(RoomMember::has_seat) {
+                if !room.member(*seat).is_some_and(TalkMember::has_seat) {
                     return Err(TalkError::UnknownMember(seat.to_string()));
                 }
                 RoomRules::set_standing(room, *seat, MemberStanding::Removed);
@@ -348,10 +348,10 @@ impl RoomHost {
             }
         };
 
-        let mut filter = RoomLineFilter {
+        let mut filter = TalkLineFilter {
             after,
             before: room.state.lines + 1,
-            ..RoomLineFilter::latest_of(room.id, seat, MISSED_MAX).in_pieces()
+            ..TalkLineFilter::latest_of(room.id, seat, MISSED_MAX).in_pieces()
         };
         let latest = store.room_lines(filter).await?;
         let before = latest.first().map_or(0, |line| line.order);
@@ -370,7 +370,7 @@ impl RoomHost {
             count = piece.len();
         }
 
-        let earlier = (filter.before < before).then(|| RoomLineFilter {
+        let earlier = (filter.before < before).then(|| TalkLineFilter {
             after: filter.before - 1,
             before,
             latest: false,
@@ -404,7 +404,7 @@ impl RoomHost {
 }
 
 /// Refuses anyone but the owner. A person without a seat does not learn that the room exists.
-fn check_owner(room: &Room, account: Uuid) -> Result<(), TalkError> {
+fn check_owner(room: &Talk, account: Uuid) -> Result<(), TalkError> {
     room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
     let is_owner = room.owner == account;
     is_owner.then_some(()).ok_or(TalkError::NotOwner)
@@ -412,7 +412,7 @@ fn check_owner(room: &Room, account: Uuid) -> Result<(), TalkError> {
 
 pub(super) fn find_seat(
     rules: &RoomRules,
-    room: &Room,
+    room: &Talk,
     who: &str,
 ) -> Result<SeatNumber, TalkError> {
     let text = who.chars().take(80).collect();
@@ -420,7 +420,7 @@ pub(super) fn find_seat(
         [] => Err(TalkError::UnknownMember(text)),
         [one] => Ok(one.seat),
         several => {
-            let listed = |one: &&RoomMember| format!("{} (seat {})", one.name, one.seat);
+            let listed = |one: &&TalkMember| format!("{} (seat {})", one.name, one.seat);
             let members = Vec::from_iter(several.iter().map(listed)).join(" and ");
             Err(TalkError::AmbiguousMember { text, members })
         }

@@ -2,7 +2,7 @@
 
 use parking_lot::Mutex;
 use parlor_model::ConversationId;
-use parlor_model::talks::room::SeatNumber;
+use parlor_model::talks::talk::SeatNumber;
 use std::collections::HashMap;
 use std::time::Duration;
 

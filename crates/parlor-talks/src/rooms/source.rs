@@ -3,7 +3,7 @@
 use crate::talk::hub::{SLOW_AFTER, TalkHub, TalkListeners};
 use chrono::{DateTime, Utc};
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::room::{Room, RoomLine, RoomMember, RoomTurnKind, SeatNumber};
+use parlor_model::talks::talk::{RoomTurnKind, SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_services::talk::connection::TalkUpdate;
 use std::sync::Arc;
 use std::time::Instant;
@@ -14,9 +14,9 @@ pub(super) type RoomHub = TalkHub<()>;
 
 impl RoomHub {
     /// Notifies a room's connections of how it differs from `before`. `lines` holds the new and the changed lines.
-    pub(super) fn publish_revision(&self, before: &Room, room: &Arc<Room>, lines: Vec<RoomLine>) {
+    pub(super) fn publish_revision(&self, before: &Talk, room: &Arc<Talk>, lines: Vec<TalkLine>) {
         let seats = before.members.iter().map(|member| member.seat);
-        let has_seat = |seat: &SeatNumber| room.member(*seat).is_some_and(RoomMember::has_seat);
+        let has_seat = |seat: &SeatNumber| room.member(*seat).is_some_and(TalkMember::has_seat);
         let (stay, gone): (Vec<_>, Vec<_>) = seats.partition(has_seat);
         let lines = lines.into_iter().map(|line| Arc::new(room.named(line)));
         let (new, changed): (Vec<_>, Vec<_>) =
@@ -39,9 +39,9 @@ impl RoomHub {
     }
 
     /// Withholds lines from the connections whose person has `host` in `before`, but no longer in `room`.
-    pub(super) fn withhold_from_struck(&self, before: &Room, room: &Room, host: Uuid) {
-        let is_listed = |member: &RoomMember| member.hosts.contains(&host);
-        let is_struck = |member: &RoomMember| member.has_seat() && !is_listed(member);
+    pub(super) fn withhold_from_struck(&self, before: &Talk, room: &Talk, host: Uuid) {
+        let is_listed = |member: &TalkMember| member.hosts.contains(&host);
+        let is_struck = |member: &TalkMember| member.has_seat() && !is_listed(member);
         self.with(room.id, |open| {
             open.listeners.withhold(|seat| {
                 before.member(seat).is_some_and(is_listed)
@@ -51,7 +51,7 @@ impl RoomHub {
     }
 
     /// Records in the room which members are connected to `host`, which is this process.
-    pub(super) fn note_in(&self, room: &mut Room, host: Uuid) {
+    pub(super) fn note_in(&self, room: &mut Talk, host: Uuid) {
         let noted = self.with(room.id, |open| note_listeners(room, &open.listeners, host));
         if noted.is_none() {
             note_listeners(room, &TalkListeners::default(), host);
@@ -59,7 +59,7 @@ impl RoomHub {
     }
 
     /// Notifies the audience of a long overdue turn that their answer is slow, whichever process writes it.
-    pub(super) fn check_turns(&self, room: &Room, now: DateTime<Utc>) {
+    pub(super) fn check_turns(&self, room: &Talk, now: DateTime<Utc>) {
         let turns = room.state.turns.iter();
         let due = turns.filter(|turn| turn.kind != RoomTurnKind::Gossip && turn.due_at <= now);
         let waiting: Vec<_> = due
@@ -72,7 +72,7 @@ impl RoomHub {
     }
 }
 
-fn note_listeners(room: &mut Room, listeners: &TalkListeners, host: Uuid) {
+fn note_listeners(room: &mut Talk, listeners: &TalkListeners, host: Uuid) {
     let people = room.seated().filter(|member| member.is_person());
     for seat in people.map(|member| member.seat).collect::<Vec<_>>() {
         if !listeners.has_seat(seat) {
@@ -93,8 +93,8 @@ fn note_listeners(room: &mut Room, listeners: &TalkListeners, host: Uuid) {
 
 /// True if a member's account is gone, and their lines with it; more lines were edited than the room lists; or the
 /// story was shared.
-fn is_outdated(before: &Room, room: &Room) -> bool {
-    let is_gone = |member: &RoomMember| room.member(member.seat).is_none();
+fn is_outdated(before: &Talk, room: &Talk) -> bool {
+    let is_gone = |member: &TalkMember| room.member(member.seat).is_none();
     let edits = room.state.changes.saturating_sub(before.state.changes) as usize;
     before.members.iter().any(is_gone)
         || edits > room.state.changed.len()
@@ -102,7 +102,7 @@ fn is_outdated(before: &Room, room: &Room) -> bool {
 }
 
 /// Lists what members see of each other: the seat, the name, and whether the member is present.
-fn presence(room: &Room) -> impl Iterator<Item = (SeatNumber, &str, bool)> {
+fn presence(room: &Talk) -> impl Iterator<Item = (SeatNumber, &str, bool)> {
     room.seated()
         .map(|member| (member.seat, member.name.as_str(), member.is_present()))
 }

@@ -8,7 +8,7 @@ use super::progress::TurnProgress;
 use super::{RoomHost, rules};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parlor_engine::rooms::{Interruption, Rewording, RoomRules};
-use parlor_model::talks::room::{Privacy, Room, RoomLine, RoomTurn, RoomTurnKind};
+use parlor_model::talks::talk::{Privacy, RoomTurn, RoomTurnKind, Talk, TalkLine};
 use parlor_model::{AnswerState, EventId, LineMarks, MessageId};
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_services::talk::error::TalkError;
@@ -109,7 +109,7 @@ impl RoomHost {
     }
 
     /// Has the turn's words written, here or by `mind`, and shows their progress to the audience.
-    async fn write(&self, room: &Room, progress: &TurnProgress<'_>) -> Result<TurnEnd, TalkError> {
+    async fn write(&self, room: &Talk, progress: &TurnProgress<'_>) -> Result<TurnEnd, TalkError> {
         let turn = progress.turn;
         let unwanted = progress.interrupted();
         let tell = |news| progress.take(news);
@@ -192,7 +192,7 @@ impl RoomHost {
                 rules.settle(room, turn.id, words, clock.now())
             });
             is_said = line.is_some();
-            Ok(line.map(|line| RoomLine {
+            Ok(line.map(|line| TalkLine {
                 drawn_from,
                 changes: said.marks.changes(),
                 ..line
@@ -242,7 +242,7 @@ async fn settle_rewrite(
         let drawn_from = drawn_from.max(line.drawn_from);
         Ok(rewritten.map(|mut line| {
             said.marks.record_in(&mut line.changes);
-            RoomLine { drawn_from, ..line }
+            TalkLine { drawn_from, ..line }
         }))
     });
 
@@ -264,6 +264,6 @@ async fn settle_rewrite(
 
 async fn drop_turn(local: &LocalRoom, turn: &RoomTurn) -> Result<(), TalkError> {
     let locked = local.lock().await;
-    let remove = |room: &mut Room| room.state.turns.retain(|other| other.id != turn.id);
+    let remove = |room: &mut Talk| room.state.turns.retain(|other| other.id != turn.id);
     locked.update(remove).await
 }

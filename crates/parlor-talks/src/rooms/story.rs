@@ -4,11 +4,11 @@
 use super::RoomHost;
 use super::local::{LocalRoom, LockedRoom};
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
-use parlor_model::talks::room::{PERSON_SEAT, Room};
+use parlor_model::talks::talk::{PERSON_SEAT, Talk};
 use parlor_ranking::{FoundLine, Past, RecallScope};
 use parlor_services::talk::error::TalkError;
 
-struct FormerChat<'a>(&'a Room);
+struct FormerChat<'a>(&'a Talk);
 
 impl RecallScope for FormerChat<'_> {
     fn may_recall(&self, found: FoundLine<'_>) -> bool {
@@ -47,7 +47,7 @@ impl RoomHost {
                 }
             }
 
-            let finish = |room: &mut Room| {
+            let finish = |room: &mut Talk| {
                 // An edit writes its whole line, and may have restored the old audience.
                 if room.state.changes == state.changes {
                     room.state.story_told_to.extend(&owed);
@@ -63,7 +63,7 @@ impl RoomHost {
 
     /// The orders of the lines to share. Lines that are never recalled are not shared either, above all those from a
     /// crisis.
-    async fn orders_of_story(&self, room: &Room) -> Result<Vec<u32>, TalkError> {
+    async fn orders_of_story(&self, room: &Talk) -> Result<Vec<u32>, TalkError> {
         let runtime = self.runtime_for(room)?;
         let phrases = &runtime.engine.world().crisis_phrases;
         let source = self

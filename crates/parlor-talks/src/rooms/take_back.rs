@@ -2,10 +2,10 @@
 
 use super::RoomHost;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::{ConversationId, LineCare, LineEdit, SpeakerRole};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
 use parlor_services::talk::error::TalkError;
 use uuid::Uuid;
 
@@ -18,10 +18,10 @@ impl RoomHost {
     pub(super) async fn take_back(
         &self,
         room: ConversationId,
-        marked: &RoomLine,
+        marked: &TalkLine,
         edit: &LineEdit,
         account: Uuid,
-    ) -> Result<Option<RoomLine>, TalkError> {
+    ) -> Result<Option<TalkLine>, TalkError> {
         let id = marked.id;
         // The line's author and the room's owner are members of every branch that has it.
         let mut holders = self.store().rooms_with_line(account, id).await?;
@@ -60,16 +60,16 @@ impl RoomHost {
     /// The commit that deletes the gossip about a line, and then edits it. `None` if it is deleted already.
     async fn edited(
         &self,
-        mut room: Room,
-        line: &RoomLine,
+        mut room: Talk,
+        line: &TalkLine,
         edit: &LineEdit,
     ) -> PortResult<Option<RoomCommit>> {
         let mut lines = Vec::new();
         if room.state.joined_in && line.role == SpeakerRole::User {
-            let filter = RoomLineFilter {
+            let filter = TalkLineFilter {
                 gossip_about: line.account,
                 after: line.order,
-                ..RoomLineFilter::first(room.id, PIECE_LINES)
+                ..TalkLineFilter::first(room.id, PIECE_LINES)
             };
             let mut chain = vec![line.id];
             for gossip in self.store().room_lines(filter).await? {
@@ -91,7 +91,7 @@ impl RoomHost {
 
 /// True if everybody who reads a copy in its branch also reads the line where it was changed. Otherwise a branch
 /// would be a way to go on reading after losing one's seat.
-fn may_read((branch, copy): (&Room, &RoomLine), (source, line): (&Room, &RoomLine)) -> bool {
+fn may_read((branch, copy): (&Talk, &TalkLine), (source, line): (&Talk, &TalkLine)) -> bool {
     let is_reader = |seat: SeatNumber| line.audience.contains(&seat);
     let readers = branch
         .seated()

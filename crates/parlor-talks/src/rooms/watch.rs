@@ -5,7 +5,7 @@ use super::local::LocalRoom;
 use chrono::{DateTime, Utc};
 use futures::StreamExt;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::room::{Room, RoomMember};
+use parlor_model::talks::talk::{Talk, TalkMember};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_runtime::lease::LeaseRenewal;
@@ -112,7 +112,7 @@ impl RoomHost {
 
     /// Drops rooms with nobody connected here, once the room records that, and returns the rest.
     fn rooms_in_use(&self) -> Vec<Arc<LocalRoom>> {
-        let is_noted = |room: Arc<Room>| has_host(&room.members, self.id);
+        let is_noted = |room: Arc<Talk>| has_host(&room.members, self.id);
         let mut local_rooms = self.local_rooms.lock();
         local_rooms.retain(|_, local| {
             Arc::strong_count(local) > 1
@@ -177,7 +177,7 @@ impl RoomHost {
 
     /// The processes named in these rooms whose lease has expired. Also renews this process's lease, which it must
     /// hold before any room names it.
-    pub(super) async fn dead_hosts(&self, rooms: &[Arc<Room>]) -> PortResult<Vec<Uuid>> {
+    pub(super) async fn dead_hosts(&self, rooms: &[Arc<Talk>]) -> PortResult<Vec<Uuid>> {
         let members = rooms.iter().flat_map(|room| &room.members);
         let others: HashSet<_> = members
             .flat_map(|member| &member.hosts)
@@ -196,7 +196,7 @@ impl RoomHost {
 
     /// Records who is connected here, removes the `dead` hosts, and takes over turns whose process has nobody left
     /// in the room.
-    pub(super) fn note_hosts(&self, local: &LocalRoom, room: &mut Room, dead: &[Uuid]) {
+    pub(super) fn note_hosts(&self, local: &LocalRoom, room: &mut Talk, dead: &[Uuid]) {
         let now = self.parts.clock().now();
         local.note_connections(room, self.id);
         RoomRules::end_old_lapses(room, now);
@@ -215,6 +215,6 @@ impl RoomHost {
 }
 
 /// Whether any of these members is connected to this process.
-fn has_host(members: &[RoomMember], host: Uuid) -> bool {
+fn has_host(members: &[TalkMember], host: Uuid) -> bool {
     members.iter().any(|member| member.hosts.contains(&host))
 }

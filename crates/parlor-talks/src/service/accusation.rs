@@ -5,7 +5,7 @@ use chrono::{DateTime, Utc};
 use parlor_engine::plot::PlayerCase;
 use parlor_model::MessageId;
 use parlor_model::talks::plot::{CastCircle, PlotMark};
-use parlor_model::talks::room::{MemberStanding, RoomLine};
+use parlor_model::talks::talk::{MemberStanding, TalkLine};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_services::talk::error::TalkResult;
 use parlor_world::plot::AccusationRefusal;
@@ -44,7 +44,7 @@ impl Talks {
         let talk = self.talk_for_accusation(player, &case, accused).await?;
 
         let text = format!("{} stands accused.", accused.name);
-        let mut line = RoomLine::narration(MessageId((self.ids)()), text, accusation.at);
+        let mut line = TalkLine::narration(MessageId((self.ids)()), text, accusation.at);
         line.account = Some(player.owner);
         let marks = &mut line.changes.plot.0;
         marks.push(PlotMark::Accusation(accused.slug.clone()));

@@ -1,10 +1,10 @@
 //! Picks out the answer that a request is waiting for among all that happens in a talk.
 
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::room::{NamedRoomLine, Room, RoomLine};
+use parlor_model::talks::talk::{NamedTalkLine, Talk, TalkLine};
 use parlor_model::{AnswerState, ConversationId, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::store::TalkRecords;
 use parlor_services::talk::connection::{TalkSlot, TalkUpdate};
 use std::time::Duration;
@@ -18,7 +18,7 @@ const LATER_MAX: u32 = 200;
 
 /// A line after which a character is to speak.
 pub(crate) struct AskedLine {
-    pub(crate) line: RoomLine,
+    pub(crate) line: TalkLine,
     /// The id of the character's line, if it is no answer but goes on.
     pub(crate) next: Option<MessageId>,
 }
@@ -26,10 +26,10 @@ pub(crate) struct AskedLine {
 /// A line, and what has been said to it so far.
 pub struct AwaitedAnswer {
     /// The line that is answered, or rewritten.
-    pub line: NamedRoomLine,
+    pub line: NamedTalkLine,
     sign: AnswerSign,
     /// Oldest first.
-    pub answers: Vec<NamedRoomLine>,
+    pub answers: Vec<NamedTalkLine>,
     /// The last reported state of the answer.
     pub state: Option<AnswerState>,
     /// No further answer will come.
@@ -59,7 +59,7 @@ impl AwaitedAnswer {
     /// How long to wait for an update before the store is checked instead.
     pub const LOOK_EVERY: Duration = Duration::from_millis(500);
 
-    fn new(line: NamedRoomLine, sign: AnswerSign) -> Self {
+    fn new(line: NamedTalkLine, sign: AnswerSign) -> Self {
         Self {
             line,
             sign,
@@ -70,13 +70,13 @@ impl AwaitedAnswer {
     }
 
     /// Waits for the next revision of a character's line.
-    pub(crate) fn change_of(line: NamedRoomLine) -> Self {
+    pub(crate) fn change_of(line: NamedTalkLine) -> Self {
         Self::new(line, AnswerSign::Revision)
     }
 
     pub(crate) async fn in_chat(
         store: &dyn TalkRecords,
-        talk: &Room,
+        talk: &Talk,
         asked: AskedLine,
     ) -> PortResult<Self> {
         let order = asked.line.order;
@@ -93,7 +93,7 @@ impl AwaitedAnswer {
         );
         // Later lines arrive through the connection.
         for known in near.into_iter().filter(|one| one.order <= talk.state.lines) {
-            awaited.observe_line(&talk.named(RoomLine::of_chat(known, talk.owner)));
+            awaited.observe_line(&talk.named(TalkLine::of_chat(known, talk.owner)));
         }
         Ok(awaited)
     }
@@ -101,7 +101,7 @@ impl AwaitedAnswer {
     pub(crate) async fn in_room(
         store: &dyn TalkRecords,
         slot: TalkSlot,
-        talk: &Room,
+        talk: &Talk,
         asked: AskedLine,
     ) -> PortResult<Self> {
         let sign = AnswerSign::Turns {
@@ -131,7 +131,7 @@ impl AwaitedAnswer {
                 if changed.line.id == self.line.line.id
                     && (changed.line.changes.noticed_danger || changed.line.changes.rejected) =>
             {
-                self.line = NamedRoomLine::clone(changed);
+                self.line = NamedTalkLine::clone(changed);
             }
             TalkUpdate::Status {
                 state: AnswerState::Stopped | AnswerState::Outdated,
@@ -188,11 +188,11 @@ impl AwaitedAnswer {
         let Some(room) = store.room(slot.talk).await? else {
             return Ok(());
         };
-        let later = RoomLineFilter {
+        let later = TalkLineFilter {
             heard_by: Some(slot.seat),
             after: self.line.line.order,
             before: room.state.lines + 1,
-            ..RoomLineFilter::first(room.id, LATER_MAX)
+            ..TalkLineFilter::first(room.id, LATER_MAX)
         };
         let later = store.room_lines(later).await?;
         let found = RoomRules::answers_to(&room, &self.line.line, later, expected);
@@ -215,7 +215,7 @@ impl AwaitedAnswer {
         Ok(())
     }
 
-    fn observe_line(&mut self, named: &NamedRoomLine) {
+    fn observe_line(&mut self, named: &NamedTalkLine) {
         let line = &named.line;
         if let AnswerSign::NextLine { others, .. } = &self.sign
             && !self.is_over
@@ -228,14 +228,14 @@ impl AwaitedAnswer {
         }
     }
 
-    fn is_revised_as(&self, changed: &RoomLine) -> bool {
+    fn is_revised_as(&self, changed: &TalkLine) -> bool {
         let line = &self.line.line;
         matches!(self.sign, AnswerSign::Revision)
             && changed.id == line.id
             && changed.changes.revision > line.changes.revision
     }
 
-    fn end_with(&mut self, answer: &NamedRoomLine) {
+    fn end_with(&mut self, answer: &NamedTalkLine) {
         self.answers.push(answer.clone());
         self.end();
     }

@@ -3,7 +3,7 @@
 use crate::error::unknown_character;
 use crate::service::planner::RoomPlanner;
 use crate::{CastView, JoinedChat, RoomCast, Talks};
-use parlor_model::talks::room::{Room, TalkSetup};
+use parlor_model::talks::talk::{Talk, TalkSetup};
 use parlor_model::talks::talk_options::TalkChoices;
 use parlor_model::{ConversationId, Session};
 use parlor_ports::PortError;
@@ -97,7 +97,7 @@ impl Talks {
         world: Option<&str>,
         cast: RoomCast,
         mut choices: TalkChoices,
-    ) -> TalkResult<(Arc<Room>, String)> {
+    ) -> TalkResult<(Arc<Talk>, String)> {
         let rooms = self.rooms()?;
         let planner = RoomPlanner::new(self, owner.account);
         let mut room = planner.plan(world, cast).await?;

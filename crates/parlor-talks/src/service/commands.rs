@@ -3,7 +3,7 @@
 use crate::talk::answer::Answerer;
 use crate::talk::prompt_view::PromptViewer;
 use crate::{StoredTalk, TalkRef, Talks};
-use parlor_model::talks::room::{Room, TalkChange};
+use parlor_model::talks::talk::{Talk, TalkChange};
 use parlor_model::talks::talk_options::is_unprintable;
 use parlor_model::{AccountId, ConversationId, MessageId, TalkKind};
 use parlor_ports::memories::Acquaintance;
@@ -84,7 +84,7 @@ impl Talks {
         account: Uuid,
         id: ConversationId,
         mut change: TalkChange,
-    ) -> TalkResult<Arc<Room>> {
+    ) -> TalkResult<Arc<Talk>> {
         let rooms = self.rooms()?;
         let Some(choice) = change.persona.take() else {
             return rooms

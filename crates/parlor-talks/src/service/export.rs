@@ -1,11 +1,11 @@
 //! Reads all of a person's talks with all that they know of them, a little at a time.
 
 use crate::{StoredTalk, Talks};
-use parlor_model::talks::room::{NamedRoomLine, Room};
+use parlor_model::talks::talk::{NamedTalkLine, Talk};
 use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::stories::{StoredSummary, StoryStore};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -32,7 +32,7 @@ pub struct TalkExportLines {
     /// The talk as the person knows it.
     pub known: Arc<StoredTalk>,
     /// For a room: the room as it really is.
-    whole: Option<Arc<Room>>,
+    whole: Option<Arc<Talk>>,
     after: u32,
     /// A room's own lines come first, and then the gossip about the person's.
     is_at_gossip: bool,
@@ -93,7 +93,7 @@ impl TalkExport {
     }
 
     /// Returns `None` if the room only names the person, as somebody else's branch may.
-    async fn open_room(&self, room: Room) -> PortResult<Option<TalkExportLines>> {
+    async fn open_room(&self, room: Talk) -> PortResult<Option<TalkExportLines>> {
         let Some(reader) = room.person(self.account) else {
             return Ok(None);
         };
@@ -109,7 +109,7 @@ impl TalkExport {
         Ok(was_there.then_some(lines))
     }
 
-    fn lines_of(&self, known: StoredTalk, whole: Option<Room>) -> TalkExportLines {
+    fn lines_of(&self, known: StoredTalk, whole: Option<Talk>) -> TalkExportLines {
         TalkExportLines {
             talks: self.talks.clone(),
             account: self.account,
@@ -123,20 +123,20 @@ impl TalkExport {
 
 impl TalkExportLines {
     /// The next lines, oldest first. Returns none at the end of the talk.
-    pub async fn next_lines(&mut self) -> PortResult<Vec<NamedRoomLine>> {
+    pub async fn next_lines(&mut self) -> PortResult<Vec<NamedTalkLine>> {
         let account = self.account;
         let Some(room) = &self.whole else {
             let chat = &self.known.room;
-            let filter = RoomLineFilter::piece_after(chat.id, self.after);
+            let filter = TalkLineFilter::piece_after(chat.id, self.after);
             let lines = self.talks.matching_lines(chat, filter).await?;
             self.after = lines.last().map_or(self.after, |line| line.order);
             return Ok(self.known.name_all(lines));
         };
 
         loop {
-            let filter = RoomLineFilter {
+            let filter = TalkLineFilter {
                 gossip_about: self.is_at_gossip.then_some(account),
-                ..RoomLineFilter::piece_after(room.id, self.after)
+                ..TalkLineFilter::piece_after(room.id, self.after)
             };
             let mut lines = self.talks.store.room_lines(filter).await?;
             match lines.last() {

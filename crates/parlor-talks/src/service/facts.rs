@@ -2,7 +2,7 @@
 
 use crate::{StoredTalk, TalkRef, Talks};
 use parlor_model::talks::plot::{CastCircle, FACT_CHARS_MAX, FACTS_MAX, FactPoster, PostedFact};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::text::printable;
 use parlor_model::{FactId, LineEdit, MessageId};
 use parlor_ports::facts::{FACTS_FRESH_FOR, FactPosting};
@@ -64,11 +64,11 @@ impl Talks {
         Err(TalkError::NoWitness(why.to_owned()))
     }
 
-    /// Adds a [`RoomLine::narration`] to a talk, unless the talk has a line with its id.
+    /// Adds a [`TalkLine::narration`] to a talk, unless the talk has a line with its id.
     pub async fn narrate(
         &self,
         talk: &StoredTalk,
-        line: RoomLine,
+        line: TalkLine,
         witnesses: &CastCircle,
     ) -> TalkResult<()> {
         self.port(talk.kind())?
@@ -78,7 +78,7 @@ impl Talks {
 
     /// Deletes narration as the talk's owner would, from its branches too. Returns false for any other line.
     pub async fn withdraw_narration(&self, talk: &StoredTalk, id: MessageId) -> TalkResult<bool> {
-        let Some(line) = self.line(talk, id).await?.filter(RoomLine::is_narration) else {
+        let Some(line) = self.line(talk, id).await?.filter(TalkLine::is_narration) else {
             return Ok(false);
         };
         if !line.changes.deleted {

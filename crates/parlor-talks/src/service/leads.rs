@@ -5,7 +5,7 @@ use parlor_engine::mood::TREATED_LINES_MAX;
 use parlor_engine::plot::{FactMind, LineAccusation, OpenTopics, PlayerCase, PlotListener};
 use parlor_engine::treatment::Treatment;
 use parlor_model::talks::plot::Playthrough;
-use parlor_model::talks::room::{MemberStanding, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{MemberStanding, SeatNumber, TalkLine};
 use parlor_model::{ConversationId, MessageId, Slug};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_services::talk::error::TalkResult;
@@ -28,7 +28,7 @@ pub struct CaseLeads {
 struct RecentTalk {
     talk: StoredTalk,
     seat: SeatNumber,
-    lines: Vec<RoomLine>,
+    lines: Vec<TalkLine>,
 }
 
 impl Talks {
@@ -175,7 +175,7 @@ impl RecentTalk {
             .then(|| (line.id, accused.clone()))
     }
 
-    fn is_own(&self, line: &RoomLine) -> bool {
+    fn is_own(&self, line: &TalkLine) -> bool {
         line.seat == self.seat && !line.is_narration()
     }
 }

@@ -2,12 +2,12 @@
 
 use crate::{StoredTalk, Talks};
 use parlor_model::Slug;
-use parlor_model::talks::room::{NamedRoomLine, Room, RoomCharacter, RoomLine};
+use parlor_model::talks::talk::{NamedTalkLine, RoomCharacter, Talk, TalkLine};
 use parlor_model::talks::talk_options::KeptGreeting;
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::page::{Cursor, Page};
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::sessions::SessionFilter;
 use parlor_services::rooms::ROOMS_LISTED_MAX;
 use std::cmp::Reverse;
@@ -23,11 +23,11 @@ const CHATS_READ_AT_ONCE: u32 = 200;
 pub struct ListedTalk {
     pub talk: StoredTalk,
     /// The beginning of the last line that the person heard, if it was looked up.
-    pub last: Option<NamedRoomLine>,
+    pub last: Option<NamedTalkLine>,
 }
 
 impl ListedTalk {
-    fn note_last(&mut self, latest: impl DoubleEndedIterator<Item = RoomLine>) {
+    fn note_last(&mut self, latest: impl DoubleEndedIterator<Item = TalkLine>) {
         let last = latest.rev().find(|line| !line.changes.deleted);
         self.last = last.map(|mut line| {
             line.text = line.text.chars().take(LAST_LINE_CHARS_MAX).collect();
@@ -71,7 +71,7 @@ impl Talks {
         for listed in chats {
             let (id, owner) = (listed.talk.room.id, listed.talk.room.owner);
             let own = lines.iter().filter(|(chat, _)| *chat == id);
-            listed.note_last(own.map(|(_, line)| RoomLine::of_chat(line.clone(), owner)));
+            listed.note_last(own.map(|(_, line)| TalkLine::of_chat(line.clone(), owner)));
         }
         Ok(())
     }
@@ -116,13 +116,13 @@ impl Talks {
         Ok(page)
     }
 
-    async fn listed_rooms(&self, account: Uuid, found: Vec<Room>) -> PortResult<Vec<ListedTalk>> {
+    async fn listed_rooms(&self, account: Uuid, found: Vec<Talk>) -> PortResult<Vec<ListedTalk>> {
         let mut rooms = Vec::new();
         for room in found {
             let Some(seat) = room.seat_of(account) else {
                 continue;
             };
-            let latest = RoomLineFilter::latest_of(room.id, seat, LAST_AMONG);
+            let latest = TalkLineFilter::latest_of(room.id, seat, LAST_AMONG);
             let mut listed = ListedTalk {
                 talk: self.with_current_cast(room).into(),
                 last: None,
@@ -185,18 +185,18 @@ impl Talks {
         reader: Uuid,
         before: u32,
         limit: u32,
-    ) -> PortResult<Vec<RoomLine>> {
+    ) -> PortResult<Vec<TalkLine>> {
         let Some(seat) = talk.room.seat_of(reader) else {
             return Ok(Vec::new());
         };
-        let mut filter = RoomLineFilter::latest_of(talk.room.id, seat, limit).in_pieces();
+        let mut filter = TalkLineFilter::latest_of(talk.room.id, seat, limit).in_pieces();
         filter.before = before;
         self.matching_lines(&talk.room, filter).await
     }
 }
 
 /// A room's place in the list of a person's rooms, which is in descending order.
-fn position_of(room: &Room) -> Cursor {
+fn position_of(room: &Talk) -> Cursor {
     Cursor {
         major: room.updated_at.timestamp_micros().max(1),
         minor: (room.id.0.as_u64_pair().1 >> 1) as i64,

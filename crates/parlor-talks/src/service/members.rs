@@ -3,7 +3,7 @@
 use crate::error::unknown_character;
 use crate::service::planner::RoomPlanner;
 use crate::{TalkRef, Talks};
-use parlor_model::talks::room::{Room, RoomCharacter};
+use parlor_model::talks::talk::{RoomCharacter, Talk};
 use parlor_model::{ConversationId, Name, Slug, TalkKind};
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::error::{TalkError, TalkResult};
@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 impl Talks {
     /// Replaces the talk's invitation with a new one, and returns the room with that code.
-    pub async fn invite(&self, owner: Uuid, talk: TalkRef) -> TalkResult<(Arc<Room>, String)> {
+    pub async fn invite(&self, owner: Uuid, talk: TalkRef) -> TalkResult<(Arc<Talk>, String)> {
         if self.world_if_still_a_chat(owner, talk).await?.is_some() {
             self.make_room(owner, talk, None).await?;
         }
@@ -26,7 +26,7 @@ impl Talks {
         owner: Uuid,
         talk: TalkRef,
         character: &str,
-    ) -> TalkResult<Arc<Room>> {
+    ) -> TalkResult<Arc<Talk>> {
         if let Some(world) = self.world_if_still_a_chat(owner, talk).await? {
             let newcomer = self.newcomer(owner, &world, character).await?;
             if let Some(room) = self.make_room(owner, talk, Some(newcomer)).await? {
@@ -48,7 +48,7 @@ impl Talks {
         account: Uuid,
         room: ConversationId,
         command: RoomCommand,
-    ) -> TalkResult<Arc<Room>> {
+    ) -> TalkResult<Arc<Talk>> {
         let talk = self.locate(account, TalkRef::new(room, TalkKind::Room));
         if talk.await?.kind == Some(TalkKind::Chat) {
             let why = "nobody comes or goes in a chat: invite somebody to make it a room";
@@ -58,12 +58,12 @@ impl Talks {
     }
 
     /// The room in which an invitation, given by its code or link, gives a seat now.
-    pub async fn invited_to(&self, invitation: &str) -> TalkResult<Room> {
+    pub async fn invited_to(&self, invitation: &str) -> TalkResult<Talk> {
         Ok(self.with_current_cast(self.rooms()?.invited_to(invitation).await?))
     }
 
     /// Accepts an invitation by its code or link. A person who already has a seat keeps it.
-    pub async fn accept(&self, visitor: &Visitor, invitation: &str) -> TalkResult<Arc<Room>> {
+    pub async fn accept(&self, visitor: &Visitor, invitation: &str) -> TalkResult<Arc<Talk>> {
         self.rooms()?.accept(visitor, invitation).await
     }
 
@@ -98,7 +98,7 @@ impl Talks {
         owner: Uuid,
         chat: TalkRef,
         newcomer: Option<(RoomCharacter, Name)>,
-    ) -> TalkResult<Option<Arc<Room>>> {
+    ) -> TalkResult<Option<Arc<Talk>>> {
         let visitor = self.visitor(owner).await?;
         let room = match self
             .rooms()?

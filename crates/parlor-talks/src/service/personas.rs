@@ -4,7 +4,7 @@ use crate::{StoredTalk, Talks};
 use parlor_model::Session;
 use parlor_model::talks::earlier_personas::EarlierPersonas;
 use parlor_model::talks::persona::Persona;
-use parlor_model::talks::room::{PERSON_SEAT, Room, TalkChange, TalkSetup};
+use parlor_model::talks::talk::{PERSON_SEAT, Talk, TalkChange, TalkSetup};
 use parlor_model::talks::talk_options::PersonaChoice;
 use parlor_model::text::nameless::NAMELESS;
 use parlor_ports::sessions::SessionFilter;
@@ -112,7 +112,7 @@ impl Talks {
         let own_name = self.visitor(chat.owner).await?.name;
         let name = chat.person_name(own_name.as_deref()).unwrap_or(NAMELESS);
 
-        let mut talk = Room::of_chat(chat, chat.address.as_str().into(), name.into());
+        let mut talk = Talk::of_chat(chat, chat.address.as_str().into(), name.into());
         talk.choose_persona(PERSON_SEAT, choice.persona().map(|persona| persona.id));
         let person = talk.member(PERSON_SEAT);
         Ok(person

@@ -4,7 +4,7 @@ use crate::error::{excerpt, unknown_character};
 use crate::{CastView, Talks};
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::Rooms;
-use parlor_model::talks::room::{RoomCharacter, TalkSetup};
+use parlor_model::talks::talk::{RoomCharacter, TalkSetup};
 use parlor_model::{AccountId, Companion, Conversation, Message, MessageKind, MoveState, Name};
 use parlor_ports::store::MessageCursor;
 use parlor_services::rooms::{JoinedTalk, NewRoom};
@@ -101,7 +101,7 @@ impl<'a> RoomPlanner<'a> {
         Ok(found)
     }
 
-    /// Who [`parlor_model::talks::room::Room::greeter`] will be.
+    /// Who [`parlor_model::talks::talk::Talk::greeter`] will be.
     pub(crate) fn greeter(&self, room: &NewRoom) -> Option<Arc<Character>> {
         let (first, _) = room.characters.first().filter(|_| room.joined.is_none())?;
         self.talks

@@ -4,7 +4,7 @@ use crate::service::awaited::{AskedLine, AwaitedAnswer};
 use crate::{CastView, TalkRef, Talks};
 use chrono::{DateTime, Utc};
 use parlor_model::talks::plot::CastCircle;
-use parlor_model::talks::room::{NamedRoomLine, Room, RoomLine};
+use parlor_model::talks::talk::{NamedTalkLine, Talk, TalkLine};
 use parlor_model::{MessageId, Session, SessionLine, TalkKind};
 use parlor_ports::PortError;
 use parlor_services::rooms::RoomCommand;
@@ -63,7 +63,7 @@ impl TalkSeat {
     }
 
     /// Says a line. Returns it at least if it had been said before.
-    pub async fn say(&self, line: SentRoomLine) -> TalkResult<Option<NamedRoomLine>> {
+    pub async fn say(&self, line: SentRoomLine) -> TalkResult<Option<NamedTalkLine>> {
         self.port()?.say(self.slot, &self.visitor, line).await
     }
 
@@ -76,7 +76,7 @@ impl TalkSeat {
     /// Repeating both with the same id has no further effect. `talk` is as it was on subscribing.
     pub async fn narrate_for_reaction(
         &self,
-        talk: &Room,
+        talk: &Talk,
         event: SentRoomLine,
         at: DateTime<Utc>,
     ) -> TalkResult<SeatRequest> {
@@ -92,7 +92,7 @@ impl TalkSeat {
             .plot
             .allowing(event.actions)
             .map_err(TalkError::Impossible)?;
-        let mut line = RoomLine::narration(event.id, Talks::fact_text(&event.text)?, at);
+        let mut line = TalkLine::narration(event.id, Talks::fact_text(&event.text)?, at);
         line.changes.add_plot(allowed);
 
         self.talks.count_as_line(self.slot.account).await?;
@@ -100,7 +100,7 @@ impl TalkSeat {
             .narrate(talk.id, line, &CastCircle::everybody())
             .await?;
         Ok(SeatRequest::Command(TalkCommand::GoOn {
-            id: Some(RoomLine::reaction_request(event.id)),
+            id: Some(TalkLine::reaction_request(event.id)),
             to: event.to.into_iter().next(),
         }))
     }
@@ -115,7 +115,7 @@ impl TalkSeat {
 
     /// Carries out a request that makes a character write, and begins to wait for what follows from it. `talk` is as it
     /// was on subscribing.
-    pub async fn ask(&self, talk: &Room, request: SeatRequest) -> TalkResult<AwaitedAnswer> {
+    pub async fn ask(&self, talk: &Talk, request: SeatRequest) -> TalkResult<AwaitedAnswer> {
         let asked = match request {
             SeatRequest::Line(line) => AskedLine {
                 line: self.say_and_read(line).await?,
@@ -142,7 +142,7 @@ impl TalkSeat {
         })
     }
 
-    async fn say_and_read(&self, line: SentRoomLine) -> TalkResult<RoomLine> {
+    async fn say_and_read(&self, line: SentRoomLine) -> TalkResult<TalkLine> {
         let id = line.id;
         if let Some(said) = self.say(line).await? {
             return Ok(said.line);

@@ -2,12 +2,12 @@
 
 use crate::Talks;
 use parlor_engine::rooms::{GOSSIP_LINES_MAX, RoomRules};
-use parlor_model::talks::room::{NamedRoomLine, Room, RoomLine};
+use parlor_model::talks::talk::{NamedTalkLine, Talk, TalkLine};
 use parlor_model::talks::withheld::WithheldReason;
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{ConversationId, MessageId, Name, Session, Slug, TalkKind};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_world::{Character, World};
 use std::sync::Arc;
@@ -46,13 +46,13 @@ impl TalkRef {
 #[derive(Debug, Clone)]
 pub struct StoredTalk {
     /// Every talk can be seen as a room. In a chat, the person has no name here.
-    pub room: Room,
+    pub room: Talk,
     /// Set for a chat.
     pub chat: Option<Session>,
 }
 
-impl From<Room> for StoredTalk {
-    fn from(room: Room) -> Self {
+impl From<Talk> for StoredTalk {
+    fn from(room: Talk) -> Self {
         Self { room, chat: None }
     }
 }
@@ -82,7 +82,7 @@ impl StoredTalk {
         }
     }
 
-    pub(crate) fn name_all(&self, lines: Vec<RoomLine>) -> Vec<NamedRoomLine> {
+    pub(crate) fn name_all(&self, lines: Vec<TalkLine>) -> Vec<NamedTalkLine> {
         lines
             .into_iter()
             .map(|line| self.room.named(line))
@@ -101,12 +101,12 @@ pub struct LinePage {
 }
 
 impl LinePage {
-    fn in_room(self, room: ConversationId) -> RoomLineFilter {
-        RoomLineFilter {
+    fn in_room(self, room: ConversationId) -> TalkLineFilter {
+        TalkLineFilter {
             after: self.after.unwrap_or(0),
             before: self.before.unwrap_or(u32::MAX),
             latest: self.before.is_some() && self.after.is_none(),
-            ..RoomLineFilter::first(room, self.limit)
+            ..TalkLineFilter::first(room, self.limit)
         }
     }
 }
@@ -168,7 +168,7 @@ impl Talks {
     }
 
     /// The rooms of which a person is a member, whether or not they still have a seat.
-    pub async fn rooms_ever_joined(&self, account: Uuid) -> PortResult<Vec<Room>> {
+    pub async fn rooms_ever_joined(&self, account: Uuid) -> PortResult<Vec<Talk>> {
         let mut rooms = self.store.rooms_of(account, u32::MAX).await?;
         for id in self.store.rooms_without_seat(account).await? {
             rooms.extend(self.store.room(id).await?);
@@ -198,7 +198,7 @@ impl Talks {
     }
 
     /// A stored room has its characters as they were when it last changed.
-    pub(crate) fn with_current_cast(&self, mut room: Room) -> Room {
+    pub(crate) fn with_current_cast(&self, mut room: Talk) -> Talk {
         if let Some(world) = self.worlds.get(&room.world) {
             RoomRules::follow_cast(&mut room, &world);
         }
@@ -212,7 +212,7 @@ impl Talks {
             .and_then(|world| world.partner(&chat.character, chat.owner));
         let name = me.map_or_else(|| Name::from(chat.address.as_str()), |me| me.name.clone());
         StoredTalk {
-            room: Room::of_chat(&chat, name, NAMELESS.into()),
+            room: Talk::of_chat(&chat, name, NAMELESS.into()),
             chat: Some(chat),
         }
     }
@@ -223,7 +223,7 @@ impl Talks {
         talk: &StoredTalk,
         reader: Uuid,
         page: LinePage,
-    ) -> TalkResult<Vec<NamedRoomLine>> {
+    ) -> TalkResult<Vec<NamedTalkLine>> {
         let id = talk.room.id;
         let seat = talk.room.seat_of(reader);
         let seat = seat.ok_or_else(|| TalkRef::new(id, talk.kind()).unknown())?;
@@ -245,10 +245,10 @@ impl Talks {
         talk: &StoredTalk,
         reader: Uuid,
         page: LinePage,
-    ) -> TalkResult<Option<Vec<NamedRoomLine>>> {
+    ) -> TalkResult<Option<Vec<NamedTalkLine>>> {
         let room = &talk.room;
         let seat = room.seat_of(reader);
-        let mut filter = RoomLineFilter {
+        let mut filter = TalkLineFilter {
             heard_by: Some(seat.ok_or_else(|| TalkRef::new(room.id, talk.kind()).unknown())?),
             ..page.in_room(room.id).in_pieces()
         };
@@ -277,13 +277,13 @@ impl Talks {
         &self,
         talk: &StoredTalk,
         reader: Uuid,
-        lines: &[NamedRoomLine],
+        lines: &[NamedTalkLine],
     ) -> TalkResult<Vec<Option<WithheldReason>>> {
         Ok(parlor_memory::withheld_reasons(&self.parts.memory, &talk.room, reader, lines).await?)
     }
 
     /// A page of all of a talk's lines, whoever heard them. A chat that has just become a room is read there.
-    pub async fn all_lines(&self, talk: &StoredTalk, page: LinePage) -> PortResult<Vec<RoomLine>> {
+    pub async fn all_lines(&self, talk: &StoredTalk, page: LinePage) -> PortResult<Vec<TalkLine>> {
         if let Some(chat) = &talk.chat {
             let lines = self.chat_lines(chat, page).await?;
             if !lines.is_empty() {
@@ -296,19 +296,19 @@ impl Talks {
     /// The lines of a chat or a room that match a filter.
     pub(crate) async fn matching_lines(
         &self,
-        talk: &Room,
-        filter: RoomLineFilter,
-    ) -> PortResult<Vec<RoomLine>> {
+        talk: &Talk,
+        filter: TalkLineFilter,
+    ) -> PortResult<Vec<TalkLine>> {
         if !talk.is_chat() {
             return self.store.room_lines(filter).await;
         }
         let lines = self.store.matching_session_lines(filter).await?.into_iter();
         Ok(lines
-            .map(|line| RoomLine::of_chat(line, talk.owner))
+            .map(|line| TalkLine::of_chat(line, talk.owner))
             .collect())
     }
 
-    async fn chat_lines(&self, chat: &Session, page: LinePage) -> PortResult<Vec<RoomLine>> {
+    async fn chat_lines(&self, chat: &Session, page: LinePage) -> PortResult<Vec<TalkLine>> {
         // A chat's orders have no gaps, so the start of the page can be computed.
         let end = page.before.map(|before| before.min(chat.lines + 1));
         let start = end.map(|end| end.saturating_sub(page.limit + 1));
@@ -319,17 +319,17 @@ impl Talks {
         lines.retain(|line| page.before.is_none_or(|before| line.order < before));
         let lines = lines.into_iter();
         Ok(lines
-            .map(|line| RoomLine::of_chat(line, chat.owner))
+            .map(|line| TalkLine::of_chat(line, chat.owner))
             .collect())
     }
 
     /// One of a talk's lines, whoever heard it.
-    pub async fn line(&self, talk: &StoredTalk, id: MessageId) -> PortResult<Option<RoomLine>> {
+    pub async fn line(&self, talk: &StoredTalk, id: MessageId) -> PortResult<Option<TalkLine>> {
         let Some(chat) = &talk.chat else {
             return self.store.room_line(talk.room.id, id).await;
         };
         let line = self.store.session_line(chat.id, id).await?;
-        Ok(line.map(|line| RoomLine::of_chat(line, chat.owner)))
+        Ok(line.map(|line| TalkLine::of_chat(line, chat.owner)))
     }
 
     /// A page of what characters have told others of a person's lines, each with the id of the line that it goes back to.
@@ -338,7 +338,7 @@ impl Talks {
         talk: &StoredTalk,
         about: Uuid,
         page: LinePage,
-    ) -> PortResult<Vec<(NamedRoomLine, Option<MessageId>)>> {
+    ) -> PortResult<Vec<(NamedTalkLine, Option<MessageId>)>> {
         let mut filter = page.in_room(talk.room.id);
         filter.gossip_about = Some(about);
 

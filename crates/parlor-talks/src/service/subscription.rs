@@ -2,10 +2,10 @@
 
 use crate::{AwaitedAnswer, TalkRef, TalkSeat, Talks};
 use parking_lot::Mutex;
-use parlor_model::talks::room::{NamedRoomLine, Room, SeatNumber};
+use parlor_model::talks::talk::{NamedTalkLine, SeatNumber, Talk};
 use parlor_model::{MessageId, Session, TalkKind};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_services::chat::{JoinRequest, SessionChoice};
 use parlor_services::rooms::LastLine;
 use parlor_services::talk::connection::{MissedLines, TalkConnection, TalkUpdate};
@@ -60,13 +60,13 @@ pub struct TalkSubscription {
 
 /// The lines that a subscriber has missed, and the talk that names their speakers.
 struct Backlog {
-    talk: Arc<Room>,
+    talk: Arc<Talk>,
     missed: MissedLines,
     turn: Option<CatchingUpTurn>,
 }
 
 impl Backlog {
-    fn new(talk: Arc<Room>, seat: SeatNumber, mut missed: MissedLines) -> Self {
+    fn new(talk: Arc<Talk>, seat: SeatNumber, mut missed: MissedLines) -> Self {
         let lines = missed.latest.iter().map(|named| &named.line);
         let texts = lines.flat_map(|line| line.changes.versions.iter().chain([&line.text]));
         if texts.map(String::len).sum::<usize>() > HELD_BYTES_MAX
@@ -75,10 +75,10 @@ impl Backlog {
             let after = missed
                 .earlier
                 .map_or(first.line.order - 1, |earlier| earlier.after);
-            missed.earlier = Some(RoomLineFilter {
+            missed.earlier = Some(TalkLineFilter {
                 heard_by: Some(seat),
                 before: last.line.order + 1,
-                ..RoomLineFilter::piece_after(talk.id, after)
+                ..TalkLineFilter::piece_after(talk.id, after)
             });
             missed.latest = Vec::new();
         }
@@ -94,7 +94,7 @@ impl Backlog {
 pub struct JoinedChat {
     pub session: Arc<Session>,
     /// The same chat with its two seats.
-    pub room: Arc<Room>,
+    pub room: Arc<Talk>,
     pub subscription: TalkSubscription,
 }
 
@@ -116,7 +116,7 @@ impl Talks {
         talk: TalkRef,
         after: Option<LastLine>,
         pieces: bool,
-    ) -> TalkResult<(Arc<Room>, TalkSubscription)> {
+    ) -> TalkResult<(Arc<Talk>, TalkSubscription)> {
         let chat = match talk.kind {
             Some(TalkKind::Room) => None,
             _ => self.find(visitor.account, talk).await?.chat,
@@ -199,7 +199,7 @@ impl Talks {
 
 impl TalkSubscription {
     /// The next of the missed lines, as many as may be held at once. Returns none once all have been taken.
-    pub async fn missed(&mut self) -> PortResult<Vec<NamedRoomLine>> {
+    pub async fn missed(&mut self) -> PortResult<Vec<NamedTalkLine>> {
         if let Some(backlog) = &mut self.backlog
             && let Some(filter) = &mut backlog.missed.earlier
         {

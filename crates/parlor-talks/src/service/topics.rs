@@ -3,7 +3,7 @@
 use crate::{ChatPartner, StoredTalk, Talks};
 use parlor_crisis::Tact;
 use parlor_memory::turn::chat_model;
-use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{ConversationId, Dice, MessageKind, Slug};
 use parlor_ports::playthroughs::WorldPlayer;
@@ -109,20 +109,20 @@ impl Talks {
         &self,
         account: Uuid,
         talk: Option<&StoredTalk>,
-        latest: &[RoomLine],
+        latest: &[TalkLine],
     ) -> TalkResult<bool> {
         let id = talk.map_or(ConversationId(Uuid::nil()), |talk| talk.room.id);
         let stretch = self.store.care_context(account, id).await?.stretch;
         let now = self.parts.clock().now();
 
-        let is_recent_pain = |line: &RoomLine| line.care.is_some() && !line.changes.false_alarm;
+        let is_recent_pain = |line: &TalkLine| line.care.is_some() && !line.changes.false_alarm;
         Ok(stretch.is_some_and(|stretch| stretch.is_running(now))
             || latest.last().is_some_and(is_recent_pain))
     }
 }
 
 /// The characters who are at the table.
-fn seated_cast<'w>(room: &Room, world: &'w World) -> Vec<(SeatNumber, &'w Arc<Character>)> {
+fn seated_cast<'w>(room: &Talk, world: &'w World) -> Vec<(SeatNumber, &'w Arc<Character>)> {
     let cast = room.present().filter_map(|member| {
         let me = world.character(&member.character.as_ref()?.slug)?;
         me.is_for(Some(room.owner)).then_some((member.seat, me))
@@ -154,13 +154,13 @@ fn first_prompt(runtime: &WorldRuntime, me: &Arc<Character>, key: Uuid) -> Promp
 /// the person speaks to this character again.
 fn prompt_in(
     runtime: &WorldRuntime,
-    room: &Room,
+    room: &Talk,
     account: Uuid,
     (seat, me): (SeatNumber, &Arc<Character>),
-    lines: &[RoomLine],
+    lines: &[TalkLine],
 ) -> Prompt {
     let person = room.seat_of(account);
-    let is_asked = |line: &RoomLine| {
+    let is_asked = |line: &TalkLine| {
         Some(line.seat) == person
             && line.audience.contains(&seat)
             && (line.to.is_empty() || line.to.contains(&seat))

@@ -1,10 +1,10 @@
 //! Finds the lines of a talk that carry a piece of information, whoever heard them. It needs only a store, so that a
 //! command can search while no server runs.
 
-use parlor_model::talks::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine};
+use parlor_model::talks::talk::{NamedTalkLine, PERSON_SEAT, Talk, TalkLine};
 use parlor_model::{AccountId, ConversationId, Session, TalkKind};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::store::TalkStore;
 use parlor_world::World;
 use std::collections::{HashMap, HashSet};
@@ -18,7 +18,7 @@ pub struct TalkTracer<'a> {
     pub world: Option<&'a World>,
     /// How many of a room's latest lines are searched.
     pub lines_max: u32,
-    pub is_wanted: &'a (dyn Fn(&RoomLine) -> bool + Sync),
+    pub is_wanted: &'a (dyn Fn(&TalkLine) -> bool + Sync),
 }
 
 /// What was found in one talk.
@@ -27,7 +27,7 @@ pub struct TracedTalk {
     /// How many lines the talk has.
     pub length: u32,
     /// The wanted lines, the lines that they pass on, and the gossip that passes any of those on. In no order.
-    pub lines: Vec<NamedRoomLine>,
+    pub lines: Vec<NamedTalkLine>,
 }
 
 impl TalkTracer<'_> {
@@ -51,7 +51,7 @@ impl TalkTracer<'_> {
         }))
     }
 
-    async fn in_chat(&self, chat: &Session) -> PortResult<Vec<NamedRoomLine>> {
+    async fn in_chat(&self, chat: &Session) -> PortResult<Vec<NamedTalkLine>> {
         let mut found = Vec::new();
         let mut after = 0;
         while after < chat.lines {
@@ -62,7 +62,7 @@ impl TalkTracer<'_> {
             after = lines.last().map_or(chat.lines, |line| line.order);
             let lines = lines
                 .into_iter()
-                .map(|line| RoomLine::of_chat(line, chat.owner));
+                .map(|line| TalkLine::of_chat(line, chat.owner));
             found.extend(lines.filter(self.is_wanted));
         }
         if found.is_empty() {
@@ -75,17 +75,17 @@ impl TalkTracer<'_> {
             .world
             .and_then(|world| world.character(&chat.character));
         let name = me.map_or_else(|| chat.address.as_str().into(), |me| me.name.clone());
-        let room = Room::of_chat(chat, name, person.as_str().into());
+        let room = Talk::of_chat(chat, name, person.as_str().into());
         for line in &mut found {
             line.audience.sort_by_key(|seat| *seat != PERSON_SEAT);
         }
         Ok(found.into_iter().map(|line| room.named(line)).collect())
     }
 
-    async fn in_room(&self, room: &Room) -> PortResult<Vec<NamedRoomLine>> {
-        let mut filter = RoomLineFilter {
+    async fn in_room(&self, room: &Talk) -> PortResult<Vec<NamedTalkLine>> {
+        let mut filter = TalkLineFilter {
             after: room.state.lines.saturating_sub(self.lines_max),
-            ..RoomLineFilter::first(room.id, READ_AT_ONCE).in_pieces()
+            ..TalkLineFilter::first(room.id, READ_AT_ONCE).in_pieces()
         };
         let mut wanted = HashMap::new();
         let mut links = Vec::new();

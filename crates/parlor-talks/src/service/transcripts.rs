@@ -6,7 +6,7 @@ use crate::talk::title::title_from_line;
 use crate::{ChatPartner, TalkRef, Talks};
 use chrono::{DateTime, Utc};
 use parlor_model::talks::branch::BRANCH_BYTES_PER_LINE;
-use parlor_model::talks::room::{CHARACTER_SEAT, Room, TalkChange, TalkSetup};
+use parlor_model::talks::talk::{CHARACTER_SEAT, Talk, TalkChange, TalkSetup};
 use parlor_model::talks::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
 use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use parlor_model::text::nameless::NAMELESS;
@@ -14,7 +14,7 @@ use parlor_model::{
     ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole, TalkKind,
 };
 use parlor_ports::PortError;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_services::chat::ImportCost;
 use parlor_services::rooms::NewRoom;
 use parlor_services::talk::error::{TalkError, TalkResult};
@@ -23,7 +23,7 @@ use parlor_services::talk::visitor::Visitor;
 /// What an imported file has become.
 pub enum ImportedTalk {
     Chat(Box<Session>),
-    Room(Box<Room>),
+    Room(Box<Talk>),
 }
 
 /// Whether a model summarizes the lines of an imported chat. They can be read and recalled either way.
@@ -63,7 +63,7 @@ impl Talks {
             is_hidden: false,
         }));
         loop {
-            let filter = RoomLineFilter::piece_after(id, after);
+            let filter = TalkLineFilter::piece_after(id, after);
             let piece = self.store.matching_session_lines(filter).await?;
             after = piece.last().map_or(chat.lines, |line| line.order);
             let kept = piece.into_iter().filter(|line| !line.changes.deleted);

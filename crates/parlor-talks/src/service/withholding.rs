@@ -4,7 +4,7 @@
 use crate::{StoredTalk, Talks};
 use parlor_model::ConversationId;
 use parlor_model::talks::persona::Persona;
-use parlor_model::talks::room::Room;
+use parlor_model::talks::talk::Talk;
 use parlor_ports::memories::Acquaintance;
 use parlor_ranking::{TakenBack, TakenBackLine};
 use parlor_services::talk::error::TalkResult;
@@ -39,7 +39,7 @@ impl Talks {
         self.withhold(of, TakenBack::Lines(lines), None).await
     }
 
-    pub(crate) async fn withhold_answers_to_talk(&self, talk: &Room) -> TalkResult<()> {
+    pub(crate) async fn withhold_answers_to_talk(&self, talk: &Talk) -> TalkResult<()> {
         for of in Acquaintance::all_in(talk) {
             self.withhold(&of, TakenBack::Talk(talk.id), Some(talk))
                 .await?;
@@ -104,7 +104,7 @@ impl Talks {
         &self,
         of: &Acquaintance,
         taken_back: TakenBack,
-        talk: Option<&Room>,
+        talk: Option<&Talk>,
     ) -> TalkResult<()> {
         Ok(parlor_memory::withhold(&self.parts.memory, of, taken_back, talk).await?)
     }

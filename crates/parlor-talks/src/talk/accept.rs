@@ -5,7 +5,7 @@ use super::quota::LineQuota;
 use super::stretch::{self, IncomingLine, MarkedLine};
 use super::{guests, help, typed};
 use async_trait::async_trait;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{LineMarks, MessageId};
 use parlor_ports::PortResult;
 use parlor_runtime::retry::Backoff;
@@ -41,7 +41,7 @@ pub(crate) struct AcceptedLine {
 
 /// The line that a talk has under the id of an accepted one.
 pub(crate) struct LineReceipt {
-    pub(crate) line: RoomLine,
+    pub(crate) line: TalkLine,
     /// False if it was there before.
     pub(crate) is_new: bool,
 }

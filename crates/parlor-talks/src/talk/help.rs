@@ -2,7 +2,7 @@
 
 use crate::talk::parts::TalkParts;
 use parlor_crisis::shown_help::ShownHelp;
-use parlor_model::talks::room::{RoomLine, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, TalkLine};
 use parlor_telemetry::count_crisis_help;
 use parlor_world::World;
 
@@ -11,7 +11,7 @@ pub(crate) async fn count_for_line(
     parts: &TalkParts,
     world: &World,
     seat: SeatNumber,
-    line: &RoomLine,
+    line: &TalkLine,
 ) {
     if line.seat == seat && ShownHelp::with_line(world.crisis.as_deref(), seat, line).is_some() {
         count(parts, world).await;

@@ -6,7 +6,7 @@ use crate::talk::parts::TalkParts;
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
 use parlor_memory::Forgetting;
 use parlor_memory::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{LineCare, MessageId};
 use parlor_ports::PortResult;
 use parlor_runtime::WorldRuntime;
@@ -93,9 +93,9 @@ impl HistorySpan {
 pub(crate) struct WitnessedLines {
     pub(crate) span: HistorySpan,
     /// Oldest first.
-    pub(crate) lines: Vec<RoomLine>,
+    pub(crate) lines: Vec<TalkLine>,
     /// The line to answer or continue. It goes to the end, where dialects look for it.
-    pub(crate) last: Option<RoomLine>,
+    pub(crate) last: Option<TalkLine>,
     /// The id of the line that is being written.
     pub(crate) answer: MessageId,
 }

@@ -5,7 +5,7 @@
 use crate::talk::parts::TalkParts;
 use parlor_crisis::{Pain, SentencePain, stretch_after};
 use parlor_memory::turn::danger_model;
-use parlor_model::talks::room::{Room, RoomLine};
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, LineCare, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_world::{Character, World};
@@ -119,8 +119,8 @@ fn is_danger(found: &SentencePain) -> bool {
 /// The mark that a line has after an edit: that of its old words stays, and new words count as said now.
 pub(super) async fn mark_changed(
     parts: &TalkParts,
-    talk: &Room,
-    line: &RoomLine,
+    talk: &Talk,
+    line: &TalkLine,
     edit: &LineEdit,
 ) -> PortResult<Option<LineCare>> {
     let author = line.account.filter(|_| line.role == SpeakerRole::User);

@@ -3,7 +3,7 @@
 use parlor_model::talks::session::title_of;
 use parlor_model::{LineCare, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::sessions::Sessions;
 
 /// The title that a person's line gives to a chat without one. A painful line gives none.
@@ -21,7 +21,7 @@ pub(crate) async fn is_titled_by_a_line(
         let mut texts = line.changes.versions.iter().chain([&line.text]);
         line.role == SpeakerRole::User && texts.any(|text| Some(title_of(text)) == chat.title)
     };
-    let mut filter = RoomLineFilter::piece_after(chat.id, 0);
+    let mut filter = TalkLineFilter::piece_after(chat.id, 0);
     while filter.after < chat.lines {
         let lines = store.matching_session_lines(filter).await?;
         if let Some(line) = lines.iter().find(gives_title) {

@@ -2,7 +2,7 @@
 
 use parlor_cards::with_names;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::room::{Room, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk};
 use parlor_services::talk::error::TalkError;
 
 /// The doors bound the size of a line as it is typed. This bounds what names add to it.
@@ -16,7 +16,7 @@ pub(crate) fn may_have_names(text: &str) -> bool {
 /// The text with the name of the `person` for `{{user}}`, and for `{{char}}` that of the character whom they mean.
 /// `to` is whom they address apart from the words.
 pub(crate) fn filled(
-    talk: &Room,
+    talk: &Talk,
     text: String,
     person: SeatNumber,
     to: &[SeatNumber],

@@ -2,7 +2,7 @@
 
 use super::parts::TalkParts;
 use parlor_model::talks::plot::{PlayerValues, ValueRules, ValuedLine};
-use parlor_model::talks::room::{Room, RoomLine};
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::playthroughs::WorldPlayer;
@@ -20,7 +20,7 @@ pub(crate) fn rules_of(worlds: &Worlds, world: &Slug) -> ValueRules {
 }
 
 /// True if storing this line of a room makes or withdraws a change of values.
-pub(crate) fn moves_values(room: ConversationId, line: &RoomLine) -> bool {
+pub(crate) fn moves_values(room: ConversationId, line: &TalkLine) -> bool {
     ValuedLine::in_room(room, line).moves_values()
 }
 
@@ -40,9 +40,9 @@ impl TalkParts {
     /// it writes the line. Without `edited`, the line is to be regenerated.
     pub(crate) async fn check_values(
         &self,
-        talk: &Room,
-        line: &RoomLine,
-        edited: Option<&RoomLine>,
+        talk: &Talk,
+        line: &TalkLine,
+        edited: Option<&TalkLine>,
     ) -> TalkResult<()> {
         let has_changes = line.changes.plot.actions().any(|it| it.change.is_some());
         let Some(owner) = line.account.filter(|_| has_changes) else {

@@ -6,10 +6,10 @@ use super::sessions::{ann, at, ben, session};
 use futures::future::join_all;
 use parlor_model::AccountId;
 use parlor_model::people::account::{Account, Username};
-use parlor_model::talks::room::Room;
+use parlor_model::talks::talk::Talk;
 use parlor_ports::accounts::CreateResult;
 use parlor_ports::guests::GuestSpending;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -97,7 +97,7 @@ pub async fn a_guest_hands_sessions_and_seats_over(store: Arc<dyn Store>) {
     assert_eq!(store.add_guest(&guest(ann()), 9).await, Ok(true));
     made(&store, ben().as_u128(), "ben").await;
     let heir = made(&store, 0xc, "cleo").await;
-    let room = Room {
+    let room = Talk {
         revision: 2,
         ..room_of_both(&store).await
     };
@@ -130,7 +130,7 @@ pub async fn a_guest_hands_sessions_and_seats_over(store: Arc<dyn Store>) {
     );
     let kept = [line(1, heir.id.0, &[1, 11]), line(2, ben(), &[11, 1])];
     assert_eq!(
-        store.room_lines(RoomLineFilter::first(room.id, 9)).await,
+        store.room_lines(TalkLineFilter::first(room.id, 9)).await,
         Ok(kept.to_vec())
     );
 }

@@ -5,10 +5,10 @@ use super::fixture::slug;
 use super::room_memory::room;
 use super::rooms::line;
 use super::sessions::{ann, append, at, begun, ben, id, told};
-use parlor_model::talks::room::Room;
+use parlor_model::talks::talk::Talk;
 use parlor_model::{AccountId, ConversationId, LineEdit, TalkKind};
 use parlor_ports::past_lines::{LineEmbeddings, LineRange};
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::session_edits::LineReplacement;
 use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
@@ -125,10 +125,10 @@ pub async fn long_lines_of_a_chat_can_be_measured_and_read_in_pieces(store: Arc<
     );
 
     for (filter, orders) in [
-        (RoomLineFilter::piece_after(id(1), 1), &[2, 3][..]),
-        (RoomLineFilter::last_piece(id(1), 0, 4), &[3, 4]),
-        (RoomLineFilter::last_piece(id(1), 3, 4), &[4]),
-        (RoomLineFilter::first(id(1), 4), &[1, 2, 3, 4]),
+        (TalkLineFilter::piece_after(id(1), 1), &[2, 3][..]),
+        (TalkLineFilter::last_piece(id(1), 0, 4), &[3, 4]),
+        (TalkLineFilter::last_piece(id(1), 3, 4), &[4]),
+        (TalkLineFilter::first(id(1), 4), &[1, 2, 3, 4]),
     ] {
         let piece = store.matching_session_lines(filter).await;
         let piece = piece.expect("it can be read");
@@ -220,7 +220,7 @@ pub async fn embeddings_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
 
 /// Ann owns the room, and Ben has said its third line.
 pub async fn embeddings_go_with_the_lines_of_a_room(store: Arc<dyn Store>) {
-    let mut room = Room {
+    let mut room = Talk {
         revision: 2,
         ..room(&store).await
     };

@@ -4,14 +4,14 @@ use super::accounts::made;
 use super::fixture::slug;
 use super::rooms::{line, room_of_both};
 use super::sessions::{ann, at, ben, id};
-use parlor_model::talks::room::{MemberStanding, Room, RoomCharacter, RoomLine, RoomMember};
+use parlor_model::talks::talk::{MemberStanding, RoomCharacter, Talk, TalkLine, TalkMember};
 use parlor_model::{LineEdit, MessageId};
 use parlor_ports::memories::{Acquaintance, HeardLineFilter, PersonMemory};
 use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
 
-pub(super) async fn room(store: &Arc<dyn Store>) -> Room {
+pub(super) async fn room(store: &Arc<dyn Store>) -> Talk {
     made(store, ann().as_u128(), "ann").await;
     made(store, ben().as_u128(), "ben").await;
     room_of_both(store).await
@@ -43,14 +43,14 @@ pub async fn shared_rooms_are_limited_after_those_without_a_seat_are_left_out(
         (6, "friends", "joey", Seated),
         (7, "other", "ross", Seated),
     ] {
-        let mut room = Room {
+        let mut room = Talk {
             id: id(n),
             world: slug(world),
             updated_at: at(n.into()),
             ..first.clone()
         };
         room.members[1].standing = standing;
-        room.members.push(RoomMember {
+        room.members.push(TalkMember {
             seat: 12,
             account: None,
             character: Some(character(name)),
@@ -80,11 +80,11 @@ pub async fn shared_rooms_are_limited_after_those_without_a_seat_are_left_out(
 
 /// The character is in seat 2. A filter for seat 1 must not match seat 11.
 pub async fn heard_lines_are_limited_in_bytes_after_the_filter(store: Arc<dyn Store>) {
-    let room = Room {
+    let room = Talk {
         revision: 2,
         ..room(&store).await
     };
-    let gossip = |order, about| RoomLine {
+    let gossip = |order, about| TalkLine {
         passes_on: Some(MessageId(Uuid::from_u128(1))),
         ..line(order, about, &[3, 2])
     };

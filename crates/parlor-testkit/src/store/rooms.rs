@@ -5,23 +5,23 @@ use super::fixture::slug;
 use super::sessions::{ann, at, ben, id};
 use futures::future::join_all;
 use parlor_model::talks::earlier_personas::EarlierPersonas;
-use parlor_model::talks::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState};
+use parlor_model::talks::talk::{MemberStanding, Talk, TalkLine, TalkMember, TalkState};
 use parlor_model::{AccountId, LineChanges, LineEdit, MessageId, SpeakerRole, TalkKind};
-use parlor_ports::room_store::{RoomCommit, RoomLineFilter};
+use parlor_ports::room_store::{RoomCommit, TalkLineFilter};
 use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
 
 /// Ann's room, with her in seat 1 and Ben in seat 11.
-async fn room(store: &Arc<dyn Store>) -> Room {
+async fn room(store: &Arc<dyn Store>) -> Talk {
     made(store, ann().as_u128(), "ann").await;
     made(store, ben().as_u128(), "ben").await;
     room_of_both(store).await
 }
 
 /// The same room, for when their accounts already exist.
-pub(super) async fn room_of_both(store: &Arc<dyn Store>) -> Room {
-    let member = |seat, account| RoomMember {
+pub(super) async fn room_of_both(store: &Arc<dyn Store>) -> Talk {
+    let member = |seat, account| TalkMember {
         seat,
         name: format!("O'Neil \u{1F600} {seat}").as_str().into(),
         account: Some(account),
@@ -32,7 +32,7 @@ pub(super) async fn room_of_both(store: &Arc<dyn Store>) -> Room {
         known_as: [].into(),
         earlier_personas: EarlierPersonas::default(),
     };
-    let room = Room {
+    let room = Talk {
         id: id(1),
         kind: TalkKind::Room,
         world: slug("friends"),
@@ -40,9 +40,9 @@ pub(super) async fn room_of_both(store: &Arc<dyn Store>) -> Room {
         revision: 1,
         created_at: at(0),
         updated_at: at(0),
-        state: RoomState {
+        state: TalkState {
             bonds: [(1, [(11, -0.35)].into())].into(),
-            ..RoomState::default()
+            ..TalkState::default()
         },
         members: vec![member(1, ann()), member(11, ben())],
     };
@@ -51,8 +51,8 @@ pub(super) async fn room_of_both(store: &Arc<dyn Store>) -> Room {
     room
 }
 
-pub(super) fn line(order: u32, account: Uuid, audience: &[u32]) -> RoomLine {
-    RoomLine {
+pub(super) fn line(order: u32, account: Uuid, audience: &[u32]) -> TalkLine {
+    TalkLine {
         id: MessageId(Uuid::from_u128(order.into())),
         order,
         seat: audience[0],
@@ -63,7 +63,7 @@ pub(super) fn line(order: u32, account: Uuid, audience: &[u32]) -> RoomLine {
         whisper: false,
         fallback: false,
         passes_on: None,
-        drawn_from: parlor_model::talks::room::Privacy::Open,
+        drawn_from: parlor_model::talks::talk::Privacy::Open,
         account: Some(account),
         at: at(order.into()),
         changes: LineChanges::default(),
@@ -71,7 +71,7 @@ pub(super) fn line(order: u32, account: Uuid, audience: &[u32]) -> RoomLine {
     }
 }
 
-async fn orders(store: &Arc<dyn Store>, filter: RoomLineFilter) -> Vec<u32> {
+async fn orders(store: &Arc<dyn Store>, filter: TalkLineFilter) -> Vec<u32> {
     let lines = store.room_lines(filter).await.expect("they can be read");
     lines.iter().map(|line| line.order).collect()
 }
@@ -81,7 +81,7 @@ pub async fn a_room_changes_once_for_each_revision(store: Arc<dyn Store>) {
     let room = room(&store).await;
     assert_eq!(store.room(room.id).await, Ok(Some(room.clone())));
     assert_eq!(store.commit_room(&room, &[], &[]).await, Ok(false));
-    let second = Room {
+    let second = Talk {
         revision: 2,
         ..room.clone()
     };
@@ -100,15 +100,15 @@ pub async fn a_room_changes_once_for_each_revision(store: Arc<dyn Store>) {
         .collect();
     assert_eq!(kept.len(), 1);
     assert_eq!(
-        store.room_lines(RoomLineFilter::first(room.id, 9)).await,
+        store.room_lines(TalkLineFilter::first(room.id, 9)).await,
         Ok(kept.clone())
     );
 
-    let third = Room {
+    let third = Talk {
         revision: 3,
         ..room
     };
-    let again = [RoomLine {
+    let again = [TalkLine {
         order: 9,
         ..kept[0].clone()
     }];
@@ -124,11 +124,11 @@ pub async fn a_room_changes_once_for_each_revision(store: Arc<dyn Store>) {
 
 /// A filter for seat 1 must not match seat 11.
 pub async fn a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone(store: Arc<dyn Store>) {
-    let room = Room {
+    let room = Talk {
         revision: 2,
         ..room(&store).await
     };
-    let gossip = RoomLine {
+    let gossip = TalkLine {
         passes_on: Some(MessageId(Uuid::from_u128(2))),
         ..line(5, ben(), &[2, 3])
     };
@@ -140,11 +140,11 @@ pub async fn a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone(store
         gossip,
     ];
     assert_eq!(store.commit_room(&room, &[], &lines).await, Ok(true));
-    let all = RoomLineFilter::first(room.id, 9);
+    let all = TalkLineFilter::first(room.id, 9);
     assert_eq!(
         orders(
             &store,
-            RoomLineFilter {
+            TalkLineFilter {
                 heard_by: Some(1),
                 ..all
             }
@@ -153,13 +153,13 @@ pub async fn a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone(store
         [1, 3, 4]
     );
     assert_eq!(
-        orders(&store, RoomLineFilter::latest_of(room.id, 11, 2)).await,
+        orders(&store, TalkLineFilter::latest_of(room.id, 11, 2)).await,
         [2, 4]
     );
     assert_eq!(
         orders(
             &store,
-            RoomLineFilter {
+            TalkLineFilter {
                 after: 1,
                 before: 4,
                 ..all
@@ -171,7 +171,7 @@ pub async fn a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone(store
     assert_eq!(
         orders(
             &store,
-            RoomLineFilter {
+            TalkLineFilter {
                 gossip_about: Some(ben()),
                 ..all
             }
@@ -184,7 +184,7 @@ pub async fn a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone(store
 
     assert_eq!(store.delete_account(AccountId(ben())).await, Ok(true));
     assert_eq!(orders(&store, all).await, [1, 3]);
-    let left = Room {
+    let left = Talk {
         revision: 3,
         members: room.members[..1].to_vec(),
         ..room
@@ -211,7 +211,7 @@ pub async fn a_host_of_rooms_lives_until_its_time(store: Arc<dyn Store>) {
 /// An edited line keeps its position and, like a new line, needs the room's next revision.
 pub async fn a_changed_line_of_a_room_keeps_its_place(store: Arc<dyn Store>) {
     let room = room(&store).await;
-    let at_revision = |revision| Room {
+    let at_revision = |revision| Talk {
         revision,
         ..room.clone()
     };
@@ -233,15 +233,15 @@ pub async fn a_changed_line_of_a_room_keeps_its_place(store: Arc<dyn Store>) {
     );
     assert_eq!(
         store
-            .room_lines(RoomLineFilter::latest_of(room.id, 1, 9))
+            .room_lines(TalkLineFilter::latest_of(room.id, 1, 9))
             .await,
         Ok(lines)
     );
 }
 
 /// The commit of a new room in which Ben has no seat, with one line.
-fn branch(of: &Room, n: u32) -> RoomCommit {
-    let mut room = Room {
+fn branch(of: &Talk, n: u32) -> RoomCommit {
+    let mut room = Talk {
         id: id(n),
         updated_at: at(n.into()),
         ..of.clone()
@@ -255,7 +255,7 @@ fn branch(of: &Room, n: u32) -> RoomCommit {
 pub async fn several_rooms_change_together_or_not_at_all(store: Arc<dyn Store>) {
     let room = room(&store).await;
     let source = |revision| RoomCommit {
-        room: Room {
+        room: Talk {
             revision,
             ..room.clone()
         },
@@ -294,11 +294,11 @@ pub async fn rooms_without_a_seat_do_not_count_against_the_limit(store: Arc<dyn 
 
 /// The line that reaches the bound is the last one, so no piece is empty.
 pub async fn a_piece_of_a_room_ends_at_its_bytes(store: Arc<dyn Store>) {
-    let room = Room {
+    let room = Talk {
         revision: 2,
         ..room(&store).await
     };
-    let long = |order| RoomLine {
+    let long = |order| TalkLine {
         text: "é".repeat(2_000),
         ..line(order, ann(), &[1])
     };
@@ -309,10 +309,10 @@ pub async fn a_piece_of_a_room_ends_at_its_bytes(store: Arc<dyn Store>) {
         (false, 6_000, &[1, 2]),
         (true, 6_000, &[4, 5]),
     ] {
-        let filter = RoomLineFilter {
+        let filter = TalkLineFilter {
             latest,
             bytes_max: Some(bytes),
-            ..RoomLineFilter::first(room.id, 9)
+            ..TalkLineFilter::first(room.id, 9)
         };
         assert_eq!(orders(&store, filter).await, expected);
     }
@@ -320,7 +320,7 @@ pub async fn a_piece_of_a_room_ends_at_its_bytes(store: Arc<dyn Store>) {
 
 /// Only those lines change, and only in their audience.
 pub async fn a_seat_joins_the_audience_of_earlier_lines_once(store: Arc<dyn Store>) {
-    let room = Room {
+    let room = Talk {
         revision: 2,
         ..room(&store).await
     };
@@ -332,9 +332,9 @@ pub async fn a_seat_joins_the_audience_of_earlier_lines_once(store: Arc<dyn Stor
         assert_eq!(store.add_to_audience(room.id, 1, 2..=3).await, Ok(()));
     }
     lines[1].audience = vec![1, 2, 11];
-    let all = store.room_lines(RoomLineFilter::first(room.id, 9)).await;
+    let all = store.room_lines(TalkLineFilter::first(room.id, 9)).await;
     assert_eq!(all, Ok(lines));
-    let heard = RoomLineFilter::latest_of(room.id, 1, 9);
+    let heard = TalkLineFilter::latest_of(room.id, 1, 9);
     assert_eq!(orders(&store, heard).await, [2, 3]);
     assert_eq!(store.room(room.id).await, Ok(Some(room)));
 }

@@ -5,8 +5,8 @@ use super::fixture::{in_seconds, slug};
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::steps::trace::SpanContext;
 use parlor_model::talks::care::CareStretch;
-use parlor_model::talks::room::{TalkChange, TalkOptions};
 use parlor_model::talks::session::character_id;
+use parlor_model::talks::talk::{TalkChange, TalkOptions};
 use parlor_model::{
     AccountId, ConversationId, ConversationStatus, Envelope, EventBody, EventId, LineCare,
     LineMarks, MessageId, OutboxRow, Session, SessionEvent, SessionLine, SpeakerRole,

@@ -3,7 +3,7 @@
 use super::room_memory::room;
 use super::rooms::line;
 use super::sessions::{ann, append, begun, ben, id, told};
-use parlor_model::talks::room::Room;
+use parlor_model::talks::talk::Talk;
 use parlor_model::{AccountId, ConversationId, LineEdit};
 use parlor_ports::session_edits::LineReplacement;
 use parlor_ports::store::Store;
@@ -107,7 +107,7 @@ pub async fn summaries_of_a_story_go_with_the_lines_of_a_chat(store: Arc<dyn Sto
 
 /// Ann owns the room, and Ben has said its second line.
 pub async fn summaries_of_a_story_go_with_the_lines_of_a_room(store: Arc<dyn Store>) {
-    let mut room = Room {
+    let mut room = Talk {
         revision: 2,
         ..room(&store).await
     };

@@ -6,12 +6,12 @@ use super::sessions::{ann, append, at, begun, ben, id, session, told};
 use futures::future::join_all;
 use parlor_model::talks::care::{CareLevel, Emergency};
 use parlor_model::talks::plot::LinePlot;
-use parlor_model::talks::room::{Room, RoomLine, TalkChange, TalkOptions};
+use parlor_model::talks::talk::{Talk, TalkChange, TalkLine, TalkOptions};
 use parlor_model::{
     AccountId, FactId, HistoryMark, LineCare, LineEdit, LineMarks, Session, SessionLine, TalkKind,
 };
 use parlor_ports::memories::PersonMemory;
-use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
 use parlor_ports::session_edits::{LineReplacement, SessionBranch, SessionState};
 use parlor_ports::sessions::{LINES_SINCE_MAX, NewLine};
 use parlor_ports::store::Store;
@@ -37,16 +37,16 @@ async fn chat(store: &Arc<dyn Store>, lines: u32) -> Vec<SessionLine> {
     lines.expect("they can be read")
 }
 
-async fn planned_room(store: &Arc<dyn Store>) -> Room {
-    let room = Room::of_chat(&found(store, 1).await, "Odd".into(), "Ann".into());
-    Room {
+async fn planned_room(store: &Arc<dyn Store>) -> Talk {
+    let room = Talk::of_chat(&found(store, 1).await, "Odd".into(), "Ann".into());
+    Talk {
         kind: TalkKind::Room,
         revision: 1,
         ..room
     }
 }
 
-async fn converted(store: &Arc<dyn Store>) -> Room {
+async fn converted(store: &Arc<dyn Store>) -> Talk {
     let room = planned_room(store).await;
     assert_eq!(
         store.chat_to_room(&room, state(store).await).await,
@@ -67,11 +67,11 @@ async fn edit_in_chat(store: &Arc<dyn Store>, line: &SessionLine, edit: &LineEdi
 
 async fn edit_in_room(
     store: &Arc<dyn Store>,
-    room: &mut Room,
+    room: &mut Talk,
     line: &SessionLine,
     edit: &LineEdit,
 ) {
-    let line = RoomLine::of_chat(line.edited(edit).expect("it can be edited"), ann());
+    let line = TalkLine::of_chat(line.edited(edit).expect("it can be edited"), ann());
     room.revision += 1;
     assert_eq!(store.commit_room(room, &[], &[line]).await, Ok(true));
 }
@@ -141,7 +141,7 @@ pub async fn a_chat_becomes_a_room_once_with_all_its_lines(store: Arc<dyn Store>
     summarise(&store).await;
     let seen = state(&store).await;
     let shorter = SessionState { lines: 1, ..seen };
-    let of_ben = Room {
+    let of_ben = Talk {
         owner: ben(),
         ..room.clone()
     };
@@ -153,8 +153,8 @@ pub async fn a_chat_becomes_a_room_once_with_all_its_lines(store: Arc<dyn Store>
     let done = join_all((0..3).map(|_| store.chat_to_room(&room, seen))).await;
     assert_eq!(done.iter().filter(|done| **done == Ok(true)).count(), 1);
     assert_eq!(store.session(room.id).await, Ok(None));
-    let all = RoomLineFilter::first(room.id, 2 * LINES_SINCE_MAX);
-    let lines = lines.into_iter().map(|line| RoomLine::of_chat(line, ann()));
+    let all = TalkLineFilter::first(room.id, 2 * LINES_SINCE_MAX);
+    let lines = lines.into_iter().map(|line| TalkLine::of_chat(line, ann()));
     assert_eq!(store.room_lines(all).await, Ok(lines.collect()));
     assert_eq!(store.room(room.id).await, Ok(Some(room)));
     assert!(has_summary(&store).await);
@@ -163,17 +163,17 @@ pub async fn a_chat_becomes_a_room_once_with_all_its_lines(store: Arc<dyn Store>
 pub async fn a_room_is_imported_once_with_all_its_lines(store: Arc<dyn Store>) {
     let lines = chat(&store, PIECE_LINES + 1).await.into_iter();
     let mut new = RoomCommit {
-        room: Room {
+        room: Talk {
             id: id(2),
             ..planned_room(&store).await
         },
-        lines: lines.map(|line| RoomLine::of_chat(line, ann())).collect(),
+        lines: lines.map(|line| TalkLine::of_chat(line, ann())).collect(),
     };
     new.lines[0].changes.hidden = true;
     assert_eq!(store.import_room(new.clone()).await, Ok(true));
     assert_eq!(store.import_room(new.clone()).await, Ok(false));
 
-    let all = RoomLineFilter::first(id(2), 2 * PIECE_LINES);
+    let all = TalkLineFilter::first(id(2), 2 * PIECE_LINES);
     assert_eq!(store.room_lines(all).await, Ok(new.lines));
     assert_eq!(store.room(id(2)).await, Ok(Some(new.room)));
 }
@@ -303,7 +303,7 @@ pub async fn a_line_keeps_all_its_marks_in_a_chat_and_in_a_room(store: Arc<dyn S
     let mut lines = Vec::from_iter(
         in_chat
             .into_iter()
-            .map(|line| RoomLine::of_chat(line, ann())),
+            .map(|line| TalkLine::of_chat(line, ann())),
     );
     assert_eq!(marks_of(&lines), cases);
 
@@ -317,13 +317,13 @@ pub async fn a_line_keeps_all_its_marks_in_a_chat_and_in_a_room(store: Arc<dyn S
     }
     assert_eq!(store.commit_room(&room, &[], &lines).await, Ok(true));
     let in_room = store
-        .room_lines(RoomLineFilter::first(id(1), 100))
+        .room_lines(TalkLineFilter::first(id(1), 100))
         .await
         .expect("they can be read");
     assert_eq!(marks_of(&in_room), [cases.clone(), cases].concat());
 }
 
-fn marks_of(lines: &[RoomLine]) -> Vec<LineMarks> {
+fn marks_of(lines: &[TalkLine]) -> Vec<LineMarks> {
     lines
         .iter()
         .map(|line| LineMarks {

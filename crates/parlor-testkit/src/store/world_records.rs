@@ -5,7 +5,7 @@ use super::fixture::slug;
 use super::rooms::{line, room_of_both};
 use super::sessions::{ann, append, at, begun, ben, id, told};
 use parlor_model::talks::plot::LinePlot;
-use parlor_model::talks::room::{RoomCharacter, RoomMember};
+use parlor_model::talks::talk::{RoomCharacter, TalkMember};
 use parlor_model::{FactId, LineMarks};
 use parlor_ports::playthroughs::{NewSave, WorldPlayer};
 use parlor_ports::sessions::NewLine;
@@ -59,7 +59,7 @@ pub async fn talks_and_saves_are_counted_by_world_and_character(store: Arc<dyn S
     save_for_ann(&store).await;
 
     let mut room = room_of_both(&store).await;
-    let ross = RoomMember {
+    let ross = TalkMember {
         seat: 2,
         account: None,
         character: Some(RoomCharacter {

@@ -5,7 +5,7 @@ use crate::Character;
 use foldhash::HashMap;
 use parlor_crisis::CrisisHelp;
 use parlor_model::talks::plot::{CircleMember, Playthrough};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, FactId, MessageId};
 use parlor_ranking::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
 use std::sync::Arc;
@@ -54,14 +54,14 @@ impl FactBook {
 
             let talk = ConversationId(fact.id.0);
             self.index.add_talk(talk, &[]);
-            let line = RoomLine::narration(
+            let line = TalkLine::narration(
                 MessageId(fact.id.0),
                 fact.text.clone(),
                 fact.at.unwrap_or_default(),
             );
             lines.push((
                 talk,
-                RoomLine {
+                TalkLine {
                     order: position as u32,
                     ..line
                 },

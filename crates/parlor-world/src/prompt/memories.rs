@@ -5,7 +5,7 @@ use super::HearingMark;
 use chrono::{DateTime, NaiveDate, Utc};
 use chrono_tz::Tz;
 use parlor_model::talks::memory_source::MemorySource;
-use parlor_model::talks::room::Privacy;
+use parlor_model::talks::talk::Privacy;
 use parlor_model::text::name::Name;
 use parlor_model::{HistoryMark, LineKey};
 use std::collections::{BTreeSet, HashMap};

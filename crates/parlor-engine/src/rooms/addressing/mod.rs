@@ -6,7 +6,7 @@ mod plain_words;
 
 use everyone::ToEveryone;
 use name_use::{NameUse, dismisses, is_request};
-use parlor_model::talks::room::{Room, RoomMember, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkMember};
 use parlor_model::text::words::{
     self, QUESTION_MARKS, TextTokenKind, Word, ends_sentence_or_row, is_filler,
 };
@@ -58,7 +58,7 @@ struct SeatName {
 }
 
 impl SeatName {
-    fn of(member: &RoomMember) -> Self {
+    fn of(member: &TalkMember) -> Self {
         Self {
             seat: member.seat,
             words: words::query(&member.name),
@@ -72,7 +72,7 @@ impl SeatName {
 }
 
 impl Addressing {
-    pub(super) fn of(room: &Room, text: &str, speaker: SeatNumber) -> Self {
+    pub(super) fn of(room: &Talk, text: &str, speaker: SeatNumber) -> Self {
         let names: Vec<_> = room.seated().map(SeatName::of).collect();
         let has_capitals = text.contains(char::is_uppercase);
         let mut found = Self::default();
@@ -151,7 +151,7 @@ impl Addressing {
 
     /// The character whom a line is meant for, if it calls nobody: the one that it turns to, or else the speaker's partner.
     /// A mere mention counts only for somebody who has no partner.
-    fn implied(&self, room: &Room, partner: Option<SeatNumber>) -> Option<SeatNumber> {
+    fn implied(&self, room: &Talk, partner: Option<SeatNumber>) -> Option<SeatNumber> {
         let can_answer = |seat: &SeatNumber| {
             room.member(*seat)
                 .is_some_and(|one| one.is_present() && !one.is_person())
@@ -192,7 +192,7 @@ impl Addressing {
     /// are asked.
     pub(super) fn of_person(
         self,
-        room: &Room,
+        room: &Talk,
         person: SeatNumber,
         partner: Option<SeatNumber>,
     ) -> Vec<SeatNumber> {

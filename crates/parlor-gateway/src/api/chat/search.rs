@@ -14,7 +14,7 @@ use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_macros::operation;
 use parlor_model::SpeakerRole;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::text::searchable;
 use parlor_talks::StoredTalk;
 use serde::{Deserialize, Serialize};
@@ -177,7 +177,7 @@ impl TalkSearch<'_> {
 }
 
 impl FoundTalkLine {
-    fn of(talk: &StoredTalk, chat: Option<&SessionShape>, line: RoomLine) -> Self {
+    fn of(talk: &StoredTalk, chat: Option<&SessionShape>, line: TalkLine) -> Self {
         let room = &talk.room;
         let (kind, title, speaker) = match chat {
             Some(chat) => (

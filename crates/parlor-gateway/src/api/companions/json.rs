@@ -38,7 +38,8 @@ impl From<ModelMood> for Mood {
 /// A conversation among somebody's companions.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct Talk {
+#[schema(as = Talk)]
+pub(crate) struct CompanionTalk {
     /// Its id.
     pub(crate) id: Uuid,
     /// Slug of the world.
@@ -60,10 +61,10 @@ pub(crate) struct Talk {
     /// Who took part, the one who opened it first.
     pub(crate) participants: Vec<TalkPerson>,
     /// What was said.
-    pub(crate) messages: Vec<TalkLine>,
+    pub(crate) messages: Vec<CompanionLine>,
 }
 
-impl Talk {
+impl CompanionTalk {
     pub(crate) fn of(record: ConversationRecord) -> Self {
         let participants = record.participants.into_iter();
         Self {
@@ -76,21 +77,23 @@ impl Talk {
             created_at: record.conversation.created_at,
             read_at: record.read_at,
             participants: participants.map(TalkPerson::of).collect(),
-            messages: record.messages.into_iter().map(TalkLine::of).collect(),
+            messages: record.messages.into_iter().map(CompanionLine::of).collect(),
         }
     }
 
     /// A conversation that is not stored, and so earns nobody any coins.
     pub(crate) fn made_up(sample: BulkConversation, world: &Slug, now: DateTime<Utc>) -> Self {
         let participants = sample.participants;
-        let messages = (1_u32..).zip(sample.lines).map(|(order, line)| TalkLine {
-            id: Uuid::new_v5(&sample.id.0, &order.to_be_bytes()),
-            order,
-            from: participants[line.speaker].name.clone(),
-            to: vec![participants[line.to].name.clone()],
-            text: line.text,
-            sentiment: line.sentiment,
-        });
+        let messages = (1_u32..)
+            .zip(sample.lines)
+            .map(|(order, line)| CompanionLine {
+                id: Uuid::new_v5(&sample.id.0, &order.to_be_bytes()),
+                order,
+                from: participants[line.speaker].name.clone(),
+                to: vec![participants[line.to].name.clone()],
+                text: line.text,
+                sentiment: line.sentiment,
+            });
         Self {
             id: sample.id.0,
             world: world.to_string(),
@@ -141,7 +144,8 @@ impl TalkPerson {
 /// A line of a conversation.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct TalkLine {
+#[schema(as = TalkLine)]
+pub(crate) struct CompanionLine {
     /// Its id.
     pub(crate) id: Uuid,
     /// 1..n.
@@ -158,7 +162,7 @@ pub(crate) struct TalkLine {
     pub(crate) sentiment: f64,
 }
 
-impl TalkLine {
+impl CompanionLine {
     fn of(message: Message) -> Self {
         Self {
             id: message.id.0,

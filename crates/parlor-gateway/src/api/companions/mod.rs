@@ -7,7 +7,7 @@ pub(crate) mod team;
 
 use super::{cursor, limit};
 use crate::api::companions::json::{
-    Creature, Generated, Moods, Notification, Recovered, Runaway, Talk, Unread,
+    CompanionTalk, Creature, Generated, Moods, Notification, Recovered, Runaway, Unread,
 };
 use crate::api::conversations::idempotency_key;
 use crate::auth::{Admin, Person};
@@ -117,12 +117,12 @@ fn note_visit(app: &AppState, world: &Slug, owner: AccountId) {
 /// With all their lines, newest first.
 #[operation(get, path = "/api/chatroom/conversations", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(PageQuery),
-    responses((status = 200, body = List<Talk>, description = "One page of the list."), CompanionErrors))]
+    responses((status = 200, body = List<CompanionTalk>, description = "One page of the list."), CompanionErrors))]
 pub(crate) async fn chatroom_conversations(
     person: Person,
     State(app): State<AppState>,
     Query(query): Query<PageQuery>,
-) -> Result<Json<List<Talk>>, Problem> {
+) -> Result<Json<List<CompanionTalk>>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let limit = limit(query.limit)?;
     let after = query.cursor.as_deref();
@@ -134,7 +134,7 @@ pub(crate) async fn chatroom_conversations(
     let page = store
         .owned_conversations(world.name(), person.account, after, limit)
         .await?;
-    Ok(Json(List::mapped(page, Talk::of)))
+    Ok(Json(List::mapped(page, CompanionTalk::of)))
 }
 
 /// One conversation of your companions
@@ -142,7 +142,7 @@ pub(crate) async fn chatroom_conversations(
     params(("id" = Uuid, Path, description = "The conversation's id.",
         example = "f0a1b2c3-0000-4000-8000-000000000009")),
     responses(
-        (status = 200, body = Talk, description = "With all its lines."),
+        (status = 200, body = CompanionTalk, description = "With all its lines."),
         (status = 304, description = "Not modified: the caller's `ETag` matches."),
         (status = 400, description = "`invalid_path`"),
         (status = 404, description = "`unknown_conversation` (also if it belongs to somebody else)"),
@@ -164,7 +164,7 @@ pub(crate) async fn chatroom_conversation(
             .await?;
         return Err(unknown_conversation(id));
     };
-    etag::json(&headers, &Talk::of(record))
+    etag::json(&headers, &CompanionTalk::of(record))
 }
 
 /// Mark a conversation as read

@@ -1,7 +1,7 @@
 //! A made-up conversation, which shows visitors how a world's companions talk.
 
 use crate::api::companions::CompanionWorld;
-use crate::api::companions::json::Talk;
+use crate::api::companions::json::CompanionTalk;
 use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::openapi::errors::CompanionErrors;
@@ -27,14 +27,14 @@ pub(crate) struct SampleQuery {
 #[operation(get, path = "/api/chatroom/sample", tag = "chatroom",
     params(SampleQuery),
     responses(
-        (status = 200, body = Talk),
+        (status = 200, body = CompanionTalk),
         (status = 404, description = "`no_sample`"),
         CompanionErrors,
     ))]
 pub(crate) async fn sample_conversation(
     State(app): State<AppState>,
     Query(query): Query<SampleQuery>,
-) -> Result<Json<Talk>, Problem> {
+) -> Result<Json<CompanionTalk>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let now = app.clock.now();
     let mut pooled = Vec::new();
@@ -50,5 +50,5 @@ pub(crate) async fn sample_conversation(
             "these companions have nothing to talk about yet: give their world some [[topics]]";
         Problem::not_found("no_sample", detail)
     })?;
-    Ok(Json(Talk::made_up(sample, world.name(), now)))
+    Ok(Json(CompanionTalk::made_up(sample, world.name(), now)))
 }

@@ -17,7 +17,7 @@ use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use parlor_macros::operation;
 use parlor_model::talks::plot::{FactPoster, PlaythroughChange, PlaythroughFact, PostedFact};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, FactId, MessageId};
 use parlor_talks::{StoredTalk, Talks};
 use parlor_world::World;
@@ -103,7 +103,7 @@ pub(crate) async fn post_fact(
 
     match (talk, player) {
         (Some(talk), _) => {
-            let line = RoomLine::narration(MessageId(id), fact.text.clone(), fact.at);
+            let line = TalkLine::narration(MessageId(id), fact.text.clone(), fact.at);
             app.talks.narrate(&talk, line, &fact.known_by).await?;
         }
         (None, Some(player)) => {

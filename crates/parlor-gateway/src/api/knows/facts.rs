@@ -4,7 +4,7 @@
 use chrono::DateTime;
 use parlor_engine::knowledge::{LineVenue, WitnessedLine};
 use parlor_model::talks::plot::{CircleMember, LinePlot};
-use parlor_model::talks::room::NARRATOR;
+use parlor_model::talks::talk::NARRATOR;
 use parlor_model::{ConversationId, FactId, MessageId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;

@@ -4,7 +4,7 @@
 use super::facts::TracedFacts;
 use chrono::{DateTime, Utc};
 use parlor_engine::knowledge::{LineVenue, WitnessedLine, link_to_sources, put_in_order};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::text::words;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, Message, MessageId, MessageKind, Name, Slug,
@@ -269,7 +269,7 @@ impl<'a> LineSearch<'a> {
             if !self.may_keep_scanning() {
                 break;
             }
-            let is_wanted = |line: &RoomLine| {
+            let is_wanted = |line: &TalkLine| {
                 self.has_words(&line.text) || self.facts.is_told_in(&line.changes.plot)
             };
             let tracer = TalkTracer {

@@ -23,7 +23,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_macros::operation;
 use parlor_model::ConversationId;
-use parlor_model::talks::room::NamedRoomLine;
+use parlor_model::talks::talk::NamedTalkLine;
 use parlor_ports::page::Page;
 use parlor_services::talk::error::TalkError;
 use parlor_talks::RoomCast;
@@ -113,7 +113,7 @@ pub(crate) async fn list_rooms(
         listed.talk.name_person(own_name.as_deref());
         let room = &listed.talk.room;
         let mut shape = RoomShape::of(room, account, &app.worlds);
-        shape.last = listed.last.map(|NamedRoomLine { line, .. }| {
+        shape.last = listed.last.map(|NamedTalkLine { line, .. }| {
             LastWords::of(line.role, &room.name_at(line.seat, line.at), &line.text)
         });
         shape

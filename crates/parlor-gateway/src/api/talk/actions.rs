@@ -3,7 +3,7 @@
 use crate::ws::action::ActionShape;
 use crate::ws::frame::ServerFrame;
 use axum::extract::ws::Utf8Bytes;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, MessageId};
 use std::collections::HashMap;
 
@@ -16,14 +16,14 @@ pub(super) struct ActionFrames {
 
 impl ActionFrames {
     /// The frames for a line that is new to the client.
-    pub(super) fn of_line(&mut self, talk: ConversationId, line: &RoomLine) -> Vec<Utf8Bytes> {
+    pub(super) fn of_line(&mut self, talk: ConversationId, line: &TalkLine) -> Vec<Utf8Bytes> {
         if !line.changes.is_none() {
             self.revisions.insert(line.id, line.changes.revision);
         }
         frames_since(talk, line, 0)
     }
 
-    pub(super) fn of_change(&mut self, talk: ConversationId, line: &RoomLine) -> Vec<Utf8Bytes> {
+    pub(super) fn of_change(&mut self, talk: ConversationId, line: &TalkLine) -> Vec<Utf8Bytes> {
         let revision = line.changes.revision;
         let known = self
             .revisions
@@ -36,7 +36,7 @@ impl ActionFrames {
 }
 
 /// The frames for revision `first` and later ones. An action that was both taken and withdrawn in them is left out.
-fn frames_since(session_id: ConversationId, line: &RoomLine, first: u32) -> Vec<Utf8Bytes> {
+fn frames_since(session_id: ConversationId, line: &TalkLine, first: u32) -> Vec<Utf8Bytes> {
     let taken_here = line
         .changes
         .plot

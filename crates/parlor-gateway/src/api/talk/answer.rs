@@ -14,7 +14,7 @@ use axum::response::{IntoResponse, Response};
 use chrono::{DateTime, Utc};
 use parlor_crisis::shown_help::ShownHelp;
 use parlor_model::AnswerState;
-use parlor_model::talks::room::NamedRoomLine;
+use parlor_model::talks::talk::NamedTalkLine;
 use parlor_talks::{AwaitedAnswer, SeatRequest};
 use serde::Serialize;
 use std::time::Duration;
@@ -134,7 +134,7 @@ fn body(
     state: Option<AnswerState>,
     values: ValuesShape,
 ) -> Response {
-    let shown = |named: NamedRoomLine| ShownLine {
+    let shown = |named: NamedTalkLine| ShownLine {
         needs_name: !connection.talk.is_chat(),
         ..named.into()
     };

@@ -6,7 +6,7 @@ use crate::ws::frame::ServerFrame;
 use crate::ws::values::ValuesShape;
 use axum::extract::ws::Utf8Bytes;
 use parlor_model::Slug;
-use parlor_model::talks::room::Room;
+use parlor_model::talks::talk::Talk;
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_talks::TalkSubscription;
 
@@ -21,7 +21,7 @@ impl TalkClient {
     /// `talk` is the state of the talk when the subscription began.
     pub(crate) fn new(
         door: TalkDoor,
-        talk: &Room,
+        talk: &Talk,
         subscription: TalkSubscription,
         frames: &'static dyn FrameSet,
     ) -> Self {

@@ -9,7 +9,7 @@ use axum::extract::ws::Utf8Bytes;
 use parlor_crisis::CrisisHelp;
 use parlor_crisis::shown_help::ShownHelp;
 use parlor_model::ConversationId;
-use parlor_model::talks::room::{NamedRoomLine, Room, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{NamedTalkLine, SeatNumber, Talk, TalkLine};
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_talks::SeatRequest;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use std::sync::Arc;
 /// The frames that a client understands.
 pub(crate) trait FrameSet: Sync {
     /// The frame for a new line.
-    fn line(&self, talk: ConversationId, line: &NamedRoomLine) -> Utf8Bytes;
+    fn line(&self, talk: ConversationId, line: &NamedTalkLine) -> Utf8Bytes;
 
     /// The frame for any other update, if the set has one.
     fn notice(&self, talk: ConversationId, update: &TalkUpdate) -> Option<Utf8Bytes>;
@@ -57,7 +57,7 @@ pub(crate) struct FrameEncoder {
 
 impl FrameEncoder {
     pub(crate) fn new(
-        talk: &Room,
+        talk: &Talk,
         reader: SeatNumber,
         set: &'static dyn FrameSet,
         crisis: Option<Arc<CrisisHelp>>,
@@ -90,7 +90,7 @@ impl FrameEncoder {
     }
 
     /// The frames for a new line.
-    pub(crate) fn line(&mut self, named: &NamedRoomLine) -> Vec<Utf8Bytes> {
+    pub(crate) fn line(&mut self, named: &NamedTalkLine) -> Vec<Utf8Bytes> {
         let line = &named.line;
         self.last = self.last.max(line.order);
         let mut frames = vec![self.set.line(self.talk, named)];
@@ -102,17 +102,17 @@ impl FrameEncoder {
     }
 
     /// True if this line was already sent or predates the connection, so that no later update will carry it.
-    pub(crate) fn has_passed(&self, line: &RoomLine) -> bool {
+    pub(crate) fn has_passed(&self, line: &TalkLine) -> bool {
         line.order <= self.last
     }
 
     /// The frame for a resent line, unless an update is still going to carry that line.
-    pub(crate) fn repeated(&self, named: &NamedRoomLine) -> Option<Utf8Bytes> {
+    pub(crate) fn repeated(&self, named: &NamedTalkLine) -> Option<Utf8Bytes> {
         self.has_passed(&named.line)
             .then(|| self.set.line(self.talk, named))
     }
 
-    fn help(&self, line: &RoomLine) -> Option<Utf8Bytes> {
+    fn help(&self, line: &TalkLine) -> Option<Utf8Bytes> {
         let help = ShownHelp::with_line(self.crisis.as_deref(), self.reader, line)?;
         let frame = ServerFrame::Help {
             session_id: self.talk,
@@ -134,7 +134,7 @@ impl FrameSet for ChatFrames {
         CloseReason::GONE
     }
 
-    fn line(&self, talk: ConversationId, named: &NamedRoomLine) -> Utf8Bytes {
+    fn line(&self, talk: ConversationId, named: &NamedTalkLine) -> Utf8Bytes {
         ServerFrame::line(talk, &named.line).text()
     }
 

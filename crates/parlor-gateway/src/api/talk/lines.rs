@@ -11,7 +11,7 @@ use crate::ws::line::{LineList, LineShape, RoomLineList, RoomLineShape, ShownLin
 use axum::Json;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use parlor_model::talks::room::{NamedRoomLine, Room};
+use parlor_model::talks::talk::{NamedTalkLine, Talk};
 use parlor_ports::page::Cursor;
 use parlor_talks::{LinePage, StoredTalk};
 use serde::Deserialize;
@@ -54,7 +54,7 @@ impl LinesQuery {
 }
 
 /// The cursor for the page that follows these lines of a talk, if there may be one.
-pub(crate) fn next_cursor(talk: &Room, page: LinePage, lines: &[NamedRoomLine]) -> Option<String> {
+pub(crate) fn next_cursor(talk: &Talk, page: LinePage, lines: &[NamedTalkLine]) -> Option<String> {
     let first = lines.first()?.line.order;
     let last = lines.last()?.line.order;
     let (major, order, has_more) = match (page.after, page.before) {
@@ -81,7 +81,7 @@ pub(super) async fn shown_to(
     door: &TalkDoor,
     talk: &StoredTalk,
     reader: Uuid,
-    lines: Vec<NamedRoomLine>,
+    lines: Vec<NamedTalkLine>,
 ) -> Result<Vec<ShownLine>, Problem> {
     let reasons = door.talks.withheld_reasons(talk, reader, &lines).await?;
     Ok(with_help(&door.talks.worlds, &talk.room, reader, lines)

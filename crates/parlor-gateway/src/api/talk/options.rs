@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use crate::ws::line::ExportedLine;
 use chrono::{DateTime, Utc};
 use parlor_model::Session;
-use parlor_model::talks::room::{Room, TalkChange, TalkOptions};
+use parlor_model::talks::talk::{Talk, TalkChange, TalkOptions};
 use parlor_model::talks::talk_options::{ReplyLength, TalkChoices};
 use parlor_model::text::without_invisible;
 use parlor_services::talk::error::TalkResult;
@@ -246,7 +246,7 @@ impl TalkOptionsShape {
     }
 
     /// The room's options as this member sees them. The greeting of a room that began as a chat belongs to its story.
-    pub(crate) fn of_room(room: &Room, account: Uuid, world: Option<&World>) -> Self {
+    pub(crate) fn of_room(room: &Talk, account: Uuid, world: Option<&World>) -> Self {
         let is_owner = room.owner == account;
         let was_chat = room.state.confided_through > 0;
         let has_story = was_chat || !room.state.options.note.is_empty();

@@ -7,7 +7,7 @@ use super::room_frames::RoomFrames;
 use crate::auth::Person;
 use crate::problem::Problem;
 use parlor_accounts::SignInWatch;
-use parlor_model::talks::room::Room;
+use parlor_model::talks::talk::Talk;
 use parlor_services::rooms::LastLine;
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_talks::{AwaitedAnswer, SubscriptionEvent, TalkRef};
@@ -19,7 +19,7 @@ use tokio::time::sleep;
 pub(crate) struct RequestConnection {
     pub(crate) client: TalkClient,
     /// The state of the talk when the connection was made.
-    pub(super) talk: Arc<Room>,
+    pub(super) talk: Arc<Talk>,
     pub(super) family: RouteFamily,
     /// True if the connection is not waiting for an answer. It then ends when its token expires.
     pub(super) is_endless: bool,

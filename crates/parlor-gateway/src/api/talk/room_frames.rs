@@ -8,7 +8,7 @@ use crate::ws::client_frame::{self, FrameMistake, line_in, mistake, object};
 use crate::ws::line::RoomLineShape;
 use axum::extract::ws::Utf8Bytes;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::room::{NamedRoomLine, SeatNumber};
+use parlor_model::talks::talk::{NamedTalkLine, SeatNumber};
 use parlor_model::{ConversationId, MessageId, SpeakerRole};
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::command::TalkCommand;
@@ -78,7 +78,7 @@ impl FrameSet for RoomFrames {
         CloseReason::ROOM_GONE
     }
 
-    fn line(&self, talk: ConversationId, named: &NamedRoomLine) -> Utf8Bytes {
+    fn line(&self, talk: ConversationId, named: &NamedTalkLine) -> Utf8Bytes {
         let shape = RoomLineShape::of(named.clone());
         let frame = match named.line.role {
             SpeakerRole::User => RoomFrame::Echo(shape),
@@ -90,7 +90,7 @@ impl FrameSet for RoomFrames {
     fn notice(&self, talk: ConversationId, update: &TalkUpdate) -> Option<Utf8Bytes> {
         let frame = match update {
             TalkUpdate::Changed(named) => {
-                RoomFrame::Changed(RoomLineShape::of(NamedRoomLine::clone(named)))
+                RoomFrame::Changed(RoomLineShape::of(NamedTalkLine::clone(named)))
             }
             TalkUpdate::Typing(seat, from) => RoomFrame::Typing { from, seat: *seat },
             TalkUpdate::Piece(piece) => RoomFrame::Delta {

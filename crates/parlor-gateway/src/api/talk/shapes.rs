@@ -5,8 +5,8 @@ use crate::api::pictures::thumbnail_url;
 use crate::described::ToSchema;
 use crate::ws::line::RoomLineShape;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::room::{CHARACTER_SEAT, Room, RoomMember, TalkOptions};
 use parlor_model::talks::session::character_id;
+use parlor_model::talks::talk::{CHARACTER_SEAT, Talk, TalkMember, TalkOptions};
 use parlor_model::text::without_invisible;
 use parlor_model::{ConversationStatus, Session, SpeakerRole};
 use parlor_services::worlds::Worlds;
@@ -117,9 +117,9 @@ impl SessionShape {
     }
 
     /// A room that began as a chat, with the character that it had then. `None` if it never had one.
-    pub(crate) fn of_former_chat(room: &Room, worlds: &Worlds) -> Option<Self> {
+    pub(crate) fn of_former_chat(room: &Talk, worlds: &Worlds) -> Option<Self> {
         let character = room.member(CHARACTER_SEAT)?.character.as_ref()?;
-        let is_connected = room.person(room.owner).is_some_and(RoomMember::is_present);
+        let is_connected = room.person(room.owner).is_some_and(TalkMember::is_present);
         let session = Session {
             id: room.id,
             world: room.world.clone(),
@@ -225,7 +225,7 @@ pub(crate) struct RoomShape {
 }
 
 impl RoomShape {
-    pub(crate) fn of(room: &Room, account: Uuid, worlds: &Worlds) -> Self {
+    pub(crate) fn of(room: &Talk, account: Uuid, worlds: &Worlds) -> Self {
         let world = worlds.hosting(room);
         Self {
             id: room.id.0,
@@ -293,8 +293,8 @@ pub(crate) struct RoomMemberShape {
 }
 
 impl RoomMemberShape {
-    pub(crate) fn all(room: &Room) -> Vec<Self> {
-        let shape = |member: &RoomMember| Self {
+    pub(crate) fn all(room: &Talk) -> Vec<Self> {
+        let shape = |member: &TalkMember| Self {
             seat: member.seat,
             name: member.name.to_string(),
             role: if member.is_person() {
@@ -336,7 +336,7 @@ pub(crate) struct ExportedRoom {
 
 impl ExportedRoom {
     /// The room without its lines, which are written afterwards.
-    pub(crate) fn head(room: &Room, account: Uuid, worlds: &Worlds) -> Self {
+    pub(crate) fn head(room: &Talk, account: Uuid, worlds: &Worlds) -> Self {
         let shape = RoomShape::of(room, account, worlds);
         Self {
             room: match room.seat_of(account) {

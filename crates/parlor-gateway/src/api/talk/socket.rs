@@ -5,7 +5,7 @@ use crate::ws::frame::ServerFrame;
 use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket, WebSocket};
 use axum::extract::ws::Utf8Bytes;
 use parlor_accounts::SignInWatch;
-use parlor_model::talks::room::NamedRoomLine;
+use parlor_model::talks::talk::NamedTalkLine;
 use parlor_ports::retention::UsedThing;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_services::talk::connection::TalkUpdate;
@@ -111,7 +111,7 @@ impl TalkSocket {
         self.socket.flush().await
     }
 
-    async fn queue_line(&mut self, line: &NamedRoomLine) -> Result<(), Ending> {
+    async fn queue_line(&mut self, line: &NamedTalkLine) -> Result<(), Ending> {
         // Somebody who only listens is not idle.
         self.socket.keep_open();
         for frame in self.client.encoder.line(line) {

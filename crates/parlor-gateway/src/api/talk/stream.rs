@@ -7,7 +7,7 @@ use axum::extract::ws::Utf8Bytes;
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use futures::{StreamExt, stream};
-use parlor_model::talks::room::NamedRoomLine;
+use parlor_model::talks::talk::NamedTalkLine;
 use parlor_model::{MessageId, SpeakerRole};
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_talks::AwaitedAnswer;
@@ -121,7 +121,7 @@ impl TalkStream {
     }
 
     /// A line's event carries the line's id, which a client uses to resume.
-    fn line_events(&mut self, named: &NamedRoomLine) -> String {
+    fn line_events(&mut self, named: &NamedTalkLine) -> String {
         let frames = self.connection.client.encoder.line(named);
         with_data(format!("id: {}\n", named.line.id), frames)
     }

@@ -20,7 +20,7 @@ pub use crate::talks::session::line_plot::{
 pub use crate::talks::story_value::{STORY_NUMBER_MAX, StoryValue, ValueMap};
 
 use crate::ConversationId;
-use crate::talks::room::{RoomLine, SeatNumber};
+use crate::talks::talk::{SeatNumber, TalkLine};
 
 /// A line that tells a fact or makes an accusation, in a talk in which the player has or had
 /// `seat`.
@@ -28,5 +28,5 @@ use crate::talks::room::{RoomLine, SeatNumber};
 pub struct CaseLine {
     pub talk: ConversationId,
     pub seat: SeatNumber,
-    pub line: RoomLine,
+    pub line: TalkLine,
 }

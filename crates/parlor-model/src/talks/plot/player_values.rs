@@ -4,9 +4,9 @@
 //! flag goes back to what the remaining story has made it.
 
 use super::{BrokenBound, ValueRules};
-use crate::talks::room::RoomLine;
 use crate::talks::session::line_plot::TakenAction;
 use crate::talks::story_value::{StoryValue, ValueMap};
+use crate::talks::talk::TalkLine;
 use crate::{ActionId, ConversationId, LineChanges, SessionLine};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
@@ -48,7 +48,7 @@ impl<'a> ValuedLine<'a> {
         }
     }
 
-    pub fn in_room(talk: ConversationId, line: &'a RoomLine) -> Self {
+    pub fn in_room(talk: ConversationId, line: &'a TalkLine) -> Self {
         Self {
             talk,
             at: line.at,

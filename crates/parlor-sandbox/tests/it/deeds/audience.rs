@@ -5,7 +5,7 @@ use super::{Seat, TalkHouse, character, dice, fresh};
 use crate::chat::{PATIENCE, Place, ann, bob};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::plot::CastCircle;
-use parlor_model::talks::room::{Room, RoomLine, TalkChange};
+use parlor_model::talks::talk::{Talk, TalkChange, TalkLine};
 use parlor_model::{ConversationId, LineEdit, MessageId, Roll, SpeakerRole, TalkKind};
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
@@ -43,7 +43,7 @@ fn with_note(note: &str) -> TalkChange {
     }
 }
 
-fn markers_of(line: &RoomLine) -> BTreeSet<String> {
+fn markers_of(line: &TalkLine) -> BTreeSet<String> {
     markers(&format!("{line:?}"))
 }
 
@@ -163,7 +163,7 @@ impl<'a> Table<'a> {
         }
     }
 
-    async fn room(&self) -> Room {
+    async fn room(&self) -> Talk {
         let room = self.house.server.store.room(self.id).await;
         room.unwrap().unwrap()
     }
@@ -182,7 +182,7 @@ impl<'a> Table<'a> {
         };
         let marker = format!("zqevent{number}{heard_by}");
         let room = self.room().await;
-        let line = RoomLine::narration(MessageId(fresh()), marker.clone(), room.updated_at);
+        let line = TalkLine::narration(MessageId(fresh()), marker.clone(), room.updated_at);
         self.narrated.push((line.id, marker));
 
         let talks = self.house.talks();

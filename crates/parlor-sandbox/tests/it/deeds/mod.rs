@@ -8,9 +8,9 @@ mod turns;
 
 use crate::chat::{PATIENCE, Place, Server, ann, join};
 use parlor_cache::MemoryCache;
-use parlor_model::talks::room::{RoomCharacter, RoomLine, TalkSetup};
+use parlor_model::talks::talk::{RoomCharacter, TalkLine, TalkSetup};
 use parlor_model::{ConversationId, Dice, MessageId, Name, Roll, Slug, SpeakerRole};
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_services::chat::{Chat, JoinRequest, SessionChoice};
 use parlor_services::rooms::NewRoom;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
@@ -150,17 +150,17 @@ impl TalkHouse {
     }
 
     /// All of them, whoever heard them.
-    async fn lines(&self, talk: ConversationId) -> Vec<RoomLine> {
+    async fn lines(&self, talk: ConversationId) -> Vec<TalkLine> {
         let store = &self.server.store;
         let mut lines = store
-            .room_lines(RoomLineFilter::first(talk, 1_000))
+            .room_lines(TalkLineFilter::first(talk, 1_000))
             .await
             .unwrap();
         let of_chat = store.session_lines(talk, 0, 1_000).await.unwrap();
         lines.extend(
             of_chat
                 .into_iter()
-                .map(|line| RoomLine::of_chat(line, ann().account)),
+                .map(|line| TalkLine::of_chat(line, ann().account)),
         );
         lines
     }
@@ -208,7 +208,7 @@ impl Seat<'_> {
         }
     }
 
-    async fn answer(&mut self) -> RoomLine {
+    async fn answer(&mut self) -> TalkLine {
         let answer_in = |update: &TalkUpdate| match update {
             TalkUpdate::Lines(lines) => lines
                 .iter()
@@ -219,7 +219,7 @@ impl Seat<'_> {
         answer_in(&self.until(|update| answer_in(update).is_some()).await).unwrap()
     }
 
-    async fn ask(&mut self, text: &str) -> RoomLine {
+    async fn ask(&mut self, text: &str) -> TalkLine {
         self.send(text, false).await;
         self.answer().await
     }

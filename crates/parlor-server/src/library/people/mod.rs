@@ -13,7 +13,7 @@ use parlor_accounts::Auth;
 use parlor_characters::{CatalogueQuota, Characters};
 use parlor_model::people::account::{NAME_RULE, is_person_name};
 use parlor_model::talks::plot::{FactPoster, PostedFact};
-use parlor_model::talks::room::TalkChange;
+use parlor_model::talks::talk::TalkChange;
 use parlor_model::talks::talk_options::TalkChoices;
 use parlor_model::{Clock, ConversationId, FactId};
 use parlor_ports::memories::Acquaintance;

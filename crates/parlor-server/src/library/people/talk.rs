@@ -4,7 +4,7 @@ use super::{LibraryParts, ParlorPerson, new_fact};
 use crate::library::events::{EventBacklog, READ_AT_ONCE};
 use crate::library::lines::SeatView;
 use crate::library::{ParlorError, ParlorLine, TalkEvents};
-use parlor_model::talks::room::{RoomLine, TalkChange};
+use parlor_model::talks::talk::{TalkChange, TalkLine};
 use parlor_model::talks::talk_options::ReplyLength;
 use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, TalkKind};
 use parlor_ports::retention::UsedThing;
@@ -214,7 +214,7 @@ impl TalkHandle {
         let fact = new_fact(&parts, CastView::of(&visitor), &world, text, &[]).await?;
         Talks::check_witnesses(&talk, &world, &fact.known_by).map_err(ParlorError::of)?;
 
-        let line = RoomLine::narration(MessageId(fact.id.0), fact.text, fact.at);
+        let line = TalkLine::narration(MessageId(fact.id.0), fact.text, fact.at);
         let narrated = parts.talks.narrate(&talk, line, &fact.known_by).await;
         narrated.map(|()| fact.id.0).map_err(ParlorError::of)
     }

@@ -10,7 +10,7 @@ use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::plot::AbandonedSpan;
-use parlor_model::talks::room::{Room, RoomLine};
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, ConversationStatus, Session, Slug, TalkKind};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::NotebookMark;
@@ -79,7 +79,7 @@ pub(super) async fn load(
 
 /// Marks what has happened in rooms with other people since the save. An older line that has been `changed` since then
 /// has words from that time, so it is abandoned too.
-fn abandon_since_save(content: &mut SaveContent, changed: &[RoomLine], now: DateTime<Utc>) {
+fn abandon_since_save(content: &mut SaveContent, changed: &[TalkLine], now: DateTime<Utc>) {
     let playthrough = &mut content.playthrough;
     playthrough.abandon(AbandonedSpan {
         after: content.through,
@@ -191,7 +191,7 @@ async fn restore_chat(
 }
 
 async fn restore_room(tx: &SqlTransaction, of: &WorldPlayer, saved: SavedRoom, now: DateTime<Utc>) {
-    let room = Room {
+    let room = Talk {
         id: saved.id,
         kind: TalkKind::Room,
         world: of.world.clone(),

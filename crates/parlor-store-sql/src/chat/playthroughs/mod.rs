@@ -14,7 +14,7 @@ use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use async_trait::async_trait;
 use parlor_model::talks::plot::{Playthrough, PlaythroughChange};
-use parlor_model::talks::room::{Room, RoomLine};
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{Session, Slug};
 use parlor_ports::playthroughs::{
     ListedSave, LoadedSave, NewSave, PlaythroughRefusal, Playthroughs, SaveChoice, SaveContent,
@@ -178,8 +178,8 @@ struct LockedTalks {
     /// Oldest first.
     chats: Vec<Session>,
     /// The rooms that never had another person, oldest first.
-    own_rooms: Vec<Room>,
-    shared_rooms: Vec<Room>,
+    own_rooms: Vec<Talk>,
+    shared_rooms: Vec<Talk>,
 }
 
 impl LockedTalks {
@@ -189,7 +189,7 @@ impl LockedTalks {
             return Ok(None);
         };
 
-        let mut rooms: Vec<Room> = tx.rows(query!(LOCK_ROOMS, of.owner, of.world)).await?;
+        let mut rooms: Vec<Talk> = tx.rows(query!(LOCK_ROOMS, of.owner, of.world)).await?;
         rooms.sort_by_key(|room| room.created_at);
         let (own_rooms, shared_rooms) = rooms
             .into_iter()
@@ -208,10 +208,10 @@ impl LockedTalks {
     }
 
     /// The lines in rooms with other people that were edited, regenerated or deleted.
-    async fn changed_shared_lines(&self, tx: &SqlTransaction) -> SqlResult<Vec<RoomLine>> {
+    async fn changed_shared_lines(&self, tx: &SqlTransaction) -> SqlResult<Vec<TalkLine>> {
         let mut lines = Vec::new();
         for room in &self.shared_rooms {
-            lines.extend(tx.rows::<RoomLine>(query!(CHANGED_LINES, room.id)).await?);
+            lines.extend(tx.rows::<TalkLine>(query!(CHANGED_LINES, room.id)).await?);
         }
         Ok(lines)
     }

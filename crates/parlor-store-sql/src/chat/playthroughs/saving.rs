@@ -7,13 +7,13 @@ use crate::error::{SqlError, SqlResult};
 use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
-use parlor_model::talks::room::{Room, RoomLine, RoomState};
+use parlor_model::talks::talk::{Talk, TalkLine, TalkState};
 use parlor_model::{LineChanges, Session, SessionLine};
 use parlor_ports::playthroughs::{
     ALL_SAVES_BYTES_MAX, ListedSave, NewSave, PlaythroughRefusal, SAVE_BYTES_MAX, SAVES_MAX,
     SaveContent, SavedChat, SavedMemory, SavedRoom, WorldPlayer,
 };
-use parlor_ports::room_store::{PIECE_LINES, RoomLineFilter};
+use parlor_ports::room_store::{PIECE_LINES, TalkLineFilter};
 
 /// A line takes at least this many bytes in a save, besides its text.
 const BYTES_PER_LINE_MIN: usize = 100;
@@ -151,11 +151,11 @@ impl SaveReader<'_> {
     }
 
     /// Leaves out what belongs to the moment: connections, turns that are still to be taken, and the invitation.
-    async fn room(&mut self, mut room: Room) -> SqlResult<SavedRoom> {
+    async fn room(&mut self, mut room: Talk) -> SqlResult<SavedRoom> {
         let mut lines = Vec::new();
-        let mut filter = RoomLineFilter::first(room.id, PIECE_LINES).in_pieces();
+        let mut filter = TalkLineFilter::first(room.id, PIECE_LINES).in_pieces();
         while filter.after < room.state.lines && !self.has_too_much() {
-            let mut piece: Vec<RoomLine> = self.tx.rows(room_lines::list(filter)).await?;
+            let mut piece: Vec<TalkLine> = self.tx.rows(room_lines::list(filter)).await?;
             piece.sort_by_key(|line| line.order);
             filter.after = piece.last().map_or(room.state.lines, |line| line.order);
             for line in piece {
@@ -171,7 +171,7 @@ impl SaveReader<'_> {
             id: room.id,
             created_at: room.created_at,
             updated_at: room.updated_at,
-            state: RoomState {
+            state: TalkState {
                 invitation: None,
                 turns: Vec::new(),
                 stopped: None,

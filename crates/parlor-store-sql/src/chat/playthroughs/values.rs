@@ -10,7 +10,7 @@ use crate::transaction::SqlTransaction;
 use async_trait::async_trait;
 use parlor_model::ConversationId;
 use parlor_model::talks::plot::{ValueRules, ValuedLine};
-use parlor_model::talks::room::RoomMember;
+use parlor_model::talks::talk::TalkMember;
 use parlor_ports::PortResult;
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_ports::room_store::RoomCommit;
@@ -97,7 +97,7 @@ impl ValueWrites for dyn Database {
     async fn commit_with_values(
         &self,
         commits: Vec<RoomCommit>,
-        members: Vec<RoomMember>,
+        members: Vec<TalkMember>,
         rules: &ValueRules,
     ) -> PortResult<Bounded<bool>> {
         let written = Arc::new((commits, members));

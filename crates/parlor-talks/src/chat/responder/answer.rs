@@ -12,7 +12,7 @@ use parlor_engine::rooms::{Interruption, REPEATS_MAX, repeats_a_version};
 use parlor_memory::turn::needs_memories;
 use parlor_model::steps::trace::SpanContext;
 use parlor_model::talks::care::CareVerdict;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{
     AnswerState, AnswerTask, Envelope, EventBody, EventId, LineMarks, OutboxRow, SessionEvent, Slug,
 };
@@ -223,7 +223,7 @@ impl Responder {
             .session_line(said.session_id, said.message_id)
             .await;
         stored.ok().flatten().is_some_and(|line| {
-            repeats_a_version(&RoomLine::of_chat(line, Uuid::nil()), &answer.text)
+            repeats_a_version(&TalkLine::of_chat(line, Uuid::nil()), &answer.text)
         })
     }
 

@@ -2,13 +2,13 @@
 
 use crate::chat::parts::ChatParts;
 use crate::talk::history::{HistoryReader, HistorySpan, WitnessedLines};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{
     AnswerState, AnswerTask, LineCare, MessageId, Session, SessionEvent, SessionLine, SpeakerRole,
 };
 use parlor_ports::PortResult;
 use parlor_ports::cache::LINES_MAX;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::session_edits::SessionState;
 use parlor_world::World;
 use std::collections::BTreeMap;
@@ -66,7 +66,7 @@ impl SessionHistory {
     /// continue.
     pub(super) fn take_lines(&mut self, owner: Uuid, cause: MessageId) -> WitnessedLines {
         let lines = self.lines.drain(..);
-        let lines: Vec<_> = lines.map(|line| RoomLine::of_chat(line, owner)).collect();
+        let lines: Vec<_> = lines.map(|line| TalkLine::of_chat(line, owner)).collect();
         WitnessedLines {
             span: self.span,
             last: lines.iter().rfind(|line| line.id == cause).cloned(),
@@ -104,7 +104,7 @@ impl SessionHistory {
 fn begins_with_harmless_match(lines: &[SessionLine]) -> bool {
     let in_talk = lines
         .iter()
-        .map(|line| RoomLine::of_chat(line.clone(), Uuid::nil()));
+        .map(|line| TalkLine::of_chat(line.clone(), Uuid::nil()));
     let lines: Vec<_> = in_talk.collect();
     lines
         .split_first()
@@ -263,7 +263,7 @@ impl SessionReader<'_> {
         let mut bytes = 0;
         let mut until = span.through;
         while until > span.after && bytes < HistorySpan::BYTES_MAX as usize {
-            let filter = RoomLineFilter::last_piece(session, span.after, until);
+            let filter = TalkLineFilter::last_piece(session, span.after, until);
             let piece = store.matching_session_lines(filter).await?;
             until = piece.first().map_or(0, |line| line.order - 1);
             for line in &piece {

@@ -4,7 +4,7 @@ use super::answer::Responder;
 use crate::chat::room_turns::{SILENCE_MAX, address_of};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parking_lot::Mutex;
-use parlor_model::talks::room::{Room, RoomTurn};
+use parlor_model::talks::talk::{RoomTurn, Talk};
 use parlor_model::{AnswerState, AnswerTask, SessionEvent};
 use parlor_services::talk::turn::{TurnEnd, TurnNews};
 use std::time::{Duration, Instant};
@@ -73,7 +73,7 @@ impl Responder {
         None
     }
 
-    async fn find_turn(&self, asked: &SessionEvent) -> Option<(Room, RoomTurn)> {
+    async fn find_turn(&self, asked: &SessionEvent) -> Option<(Talk, RoomTurn)> {
         let runner = &self.parts.runner;
         let store = self.parts.talks.store();
         let room = runner.retry_forever("room", || store.room(asked.session_id));

@@ -2,8 +2,8 @@
 
 use super::history::SessionHistory;
 use parlor_memory::turn::{TurnContext, chat_for_prompts};
-use parlor_model::talks::room::{
-    CHARACTER_SEAT, PERSON_SEAT, Room, RoomTurn, RoomTurnKind, TalkOptions,
+use parlor_model::talks::talk::{
+    CHARACTER_SEAT, PERSON_SEAT, RoomTurn, RoomTurnKind, Talk, TalkOptions,
 };
 use parlor_model::{
     AnswerTask, ChatTask, ConversationStatus, Envelope, MessageId, Session, SessionEvent,
@@ -13,7 +13,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 pub(super) struct ChatTurn {
-    room: Room,
+    room: Talk,
     turn: RoomTurn,
     me: Arc<Character>,
 }

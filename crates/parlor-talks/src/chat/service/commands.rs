@@ -6,7 +6,7 @@ use crate::talk::title::is_titled_by_a_line;
 use crate::talk::values::rules_of;
 use async_trait::async_trait;
 use parlor_macros::outlined;
-use parlor_model::talks::room::{Room, RoomLine, SeatNumber, TalkChange};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkChange, TalkLine};
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{
     AnswerState, AnswerTask, ChatTask, ConversationId, EventId, LineEdit, MessageId, Session,
@@ -56,12 +56,12 @@ impl ChatService {
     }
 
     /// A chat with the names of its two seats.
-    pub(super) fn as_talk(&self, session: &Session, visitor: &Visitor) -> Room {
+    pub(super) fn as_talk(&self, session: &Session, visitor: &Visitor) -> Talk {
         let world = self.parts.runner.worlds().get(&session.world);
         let me = world.and_then(|world| Some(world.character(&session.character)?.name.clone()));
         let me = me.unwrap_or_else(|| session.address.as_str().into());
         let person = session.person_name(visitor.name.as_deref());
-        Room::of_chat(session, me, person.unwrap_or(NAMELESS).into())
+        Talk::of_chat(session, me, person.unwrap_or(NAMELESS).into())
     }
 }
 
@@ -74,10 +74,10 @@ struct ChatTables<'a> {
 }
 
 impl ChatTables<'_> {
-    async fn lines(&self, after: u32, limit: u32) -> PortResult<Vec<RoomLine>> {
+    async fn lines(&self, after: u32, limit: u32) -> PortResult<Vec<TalkLine>> {
         let store = self.service.store();
         let lines = store.session_lines(self.session.id, after, limit).await?;
-        let of_chat = |line| RoomLine::of_chat(line, self.session.owner);
+        let of_chat = |line| TalkLine::of_chat(line, self.session.owner);
         Ok(lines.into_iter().map(of_chat).collect())
     }
 
@@ -108,17 +108,17 @@ impl TalkTables for ChatTables<'_> {
     /// Nothing is read, because the store copies the lines itself.
     type Copies = ();
 
-    async fn talk(&self) -> Result<Room, TalkError> {
+    async fn talk(&self) -> Result<Talk, TalkError> {
         Ok(self.service.as_talk(&self.session, self.visitor))
     }
 
-    async fn line(&self, id: MessageId) -> PortResult<Option<RoomLine>> {
+    async fn line(&self, id: MessageId) -> PortResult<Option<TalkLine>> {
         let line = self
             .service
             .store()
             .session_line(self.session.id, id)
             .await?;
-        Ok(line.map(|line| RoomLine::of_chat(line, self.session.owner)))
+        Ok(line.map(|line| TalkLine::of_chat(line, self.session.owner)))
     }
 
     async fn heard_after(
@@ -126,7 +126,7 @@ impl TalkTables for ChatTables<'_> {
         _: SeatNumber,
         order: u32,
         limit: u32,
-    ) -> PortResult<Vec<RoomLine>> {
+    ) -> PortResult<Vec<TalkLine>> {
         self.lines(order, limit).await
     }
 
@@ -135,18 +135,18 @@ impl TalkTables for ChatTables<'_> {
         _: SeatNumber,
         order: u32,
         limit: u32,
-    ) -> PortResult<Vec<RoomLine>> {
+    ) -> PortResult<Vec<TalkLine>> {
         let earlier = order.saturating_sub(1);
         let count = earlier.min(limit);
         self.lines(earlier - count, count).await
     }
 
-    fn seat_called(&self, _: &Room, _: &str) -> Result<SeatNumber, TalkError> {
+    fn seat_called(&self, _: &Talk, _: &str) -> Result<SeatNumber, TalkError> {
         let why = "a chat has one character: leave out whom you address";
         Err(TalkError::Impossible(why))
     }
 
-    async fn is_being_answered(&self, _: &Room, line: &RoomLine) -> PortResult<bool> {
+    async fn is_being_answered(&self, _: &Talk, line: &TalkLine) -> PortResult<bool> {
         let state = self.service.store().session_state(self.session.id).await?;
         Ok(
             state
@@ -154,13 +154,13 @@ impl TalkTables for ChatTables<'_> {
         )
     }
 
-    async fn answer(&self, line: &RoomLine) -> Result<(), TalkError> {
+    async fn answer(&self, line: &TalkLine) -> Result<(), TalkError> {
         self.ask(line.id, |stops| AnswerTask::Retry { stops }).await
     }
 
     async fn rewrite(
         &self,
-        line: &RoomLine,
+        line: &TalkLine,
         task: ChatTask,
         instruction: Option<String>,
     ) -> Result<(), TalkError> {
@@ -191,7 +191,7 @@ impl TalkTables for ChatTables<'_> {
         Ok(())
     }
 
-    async fn edit(&self, line: &RoomLine, edit: &LineEdit) -> Result<Option<RoomLine>, TalkError> {
+    async fn edit(&self, line: &TalkLine, edit: &LineEdit) -> Result<Option<TalkLine>, TalkError> {
         let parts = &self.service.parts;
         let session = &self.session;
         let before = SessionLine::from(line.clone());
@@ -204,10 +204,10 @@ impl TalkTables for ChatTables<'_> {
         {
             return Ok(None);
         }
-        Ok(Some(RoomLine::of_chat(edited, session.owner)))
+        Ok(Some(TalkLine::of_chat(edited, session.owner)))
     }
 
-    async fn copies(&self, talk: &Room, last: &RoomLine) -> Result<((), u64), TalkError> {
+    async fn copies(&self, talk: &Talk, last: &TalkLine) -> Result<((), u64), TalkError> {
         let bytes = self
             .service
             .store()
@@ -218,8 +218,8 @@ impl TalkTables for ChatTables<'_> {
 
     async fn branch(
         &self,
-        talk: &Room,
-        last: &RoomLine,
+        talk: &Talk,
+        last: &TalkLine,
         (): (),
     ) -> Result<Option<ConversationId>, TalkError> {
         let store = self.service.store();

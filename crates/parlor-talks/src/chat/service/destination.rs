@@ -8,7 +8,7 @@ use crate::talk::title::title_from_line;
 use crate::talk::typed;
 use async_trait::async_trait;
 use parlor_macros::outlined;
-use parlor_model::talks::room::{PERSON_SEAT, RoomLine};
+use parlor_model::talks::talk::{PERSON_SEAT, TalkLine};
 use parlor_model::{EventId, Session, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::sessions::{AppendResult, NewLine};
@@ -83,7 +83,7 @@ impl LineDestination for ChatDestination<'_> {
             .activity
             .session_line(session.id, &session.character, &said, "stored a line");
         Ok(LineReceipt {
-            line: RoomLine::of_chat(said, session.owner),
+            line: TalkLine::of_chat(said, session.owner),
             is_new,
         })
     }

@@ -6,7 +6,7 @@ use crate::talk::accept::{OfferedLine, accept_line};
 use async_trait::async_trait;
 use parlor_macros::outlined;
 use parlor_model::talks::plot::CastCircle;
-use parlor_model::talks::room::{NamedRoomLine, RoomLine};
+use parlor_model::talks::talk::{NamedTalkLine, TalkLine};
 use parlor_model::{ConversationId, LineMarks};
 use parlor_ports::sessions::NewLine;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
@@ -25,7 +25,7 @@ impl TalkPort for ChatService {
         slot: TalkSlot,
         visitor: &Visitor,
         line: SentRoomLine,
-    ) -> Result<Option<NamedRoomLine>, TalkError> {
+    ) -> Result<Option<NamedTalkLine>, TalkError> {
         let unknown = || TalkError::UnknownSession(slot.talk);
         let (session, room) = self.parts.hub.session(slot).ok_or_else(unknown)?;
         let world = self
@@ -62,7 +62,7 @@ impl TalkPort for ChatService {
     async fn narrate(
         &self,
         session: ConversationId,
-        line: RoomLine,
+        line: TalkLine,
         _: &CastCircle,
     ) -> Result<(), TalkError> {
         let line = NewLine {

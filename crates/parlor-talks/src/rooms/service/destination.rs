@@ -9,7 +9,7 @@ use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules};
 use parlor_macros::outlined;
 use parlor_model::talks::plot::LinePlot;
-use parlor_model::talks::room::{MemberStanding, Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::talks::talk::{MemberStanding, SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_ports::PortResult;
 use parlor_services::talk::connection::TalkSlot;
 use parlor_services::talk::error::{TalkError, TalkResult};
@@ -76,7 +76,7 @@ impl LineDestination for RoomDestination<'_> {
 
 impl RoomDestination<'_> {
     /// Applies the line to the room's state. It runs again if another process has changed the room meanwhile.
-    fn say(&self, room: &mut Room, line: &AcceptedLine) -> TalkResult<RoomLine> {
+    fn say(&self, room: &mut Talk, line: &AcceptedLine) -> TalkResult<TalkLine> {
         let Self {
             host, rules, sent, ..
         } = self;
@@ -115,7 +115,7 @@ impl RoomDestination<'_> {
 /// The seats of the members that `names` refer to, without duplicates and without the speaker's own.
 fn addressed_seats(
     rules: &RoomRules,
-    room: &Room,
+    room: &Talk,
     speaker: SeatNumber,
     names: &[String],
 ) -> Result<Vec<SeatNumber>, TalkError> {
@@ -129,8 +129,8 @@ fn addressed_seats(
     Ok(seats)
 }
 
-fn is_any_present(room: &Room, seats: &[SeatNumber]) -> bool {
+fn is_any_present(room: &Talk, seats: &[SeatNumber]) -> bool {
     seats
         .iter()
-        .any(|seat| room.member(*seat).is_some_and(RoomMember::is_present))
+        .any(|seat| room.member(*seat).is_some_and(TalkMember::is_present))
 }

@@ -8,7 +8,7 @@ use async_trait::async_trait;
 use parlor_macros::outlined;
 use parlor_model::ConversationId;
 use parlor_model::talks::plot::CastCircle;
-use parlor_model::talks::room::{NamedRoomLine, RoomLine};
+use parlor_model::talks::talk::{NamedTalkLine, TalkLine};
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_services::talk::connection::TalkSlot;
 use parlor_services::talk::error::TalkError;
@@ -25,7 +25,7 @@ impl TalkPort for RoomService {
         slot: TalkSlot,
         _: &Visitor,
         line: SentRoomLine,
-    ) -> Result<Option<NamedRoomLine>, TalkError> {
+    ) -> Result<Option<NamedTalkLine>, TalkError> {
         let host = &self.0;
         let local = host.local_room(slot.talk).await?;
         let room = local.room()?;
@@ -57,7 +57,7 @@ impl TalkPort for RoomService {
     async fn narrate(
         &self,
         room: ConversationId,
-        line: RoomLine,
+        line: TalkLine,
         witnesses: &CastCircle,
     ) -> Result<(), TalkError> {
         let local = self.0.local_room(room).await?;

@@ -4,7 +4,7 @@ use super::heard::{AudibleLine, HeardTalk};
 use parlor_crisis::{Crisis, CrisisHelp, Danger, Tact};
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
 use parlor_model::talks::care::{CareLevel, GENTLE_LINES};
-use parlor_model::talks::room::{RoomLine, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, TalkLine};
 use parlor_world::{Prompt, World};
 use std::collections::BTreeSet;
 
@@ -128,7 +128,7 @@ fn crisis_of(help: &CrisisHelp, seat: SeatNumber, heard: &[AudibleLine<'_>]) -> 
 
 /// Removes earlier crisis lines from a script's prompt, because a script may pick a word from any earlier line. The
 /// prompt must end with `lines`.
-pub(super) fn leave_out_crisis(prompt: &mut Prompt, lines: &[RoomLine]) {
+pub(super) fn leave_out_crisis(prompt: &mut Prompt, lines: &[TalkLine]) {
     let first = prompt.memory.len() - lines.len();
     for (place, line) in lines.iter().enumerate().rev().skip(1) {
         if line.crisis_care().is_some() {

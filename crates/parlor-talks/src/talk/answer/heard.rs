@@ -5,8 +5,8 @@ use chrono::{DateTime, Utc};
 use parlor_engine::mood;
 use parlor_engine::treatment::Treatment;
 use parlor_model::conversations::recall::Reminder;
-use parlor_model::talks::room::SeatNumber;
 use parlor_model::talks::story_date::StoryCalendar;
+use parlor_model::talks::talk::SeatNumber;
 use parlor_model::{ConversationId, Dice, LineCare, MessageKind, Name};
 use parlor_world::{Character, ChatPrompt, Prompt, PromptLine, Purpose, World};
 use std::sync::Arc;
@@ -24,7 +24,7 @@ pub(crate) struct AudibleLine<'a> {
     pub(crate) is_false_alarm: bool,
     /// True if it is read as part of a story.
     pub(crate) is_story: bool,
-    /// See [`parlor_model::talks::room::RoomLine::unworded_alarm`].
+    /// See [`parlor_model::talks::talk::TalkLine::unworded_alarm`].
     pub(crate) unworded_alarm: Option<&'a LineCare>,
 }
 

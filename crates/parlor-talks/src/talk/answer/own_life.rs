@@ -5,7 +5,7 @@ use super::heard::HeardTalk;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::background::WITNESSED_LINES_MAX;
 use parlor_engine::scene::prompt_line;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationKind, Message, MessageKind, Name};
 use parlor_ports::PortResult;
 use parlor_ranking::RecallCue;
@@ -29,7 +29,7 @@ impl Answerer {
         &self,
         world: &World,
         talk: &HeardTalk<'_>,
-        history: &[RoomLine],
+        history: &[TalkLine],
         prompt: &mut Prompt,
     ) -> PortResult<()> {
         if world.has_chat() || world.plot.mystery.is_some() {
@@ -100,7 +100,7 @@ impl Answerer {
 }
 
 /// The time of the first line after the talk's latest pause.
-fn resumed_at(history: &[RoomLine]) -> Option<DateTime<Utc>> {
+fn resumed_at(history: &[TalkLine]) -> Option<DateTime<Utc>> {
     let sitting = history
         .chunk_by(|one, next| next.at - one.at < PAUSE)
         .next_back()?;

@@ -8,7 +8,7 @@ use parlor_engine::plot::{
 use parlor_memory::Forgetting;
 use parlor_memory::turn::{TalkHistory, TurnContext};
 use parlor_model::talks::plot::{CaseLine, LinePlot};
-use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::{AccountId, FactId, MessageKind, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_runtime::WorldRuntime;
@@ -85,12 +85,12 @@ pub(super) struct PlotLines<'a> {
     pub(super) talk: &'a HeardTalk<'a>,
     /// Without its narration.
     pub(super) history: &'a TalkHistory,
-    pub(super) narration: &'a [RoomLine],
+    pub(super) narration: &'a [TalkLine],
 }
 
 /// Records between which of `lines`, with which the prompt ends, each line of narration stands. What has happened since
 /// the last of them is among the prompt's facts.
-pub(super) fn place_narration(prompt: &mut Prompt, lines: &[RoomLine], narration: &[RoomLine]) {
+pub(super) fn place_narration(prompt: &mut Prompt, lines: &[TalkLine], narration: &[TalkLine]) {
     let greetings = prompt.memory.len() - lines.len();
     let chat = prompt.chat.get_or_insert_default();
     for event in narration {
@@ -268,7 +268,7 @@ impl Answerer {
     pub(crate) async fn retold_to_people(
         &self,
         world: &World,
-        room: &Room,
+        room: &Talk,
         person: Uuid,
         text: &str,
     ) -> PortResult<Option<FactId>> {
@@ -364,7 +364,7 @@ impl Answerer {
         &self,
         runtime: &WorldRuntime,
         context: &TurnContext<'_>,
-        said: Option<&RoomLine>,
+        said: Option<&TalkLine>,
     ) -> PortResult<f64> {
         let said = said.filter(|line| !line.whisper && line.care.is_none());
         let rules = runtime.engine.rooms().zip(said);
@@ -395,7 +395,7 @@ fn forget(world: &World, lines: &mut Vec<CaseLine>, is_forgotten: impl Fn(&CaseL
 }
 
 /// True if nothing from a person's other talks counts in this one.
-fn is_isolated(world: &World, talk: &Room) -> bool {
+fn is_isolated(world: &World, talk: &Talk) -> bool {
     !talk.state.options.recalls_other_talks() || world.memory.people == PeopleMemory::Session
 }
 

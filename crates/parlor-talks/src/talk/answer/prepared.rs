@@ -10,7 +10,7 @@ use parlor_crisis::shown_help::ShownHelp;
 use parlor_memory::AnswerTrace;
 use parlor_memory::turn::chat_model;
 use parlor_model::talks::care::CareVerdict;
-use parlor_model::talks::room::Privacy;
+use parlor_model::talks::talk::Privacy;
 use parlor_model::{AnswerState, LineCare, Name};
 use parlor_runtime::WorldRuntime;
 use parlor_services::completion::CompletionError;

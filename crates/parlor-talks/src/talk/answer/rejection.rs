@@ -5,7 +5,7 @@
 
 use super::filtered_talks::FilteredTalks;
 use super::line_marker::{FoundMark, LineMarker};
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, SpeakerRole};
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::ChatModel;
@@ -43,7 +43,7 @@ impl SuspectLines {
         filtered_talks: &Arc<FilteredTalks>,
         (talk, cause): (ConversationId, MessageId),
         prompt: &Prompt,
-        lines: &[RoomLine],
+        lines: &[TalkLine],
     ) -> Self {
         let greetings = prompt.memory.len() - lines.len();
         let answered = lines

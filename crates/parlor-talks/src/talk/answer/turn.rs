@@ -3,8 +3,8 @@
 use super::heard::{AudibleLine, HeardTalk};
 use parlor_engine::rooms::RoomRules;
 use parlor_memory::turn::{TalkHistory, TurnContext, character_at};
-use parlor_model::talks::room::{RoomLine, SeatNumber};
 use parlor_model::talks::story_date::StoryCalendar;
+use parlor_model::talks::talk::{SeatNumber, TalkLine};
 use parlor_model::{ChatTask, Dice, Name, SpeakerRole};
 use parlor_runtime::WorldRuntime;
 use parlor_world::prompt::PromptPersona;
@@ -65,7 +65,7 @@ pub(super) fn complete(
     context: &TurnContext<'_>,
     world: &World,
     prompt: &mut Prompt,
-    lines: &[RoomLine],
+    lines: &[TalkLine],
 ) {
     let state = &context.room.state;
     prompt.payer = context.account_at(context.turn.asker);
@@ -97,7 +97,7 @@ pub(super) fn complete(
 pub(super) fn restore_order(
     context: &TurnContext<'_>,
     prompt: &mut Prompt,
-    lines: &mut [RoomLine],
+    lines: &mut [TalkLine],
 ) {
     let Some((answered, others)) = lines.split_last() else {
         return;
@@ -177,7 +177,7 @@ fn introduced(context: &TurnContext<'_>, other: &Character, dice: Dice) -> Promp
 }
 
 /// The one member whom a person chose for a line that they said aloud, if there were several and the line doesn't name them.
-fn unnamed_addressee(context: &TurnContext<'_>, line: &RoomLine) -> Option<Name> {
+fn unnamed_addressee(context: &TurnContext<'_>, line: &TalkLine) -> Option<Name> {
     let [to] = line.to[..] else {
         return None;
     };
@@ -189,7 +189,7 @@ fn unnamed_addressee(context: &TurnContext<'_>, line: &RoomLine) -> Option<Name>
 }
 
 /// Records what the prompt needs to know about each of `lines`, with which it ends.
-fn mark_lines(context: &TurnContext<'_>, prompt: &mut Prompt, lines: &[RoomLine]) {
+fn mark_lines(context: &TurnContext<'_>, prompt: &mut Prompt, lines: &[TalkLine]) {
     let greetings = prompt.memory.len() - lines.len();
     let chat = prompt.chat.get_or_insert_default();
     chat.begins_with_greeting = greetings > 0;

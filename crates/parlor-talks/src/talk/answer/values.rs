@@ -3,7 +3,7 @@
 use super::Answerer;
 use parlor_memory::turn::TurnContext;
 use parlor_model::talks::plot::{ValueMap, ValuedLine};
-use parlor_model::talks::room::{RoomLine, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, TalkLine};
 use parlor_ports::PortResult;
 use parlor_world::World;
 use std::collections::BTreeMap;
@@ -63,7 +63,7 @@ impl Answerer {
         Ok(values)
     }
 
-    async fn rewritten_line(&self, context: &TurnContext<'_>) -> PortResult<Option<RoomLine>> {
+    async fn rewritten_line(&self, context: &TurnContext<'_>) -> PortResult<Option<TalkLine>> {
         let Some(id) = context.turn.rewrites else {
             return Ok(None);
         };
@@ -73,6 +73,6 @@ impl Answerer {
             return store.room_line(talk.id, id).await;
         }
         let line = store.session_line(talk.id, id).await?;
-        Ok(line.map(|line| RoomLine::of_chat(line, talk.owner)))
+        Ok(line.map(|line| TalkLine::of_chat(line, talk.owner)))
     }
 }

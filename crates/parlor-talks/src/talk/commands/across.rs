@@ -7,7 +7,7 @@
 use crate::talk::parts::TalkParts;
 use crate::talk::values::rules_of;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::room::{CHARACTER_SEAT, Room, RoomLine};
+use parlor_model::talks::talk::{CHARACTER_SEAT, Talk, TalkLine};
 use parlor_model::{LineCare, LineEdit, Session, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomCommit;
@@ -23,8 +23,8 @@ const CHATS_PER_PAGE: u32 = 200;
 /// concurrent change was committed first.
 pub(super) async fn take_back(
     parts: &TalkParts,
-    talk: &Room,
-    line: &RoomLine,
+    talk: &Talk,
+    line: &TalkLine,
     edit: &LineEdit,
 ) -> TalkResult<bool> {
     let edited = line.edited(edit).filter(|_| edit.takes_back());
@@ -38,8 +38,8 @@ pub(super) async fn take_back(
 
 async fn in_rooms(
     parts: &TalkParts,
-    chat: &Room,
-    line: &RoomLine,
+    chat: &Talk,
+    line: &TalkLine,
     edit: &LineEdit,
 ) -> TalkResult<bool> {
     let source = chat.lineage();
@@ -61,8 +61,8 @@ async fn in_rooms(
 
 async fn in_chats(
     parts: &TalkParts,
-    room: &Room,
-    line: &RoomLine,
+    room: &Talk,
+    line: &TalkLine,
     edit: &LineEdit,
 ) -> TalkResult<bool> {
     let store = &**parts.store();
@@ -90,7 +90,7 @@ async fn in_chats(
 }
 
 /// Returns the owner's chats with the character that this room had when it was a chat.
-async fn chats_beside(store: &dyn TalkRecords, room: &Room) -> PortResult<Vec<Session>> {
+async fn chats_beside(store: &dyn TalkRecords, room: &Talk) -> PortResult<Vec<Session>> {
     let character = room.member(CHARACTER_SEAT);
     let character = character.and_then(|member| member.character.as_ref());
     let filter = SessionFilter {

@@ -2,7 +2,7 @@
 
 use super::{CHANGE_TRIES_MAX, CommandRun, NEAR_LINES, Outcome, TalkTables, busy};
 use parlor_crisis::CrisisHelp;
-use parlor_model::talks::room::RoomLine;
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{LineEdit, MessageId, SpeakerRole};
 use parlor_services::talk::command::TalkOutcome;
 use parlor_services::talk::error::TalkError;
@@ -55,9 +55,9 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
 
 /// Returns the lines of the person's latest stretch and the answers to them, newest first. The
 /// search stops at an alarm that was already dismissed.
-fn latest_stretch(phrases: &CrisisHelp, account: Uuid, heard: &[RoomLine]) -> Vec<MessageId> {
+fn latest_stretch(phrases: &CrisisHelp, account: Uuid, heard: &[TalkLine]) -> Vec<MessageId> {
     // Lines that were stored in an earlier format have no mark.
-    let is_marked = |line: &&RoomLine| {
+    let is_marked = |line: &&TalkLine| {
         line.care.is_some()
             || (line.role == SpeakerRole::User
                 && phrases.for_line(line).recognise(&line.text).is_some())

@@ -15,7 +15,7 @@ use super::quota::LineQuota;
 use super::{guests, help, stretch, typed};
 use crate::talk::parts::TalkParts;
 use parlor_memory::{return_to_notebooks, withhold_for_line};
-use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::{ChatTask, LineEdit, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::PortError;
 use parlor_ports::guests::GuestSpending;
@@ -80,13 +80,13 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         }
     }
 
-    fn seat_in(&self, talk: &Room) -> Result<SeatNumber, TalkError> {
+    fn seat_in(&self, talk: &Talk) -> Result<SeatNumber, TalkError> {
         let seat = talk.seat_of(self.visitor.account);
         seat.ok_or(TalkError::UnknownRoom)
     }
 
     /// Loads the talk and one of its lines, and checks that the person may do `deed` to the line.
-    async fn line_for(&self, deed: Deed, id: MessageId) -> Result<(Room, RoomLine), TalkError> {
+    async fn line_for(&self, deed: Deed, id: MessageId) -> Result<(Talk, TalkLine), TalkError> {
         let talk = self.tables.talk().await?;
         let found = self.tables.line(id).await?;
         let line = rules::permitted(&talk, self.visitor.account, deed, id, found)?;
@@ -95,7 +95,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
 
     /// Charges a guest for a command that may make a character write. Call this after all other
     /// checks have passed.
-    async fn spend_as_guest(&self, talk: &Room) -> Result<(), TalkError> {
+    async fn spend_as_guest(&self, talk: &Talk) -> Result<(), TalkError> {
         if !self.visitor.is_guest() {
             return Ok(());
         }
@@ -127,8 +127,8 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
 
     async fn rewrite(
         &self,
-        talk: &Room,
-        line: RoomLine,
+        talk: &Talk,
+        line: TalkLine,
         task: ChatTask,
         instruction: Option<String>,
     ) -> Outcome {
@@ -249,7 +249,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
 
     /// Fills in the placeholders in a line's new text. In a character's line, `{{char}}` is its
     /// speaker.
-    fn filled(&self, talk: &Room, line: &RoomLine, text: &str) -> Result<String, TalkError> {
+    fn filled(&self, talk: &Talk, line: &TalkLine, text: &str) -> Result<String, TalkError> {
         let seat = self.seat_in(talk)?;
         let to: Vec<_> = [&line.seat].into_iter().chain(&line.to).copied().collect();
         typed::filled(talk, text.to_owned(), seat, &to)

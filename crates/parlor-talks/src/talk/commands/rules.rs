@@ -1,6 +1,6 @@
 //! Who may do what to which line, and which line a command means. Pure.
 
-use parlor_model::talks::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_model::{MessageId, SpeakerRole};
 use parlor_services::talk::error::TalkError;
 use uuid::Uuid;
@@ -20,16 +20,16 @@ pub(super) enum Deed {
 /// The line that was `found` under an id, if this person may do that to it. A refusal says nothing of a line that
 /// they did not hear. Their own deleted line may be deleted again, for the copies that have outlived it.
 pub(super) fn permitted(
-    talk: &Room,
+    talk: &Talk,
     account: Uuid,
     deed: Deed,
     id: MessageId,
-    found: Option<RoomLine>,
-) -> Result<RoomLine, TalkError> {
+    found: Option<TalkLine>,
+) -> Result<TalkLine, TalkError> {
     let member = talk.person(account).ok_or(TalkError::UnknownRoom)?;
     // A game withdraws its narration in the name of the owner, who may have been away when it happened.
     let is_withdrawn_narration =
-        |line: &RoomLine| deed == Deed::Delete && line.is_narration() && talk.owner == account;
+        |line: &TalkLine| deed == Deed::Delete && line.is_narration() && talk.owner == account;
     let found = found.filter(|line| talk.is_known_to(member, line) || is_withdrawn_narration(line));
     let is_theirs = found
         .as_ref()
@@ -56,12 +56,12 @@ pub(super) fn permitted(
 /// What regenerating a person's line means, given the `later` lines that they heard: its answer, or else the line of
 /// theirs to answer.
 pub(super) fn to_regenerate<'a>(
-    talk: &Room,
-    line: &'a RoomLine,
-    later: &'a [RoomLine],
-) -> Result<&'a RoomLine, TalkError> {
-    let is_theirs = |next: &&RoomLine| next.seat == line.seat;
-    let is_there = |next: &&RoomLine| !next.changes.deleted;
+    talk: &Talk,
+    line: &'a TalkLine,
+    later: &'a [TalkLine],
+) -> Result<&'a TalkLine, TalkError> {
+    let is_theirs = |next: &&TalkLine| next.seat == line.seat;
+    let is_there = |next: &&TalkLine| !next.changes.deleted;
     // Between two, lines in a row are one speech with one answer. Among more, each may be meant for somebody else.
     let is_dialogue = talk.seated().count() == 2;
     let in_a_row = later
@@ -86,10 +86,10 @@ pub(super) fn to_regenerate<'a>(
 
 /// The line among the `earlier` ones that a character's line answers.
 pub(crate) fn cause_of<'a>(
-    talk: &Room,
-    line: &RoomLine,
-    earlier: &'a [RoomLine],
-) -> Option<&'a RoomLine> {
+    talk: &Talk,
+    line: &TalkLine,
+    earlier: &'a [TalkLine],
+) -> Option<&'a TalkLine> {
     let latest_first = earlier.iter().rev();
     let mut causes = latest_first.filter(|cause| may_answer(talk, line, cause));
     let addressed = causes.clone().find(|cause| line.to.contains(&cause.seat));
@@ -97,13 +97,13 @@ pub(crate) fn cause_of<'a>(
 }
 
 /// A new version must not reveal a line to anyone who did not hear it. Those without a seat get none.
-fn may_answer(talk: &Room, answer: &RoomLine, cause: &RoomLine) -> bool {
+fn may_answer(talk: &Talk, answer: &TalkLine, cause: &TalkLine) -> bool {
     let has_heard =
         |seat: &SeatNumber| cause.audience.contains(seat) || talk.is_unseated_person(*seat);
     !cause.changes.deleted && answer.seat != cause.seat && answer.audience.iter().all(has_heard)
 }
 
-pub(super) fn check_continuable(line: &RoomLine) -> Result<(), TalkError> {
+pub(super) fn check_continuable(line: &TalkLine) -> Result<(), TalkError> {
     let why = if line.role == SpeakerRole::User {
         "only a line of the character's can be continued"
     } else if line.fallback {
@@ -116,8 +116,8 @@ pub(super) fn check_continuable(line: &RoomLine) -> Result<(), TalkError> {
     Err(TalkError::Impossible(why))
 }
 
-pub(super) fn check_present(talk: &Room, speaker: SeatNumber) -> Result<(), TalkError> {
-    let is_there = talk.member(speaker).is_some_and(RoomMember::is_present);
+pub(super) fn check_present(talk: &Talk, speaker: SeatNumber) -> Result<(), TalkError> {
+    let is_there = talk.member(speaker).is_some_and(TalkMember::is_present);
     let away = TalkError::Impossible("the speaker is not at the table: call them back");
     is_there.then_some(()).ok_or(away)
 }
@@ -125,10 +125,10 @@ pub(super) fn check_present(talk: &Room, speaker: SeatNumber) -> Result<(), Talk
 /// The character who goes on after `last`: the one whom the person names, else its speaker, else the one whom it
 /// addresses, else the one who answered the person last, else the first. Only one who heard it can.
 pub(super) fn to_go_on(
-    talk: &Room,
+    talk: &Talk,
     person: SeatNumber,
     named: Option<SeatNumber>,
-    last: &RoomLine,
+    last: &TalkLine,
 ) -> Result<SeatNumber, TalkError> {
     let can = |seat: &SeatNumber| {
         let member = talk.member(*seat);

@@ -1,7 +1,7 @@
 //! The part of a command that differs between chats and rooms: reading and writing their tables.
 
 use async_trait::async_trait;
-use parlor_model::talks::room::{Room, RoomLine, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId};
 use parlor_ports::PortResult;
 use parlor_services::talk::error::TalkError;
@@ -12,7 +12,7 @@ pub(crate) struct FurtherLine<'a> {
     /// any answer.
     pub(crate) asked: MessageId,
     /// The latest line that the person heard.
-    pub(crate) last: &'a RoomLine,
+    pub(crate) last: &'a TalkLine,
     pub(crate) speaker: SeatNumber,
 }
 
@@ -25,10 +25,10 @@ pub(crate) trait TalkTables: Sync {
     type Copies: Send;
 
     /// The talk as it is now.
-    async fn talk(&self) -> Result<Room, TalkError>;
+    async fn talk(&self) -> Result<Talk, TalkError>;
 
     /// The line, deleted or not.
-    async fn line(&self, id: MessageId) -> PortResult<Option<RoomLine>>;
+    async fn line(&self, id: MessageId) -> PortResult<Option<TalkLine>>;
 
     /// The first lines that a seat heard after an order, oldest first.
     async fn heard_after(
@@ -36,7 +36,7 @@ pub(crate) trait TalkTables: Sync {
         seat: SeatNumber,
         order: u32,
         limit: u32,
-    ) -> PortResult<Vec<RoomLine>>;
+    ) -> PortResult<Vec<TalkLine>>;
 
     /// The last lines that a seat heard before an order, oldest first.
     async fn heard_before(
@@ -44,21 +44,21 @@ pub(crate) trait TalkTables: Sync {
         seat: SeatNumber,
         order: u32,
         limit: u32,
-    ) -> PortResult<Vec<RoomLine>>;
+    ) -> PortResult<Vec<TalkLine>>;
 
     /// Resolves a name, slug or seat number to a member's seat.
-    fn seat_called(&self, talk: &Room, who: &str) -> Result<SeatNumber, TalkError>;
+    fn seat_called(&self, talk: &Talk, who: &str) -> Result<SeatNumber, TalkError>;
 
     /// Returns true if an answer to this line by a person is pending.
-    async fn is_being_answered(&self, talk: &Room, line: &RoomLine) -> PortResult<bool>;
+    async fn is_being_answered(&self, talk: &Talk, line: &TalkLine) -> PortResult<bool>;
 
     /// Requests an answer to a person's line.
-    async fn answer(&self, line: &RoomLine) -> Result<(), TalkError>;
+    async fn answer(&self, line: &TalkLine) -> Result<(), TalkError>;
 
     /// Asks a character to write its line again ([`ChatTask::Answer`]) or to continue it.
     async fn rewrite(
         &self,
-        line: &RoomLine,
+        line: &TalkLine,
         task: ChatTask,
         instruction: Option<String>,
     ) -> Result<(), TalkError>;
@@ -68,16 +68,16 @@ pub(crate) trait TalkTables: Sync {
     async fn stop(&self) -> Result<(), TalkError>;
 
     /// Edits a line, and removes the deleted words from its copies. Returns the edited line.
-    async fn edit(&self, line: &RoomLine, edit: &LineEdit) -> Result<Option<RoomLine>, TalkError>;
+    async fn edit(&self, line: &TalkLine, edit: &LineEdit) -> Result<Option<TalkLine>, TalkError>;
 
     /// Returns what a branch ending with this line would copy, and its size in bytes.
-    async fn copies(&self, talk: &Room, last: &RoomLine) -> Result<(Self::Copies, u64), TalkError>;
+    async fn copies(&self, talk: &Talk, last: &TalkLine) -> Result<(Self::Copies, u64), TalkError>;
 
     /// Creates the branch. If `last` is the person's line, requests an answer to it there.
     async fn branch(
         &self,
-        talk: &Room,
-        last: &RoomLine,
+        talk: &Talk,
+        last: &TalkLine,
         copies: Self::Copies,
     ) -> Result<Option<ConversationId>, TalkError>;
 }

@@ -2,7 +2,7 @@
 
 use super::connections::ConnectionPermit;
 use super::wait::AnswerWait;
-use parlor_model::talks::room::{NamedRoomLine, SeatNumber};
+use parlor_model::talks::talk::{NamedTalkLine, SeatNumber};
 use parlor_services::talk::connection::TalkUpdate;
 use std::sync::Arc;
 use tokio::sync::mpsc;
@@ -53,11 +53,11 @@ impl Listener {
 
     /// Sends the lines that are new to this connection and that its person heard. `lines` must have no gaps up to
     /// `through`.
-    pub(super) fn send_lines(&mut self, lines: &[Arc<NamedRoomLine>], through: u32) {
+    pub(super) fn send_lines(&mut self, lines: &[Arc<NamedTalkLine>], through: u32) {
         if self.is_withheld {
             return;
         }
-        let is_due = |one: &&Arc<NamedRoomLine>| {
+        let is_due = |one: &&Arc<NamedTalkLine>| {
             one.line.order > self.known_through && one.line.audience.contains(&self.seat)
         };
         let due: Vec<_> = lines.iter().filter(is_due).cloned().collect();

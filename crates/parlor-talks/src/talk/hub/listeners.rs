@@ -2,7 +2,7 @@
 
 use super::listener::{Listener, NewListener};
 use parlor_model::AnswerState;
-use parlor_model::talks::room::{NamedRoomLine, Room, SeatNumber};
+use parlor_model::talks::talk::{NamedTalkLine, SeatNumber, Talk};
 use parlor_services::talk::connection::{TalkSlot, TalkUpdate};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -56,7 +56,7 @@ impl TalkListeners {
 impl TalkListeners {
     /// Sends each connection those of these lines that its person heard and that it doesn't have. `lines` are all that
     /// exist with these `orders`, oldest first; a connection that lacks an earlier one gets none of them.
-    pub(crate) fn tell_lines(&mut self, lines: &[Arc<NamedRoomLine>], orders: RangeInclusive<u32>) {
+    pub(crate) fn tell_lines(&mut self, lines: &[Arc<NamedTalkLine>], orders: RangeInclusive<u32>) {
         for listener in &mut self.0 {
             if orders.contains(&(listener.known_through + 1)) {
                 listener.send_lines(lines, *orders.end());
@@ -131,8 +131,8 @@ impl TalkListeners {
     pub(crate) fn release(
         &mut self,
         slot: TalkSlot,
-        room: Arc<Room>,
-        lines: &[Arc<NamedRoomLine>],
+        room: Arc<Talk>,
+        lines: &[Arc<NamedTalkLine>],
     ) {
         if let Some(listener) = self.find(slot) {
             let through = room.state.lines;

@@ -5,8 +5,8 @@ use super::*;
 use crate::chat::source::{EARLY_MAX, FoundChat};
 use crate::chat::{ChatHub, ChatOptions};
 use chrono::DateTime;
-use parlor_model::talks::room::{
-    NamedRoomLine, Room, RoomLine, SeatNumber, TalkOptions, TalkSetup,
+use parlor_model::talks::talk::{
+    NamedTalkLine, SeatNumber, Talk, TalkLine, TalkOptions, TalkSetup,
 };
 use parlor_model::{
     AnswerState, ConversationStatus, LineChanges, MessageId, Session, SessionLine, Slug,
@@ -53,7 +53,7 @@ fn chat(lines: u32) -> FoundChat {
         options: TalkOptions::default(),
     };
     FoundChat {
-        room: Room::of_chat(&session, "Tony".into(), "Ann".into()),
+        room: Talk::of_chat(&session, "Tony".into(), "Ann".into()),
         session,
         missed: crate::chat::source::MissedChatLines::Read(Vec::new()),
         waits: false,
@@ -112,10 +112,10 @@ fn line(order: u32, role: SpeakerRole) -> SessionPush {
     SessionPush::Line(TALK, said(order, role))
 }
 
-fn heard_by(order: u32, audience: &[SeatNumber]) -> Arc<NamedRoomLine> {
-    let line = RoomLine {
+fn heard_by(order: u32, audience: &[SeatNumber]) -> Arc<NamedTalkLine> {
+    let line = TalkLine {
         audience: audience.to_vec(),
-        ..RoomLine::of_chat(said(order, SpeakerRole::User), Uuid::nil())
+        ..TalkLine::of_chat(said(order, SpeakerRole::User), Uuid::nil())
     };
     Arc::new(chat(0).room.named(line))
 }

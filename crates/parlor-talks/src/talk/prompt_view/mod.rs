@@ -10,7 +10,7 @@ use super::room_turn::filter_of;
 use crate::talk::parts::TalkParts;
 use parlor_engine::rooms::RoomRules;
 use parlor_memory::turn::{TalkHistory, TurnContext, character_at, chat_for_prompts, chat_model};
-use parlor_model::talks::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine};
 use parlor_model::{ChatTask, LineCare, SpeakerRole};
 use parlor_runtime::WorldRuntime;
 use parlor_services::talk::error::TalkError;
@@ -35,9 +35,9 @@ pub(crate) struct PromptViewer<'a> {
 /// An answer, with its talk as the character sees it.
 struct FoundAnswer {
     runtime: Arc<WorldRuntime>,
-    room: Room,
+    room: Talk,
     me: Arc<Character>,
-    line: RoomLine,
+    line: TalkLine,
 }
 
 impl PromptViewer<'_> {
@@ -132,7 +132,7 @@ impl PromptViewer<'_> {
             let me = me.ok_or(TalkError::CharacterLeft)?;
             return Ok(FoundAnswer {
                 room: chat_for_prompts(&chat, &me, self.person.name.as_deref()),
-                line: RoomLine::of_chat(line, account),
+                line: TalkLine::of_chat(line, account),
                 runtime,
                 me,
             });
@@ -160,7 +160,7 @@ impl PromptViewer<'_> {
     }
 
     /// The person's seat, if the line is an answer to them. Any other prompt is made of somebody else's memories.
-    fn seat_if_answered(&self, room: &Room, line: &RoomLine) -> Result<SeatNumber, TalkError> {
+    fn seat_if_answered(&self, room: &Talk, line: &TalkLine) -> Result<SeatNumber, TalkError> {
         let account = self.person.account;
         let seat = room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
         if line.changes.deleted || !line.audience.contains(&seat) {
@@ -192,7 +192,7 @@ impl PromptViewer<'_> {
             let lines = store
                 .session_lines(room.id, span.after, span.lines())
                 .await?;
-            let of_chat = |line| RoomLine::of_chat(line, room.owner);
+            let of_chat = |line| TalkLine::of_chat(line, room.owner);
             lines.into_iter().map(of_chat).collect()
         } else {
             store.heard_lines(&filter_of(context, span)).await?
@@ -221,7 +221,7 @@ impl PromptViewer<'_> {
 }
 
 /// The turn that would write another version of an answer to the person in `seat`.
-fn turn_of(line: &RoomLine, seat: SeatNumber) -> RoomTurn {
+fn turn_of(line: &TalkLine, seat: SeatNumber) -> RoomTurn {
     RoomTurn {
         id: line.id,
         kind: RoomTurnKind::Answer,
@@ -243,7 +243,7 @@ fn turn_of(line: &RoomLine, seat: SeatNumber) -> RoomTurn {
     }
 }
 
-fn explanation(line: &RoomLine) -> String {
+fn explanation(line: &TalkLine) -> String {
     if line.changes.first_said_at.is_some() {
         "This line was imported. What you see is the prompt that another answer in its place would get now.".to_owned()
     } else if line.fallback {

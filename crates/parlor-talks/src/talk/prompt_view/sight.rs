@@ -1,13 +1,13 @@
 //! Decides which parts of a prompt a person may read. A part is shown only if they are known to be allowed all of it.
 
-use parlor_model::talks::room::{Room, SeatNumber};
+use parlor_model::talks::talk::{SeatNumber, Talk};
 use parlor_world::Prompt;
 use parlor_world::prompt::PromptPartKind;
 use uuid::Uuid;
 
 /// One person's standing towards the prompt of an answer to them.
 pub(super) struct PromptSight<'a> {
-    pub(super) room: &'a Room,
+    pub(super) room: &'a Talk,
     pub(super) prompt: &'a Prompt,
     pub(super) account: Uuid,
     pub(super) seat: SeatNumber,

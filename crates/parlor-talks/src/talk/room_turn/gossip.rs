@@ -3,13 +3,13 @@
 use super::TurnWriter;
 use parlor_engine::rooms::GOSSIP_LINES_MAX;
 use parlor_model::AccountId;
-use parlor_model::talks::room::{Room, RoomTurn, RoomTurnKind};
+use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, Talk};
 use parlor_ports::PortResult;
 
 impl TurnWriter<'_> {
     /// True for a turn of gossip whose person wants nothing passed on, or that comes from a painful line, at first or
     /// second hand. It asks the store, because either can change in any process while the turn waits.
-    pub(super) async fn is_withheld(&self, room: &Room, turn: &RoomTurn) -> PortResult<bool> {
+    pub(super) async fn is_withheld(&self, room: &Talk, turn: &RoomTurn) -> PortResult<bool> {
         if turn.kind != RoomTurnKind::Gossip {
             return Ok(false);
         }

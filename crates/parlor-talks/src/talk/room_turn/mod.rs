@@ -7,7 +7,7 @@ pub(super) use self::prompt::filter_of;
 
 use super::answer::Answerer;
 use crate::talk::parts::TalkParts;
-use parlor_model::talks::room::{Room, RoomTurn};
+use parlor_model::talks::talk::{RoomTurn, Talk};
 use parlor_ports::PortResult;
 use parlor_ports::store::TalkStore;
 use parlor_services::completion::CompletionError;
@@ -35,7 +35,7 @@ impl TurnWriter<'_> {
     /// Makes one attempt, and tells of its progress. The model's call ends as soon as `unwanted` does.
     pub(crate) async fn write<Telling: Future<Output = ()>>(
         &self,
-        room: &Room,
+        room: &Talk,
         turn: &RoomTurn,
         tell: impl Fn(TurnNews) -> Telling,
         unwanted: impl Future<Output = ()>,

@@ -7,7 +7,7 @@ use parlor_crisis::Tact;
 use parlor_engine::rooms::{Hearers, Meanwhile, RoomRules};
 use parlor_memory::Forgetting;
 use parlor_memory::turn::{TurnContext, character_at, chat_model};
-use parlor_model::talks::room::{Privacy, Room, RoomLine, RoomTurn, RoomTurnKind};
+use parlor_model::talks::talk::{Privacy, RoomTurn, RoomTurnKind, Talk, TalkLine};
 use parlor_model::{ChatTask, Dice, Name};
 use parlor_ports::PortResult;
 use parlor_ports::memories::HeardLineFilter;
@@ -20,7 +20,7 @@ impl TurnWriter<'_> {
     /// needs is gone, the next turn covers it, or it would add nothing to a line that a script has not understood.
     pub(super) async fn prepare(
         &self,
-        room: &Room,
+        room: &Talk,
         turn: &RoomTurn,
     ) -> PortResult<Option<(PreparedAnswer, Privacy)>> {
         let room = &*RoomRules::for_prompts(room);
@@ -98,7 +98,7 @@ impl TurnWriter<'_> {
         &self,
         runtime: Arc<WorldRuntime>,
         context: &TurnContext<'_>,
-        heard: RoomLine,
+        heard: TalkLine,
     ) -> PortResult<Option<(PreparedAnswer, Privacy)>> {
         let TurnContext { room, turn, .. } = context;
         let people = heard.account.into_iter().collect();
@@ -145,7 +145,7 @@ pub(in crate::talk) fn filter_of(context: &TurnContext<'_>, span: HistorySpan) -
 
 fn turn_context<'a>(
     runtime: &WorldRuntime,
-    room: &'a Room,
+    room: &'a Talk,
     turn: &'a RoomTurn,
 ) -> Option<TurnContext<'a>> {
     let speaker = room.member(turn.speaker)?;

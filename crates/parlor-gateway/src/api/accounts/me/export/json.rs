@@ -5,7 +5,7 @@ use crate::api::accounts::json::{Account, Coins, Grant};
 use crate::api::chat::characters;
 use crate::api::chat::check_ins::CheckInShape;
 use crate::api::chat::memories::MemoryShape;
-use crate::api::companions::json::{Mood, Notification, Talk};
+use crate::api::companions::json::{CompanionTalk, Mood, Notification};
 use crate::api::talk::options::ExportedSession;
 use crate::api::talk::shapes::ExportedRoom;
 use crate::described::ToSchema;
@@ -50,7 +50,7 @@ pub(crate) struct PersonExport {
     /// Their notifications, the newest first.
     notifications: Vec<Notification>,
     /// What their companions said among themselves, the newest first in each world.
-    conversations: Vec<Talk>,
+    conversations: Vec<CompanionTalk>,
     /// The characters that they made, in all worlds.
     characters: Vec<ExportedCharacter>,
     /// Who they are in their talks.

@@ -8,7 +8,7 @@ use crate::api::accounts::json::{Account, Coins, Grant};
 use crate::api::chat::check_ins::CheckInShape;
 use crate::api::chat::memories::MemoryShape;
 use crate::api::chat::notebook::EntryShape;
-use crate::api::companions::json::{Notification, Talk};
+use crate::api::companions::json::{CompanionTalk, Notification};
 use crate::api::talk::options::ExportedSession;
 use crate::api::talk::shapes::ExportedRoom;
 use crate::person_usage::PersonDayUsage;
@@ -96,7 +96,7 @@ impl ExportWriter {
         for home in &homes {
             let conversations =
                 |after| store.owned_conversations(&home.world, owner, after, CONVERSATIONS_AT_ONCE);
-            self.pages(conversations, Talk::of).await?;
+            self.pages(conversations, CompanionTalk::of).await?;
         }
 
         self.begin("characters");

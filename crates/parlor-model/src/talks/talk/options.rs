@@ -1,10 +1,10 @@
 //! How a room follows its owner's choices.
 
-use super::{CHARACTER_SEAT, Privacy, Room, RoomLine, RoomMember, SeatNumber};
+use super::{CHARACTER_SEAT, Privacy, SeatNumber, Talk, TalkLine, TalkMember};
 use crate::talks::talk_options::{TalkChange, TalkOptions};
 use uuid::Uuid;
 
-impl Room {
+impl Talk {
     /// The options of a branch that this person makes. The note and the story are the owner's alone.
     pub fn options_for(&self, account: Uuid) -> TalkOptions {
         let mut options = self.state.options.clone();
@@ -27,7 +27,7 @@ impl Room {
 
         // The note is meant for the characters, except that a chat's note is as private as the chat's lines.
         let is_from_chat = state.confided_through > 0 && state.note_audience.is_empty();
-        let may_hear = |member: &RoomMember| {
+        let may_hear = |member: &TalkMember| {
             let is_meant = match member.account {
                 Some(account) => account == self.owner,
                 None => !is_from_chat || member.seat == CHARACTER_SEAT,
@@ -43,7 +43,7 @@ impl Room {
     }
 
     /// True if the owner has shared this answer with those who missed it.
-    pub fn has_shared(&self, answer: &RoomLine) -> bool {
+    pub fn has_shared(&self, answer: &TalkLine) -> bool {
         Some(answer.order) <= self.state.answers_shared_through
             && !answer.whisper
             && self
@@ -55,7 +55,7 @@ impl Room {
     pub fn apply(&mut self, change: &TalkChange) {
         let title = change.title.as_ref();
         if let Some(title) = title.filter(|title| **title != self.state.title) {
-            let has_left = |member: &&RoomMember| member.is_person() && !member.has_seat();
+            let has_left = |member: &&TalkMember| member.is_person() && !member.has_seat();
             let former = self.members.iter().filter(has_left);
             self.state.missed_title = former.map(|member| member.seat).collect();
             self.state.titled_by = self.person(self.owner).map(|owner| owner.seat);

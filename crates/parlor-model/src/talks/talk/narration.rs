@@ -1,6 +1,6 @@
 //! Narration: lines that nobody says, which describe something that happens in a talk.
 
-use super::{Privacy, RoomLine, SeatNumber};
+use super::{Privacy, SeatNumber, TalkLine};
 use crate::talks::session::line_plot::{LinePlot, PlotMark};
 use crate::{LineChanges, MessageId, SessionLine, SpeakerRole};
 use chrono::{DateTime, Utc};
@@ -9,7 +9,7 @@ use chrono::{DateTime, Utc};
 pub const NARRATOR_SEAT: SeatNumber = 0;
 pub const NARRATOR: &str = "Narrator";
 
-impl RoomLine {
+impl TalkLine {
     /// A line of narration. The talk assigns its order and audience later.
     pub fn narration(id: MessageId, text: String, at: DateTime<Utc>) -> Self {
         Self {

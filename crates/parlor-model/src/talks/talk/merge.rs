@@ -1,6 +1,6 @@
 //! Merges one person's two seats in a room, when a guest signs in to an account that is also a member.
 
-use super::{MemberStanding, Room, RoomLine, SeatNumber};
+use super::{MemberStanding, SeatNumber, Talk, TalkLine};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -12,7 +12,7 @@ pub struct SeatMerge {
     into: SeatNumber,
 }
 
-impl Room {
+impl Talk {
     /// Merges a guest into an account, if both are members. The caller then applies the result to the lines that the
     /// guest heard. A removed account does not regain its seat this way, unless it now owns the room.
     pub fn merge_guest(&mut self, guest: Uuid, account: Uuid) -> Option<SeatMerge> {
@@ -51,7 +51,7 @@ impl Room {
 
 impl SeatMerge {
     /// Replaces the guest's seat with the account's throughout a line.
-    pub fn apply(self, line: &mut RoomLine) {
+    pub fn apply(self, line: &mut TalkLine) {
         line.seat = self.seat(line.seat);
         self.list(&mut line.to);
         self.list(&mut line.audience);

@@ -1,8 +1,8 @@
 //! A chat is a talk with two seats, both of which hear every line. The chat tables don't store the seats.
 
 use super::{
-    MemberStanding, NARRATOR_SEAT, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState,
-    SeatNumber, SeatPersona, TalkKind, TalkOptions,
+    MemberStanding, NARRATOR_SEAT, Privacy, RoomCharacter, SeatNumber, SeatPersona, Talk, TalkKind,
+    TalkLine, TalkMember, TalkOptions, TalkState,
 };
 use crate::conversations::conversation::SpeakerRole;
 use crate::talks::earlier_personas::EarlierPersonas;
@@ -15,7 +15,7 @@ use uuid::Uuid;
 pub const CHARACTER_SEAT: SeatNumber = 1;
 pub const PERSON_SEAT: SeatNumber = 2;
 
-impl Room {
+impl Talk {
     pub fn is_chat(&self) -> bool {
         self.kind == TalkKind::Chat
     }
@@ -26,13 +26,13 @@ impl Room {
     }
 
     /// True for a line from the time when this room was a chat.
-    pub fn is_from_chat(&self, line: &RoomLine) -> bool {
+    pub fn is_from_chat(&self, line: &TalkLine) -> bool {
         line.order <= self.state.confided_through || self.state.confided_answer == Some(line.id)
     }
 
     /// Represents a chat as a room with two seats. It has no revision, and nobody is connected to it.
     pub fn of_chat(session: &Session, character: Name, person: Name) -> Self {
-        let member = |seat, name| RoomMember {
+        let member = |seat, name| TalkMember {
             seat,
             name,
             account: None,
@@ -44,14 +44,14 @@ impl Room {
             earlier_personas: EarlierPersonas::default(),
         };
 
-        let character = RoomMember {
+        let character = TalkMember {
             character: Some(RoomCharacter {
                 slug: session.character.clone(),
                 companion: None,
             }),
             ..member(CHARACTER_SEAT, character)
         };
-        let person = RoomMember {
+        let person = TalkMember {
             account: Some(session.owner),
             earlier_personas: session.options.earlier_personas.clone(),
             ..member(PERSON_SEAT, person)
@@ -69,7 +69,7 @@ impl Room {
             revision: 0,
             created_at: session.created_at,
             updated_at: session.updated_at,
-            state: RoomState {
+            state: TalkState {
                 title: session.title.clone().unwrap_or_default(),
                 branched_from: session.branched_from.clone(),
                 options: TalkOptions {
@@ -80,14 +80,14 @@ impl Room {
                 personas: persona.map(|persona| (PERSON_SEAT, persona)).collect(),
                 lines: session.lines,
                 seats: PERSON_SEAT,
-                ..RoomState::default()
+                ..TalkState::default()
             },
             members: vec![character, person],
         }
     }
 }
 
-impl RoomLine {
+impl TalkLine {
     /// Converts a line from a chat that belongs to `owner`.
     pub fn of_chat(line: SessionLine, owner: Uuid) -> Self {
         let (seat, to) = match line.role {
@@ -115,9 +115,9 @@ impl RoomLine {
     }
 }
 
-impl From<RoomLine> for SessionLine {
+impl From<TalkLine> for SessionLine {
     /// Keeps the parts of a line that the chat tables store.
-    fn from(line: RoomLine) -> Self {
+    fn from(line: TalkLine) -> Self {
         Self {
             id: line.id,
             order: line.order,

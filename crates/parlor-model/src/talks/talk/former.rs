@@ -3,18 +3,18 @@
 //! They can't read anything that happened without them. When a line changes, they are removed from its audience, and
 //! when a member is renamed, they still see the old name.
 
-use super::{MemberStanding, Room, RoomLine, RoomMember, SeatNumber};
+use super::{MemberStanding, SeatNumber, Talk, TalkLine, TalkMember};
 use crate::conversations::conversation::SpeakerRole;
 use crate::talks::session::title_of;
 use crate::text::name::Name;
 use uuid::Uuid;
 
-impl Room {
+impl Talk {
     /// The digest of the invitation that currently grants a seat. An invitation that a removed person knows is no
     /// longer valid.
     pub fn invitation(&self) -> Option<&str> {
         let is_removed =
-            |member: &RoomMember| member.is_person() && member.standing == MemberStanding::Removed;
+            |member: &TalkMember| member.is_person() && member.standing == MemberStanding::Removed;
         let is_ended = self.members.iter().any(is_removed);
         self.state.invitation.as_deref().filter(|_| !is_ended)
     }
@@ -54,7 +54,7 @@ impl Room {
     /// The room with the names that this person knows. If their departure was not recorded, there is no telling which
     /// names are newer, so other people are left out. A title that was given after they left is empty.
     #[must_use]
-    pub fn as_known_to(&self, reader: &RoomMember) -> Self {
+    pub fn as_known_to(&self, reader: &TalkMember) -> Self {
         let mut known = self.clone();
         if reader.has_seat() {
             return known;
@@ -79,7 +79,7 @@ impl Room {
 
     /// True if this person said or heard the line in its current form. Never true for somebody who is only named in a
     /// branch.
-    pub fn is_known_to(&self, reader: &RoomMember, line: &RoomLine) -> bool {
+    pub fn is_known_to(&self, reader: &TalkMember, line: &TalkLine) -> bool {
         let is_own = line.role == SpeakerRole::User && line.account == reader.account;
         let is_heard = line.audience.contains(&reader.seat);
         if reader.has_seat() || reader.had_seat {

@@ -1,14 +1,14 @@
 //! Who learns a persona. Its name is its person's name at the table. Its description is like a line that they say
 //! aloud before each answer that they hear.
 
-use super::{CHARACTER_SEAT, Privacy, Room, SeatNumber, SeatPersona};
+use super::{CHARACTER_SEAT, Privacy, SeatNumber, SeatPersona, Talk};
 use crate::talks::earlier_personas::EarlierPersona;
 use crate::text::likeness::look_alike;
 use crate::text::name::Name;
 use chrono::{DateTime, TimeDelta, Utc};
 use uuid::Uuid;
 
-impl Room {
+impl Talk {
     /// The id of the persona that this person has chosen here.
     pub fn persona_of(&self, account: Uuid) -> Option<Uuid> {
         self.persona_in(self.person(account)?.seat)

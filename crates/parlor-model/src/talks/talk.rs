@@ -1,6 +1,6 @@
 //! A room: several people and several characters in one conversation, where each line has its own audience.
 //!
-//! Lines and turns refer to members by seat. Only [`RoomMember`] maps a seat to a member, so a person's name is
+//! Lines and turns refer to members by seat. Only [`TalkMember`] maps a seat to a member, so a person's name is
 //! deleted with their account.
 
 mod chat;
@@ -39,7 +39,7 @@ pub enum TalkKind {
 }
 
 #[derive(Debug, Clone, PartialEq)]
-pub struct Room {
+pub struct Talk {
     pub id: ConversationId,
     pub kind: TalkKind,
     pub world: Slug,
@@ -50,19 +50,19 @@ pub struct Room {
     pub created_at: DateTime<Utc>,
     /// When something was last said.
     pub updated_at: DateTime<Utc>,
-    pub state: RoomState,
+    pub state: TalkState,
     /// All current and former members, by seat.
-    pub members: Vec<RoomMember>,
+    pub members: Vec<TalkMember>,
 }
 
 /// The part of a room that is stored as one document.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct RoomState {
+pub struct TalkState {
     /// The title shown in lists.
     #[serde(deserialize_with = "stored_title")]
     pub title: String,
-    /// See [`Room::title_giver`].
+    /// See [`Talk::title_giver`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub titled_by: Option<SeatNumber>,
     /// The people who had left when the title was given, and must not learn it.
@@ -82,7 +82,7 @@ pub struct RoomState {
     /// The lines up to this order were said while the room was still a chat. They are left out of prompts while anybody
     /// else is listening.
     pub confided_through: u32,
-    /// True if it began as a chat, or branched off from a room that did. See [`Room::began_as_chat`].
+    /// True if it began as a chat, or branched off from a room that did. See [`Talk::began_as_chat`].
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub was_chat: bool,
     /// The answer that was still pending when the chat became a room. It is confided too, whatever its order.
@@ -100,7 +100,7 @@ pub struct RoomState {
     pub topic: Option<String>,
     /// True if a person joined characters who were already talking, so what people say is passed on.
     pub joined_in: bool,
-    /// Digest of the latest invitation code; [`Room::invitation`] says whether it grants a seat.
+    /// Digest of the latest invitation code; [`Talk::invitation`] says whether it grants a seat.
     pub invitation: Option<String>,
     /// The order of the latest line.
     pub lines: u32,
@@ -170,7 +170,7 @@ pub struct RoomCharacter {
 
 /// A person or a character in a room.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RoomMember {
+pub struct TalkMember {
     pub seat: SeatNumber,
     /// Their name, which does not look like any other in the room ([`crate::text::likeness`]).
     pub name: Name,
@@ -280,7 +280,7 @@ pub enum RoomTurnKind {
 
 /// One line said in a room, or passed on from it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RoomLine {
+pub struct TalkLine {
     pub id: MessageId,
     /// 1..n over all lines of the room; most members know only some.
     pub order: u32,
@@ -310,7 +310,7 @@ pub struct RoomLine {
     pub drawn_from: Privacy,
 }
 
-impl RoomLine {
+impl TalkLine {
     /// The time that people and characters are told. It differs from `at` for an imported line.
     pub fn said_at(&self) -> DateTime<Utc> {
         self.changes.first_said_at.unwrap_or(self.at)
@@ -364,8 +364,8 @@ impl RoomLine {
 
 /// A line with its seats resolved to names.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NamedRoomLine {
-    pub line: RoomLine,
+pub struct NamedTalkLine {
+    pub line: TalkLine,
     /// Who said it.
     pub from: Name,
     /// Who is addressed.
@@ -374,7 +374,7 @@ pub struct NamedRoomLine {
     pub audience: Vec<Name>,
 }
 
-impl RoomMember {
+impl TalkMember {
     /// True for a member who may come to the table.
     pub fn has_seat(&self) -> bool {
         matches!(self.standing, MemberStanding::Seated | MemberStanding::Away)
@@ -390,7 +390,7 @@ impl RoomMember {
     }
 }
 
-impl Room {
+impl Talk {
     pub fn lineage(&self) -> TalkLineage {
         TalkLineage {
             id: self.id,
@@ -400,16 +400,16 @@ impl Room {
     }
 
     /// The member in this seat; `None` once a person's account is deleted.
-    pub fn member(&self, seat: SeatNumber) -> Option<&RoomMember> {
+    pub fn member(&self, seat: SeatNumber) -> Option<&TalkMember> {
         self.members.iter().find(|member| member.seat == seat)
     }
 
-    pub fn member_mut(&mut self, seat: SeatNumber) -> Option<&mut RoomMember> {
+    pub fn member_mut(&mut self, seat: SeatNumber) -> Option<&mut TalkMember> {
         self.members.iter_mut().find(|member| member.seat == seat)
     }
 
     /// This person, whether or not they still have a seat.
-    pub fn person(&self, account: Uuid) -> Option<&RoomMember> {
+    pub fn person(&self, account: Uuid) -> Option<&TalkMember> {
         let mut members = self.members.iter();
         members.find(|member| member.account == Some(account))
     }
@@ -428,18 +428,18 @@ impl Room {
     }
 
     /// This character, whether or not they have a seat.
-    pub fn character(&self, character: &RoomCharacter) -> Option<&RoomMember> {
+    pub fn character(&self, character: &RoomCharacter) -> Option<&TalkMember> {
         let mut members = self.members.iter();
         members.find(|member| member.character.as_ref() == Some(character))
     }
 
     /// Everybody who has a seat.
-    pub fn seated(&self) -> impl Iterator<Item = &RoomMember> {
+    pub fn seated(&self) -> impl Iterator<Item = &TalkMember> {
         self.members.iter().filter(|member| member.has_seat())
     }
 
     /// Everybody who is at the table.
-    pub fn present(&self) -> impl Iterator<Item = &RoomMember> {
+    pub fn present(&self) -> impl Iterator<Item = &TalkMember> {
         self.members.iter().filter(|member| member.is_present())
     }
 
@@ -466,8 +466,8 @@ impl Room {
     }
 
     /// Resolves a line's seats to names.
-    pub fn named(&self, line: RoomLine) -> NamedRoomLine {
-        NamedRoomLine {
+    pub fn named(&self, line: TalkLine) -> NamedTalkLine {
+        NamedTalkLine {
             from: self.name_at(line.seat, line.at),
             to: line
                 .to
