@@ -5,6 +5,7 @@ use crate::api::chat::elsewhere;
 use crate::api::chat::endpoint::{self, ChatEndpoint};
 use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
+use crate::api::talk::door::RouteFamily;
 use crate::api::{rooms, routes, v1};
 use crate::auth::{AuthService, last_use};
 use crate::document::document;
@@ -206,9 +207,8 @@ fn talk_routes(app: &AppState) -> Router {
         text_bytes_max: app.limits.text_bytes_max,
         shutdown: app.shutdown.clone(),
     };
-    let of_rooms = recorded(routes::room_talk().with_state(app.clone()), &app.auth);
-    let router = recorded(routes::chat_talk().with_state(endpoint.clone()), &app.auth)
-        .merge(of_rooms)
+    let of_sessions = recorded(routes::chat_talk().with_state(endpoint.clone()), &app.auth);
+    let of_rooms = recorded(routes::room_talk().with_state(app.clone()), &app.auth)
         .merge(rooms::connection::router(endpoint.clone()));
 
     let has_chats = app.chat_endpoint
@@ -220,14 +220,27 @@ fn talk_routes(app: &AppState) -> Router {
             .iter()
             .any(|world| has_talks(world));
     if has_chats {
-        return router.merge(endpoint::router(endpoint));
+        return of_sessions
+            .merge(of_rooms)
+            .merge(endpoint::router(endpoint));
     }
 
-    let router = router.route_layer(from_fn_with_state(app.clone(), elsewhere::divert_chats));
+    let router = diverting_chats(of_sessions, app, RouteFamily::Sessions).merge(diverting_chats(
+        of_rooms,
+        app,
+        RouteFamily::Rooms,
+    ));
     match app.upstreams.chat.clone() {
         Some(proxy) => router.merge(proxy.router(app.limits)),
         None => router,
     }
+}
+
+fn diverting_chats(routes: Router, app: &AppState, family: RouteFamily) -> Router {
+    routes.route_layer(from_fn_with_state(
+        (app.clone(), family),
+        elsewhere::divert_chats,
+    ))
 }
 
 /// The routes of the role `chat-ws`, over WebSocket and HTTP.

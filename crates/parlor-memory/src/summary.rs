@@ -151,7 +151,7 @@ impl Summaries {
 
         // If the talk was deleted before the memory was read, the memory's revision doesn't reveal that its lines are gone.
         let store = &self.store;
-        if store.session(due.talk).await?.is_none() && store.room(due.talk).await?.is_none() {
+        if store.talk(due.talk, None).await?.is_none() {
             return Ok(());
         }
 

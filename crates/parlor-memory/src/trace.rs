@@ -7,7 +7,7 @@ use super::summary::{DueSummary, Summaries};
 use crate::parts::MemoryParts;
 use crate::past_cache::UnembeddedLines;
 use crate::turn::{TalkHistory, TurnContext};
-use parlor_model::{ConversationId, MessageId, TalkKind};
+use parlor_model::{ConversationId, MessageId};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::AnswerRecall;
 use parlor_ports::past_lines::LineRange;
@@ -46,11 +46,7 @@ impl AnswerTrace {
         let room = context.room;
         let to_embed = embeds.then(|| UnembeddedLines {
             world: room.world.clone(),
-            kind: if room.is_chat() {
-                TalkKind::Chat
-            } else {
-                TalkKind::Room
-            },
+            kind: room.kind,
             range: LineRange {
                 talk: room.id,
                 after: history.before.saturating_sub(UNANSWERED_LINES_MAX),

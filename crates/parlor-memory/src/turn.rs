@@ -5,7 +5,7 @@ use parlor_model::talks::plot::Playthrough;
 use parlor_model::talks::talk::{RoomTurn, SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_model::text::likeness::look_alike;
 use parlor_model::text::nameless::NAMELESS;
-use parlor_model::{LineCare, MessageId, Name, Session};
+use parlor_model::{LineCare, MessageId, Name};
 use parlor_ports::memories::Acquaintance;
 use parlor_runtime::WorldRuntime;
 use parlor_services::dialect::ChatModel;
@@ -105,11 +105,17 @@ impl TurnContext<'_> {
 }
 
 /// A chat as its character sees it. `own_name` is the name of the owner's account.
-pub fn chat_for_prompts(session: &Session, me: &Character, own_name: Option<&str>) -> Talk {
-    // A person with the character's own name would be mistaken for it.
-    let person = session.person_name(own_name);
-    let person = person.filter(|name| !look_alike(name, &me.name));
-    Talk::of_chat(session, me.name.clone(), person.unwrap_or(NAMELESS).into())
+pub fn chat_for_prompts(mut chat: Talk, me: &Character, own_name: Option<&str>) -> Talk {
+    chat.name_owner(own_name);
+    for member in &mut chat.members {
+        if !member.is_person() {
+            member.name = me.name.clone();
+        } else if look_alike(&member.name, &me.name) {
+            // A person with the character's own name would be mistaken for it.
+            member.name = NAMELESS.into();
+        }
+    }
+    chat
 }
 
 /// The character in a seat, under the name that they have there.

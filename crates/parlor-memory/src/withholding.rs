@@ -11,7 +11,6 @@ use crate::past_cache::off_thread;
 use crate::reach::people_in;
 use crate::search::{ROOMS_MAX, all_sources};
 use parlor_model::talks::talk::{Talk, TalkLine};
-use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::NotebookMark;
@@ -82,7 +81,7 @@ pub async fn withhold(
     // A line and its copies share one mark.
     let mut by_key = HashMap::new();
     for (talk, answers) in by_talk {
-        let talk = find_talk(store, talk).await?;
+        let talk = store.talk(talk, None).await?;
         let mark_of = if is_of_talk || is_own_fiction && talk.as_ref().is_some_and(is_solo_story) {
             NotebookMark::withholding_from_recall
         } else {
@@ -113,17 +112,12 @@ async fn has_talked_elsewhere_since(
     of: &Acquaintance,
     talk: &Talk,
 ) -> PortResult<bool> {
-    let kind = if talk.is_chat() {
-        TalkKind::Chat
-    } else {
-        TalkKind::Room
-    };
     let first = LineRange {
         talk: talk.id,
         after: 0,
         through: 1,
     };
-    let Some((_, first)) = store.past_lines(kind, &[first]).await?.pop() else {
+    let Some((_, first)) = store.past_lines(talk.kind, &[first]).await?.pop() else {
         return Ok(talk.state.lines > 0);
     };
 
@@ -212,15 +206,4 @@ async fn names_and_personas(
         }
     }
     Ok(texts)
-}
-
-/// A chat's members are given no names.
-async fn find_talk(
-    store: &dyn PersonMemoryStore,
-    talk: ConversationId,
-) -> PortResult<Option<Talk>> {
-    match store.session(talk).await? {
-        Some(chat) => Ok(Some(Talk::of_chat(&chat, "".into(), "".into()))),
-        None => store.room(talk).await,
-    }
 }

@@ -4,8 +4,8 @@ use super::branches::RelatedTalks;
 use super::forgetting::Forgetting;
 use super::search::MemorySearch;
 use chrono::{DateTime, Utc};
-use parlor_model::talks::talk::TalkLine;
-use parlor_model::{ConversationId, LineChanges, LineKey, SessionLine, SpeakerRole};
+use parlor_model::talks::talk::{CHARACTER_SEAT, PERSON_SEAT, Privacy, TalkLine};
+use parlor_model::{ConversationId, LineChanges, LineKey, SpeakerRole};
 use parlor_ports::memories::PersonMemory;
 use parlor_ranking::LineIndex;
 use uuid::Uuid;
@@ -53,15 +53,21 @@ pub(crate) fn written_index(
 }
 
 fn as_line(person: Uuid, key: LineKey, at: DateTime<Utc>, text: &str) -> TalkLine {
-    let line = SessionLine {
+    TalkLine {
         id: key.id_at(at),
         order: 1,
+        seat: PERSON_SEAT,
         role: SpeakerRole::User,
         text: text.to_owned(),
+        to: vec![CHARACTER_SEAT],
+        audience: vec![CHARACTER_SEAT, PERSON_SEAT],
+        whisper: false,
         fallback: false,
+        passes_on: None,
+        account: Some(person),
         at,
         changes: LineChanges::default(),
         care: None,
-    };
-    TalkLine::of_chat(line, person)
+        drawn_from: Privacy::Confided,
+    }
 }

@@ -115,6 +115,14 @@ fn derived(cause: Uuid, part: &str) -> Uuid {
 /// A source of new random ids.
 pub type Ids = Arc<dyn Fn() -> Uuid + Send + Sync>;
 
+impl MessageId {
+    /// The id of the line that answers this one.
+    #[must_use]
+    pub fn answer_id(self) -> Self {
+        Self::derive(self.0, "answer")
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

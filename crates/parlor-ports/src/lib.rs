@@ -58,6 +58,7 @@ pub mod store;
 pub mod store_size;
 pub mod stored_enum;
 pub mod stories;
+pub mod talks;
 pub mod trace;
 pub mod transfer;
 pub mod travel;

@@ -13,7 +13,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::talks::plot::{Playthrough, PlaythroughChange};
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{ConversationId, Slug, TalkKind};
 use serde_json::Value;
 use uuid::Uuid;
 
@@ -99,7 +99,7 @@ pub struct RestoredTalk {
     pub id: ConversationId,
     /// Its id when it was saved.
     pub saved_as: ConversationId,
-    pub is_chat: bool,
+    pub kind: TalkKind,
     pub characters: Vec<Slug>,
 }
 

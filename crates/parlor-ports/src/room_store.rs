@@ -13,13 +13,13 @@ use parlor_model::{ConversationId, MessageId};
 use std::ops::RangeInclusive;
 use uuid::Uuid;
 
-/// How many lines, and about how many bytes, are read at a time when iterating over a room.
+/// How many lines, and about how many bytes, are read at a time when iterating over a talk.
 pub const PIECE_LINES: u32 = 200;
 const PIECE_BYTES: u32 = 512 << 10;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TalkLineFilter {
-    pub room: ConversationId,
+    pub talk: ConversationId,
     /// Only those with this seat in their audience.
     pub heard_by: Option<SeatNumber>,
     /// Only gossip that originates from this person.
@@ -36,10 +36,10 @@ pub struct TalkLineFilter {
 }
 
 impl TalkLineFilter {
-    /// The first lines of a room.
-    pub fn first(room: ConversationId, limit: u32) -> Self {
+    /// The first lines of a talk.
+    pub fn first(talk: ConversationId, limit: u32) -> Self {
         Self {
-            room,
+            talk,
             heard_by: None,
             gossip_about: None,
             after: 0,
@@ -77,11 +77,11 @@ impl TalkLineFilter {
     }
 
     /// The latest lines that somebody heard.
-    pub fn latest_of(room: ConversationId, seat: SeatNumber, limit: u32) -> Self {
+    pub fn latest_of(talk: ConversationId, seat: SeatNumber, limit: u32) -> Self {
         Self {
             heard_by: Some(seat),
             latest: true,
-            ..Self::first(room, limit)
+            ..Self::first(talk, limit)
         }
     }
 }

@@ -123,12 +123,6 @@ pub trait Sessions: Send + Sync {
     /// conditions on those are ignored.
     async fn matching_session_lines(&self, filter: TalkLineFilter) -> PortResult<Vec<SessionLine>>;
 
-    /// Like [`Self::lines_since`], but with only the first 1,000 characters of each text, and without other versions.
-    async fn line_beginnings_since(
-        &self,
-        seen: &[(ConversationId, u32)],
-    ) -> PortResult<Vec<(ConversationId, SessionLine)>>;
-
     async fn session_line(
         &self,
         id: ConversationId,

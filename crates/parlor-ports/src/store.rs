@@ -52,6 +52,7 @@ use crate::session_edits::SessionEdits;
 use crate::sessions::{SessionAppends, Sessions};
 use crate::store_size::{SizeSamples, StoreSize};
 use crate::stories::StoryStore;
+use crate::talks::TalkReader;
 use crate::travel::{TravelReports, TravelStore};
 use crate::usage::UsageStore;
 use crate::value_writes::ValueWrites;
@@ -402,6 +403,7 @@ pub trait Store:
     + IssuerStore
     + PersonExportStore
     + RoomStore
+    + TalkReader
     + Witnesses
     + WorldRecords
     + TalkStore

@@ -73,6 +73,7 @@ macro_rules! shared_ports {
             sessions::Sessions,
             store_size::SizeSamples,
             stories::StoryStore,
+            talks::TalkReader,
             travel::TravelReports,
             usage::UsageStore,
             value_writes::ValueWrites,

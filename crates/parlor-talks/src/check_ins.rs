@@ -10,14 +10,14 @@ use chrono::{DateTime, Utc};
 use parlor_engine::rooms::RoomRules;
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::people::check_in::LATE_MAX;
-use parlor_model::talks::talk::{CHARACTER_SEAT, PERSON_SEAT, SeatNumber, Talk, TalkLine};
-use parlor_model::{AccountId, ConversationStatus, MessageId, Session};
+use parlor_model::talks::talk::{CHARACTER_SEAT, PERSON_SEAT, SeatNumber, Talk};
+use parlor_model::{AccountId, MessageId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::check_ins::KeptCheckIn;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::room_store::TalkLineFilter;
-use parlor_ports::sessions::SessionFilter;
 use parlor_ports::store::TalkStore;
+use parlor_ports::talks::TalkSelection;
 use parlor_services::rooms::ROOMS_LISTED_MAX;
 use parlor_world::World;
 use std::time::Duration;
@@ -26,12 +26,12 @@ use tokio_util::sync::CancellationToken;
 const POLL_EVERY: Duration = Duration::from_secs(2);
 /// Maximum number of a world's check-ins handled per poll.
 const AT_ONCE: u32 = 200;
-/// How many of the latest sessions are considered when choosing one.
-const SESSIONS_MAX: u32 = 50;
+/// How many of the latest chats are considered when choosing one.
+const CHATS_MAX: u32 = 50;
 /// After this many unanswered lines, the character waits for the person.
 const UNANSWERED_MAX: u32 = 4;
-/// How many of a room's latest lines are searched for unanswered ones. Others speak there too.
-const ROOM_LINES_MAX: u32 = 200;
+/// How many of a talk's latest lines are searched for unanswered ones. Others may speak there too.
+const LINES_MAX: u32 = 200;
 
 pub struct CheckInWatch {
     pub chats: ChatParts,
@@ -39,13 +39,10 @@ pub struct CheckInWatch {
 }
 
 /// A talk in which a character could write to a person.
-enum SharedTalk {
-    Chat(Box<Session>),
-    Room {
-        room: Box<Talk>,
-        character: SeatNumber,
-        person: SeatNumber,
-    },
+struct SharedTalk {
+    talk: Talk,
+    character: SeatNumber,
+    person: SeatNumber,
 }
 
 impl CheckInWatch {
@@ -101,53 +98,57 @@ impl CheckInWatch {
 
         let cause = format!("check-in/{}/{}/{}", of.world, of.character, due.due_at);
         let line = MessageId::derive(of.owner, &cause);
-        let talk = match latest_talk(store, of).await? {
-            Some(talk) => talk,
-            None => {
-                let begun = self.chats.begin_for_check_in(world, me, &account, line);
-                SharedTalk::Chat(Box::new(begun.await?))
-            }
+        let shared = match latest_talk(store, of).await? {
+            Some(shared) => shared,
+            None => SharedTalk {
+                talk: self
+                    .chats
+                    .begin_for_check_in(world, me, &account, line)
+                    .await?,
+                character: CHARACTER_SEAT,
+                person: PERSON_SEAT,
+            },
         };
-        if talk.unanswered(store).await? >= UNANSWERED_MAX as usize {
+        if shared.unanswered(store).await? >= UNANSWERED_MAX as usize {
             return Ok(false);
         }
 
+        let talk = shared.talk;
         let reason = &due.allowed.reason;
-        match talk {
-            SharedTalk::Chat(session) => {
-                let asked = self
-                    .chats
-                    .write_first(world, me, &account, session.id, line, reason);
-                asked.await.map(|()| true)
+        match talk.kind {
+            TalkKind::Chat => {
+                self.chats
+                    .write_first(world, me, &account, talk.id, line, reason)
+                    .await?;
+                Ok(true)
             }
-            SharedTalk::Room { room, .. } => {
-                self.rooms.write_first(room.id, of, line, reason).await
-            }
+            TalkKind::Room => self.rooms.write_first(talk.id, of, line, reason).await,
         }
     }
 }
 
 /// The talk that the person is in, or else the one in which they talked last.
 async fn latest_talk(store: &dyn TalkStore, of: &Acquaintance) -> PortResult<Option<SharedTalk>> {
-    let filter = SessionFilter {
-        owner: of.owner,
-        with: Some((of.world.clone(), of.character.clone())),
-    };
-    let chats = store.sessions(&filter, None, SESSIONS_MAX).await?.items;
-    let chats = chats.into_iter().map(Box::new).map(SharedTalk::Chat);
+    let chats = store.talks(of.owner, &of.into(), None, CHATS_MAX).await?;
+    let rooms = store
+        .talks(of.owner, &TalkSelection::Rooms, None, ROOMS_LISTED_MAX)
+        .await?;
 
-    let rooms = store.rooms_of(of.owner, ROOMS_LISTED_MAX).await?;
-    let rooms = rooms.into_iter().filter(|room| room.world == of.world);
-    let rooms = rooms.filter_map(|room| {
-        let (character, person) = RoomRules::seats_for_check_in(&room, &of.character, of.owner)?;
-        Some(SharedTalk::Room {
-            room: Box::new(room),
-            character,
-            person,
+    Ok(chats
+        .items
+        .into_iter()
+        .chain(rooms.items)
+        .filter(|talk| talk.world == of.world)
+        .filter_map(|talk| {
+            let (character, person) =
+                RoomRules::seats_for_check_in(&talk, &of.character, of.owner)?;
+            Some(SharedTalk {
+                talk,
+                character,
+                person,
+            })
         })
-    });
-
-    Ok(chats.chain(rooms).max_by_key(SharedTalk::rank))
+        .max_by_key(SharedTalk::rank))
 }
 
 /// Orders talks by preference: a check-in goes to the talk with the highest rank.
@@ -160,45 +161,23 @@ struct TalkRank {
 
 impl SharedTalk {
     fn rank(&self) -> TalkRank {
-        match self {
-            Self::Chat(session) => TalkRank {
-                is_person_in: session.status == ConversationStatus::Active,
-                has_lines: session.lines > 0,
-                updated_at: session.updated_at,
-            },
-            Self::Room { room, person, .. } => TalkRank {
-                is_person_in: room.present().any(|member| member.seat == *person),
-                has_lines: room.state.lines > 0,
-                updated_at: room.updated_at,
-            },
+        TalkRank {
+            is_person_in: self.talk.is_attended_by(self.person),
+            has_lines: self.talk.state.lines > 0,
+            updated_at: self.talk.updated_at,
         }
     }
 
     /// Counts the lines that the character has said to the person since the person's latest line.
     async fn unanswered(&self, store: &dyn TalkStore) -> PortResult<usize> {
-        match self {
-            Self::Chat(session) => {
-                let after = session.lines.saturating_sub(UNANSWERED_MAX);
-                let lines = store.session_lines(session.id, after, UNANSWERED_MAX);
-                let lines = lines.await?.into_iter();
-                let lines = Vec::from_iter(lines.map(|one| TalkLine::of_chat(one, session.owner)));
-                Ok(unanswered(&lines, CHARACTER_SEAT, PERSON_SEAT))
-            }
-            Self::Room {
-                room,
-                character,
-                person,
-            } => {
-                let latest = TalkLineFilter::latest_of(room.id, *person, ROOM_LINES_MAX);
-                let lines = store.room_lines(latest.in_pieces()).await?;
-                Ok(unanswered(&lines, *character, *person))
-            }
-        }
+        let latest = TalkLineFilter::latest_of(self.talk.id, self.person, LINES_MAX).in_pieces();
+        Ok(store
+            .talk_lines(&self.talk, latest)
+            .await?
+            .iter()
+            .rev()
+            .take_while(|line| line.seat != self.person)
+            .filter(|line| line.seat == self.character && line.to.contains(&self.person))
+            .count())
     }
-}
-
-fn unanswered(lines: &[TalkLine], character: SeatNumber, person: SeatNumber) -> usize {
-    let since = lines.iter().rev().take_while(|line| line.seat != person);
-    let is_to_them = |line: &&TalkLine| line.seat == character && line.to.contains(&person);
-    since.filter(is_to_them).count()
 }

@@ -15,8 +15,8 @@ pub mod talk;
 
 pub use completion::CompletionService;
 pub use service::{
-    AwaitedAnswer, CaseLeads, CastView, ChatPartner, GivenFact, ImportSummaries, ImportedTalk,
-    JoinedChat, LinePage, ListedTalk, OwnedTalk, PersonaWords, PlayerAccusation, RoomCast,
-    SeatRequest, StoredTalk, SubscriptionEvent, TalkExport, TalkExportLines, TalkRef, TalkSeat,
-    TalkSubscription, TalkTopics, TalkTracer, Talks, TracedTalk,
+    AwaitedAnswer, CaseLeads, CastView, ChatPartner, GivenFact, ImportSummaries, LinePage,
+    OwnedTalk, PersonaWords, PlayerAccusation, RoomCast, SeatRequest, SubscriptionEvent,
+    TalkExport, TalkExportLines, TalkRef, TalkSeat, TalkSubscription, TalkTopics, TalkTracer,
+    Talks, TracedTalk,
 };

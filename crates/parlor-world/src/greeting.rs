@@ -5,12 +5,11 @@ use chrono::{DateTime, FixedOffset, Utc};
 use parlor_cards::{MacroAllowance, MacroValues, SharedMacros, with_names};
 use parlor_model::process::dice::Dice;
 use parlor_model::talks::branch::TalkLineage;
-use parlor_model::talks::session::Session;
 use parlor_model::talks::story_date::StoryDate;
-use parlor_model::talks::talk::{SeatNumber, Talk};
+use parlor_model::talks::talk::{CHARACTER_SEAT, SeatNumber, Talk};
 use parlor_model::talks::talk_options::{GREETING_BYTES_MAX, Greeter, TalkOptions};
 use parlor_model::text::name::Name;
-use parlor_model::text::nameless::{NAMELESS, said_to};
+use parlor_model::text::nameless::said_to;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -96,21 +95,6 @@ impl World {
         }
     }
 
-    /// The greeting that `me` says to the owner of a chat, whose account has the name `own_name`. It is not stored as a line.
-    pub fn chat_greeting(
-        &self,
-        chat: &Session,
-        me: &Character,
-        own_name: Option<&str>,
-    ) -> Option<String> {
-        if chat.options.is_imported {
-            return None;
-        }
-        let person = chat.person_name(own_name).unwrap_or(NAMELESS);
-        let moment = GreetingMoment::of(&chat.lineage(), &chat.options, Some(self));
-        greeting_by(&chat.options, me, person.into(), moment)
-    }
-
     /// The first character in a talk, whose greeting opens it. `None` if the person joined in, because they are not
     /// greeted then, and if the talk was imported.
     pub fn greeter_in(&self, room: &Talk) -> Option<(SeatNumber, &Character)> {
@@ -118,6 +102,12 @@ impl World {
         let first = first.filter(|_| !room.state.joined_in && !room.state.options.is_imported)?;
         let character = self.character(&first.character.as_ref()?.slug)?;
         Some((first.seat, character))
+    }
+
+    /// The character among whose greetings the owner of a talk may choose.
+    pub fn chosen_greeter(&self, talk: &Talk) -> Option<&Character> {
+        let slug = talk.first_character().filter(|_| !talk.state.joined_in)?;
+        self.partner(slug, talk.owner).map(Arc::as_ref)
     }
 
     /// The greeting that [`Self::greeter_in`] says to the owner, with the greeter's seat. It is not stored as a line.
@@ -148,15 +138,18 @@ impl World {
     }
 }
 
-/// A chat's greeting while its world is closed, if it has kept one.
-pub fn greeting_without_world(chat: &Session, own_name: Option<&str>) -> Option<String> {
-    let kept = chat.options.kept_greeting.text();
-    let text = kept.filter(|_| !chat.options.is_imported)?;
-    let person = chat.person_name(own_name).unwrap_or(NAMELESS);
-    GreetingMoment::of(&chat.lineage(), &chat.options, None).fill(
+/// A talk's greeting while its world is closed, if it has kept one.
+pub fn greeting_without_world(talk: &Talk) -> Option<String> {
+    let options = &talk.state.options;
+    let text = options
+        .kept_greeting
+        .text()
+        .filter(|_| !options.is_imported)?;
+    let owner = talk.person(talk.owner)?.name.clone();
+    GreetingMoment::of(&talk.lineage(), options, None).fill(
         text,
-        chat.address.to_string(),
-        &[person.into()],
+        talk.name_of(CHARACTER_SEAT).to_string(),
+        &[owner],
     )
 }
 

@@ -5,7 +5,7 @@
 
 use crate::talks::entry_points::{Shape, with_rooms};
 use parlor_blackbox::{Api, Database, Instance, SOON, Scratch, Server, Signed, Socket};
-use parlor_model::{MessageId, SessionLine};
+use parlor_model::MessageId;
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -380,7 +380,7 @@ async fn people_do_not_wait_for_a_bus_that_accepts_nothing() {
     for n in 1..=UNSENT {
         let answer = tokio::time::timeout(SOON, said(&mut socket)).await;
         let answer = answer.unwrap_or_else(|_| panic!("line {n} has no answer"));
-        let id = SessionLine::answer_id(MessageId(Uuid::from_u128(n.into())));
+        let id = MessageId::answer_id(MessageId(Uuid::from_u128(n.into())));
         assert_eq!(
             answer["id"],
             json!(id),

@@ -1,7 +1,7 @@
 //! Brings a room up to date with its world's cast, which may have been edited since the room last changed.
 
 use super::RoomRules;
-use parlor_model::talks::talk::{MemberStanding, Talk, TalkMember};
+use parlor_model::talks::talk::{CHARACTER_SEAT, MemberStanding, Talk, TalkMember};
 use parlor_model::text::likeness::NamesInTalk;
 use parlor_model::{Name, Slug};
 use parlor_world::{Character, World};
@@ -13,6 +13,16 @@ impl RoomRules {
         if !world.hosts(room) {
             return;
         }
+        if let Some(slug) = room.partner() {
+            // A chat has no other seat, so its character is never numbered and never leaves.
+            if let Some(me) = world.partner(slug, room.owner)
+                && let Some(member) = room.member_mut(CHARACTER_SEAT)
+            {
+                member.name = me.name.clone();
+            }
+            return;
+        }
+
         follow_names(room, world);
         // Bots come and go all the time, and a room waits for them.
         if !world.has_bots() {

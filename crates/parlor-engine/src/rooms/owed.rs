@@ -8,7 +8,7 @@ use parlor_model::talks::talk::{
     CHARACTER_SEAT, MemberStanding, PERSON_SEAT, RoomTurn, RoomTurnKind, SeatNumber, Talk,
     TalkLine, TalkMember,
 };
-use parlor_model::{ChatTask, MessageId, SessionLine, Slug, SpeakerRole};
+use parlor_model::{ChatTask, MessageId, Slug, SpeakerRole};
 use uuid::Uuid;
 
 /// A line that a character is to write first.
@@ -97,7 +97,7 @@ impl RoomRules {
         }
         if let Some(line) = unanswered(latest).filter(|line| line.order > stopped_after) {
             let turn = RoomTurn {
-                id: SessionLine::answer_id(line.id),
+                id: line.id.answer_id(),
                 is_owed: true,
                 ..turn_after(line, RoomTurnKind::Answer, CHARACTER_SEAT, host)
             };
@@ -122,7 +122,7 @@ fn unanswered(lines: &[TalkLine]) -> Option<&TalkLine> {
     let (line, later) = rest.split_first()?;
     let is_late_answer = |answer: &TalkLine| {
         let mut earlier = earlier.iter();
-        answer.is_narration() || earlier.any(|asked| SessionLine::answer_id(asked.id) == answer.id)
+        answer.is_narration() || earlier.any(|asked| asked.id.answer_id() == answer.id)
     };
     (!line.changes.deleted && later.iter().all(is_late_answer)).then_some(line)
 }

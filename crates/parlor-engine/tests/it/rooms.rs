@@ -53,6 +53,7 @@ impl Table {
         let mut room = Talk {
             id: ConversationId(Uuid::nil()),
             kind: TalkKind::Room,
+            chat_details: None,
             world: world.name.clone(),
             owner: Uuid::nil(),
             revision: 1,

@@ -85,7 +85,7 @@ impl Purse {
     }
 
     fn follow(&mut self, line: TalkLine) -> TalkLine {
-        let lines = [ValuedLine::in_room(TALK, &line)];
+        let lines = [ValuedLine::of(TALK, &line)];
         self.values = self.values.following(lines, &self.rules).unwrap();
         line
     }
@@ -158,7 +158,7 @@ fn a_version_comes_back_only_while_the_values_meet_the_condition_of_its_action()
     let chosen = first.edited(&LineEdit::Choose(0)).unwrap();
     let refused = purse
         .values
-        .following([ValuedLine::in_room(TALK, &chosen)], &purse.rules);
+        .following([ValuedLine::of(TALK, &chosen)], &purse.rules);
     assert_eq!(
         refused.unwrap_err().to_string(),
         "lit no longer allows the action sell"

@@ -87,10 +87,7 @@ async fn language_in(
 ) -> Option<String> {
     let account = person.account.0;
     let found = app.talks.load(talk.into()).await.ok()?;
-    if found
-        .and_then(|found| found.chat)
-        .is_some_and(|chat| chat.owner != account)
-    {
+    if found.is_some_and(|found| found.person(account).is_none()) {
         return None;
     }
 

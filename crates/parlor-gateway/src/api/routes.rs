@@ -18,7 +18,7 @@ use super::operations::{
 };
 use super::rooms::operations as of_room;
 use super::rooms::{self, members};
-use super::talk::door::TalkDoor;
+use super::talk::door::{RouteFamily, TalkDoor};
 use super::talk::handlers as talk;
 use super::talk::lines::lines;
 use super::talk::prompt::{correct_summary, prompt_behind};
@@ -33,6 +33,7 @@ use crate::auth::AuthService;
 use crate::limits::RequestLimits;
 use crate::openapi::also_at;
 use crate::state::AppState;
+use axum::Extension;
 use axum::extract::FromRef;
 use parlor_accounts::Auth;
 use utoipa::openapi::OpenApi;
@@ -103,10 +104,6 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(sessions::my_sessions))
         .routes(routes!(chat::closed_worlds::closed_worlds))
         .routes(routes!(topics::topics))
-        .routes(served_by(lines, routes!(of_chat::session_messages)))
-        .routes(served_by(talk::change, routes!(of_chat::rename_session)))
-        .routes(served_by(talk::delete, routes!(of_chat::delete_session)))
-        .routes(routes!(sessions::files::export_session))
         .routes(routes!(sessions::files::import_session))
         .routes(routes!(sessions::files::estimate_import))
         .routes(routes!(sessions::admin::sessions_of))
@@ -115,12 +112,6 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(memories::read_memory, memories::correct_memory, memories::delete_memory))
         .routes(routes!(entries::search_entries, entries::add_entry))
         .routes(routes!(entries::change_entry, entries::delete_entry))
-        .routes(served_by(recalled, routes!(of_chat::recalled_in_session)))
-        .routes(served_by(recalled, routes!(of_room::recalled_in_room)))
-        .routes(served_by(prompt_behind, routes!(of_chat::prompt_in_session)))
-        .routes(served_by(prompt_behind, routes!(of_room::prompt_in_room)))
-        .routes(served_by(correct_summary, routes!(of_chat::correct_summary_in_session)))
-        .routes(served_by(correct_summary, routes!(of_room::correct_summary_in_room)))
         .routes(routes!(check_ins::my_check_ins))
         .routes(routes!(check_ins::allow_check_ins, check_ins::end_check_ins))
         .routes(routes!(personas::my_personas, personas::add_persona))
@@ -129,19 +120,12 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         // Rooms
         .routes(routes!(address::shared_address))
         .routes(routes!(rooms::list_rooms, rooms::make_room))
-        .routes(routes!(rooms::read_room))
-        .routes(served_by(talk::change, routes!(of_room::change_room)))
-        .routes(served_by(talk::delete, routes!(of_room::delete_room)))
-        .routes(served_by(lines, routes!(of_room::room_lines)))
-        .routes(routes!(rooms::room_gossip))
         .routes(routes!(members::preview_room_invitation))
         .routes(routes!(members::accept_room_invitation))
-        .routes(served_by(talk::invite, routes!(of_room::renew_room_invitation)))
         .routes(routes!(members::revoke_room_invitation))
-        .routes(served_by(talk::bring, routes!(of_room::bring_character)))
-        .routes(served_by(talk::invite, routes!(of_chat::invite_to_session)))
-        .routes(served_by(talk::bring, routes!(of_chat::bring_to_session)))
         .routes(routes!(members::set_member_present, members::remove_member))
+        .merge(gateway_sessions())
+        .merge(gateway_rooms())
         // Companions
         .routes(routes!(companions::chatroom_conversations))
         .routes(routes!(companions::chatroom_conversation))
@@ -196,6 +180,49 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(dead_letters::drop_some))
         .routes(routes!(faults::list_faults, faults::end_faults))
         .routes(routes!(faults::begin_fault, faults::end_fault))
+}
+
+/// The gateway's routes of one talk under `/me/sessions`.
+fn gateway_sessions() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(served_by(lines, routes!(of_chat::session_messages)))
+        .routes(served_by(talk::change, routes!(of_chat::rename_session)))
+        .routes(served_by(talk::delete, routes!(of_chat::delete_session)))
+        .routes(routes!(sessions::files::export_session))
+        .routes(served_by(recalled, routes!(of_chat::recalled_in_session)))
+        .routes(served_by(
+            prompt_behind,
+            routes!(of_chat::prompt_in_session),
+        ))
+        .routes(served_by(
+            correct_summary,
+            routes!(of_chat::correct_summary_in_session),
+        ))
+        .routes(served_by(talk::invite, routes!(of_chat::invite_to_session)))
+        .routes(served_by(talk::bring, routes!(of_chat::bring_to_session)))
+        .route_layer(Extension(RouteFamily::Sessions))
+}
+
+/// The gateway's routes of one talk under `/me/rooms`.
+fn gateway_rooms() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(served_by(recalled, routes!(of_room::recalled_in_room)))
+        .routes(served_by(prompt_behind, routes!(of_room::prompt_in_room)))
+        .routes(served_by(
+            correct_summary,
+            routes!(of_room::correct_summary_in_room),
+        ))
+        .routes(routes!(rooms::read_room))
+        .routes(served_by(talk::change, routes!(of_room::change_room)))
+        .routes(served_by(talk::delete, routes!(of_room::delete_room)))
+        .routes(served_by(lines, routes!(of_room::room_lines)))
+        .routes(routes!(rooms::room_gossip))
+        .routes(served_by(
+            talk::invite,
+            routes!(of_room::renew_room_invitation),
+        ))
+        .routes(served_by(talk::bring, routes!(of_room::bring_character)))
+        .route_layer(Extension(RouteFamily::Rooms))
 }
 
 /// The gateway's routes that may wait for a slow model.
@@ -290,6 +317,7 @@ pub(crate) fn chat_talk() -> OpenApiRouter<ChatEndpoint> {
             routes!(of_chat::continue_line),
         ))
         .routes(served_by(talk::branch, routes!(of_chat::branch_session)))
+        .route_layer(Extension(RouteFamily::Sessions))
 }
 
 /// The same for the routes of rooms. A gateway serves them for rooms, and the role `chat-ws` for chats.
@@ -324,6 +352,7 @@ where
             talk::dismiss_alarm,
             routes!(of_room::dismiss_room_alarm),
         ))
+        .route_layer(Extension(RouteFamily::Rooms))
 }
 
 /// What the role `chat-ws` serves at its own address. A gateway doesn't forward imports to it, because a group chat

@@ -79,7 +79,7 @@ pub(crate) async fn topics(
         (Some(id), _) => {
             let talk = talks.find(account, ConversationId(id).into()).await?;
             let topics = talks.topics(account, &talk).await?;
-            let world = app.worlds.get(&talk.room.world);
+            let world = app.worlds.get(&talk.world);
             world.map_or_else(Vec::new, |world| CharacterTopics::all(&world, topics))
         }
         (None, Some(character)) => {

@@ -4,12 +4,12 @@ use super::feelings::new_mood;
 use crate::ws::action::ActionShape;
 use parlor_engine::mood::TREATED_LINES_MAX;
 use parlor_model::talks::session::character_id;
-use parlor_model::talks::talk::{CHARACTER_SEAT, Talk, TalkLine};
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{Slug, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::webhooks::{WebhookDelivery, WebhookKind};
 use parlor_services::worlds::Worlds;
-use parlor_talks::{LinePage, StoredTalk, TalkRef, Talks};
+use parlor_talks::{LinePage, TalkRef, Talks};
 use parlor_world::Character;
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -59,7 +59,7 @@ pub(super) async fn of(talks: &Talks, delivery: &WebhookDelivery) -> PortResult<
 }
 
 /// The talk of a delivery, wherever it is stored now. A chat may have become a room while its deliveries waited.
-struct NotifiedTalk(StoredTalk);
+struct NotifiedTalk(Talk);
 
 impl NotifiedTalk {
     async fn of(talks: &Talks, delivery: &WebhookDelivery) -> PortResult<Option<Self>> {
@@ -71,28 +71,22 @@ impl NotifiedTalk {
     }
 
     fn world(&self) -> &Slug {
-        &self.0.room.world
-    }
-
-    /// The character of the talk, if it is or was a chat.
-    fn character_slug(&self) -> Option<&Slug> {
-        let member = self.0.room.member(CHARACTER_SEAT)?;
-        Some(&member.character.as_ref()?.slug)
+        &self.0.world
     }
 
     fn character(&self, worlds: &Worlds) -> Option<Arc<Character>> {
         let world = worlds.get(self.world())?;
-        world.character(self.character_slug()?).cloned()
+        world.character(self.0.first_character()?).cloned()
     }
 
     /// Adds the person and the character of a chat.
     fn name_both(&self, worlds: &Worlds, data: &mut Value) {
-        let slug = self.character_slug();
-        let address = match &self.0.chat {
+        let slug = self.0.first_character();
+        let address = match &self.0.chat_details {
             Some(chat) => Some(chat.address.clone()),
             None => self.character(worlds).map(|me| me.address().clone()),
         };
-        data["account_id"] = json!(self.0.room.owner);
+        data["account_id"] = json!(self.0.owner);
         data["character_id"] = json!(slug.map(|slug| character_id(self.world(), slug)));
         data["character_slug"] = json!(address.as_ref().or(slug));
     }
@@ -130,7 +124,7 @@ impl NotifiedTalk {
             data["revision"] = json!(line.changes.revision);
         }
         if delivery.in_room {
-            name_witnesses(&self.0.room, &line, &mut data);
+            name_witnesses(&self.0, &line, &mut data);
         }
         Ok(Some(data))
     }

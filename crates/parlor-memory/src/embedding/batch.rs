@@ -2,10 +2,13 @@
 
 use crate::parts::MemoryParts;
 use crate::turn::chat_model;
+use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::talk::TalkLine;
-use parlor_model::{AccountId, ConversationId, Name, Slug, TalkKind};
+use parlor_model::text::nameless::NAMELESS;
+use parlor_model::{ConversationId, Name, Slug, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineEmbeddings, LineRange};
+use parlor_ports::talks::name_owner;
 use parlor_ranking::recallable::is_recallable;
 use parlor_ranking::{Embedding, passages, text_to_embed};
 use parlor_runtime::WorldRuntime;
@@ -107,27 +110,17 @@ impl<'a> WorldEmbedding<'a> {
     /// Returns the names of the participants in a talk.
     async fn names(&self, kind: TalkKind, talk: ConversationId) -> PortResult<Vec<Name>> {
         let store = self.parts.store();
-        if kind == TalkKind::Room {
-            let members = store
-                .room(talk)
-                .await?
-                .into_iter()
-                .flat_map(|room| room.members);
-            return Ok(members.map(|member| member.name).collect());
-        }
-
-        let Some(chat) = store.session(talk).await? else {
+        let Some(mut talk) = store.talk(talk, Some(kind)).await? else {
             return Ok(Vec::new());
         };
-        let person = store
-            .account(AccountId(chat.owner))
-            .await?
-            .and_then(|account| account.called());
-        let character = self.runtime.engine.world().character(&chat.character);
-        Ok(person
-            .map(Name::from)
+
+        RoomRules::follow_cast(&mut talk, self.runtime.engine.world());
+        name_owner(&**store, &mut talk).await?;
+        Ok(talk
+            .members
             .into_iter()
-            .chain(character.map(|me| me.name.clone()))
+            .map(|member| member.name)
+            .filter(|name| *name != NAMELESS)
             .collect())
     }
 

@@ -1,4 +1,4 @@
-//! A room: several people and several characters in one conversation, where each line has its own audience.
+//! A talk: people and characters in one conversation, where each line has its own audience.
 //!
 //! Lines and turns refer to members by seat. Only [`TalkMember`] maps a seat to a member, so a person's name is
 //! deleted with their account.
@@ -12,7 +12,7 @@ mod personas;
 
 pub use crate::id::SeatNumber;
 pub use crate::talks::talk_options::{NOTE_CHARS_MAX, TalkChange, TalkOptions, TalkSetup};
-pub use chat::{CHARACTER_SEAT, PERSON_SEAT};
+pub use chat::{CHARACTER_SEAT, ChatDetails, PERSON_SEAT};
 pub use merge::SeatMerge;
 pub use narration::{NARRATOR, NARRATOR_SEAT};
 
@@ -38,6 +38,16 @@ pub enum TalkKind {
     Room,
 }
 
+impl TalkKind {
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Chat => "chat",
+            Self::Room => "room",
+        }
+    }
+}
+
+/// A chat or a room.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Talk {
     pub id: ConversationId,
@@ -53,9 +63,11 @@ pub struct Talk {
     pub state: TalkState,
     /// All current and former members, by seat.
     pub members: Vec<TalkMember>,
+    /// `None` for a room.
+    pub chat_details: Option<Box<ChatDetails>>,
 }
 
-/// The part of a room that is stored as one document.
+/// The part of a talk that a room stores as one document.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TalkState {
@@ -168,7 +180,7 @@ pub struct RoomCharacter {
     pub companion: Option<Uuid>,
 }
 
-/// A person or a character in a room.
+/// A person or a character in a talk.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TalkMember {
     pub seat: SeatNumber,
@@ -278,7 +290,7 @@ pub enum RoomTurnKind {
     Gossip,
 }
 
-/// One line said in a room, or passed on from it.
+/// One line said in a talk, or passed on from it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TalkLine {
     pub id: MessageId,
@@ -463,6 +475,10 @@ impl Talk {
     pub fn names_of(&self, seats: &[SeatNumber]) -> Vec<Name> {
         let members = seats.iter().filter_map(|seat| self.member(*seat));
         members.map(|member| member.name.clone()).collect()
+    }
+
+    pub fn name_all(&self, lines: Vec<TalkLine>) -> Vec<NamedTalkLine> {
+        lines.into_iter().map(|line| self.named(line)).collect()
     }
 
     /// Resolves a line's seats to names.

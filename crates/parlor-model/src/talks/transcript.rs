@@ -1,7 +1,7 @@
 //! One chat apart from any store: what is exported to a file, and what is imported from one.
 
 use crate::conversations::conversation::SpeakerRole;
-use crate::talks::session::SessionLine;
+use crate::talks::talk::TalkLine;
 use chrono::{DateTime, Utc};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -58,8 +58,8 @@ impl TranscriptLine {
     }
 }
 
-impl From<SessionLine> for TranscriptLine {
-    fn from(line: SessionLine) -> Self {
+impl From<TalkLine> for TranscriptLine {
+    fn from(line: TalkLine) -> Self {
         Self {
             by: match line.role {
                 _ if line.changes.plot.is_narration() => TranscriptSpeaker::Narrator,

@@ -32,6 +32,7 @@ use crate::session_edits::SessionEdits;
 use crate::sessions::SessionAppends;
 use crate::sessions::Sessions;
 use crate::stories::StoryStore;
+use crate::talks::TalkReader;
 use crate::travel::TravelReports;
 use crate::usage::UsageStore;
 use crate::value_writes::ValueWrites;
@@ -48,7 +49,7 @@ macro_rules! store_views {
 
 store_views! {
     /// The lines and the state of both kinds of talk.
-    TalkRecords: Sessions, SessionEdits, RoomStore, ValueWrites;
+    TalkRecords: TalkReader, Sessions, SessionEdits, RoomStore, ValueWrites;
     /// Posted facts, and each player's playthrough.
     PlotStore: FactStore, Playthroughs;
     /// What characters need in order to remember people.

@@ -266,7 +266,7 @@ async fn a_person_is_answered_in_every_tab() {
         );
         let answer = heard(tab).await;
         assert_eq!((answer.role, answer.order), (SpeakerRole::Ai, 2));
-        assert_eq!(answer.id, SessionLine::answer_id(line(1)));
+        assert_eq!(answer.id, line(1).answer_id());
         assert!(!answer.text.is_empty());
     }
     let stored = server.store.session_lines(session(), 0, 10).await.unwrap();
@@ -311,7 +311,7 @@ async fn what_was_said_before_a_crash_is_answered_after_it() {
     let answers = stored.iter().filter(|line| line.role == SpeakerRole::Ai);
     let mut answered: Vec<_> = answers.map(|answer| answer.id).collect();
     answered.sort();
-    let mut expected: Vec<_> = (1..=20).map(|n| SessionLine::answer_id(line(n))).collect();
+    let mut expected: Vec<_> = (1..=20).map(|n| line(n).answer_id()).collect();
     expected.sort();
     assert_eq!(answered, expected, "each line has one answer");
 }

@@ -2,11 +2,11 @@
 
 use super::lines::{ParlorLine, SeatView};
 use futures::Stream;
-use parlor_model::talks::talk::NamedTalkLine;
+use parlor_model::talks::talk::{NamedTalkLine, Talk};
 use parlor_model::{AnswerState, Name};
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_services::talk::error::TalkResult;
-use parlor_talks::{LinePage, StoredTalk, SubscriptionEvent, TalkSubscription, Talks};
+use parlor_talks::{LinePage, SubscriptionEvent, TalkSubscription, Talks};
 use std::pin::Pin;
 use std::task::{Context, Poll};
 use tokio::sync::mpsc;
@@ -83,7 +83,7 @@ impl Stream for TalkEvents {
 /// The lines since the last one that the program has. A subscription brings only the latest few hundred of them.
 pub(super) struct EventBacklog {
     pub(super) talks: Talks,
-    pub(super) talk: StoredTalk,
+    pub(super) talk: Talk,
     pub(super) reader: Uuid,
     /// The order of the last line that the program has.
     pub(super) after: u32,

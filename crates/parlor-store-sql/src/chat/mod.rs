@@ -30,5 +30,6 @@ pub(crate) mod session_lines;
 pub(crate) mod sessions;
 pub(crate) mod stories;
 pub(crate) mod summaries;
+mod talks;
 pub(crate) mod webhooks;
 pub(crate) mod whole_session;

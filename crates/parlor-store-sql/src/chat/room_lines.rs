@@ -26,7 +26,7 @@ pub(super) fn list(filter: TalkLineFilter) -> Query {
     let statement = if filter.latest { &LATEST } else { &EARLIEST };
     query!(
         *statement,
-        filter.room,
+        filter.talk,
         filter.after,
         filter.before,
         filter.heard_by,

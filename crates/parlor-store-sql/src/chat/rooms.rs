@@ -32,6 +32,7 @@ impl DecodeRow for Talk {
     fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self> {
         Ok(Self {
             kind: TalkKind::Room,
+            chat_details: None,
             id: DecodeRow::decode(row)?,
             world: DecodeRow::decode(row)?,
             owner: DecodeRow::decode(row)?,

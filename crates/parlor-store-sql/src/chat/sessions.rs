@@ -1,7 +1,7 @@
 //! Chat sessions between people and characters.
 
 use super::session_deletion;
-use super::session_lines::{BEGINNINGS_SINCE, EARLIEST, LATEST, LINE, LINES, LINES_SINCE};
+use super::session_lines::{EARLIEST, LATEST, LINE, LINES, LINES_SINCE};
 use crate::database::Database;
 use crate::decode_fields;
 use crate::parameter::{AsJson, each};
@@ -55,7 +55,7 @@ statements! {
         options = {coalesce(options, '{}') || $4|json_patch(coalesce(options, '{}'), $4)} WHERE id = $1 AND owner = $2";
 }
 
-fn since(statement: &'static Statement, seen: &[(ConversationId, u32)]) -> Query {
+pub(super) fn since(statement: &'static Statement, seen: &[(ConversationId, u32)]) -> Query {
     query!(
         *statement,
         each(seen.iter().map(|(session, _)| session)),
@@ -141,26 +141,18 @@ impl Sessions for dyn Database {
     async fn matching_session_lines(&self, filter: TalkLineFilter) -> PortResult<Vec<SessionLine>> {
         let statement = if filter.latest { &LATEST } else { &EARLIEST };
         let TalkLineFilter {
-            room,
+            talk,
             after,
             before,
             limit,
             bytes_max,
             ..
         } = filter;
-        let list = query!(*statement, room, after, before, limit, bytes_max).up_to_bytes(bytes_max);
+        let list = query!(*statement, talk, after, before, limit, bytes_max).up_to_bytes(bytes_max);
 
         let mut lines: Vec<SessionLine> = self.rows("read a piece of a session", list).await?;
         lines.sort_by_key(|line| line.order);
         Ok(lines)
-    }
-
-    async fn line_beginnings_since(
-        &self,
-        seen: &[(ConversationId, u32)],
-    ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
-        let list = since(&BEGINNINGS_SINCE, seen);
-        self.rows("read the last words of sessions", list).await
     }
 
     async fn session_line(

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use parlor_macros::outlined;
 use parlor_model::talks::plot::ValueRules;
 use parlor_model::talks::session::title_of;
-use parlor_model::talks::talk::TalkChange;
+use parlor_model::talks::talk::{TalkChange, TalkLine};
 use parlor_model::{ConversationId, LineEdit, SessionLine};
 use parlor_ports::PortResult;
 
@@ -42,9 +42,10 @@ impl ChatMarks for ChatParts {
     async fn mark(
         &self,
         chat: ConversationId,
-        line: &SessionLine,
+        line: TalkLine,
         edit: &LineEdit,
     ) -> PortResult<bool> {
+        let line = &SessionLine::from(line);
         let Some(edited) = line.edited(edit) else {
             return Ok(true);
         };

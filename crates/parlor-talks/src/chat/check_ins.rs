@@ -3,7 +3,7 @@
 use super::events::AnswerRequest;
 use super::parts::ChatParts;
 use parlor_model::people::account::Account;
-use parlor_model::talks::talk::TalkOptions;
+use parlor_model::talks::talk::{Talk, TalkOptions};
 use parlor_model::{AnswerTask, ConversationId, ConversationStatus, EventId, MessageId, Session};
 use parlor_ports::PortResult;
 use parlor_world::{Character, World};
@@ -16,7 +16,7 @@ impl ChatParts {
         me: &Character,
         person: &Account,
         line: MessageId,
-    ) -> PortResult<Session> {
+    ) -> PortResult<Talk> {
         let now = self.runner.clock().now();
         let session = Session {
             id: ConversationId::derive(line.0, "session"),
@@ -35,7 +35,7 @@ impl ChatParts {
             options: TalkOptions::greeted_by(me),
         };
         self.runner.store().begin_session(&session, now).await?;
-        Ok(session)
+        Ok(Talk::from(&session))
     }
 
     /// Gives the character the task of writing a check-in. The task is on disk when this returns.

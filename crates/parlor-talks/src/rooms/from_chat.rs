@@ -8,11 +8,10 @@ use crate::talk::guests;
 use crate::talk::title::is_titled_by_a_line;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::session::title_of;
-use parlor_model::talks::talk::{RoomCharacter, Talk, TalkLine};
+use parlor_model::talks::talk::{PERSON_SEAT, RoomCharacter, Talk};
 use parlor_model::text::nameless::NAMELESS;
-use parlor_model::{ConversationId, Name, Session, TalkKind};
-use parlor_ports::PortResult;
-use parlor_ports::room_store::PIECE_LINES;
+use parlor_model::{ConversationId, Name, TalkKind};
+use parlor_ports::room_store::{PIECE_LINES, TalkLineFilter};
 use parlor_ports::session_edits::SessionState;
 use parlor_services::talk::error::TalkError;
 use parlor_services::talk::visitor::Visitor;
@@ -37,25 +36,37 @@ impl RoomHost {
             let runtime = self.runtime(&chat.world)?;
             let rules = rules(&runtime)?;
             let world = runtime.engine.world();
-            let me = world.partner(&chat.character, owner.account);
-            let me = me.ok_or_else(|| partner_missing(&chat.world, Some(world)))?;
+            let me = chat
+                .partner()
+                .and_then(|slug| world.partner(slug, owner.account));
+            me.ok_or_else(|| partner_missing(&chat.world, Some(world)))?;
 
-            let mut room = Talk::of_chat(&chat, me.name.clone(), NAMELESS.into());
+            let mut room = chat.clone();
+            RoomRules::follow_cast(&mut room, world);
+            let name = match room.lacks_owner_name() {
+                true => owner.name.clone(),
+                false => Some(room.name_of(PERSON_SEAT).to_string()),
+            };
+            room.rename(PERSON_SEAT, NAMELESS.into());
             room.kind = TalkKind::Room;
+            room.chat_details = None;
             room.revision = 1;
             room.state.lines = seen.lines;
             room.state.was_chat = true;
-            let name = chat.person_name(owner.name.as_deref());
-            seat(rules, &mut room, name, newcomer.clone())?;
+            seat(rules, &mut room, name.as_deref(), newcomer.clone())?;
             // A branch's title may come from a line that is gone.
             if room.state.title.is_empty()
-                || !chat.branched_from.is_empty()
+                || !room.state.branched_from.is_empty()
                 || is_titled_by_a_line(&**self.store(), &chat, 0).await?
             {
                 room.state.title = title_of_characters(&room);
             }
 
-            let latest = self.latest_lines(&chat, seen).await?;
+            let filter = TalkLineFilter {
+                after: seen.lines.saturating_sub(PIECE_LINES),
+                ..TalkLineFilter::first(id, PIECE_LINES)
+            };
+            let latest = self.store().talk_lines(&chat, filter).await?;
             rules.carry_on_chat(&mut room, &latest, seen.stopped_after, self.id);
             if self.store().chat_to_room(&room, seen).await? {
                 let local = self.local_room(id).await?;
@@ -73,18 +84,11 @@ impl RoomHost {
         &self,
         owner: &Visitor,
         id: ConversationId,
-    ) -> Result<(Session, SessionState), TalkError> {
+    ) -> Result<(Talk, SessionState), TalkError> {
         let state = self.store().session_state(id).await?;
-        let chat = self.store().session(id).await?;
+        let chat = self.store().talk(id, Some(TalkKind::Chat)).await?;
         let chat = chat.filter(|chat| chat.owner == owner.account);
         chat.zip(state).ok_or(TalkError::UnknownSession(id))
-    }
-
-    async fn latest_lines(&self, chat: &Session, seen: SessionState) -> PortResult<Vec<TalkLine>> {
-        let after = seen.lines.saturating_sub(PIECE_LINES);
-        let lines = self.store().session_lines(chat.id, after, PIECE_LINES);
-        let of_room = |line| TalkLine::of_chat(line, chat.owner);
-        Ok(lines.await?.into_iter().map(of_room).collect())
     }
 }
 

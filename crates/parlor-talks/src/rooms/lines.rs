@@ -9,7 +9,7 @@ use async_trait::async_trait;
 use parlor_engine::rooms::{RoomRules, TurnRequest};
 use parlor_macros::outlined;
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
-use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId, SessionLine};
+use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::TalkLineFilter;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
@@ -160,7 +160,7 @@ impl TalkTables for RoomTables<'_> {
 
     async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), TalkError> {
         rules(&*self.host.runtime_for(&*self.local.room()?)?)?;
-        let id = SessionLine::answer_id(further.asked);
+        let id = further.asked.answer_id();
         self.plan(|room, request| {
             RoomRules::go_on(room, id, further.last, further.speaker, request)
         })

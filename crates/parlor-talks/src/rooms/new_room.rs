@@ -34,6 +34,7 @@ impl RoomHost {
         let mut room = Talk {
             id: ConversationId((self.ids)()),
             kind: TalkKind::Room,
+            chat_details: None,
             world: new.world.clone(),
             owner: owner.account,
             revision: 1,

@@ -1,11 +1,11 @@
 //! Closes a player's case with an accusation, which is a line in one of their talks with the accused.
 
-use crate::{CastView, StoredTalk, Talks};
+use crate::{CastView, Talks};
 use chrono::{DateTime, Utc};
 use parlor_engine::plot::PlayerCase;
 use parlor_model::MessageId;
 use parlor_model::talks::plot::{CastCircle, PlotMark};
-use parlor_model::talks::talk::{MemberStanding, TalkLine};
+use parlor_model::talks::talk::{MemberStanding, Talk, TalkLine};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_services::talk::error::TalkResult;
 use parlor_world::plot::AccusationRefusal;
@@ -61,7 +61,7 @@ impl Talks {
         player: &WorldPlayer,
         case: &PlayerCase,
         accused: &Character,
-    ) -> TalkResult<StoredTalk> {
+    ) -> TalkResult<Talk> {
         let hearings = case.learned().iter().flat_map(|fact| case.hearings(*fact));
         let mut theirs: Vec<_> = hearings
             .filter(|one| one.by.as_ref() == Some(&accused.slug))
@@ -73,7 +73,6 @@ impl Talks {
             if let Some(id) = hearing.talk
                 && let Some(talk) = self.load(id.into()).await?
                 && talk
-                    .room
                     .person(player.owner)
                     .is_some_and(|member| member.standing == MemberStanding::Seated)
             {

@@ -2,7 +2,7 @@
 
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::talk::{NamedTalkLine, Talk, TalkLine};
-use parlor_model::{AnswerState, ConversationId, MessageId, SessionLine, SpeakerRole};
+use parlor_model::{AnswerState, ConversationId, MessageId, SpeakerRole, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::store::TalkRecords;
@@ -74,16 +74,28 @@ impl AwaitedAnswer {
         Self::new(line, AnswerSign::Revision)
     }
 
-    pub(crate) async fn in_chat(
+    /// Waits for what follows from a line. A chat has one answer to it, and a room any number.
+    pub(crate) async fn to(
         store: &dyn TalkRecords,
+        slot: TalkSlot,
         talk: &Talk,
         asked: AskedLine,
     ) -> PortResult<Self> {
+        match talk.kind {
+            TalkKind::Chat => Self::in_chat(store, talk, asked).await,
+            TalkKind::Room => Self::in_room(store, slot, talk, asked).await,
+        }
+    }
+
+    async fn in_chat(store: &dyn TalkRecords, talk: &Talk, asked: AskedLine) -> PortResult<Self> {
         let order = asked.line.order;
-        let near = store.session_lines(talk.id, order.saturating_sub(AROUND), 2 * AROUND);
-        let near = near.await?;
+        let filter = TalkLineFilter {
+            after: order.saturating_sub(AROUND),
+            ..TalkLineFilter::first(talk.id, 2 * AROUND)
+        };
+        let near = store.talk_lines(talk, filter).await?;
         let before = near.iter().filter(|near| near.order < order);
-        let others = before.map(|near| SessionLine::answer_id(near.id)).collect();
+        let others = before.map(|near| near.id.answer_id()).collect();
         let mut awaited = Self::new(
             talk.named(asked.line),
             AnswerSign::NextLine {
@@ -93,12 +105,12 @@ impl AwaitedAnswer {
         );
         // Later lines arrive through the connection.
         for known in near.into_iter().filter(|one| one.order <= talk.state.lines) {
-            awaited.observe_line(&talk.named(TalkLine::of_chat(known, talk.owner)));
+            awaited.observe_line(&talk.named(known));
         }
         Ok(awaited)
     }
 
-    pub(crate) async fn in_room(
+    async fn in_room(
         store: &dyn TalkRecords,
         slot: TalkSlot,
         talk: &Talk,

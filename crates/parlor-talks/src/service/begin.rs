@@ -2,10 +2,10 @@
 
 use crate::error::unknown_character;
 use crate::service::planner::RoomPlanner;
-use crate::{CastView, JoinedChat, RoomCast, Talks};
+use crate::{CastView, RoomCast, TalkSubscription, Talks};
+use parlor_model::ConversationId;
 use parlor_model::talks::talk::{Talk, TalkSetup};
 use parlor_model::talks::talk_options::TalkChoices;
-use parlor_model::{ConversationId, Session};
 use parlor_ports::PortError;
 use parlor_services::chat::{JoinRequest, SessionChoice};
 use parlor_services::talk::error::{TalkError, TalkResult};
@@ -47,7 +47,7 @@ impl Talks {
         visitor: Visitor,
         partner: ChatPartner,
         choices: TalkChoices,
-    ) -> TalkResult<Arc<Session>> {
+    ) -> TalkResult<Arc<Talk>> {
         let setup = choices.checked(Some(&*partner.character))?;
         self.chats()?.count_line(visitor.account).await?;
 
@@ -55,9 +55,9 @@ impl Talks {
         let talks = self.clone();
         let beginning = tokio::spawn(async move {
             let choice = SessionChoice::New(ConversationId((talks.ids)()), setup);
-            let joined = talks.join_chat(visitor, &partner, choice, false).await?;
-            joined.subscription.seat.step_out().await;
-            Ok(joined.session)
+            let (chat, subscription) = talks.join_chat(visitor, &partner, choice, false).await?;
+            subscription.seat.step_out().await;
+            Ok(chat)
         });
         beginning
             .await
@@ -72,7 +72,7 @@ impl Talks {
         partner: &ChatPartner,
         mut choice: SessionChoice,
         pieces: bool,
-    ) -> TalkResult<JoinedChat> {
+    ) -> TalkResult<(Arc<Talk>, TalkSubscription)> {
         if let SessionChoice::New(_, setup) = &mut choice {
             self.apply_default_persona(&visitor, setup).await?;
             if partner.character.card.is_some() {

@@ -2,10 +2,11 @@
 
 use crate::talk::answer::Answerer;
 use crate::talk::prompt_view::PromptViewer;
-use crate::{StoredTalk, TalkRef, Talks};
-use parlor_model::talks::talk::{Talk, TalkChange};
+use crate::{TalkRef, Talks};
+use parlor_model::talks::talk::{PERSON_SEAT, Talk, TalkChange};
 use parlor_model::talks::talk_options::is_unprintable;
 use parlor_model::{AccountId, ConversationId, MessageId, TalkKind};
+use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
 use parlor_ports::stories::StoryPoint;
@@ -49,33 +50,52 @@ impl Talks {
         account: Uuid,
         talk: TalkRef,
         change: TalkChange,
-    ) -> TalkResult<StoredTalk> {
+    ) -> TalkResult<Talk> {
         let found = self.find(account, talk).await?;
-        let world = self.worlds.get(&found.room.world);
-        let latest = (found.room.state.lines > 0).then_some(found.room.updated_at);
-        let mut change = change
-            .checked(world.as_ref().and_then(|world| found.greeter(world)))?
-            .dated(&found.room.state.options.dates, latest)?;
+        let world = self.worlds.get(&found.world);
+        let greeter = world
+            .as_ref()
+            .and_then(|world| world.chosen_greeter(&found));
+        let latest = (found.state.lines > 0).then_some(found.updated_at);
+        let change = change
+            .checked(greeter)?
+            .dated(&found.state.options.dates, latest)?;
 
         let changes_memories = change.is_separate.is_some() && latest.is_some();
-        let changed = if found.kind() == TalkKind::Room {
-            Arc::unwrap_or_clone(self.change_room(account, talk.id, change).await?).into()
-        } else {
-            if let Some((chat, choice)) = found.chat.as_ref().zip(change.persona.as_ref()) {
-                change.earlier_personas = Some(self.personas_before(chat, choice).await?);
+        let changed = match found.kind {
+            TalkKind::Room => {
+                Arc::unwrap_or_clone(self.change_room(account, talk.id, change).await?)
             }
-            if !self.store.change_session(talk.id, account, &change).await? {
-                return Err(talk.unknown());
+            TalkKind::Chat if self.change_chat(&found, change).await? => {
+                self.find(account, talk).await?
             }
-            self.find(account, talk).await?
+            TalkKind::Chat => return Err(talk.unknown()),
         };
 
         if changes_memories {
-            for of in Acquaintance::all_in(&found.room) {
+            for of in Acquaintance::all_in(&found) {
                 self.store.void_summary(&of).await?;
             }
         }
         Ok(changed)
+    }
+
+    /// Returns false if the chat is gone. Its owner must have their name, which their lines keep if the persona changes.
+    pub(super) async fn change_chat(
+        &self,
+        chat: &Talk,
+        mut change: TalkChange,
+    ) -> PortResult<bool> {
+        if let Some(choice) = &change.persona {
+            let mut changed = chat.clone();
+            changed.choose_persona(PERSON_SEAT, choice.persona().map(|persona| persona.id));
+            change.earlier_personas = changed
+                .member(PERSON_SEAT)
+                .map(|owner| owner.earlier_personas.clone());
+        }
+        self.store
+            .change_session(chat.id, chat.owner, &change)
+            .await
     }
 
     /// The owner's choices come first, so that nothing changes if they are refused.
@@ -110,9 +130,9 @@ impl Talks {
     /// Permanently deletes a talk that this person owns, and ends all subscriptions to it.
     pub async fn delete(&self, account: Uuid, talk: TalkRef) -> TalkResult<()> {
         if let Some(found) = self.load(talk).await?
-            && found.room.owner == account
+            && found.owner == account
         {
-            self.withhold_answers_to_talk(&found.room).await?;
+            self.withhold_answers_to_talk(&found).await?;
         }
 
         let port = self.port(self.kind_of(talk).await?)?;
@@ -140,7 +160,7 @@ impl Talks {
         answer: MessageId,
         is_operator: bool,
     ) -> TalkResult<PromptView> {
-        self.find(account, talk).await?;
+        let talk = self.find(account, talk).await?;
         let viewer = PromptViewer {
             parts: &self.parts,
             answerer: &Answerer::new(self.parts.clone()),

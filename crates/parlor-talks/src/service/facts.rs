@@ -1,8 +1,8 @@
 //! Makes something happen in a world, or in one talk.
 
-use crate::{StoredTalk, TalkRef, Talks};
+use crate::{TalkRef, Talks};
 use parlor_model::talks::plot::{CastCircle, FACT_CHARS_MAX, FACTS_MAX, FactPoster, PostedFact};
-use parlor_model::talks::talk::TalkLine;
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::text::printable;
 use parlor_model::{FactId, LineEdit, MessageId};
 use parlor_ports::facts::{FACTS_FRESH_FOR, FactPosting};
@@ -49,12 +49,8 @@ impl Talks {
     }
 
     /// Fails unless one of the talk's characters is among the witnesses.
-    pub fn check_witnesses(
-        talk: &StoredTalk,
-        world: &World,
-        witnesses: &CastCircle,
-    ) -> TalkResult<()> {
-        let seated = talk.room.seated();
+    pub fn check_witnesses(talk: &Talk, world: &World, witnesses: &CastCircle) -> TalkResult<()> {
+        let seated = talk.seated();
         let mut characters =
             seated.filter_map(|member| world.character(&member.character.as_ref()?.slug));
         if characters.any(|me| me.is_in(witnesses)) {
@@ -67,28 +63,28 @@ impl Talks {
     /// Adds a [`TalkLine::narration`] to a talk, unless the talk has a line with its id.
     pub async fn narrate(
         &self,
-        talk: &StoredTalk,
+        talk: &Talk,
         line: TalkLine,
         witnesses: &CastCircle,
     ) -> TalkResult<()> {
-        self.port(talk.kind())?
-            .narrate(talk.room.id, line, witnesses)
+        self.port(talk.kind)?
+            .narrate(talk.id, line, witnesses)
             .await
     }
 
     /// Deletes narration as the talk's owner would, from its branches too. Returns false for any other line.
-    pub async fn withdraw_narration(&self, talk: &StoredTalk, id: MessageId) -> TalkResult<bool> {
+    pub async fn withdraw_narration(&self, talk: &Talk, id: MessageId) -> TalkResult<bool> {
         let Some(line) = self.line(talk, id).await?.filter(TalkLine::is_narration) else {
             return Ok(false);
         };
         if !line.changes.deleted {
             let owner = Visitor {
-                account: talk.room.owner,
+                account: talk.owner,
                 username: String::new(),
                 name: None,
             };
             let delete = TalkCommand::Edit(id, LineEdit::Delete);
-            let talk = TalkRef::new(talk.room.id, talk.kind());
+            let talk = TalkRef::from(talk);
             self.command(&owner, talk, delete).await?;
         }
         Ok(true)

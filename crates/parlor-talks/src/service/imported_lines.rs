@@ -34,7 +34,7 @@ pub(super) fn session_lines(
         said_at = line.at.unwrap_or(said_at).max(said_at + TICK).min(heard_at);
         // A line counts as answered if the next one has the id of its answer.
         id = match line.by {
-            TranscriptSpeaker::Character(_) => SessionLine::answer_id(id),
+            TranscriptSpeaker::Character(_) => id.answer_id(),
             _ => MessageId::derive(id.0, "next"),
         };
 

@@ -1,11 +1,11 @@
 //! What a player of a mystery can do next: the questions that are open, and the accusation that they have typed.
 
-use crate::{StoredTalk, TalkTopics, Talks};
+use crate::{TalkTopics, Talks};
 use parlor_engine::mood::TREATED_LINES_MAX;
 use parlor_engine::plot::{FactMind, LineAccusation, OpenTopics, PlayerCase, PlotListener};
 use parlor_engine::treatment::Treatment;
 use parlor_model::talks::plot::Playthrough;
-use parlor_model::talks::talk::{MemberStanding, SeatNumber, TalkLine};
+use parlor_model::talks::talk::{MemberStanding, SeatNumber, Talk, TalkLine};
 use parlor_model::{ConversationId, MessageId, Slug};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_services::talk::error::TalkResult;
@@ -26,7 +26,7 @@ pub struct CaseLeads {
 
 /// The latest lines of a talk that a player has heard, oldest first.
 struct RecentTalk {
-    talk: StoredTalk,
+    talk: Talk,
     seat: SeatNumber,
     lines: Vec<TalkLine>,
 }
@@ -95,17 +95,17 @@ impl Talks {
         &self,
         player: &WorldPlayer,
         suspect: &Character,
-    ) -> TalkResult<Option<StoredTalk>> {
+    ) -> TalkResult<Option<Talk>> {
         let mut talks = self.seated_talks(player).await?.into_iter();
         Ok(talks.find(|talk| seat_of(talk, suspect).is_some()))
     }
 
     /// The player's talks in the world, most recently active first.
-    async fn seated_talks(&self, player: &WorldPlayer) -> TalkResult<Vec<StoredTalk>> {
+    async fn seated_talks(&self, player: &WorldPlayer) -> TalkResult<Vec<Talk>> {
         let (mut talks, _) = self.list(player.owner, TALKS_MAX).await?;
         talks.retain(|talk| {
-            let member = talk.room.person(player.owner);
-            talk.room.world == player.world
+            let member = talk.person(player.owner);
+            talk.world == player.world
                 && member.is_some_and(|member| member.standing == MemberStanding::Seated)
         });
         Ok(talks)
@@ -119,7 +119,7 @@ impl Talks {
         current: Option<ConversationId>,
     ) -> TalkResult<Vec<RecentTalk>> {
         let mut talks = self.seated_talks(player).await?;
-        talks.sort_by_key(|talk| Some(talk.room.id) != current);
+        talks.sort_by_key(|talk| Some(talk.id) != current);
         let needs_trust = OpenTopics::trust_needed(world).is_some();
 
         let mut unmet: Vec<_> = world.public_cast().filter(|_| needs_trust).collect();
@@ -134,8 +134,8 @@ impl Talks {
         Ok(recent)
     }
 
-    async fn recent_talk(&self, talk: StoredTalk, player: Uuid) -> TalkResult<Option<RecentTalk>> {
-        let Some(seat) = talk.room.seat_of(player) else {
+    async fn recent_talk(&self, talk: Talk, player: Uuid) -> TalkResult<Option<RecentTalk>> {
+        let Some(seat) = talk.seat_of(player) else {
             return Ok(None);
         };
         // The player's next line will be the last of those that count.
@@ -166,7 +166,7 @@ impl RecentTalk {
                     [] => self.lines.get(position + 1)?.seat,
                     _ => return None,
                 };
-                &self.talk.room.member(seat)?.character.as_ref()?.slug
+                &self.talk.member(seat)?.character.as_ref()?.slug
             }
         };
         world
@@ -180,8 +180,8 @@ impl RecentTalk {
     }
 }
 
-fn seat_of(talk: &StoredTalk, suspect: &Character) -> Option<SeatNumber> {
-    let found = talk.room.seated().find(|member| {
+fn seat_of(talk: &Talk, suspect: &Character) -> Option<SeatNumber> {
+    let found = talk.seated().find(|member| {
         let character = member.character.as_ref();
         character.is_some_and(|character| character.slug == suspect.slug)
     });

@@ -37,7 +37,7 @@ impl Talks {
         let room = self
             .find(owner, TalkRef::new(talk.id, TalkKind::Room))
             .await?;
-        let (character, name) = self.newcomer(owner, &room.room.world, character).await?;
+        let (character, name) = self.newcomer(owner, &room.world, character).await?;
         self.rearrange(owner, talk.id, RoomCommand::Bring(character, name))
             .await
     }
@@ -84,9 +84,9 @@ impl Talks {
     /// the chat has become, and the other way round.
     async fn world_if_still_a_chat(&self, owner: Uuid, talk: TalkRef) -> TalkResult<Option<Slug>> {
         match self.load(talk.id.into()).await? {
-            Some(found) if found.room.owner == owner => Ok(found.chat.map(|chat| chat.world)),
+            Some(found) if found.owner == owner => Ok(found.is_chat().then_some(found.world)),
             // The room's own rules refuse a member who is not its owner.
-            Some(found) if talk.kind != Some(TalkKind::Chat) && found.chat.is_none() => Ok(None),
+            Some(found) if talk.kind != Some(TalkKind::Chat) && !found.is_chat() => Ok(None),
             _ => Err(talk.unknown()),
         }
     }

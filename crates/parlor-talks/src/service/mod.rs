@@ -1,7 +1,7 @@
 //! [`Talks`] is the one service through which people begin, read, change and delete their chats and rooms.
 //!
-//! The HTTP API, the WebSockets and the library all call it, so a rule about talks is written here once. It knows which
-//! tables hold a talk and it knows nothing of HTTP. Below it, a [`TalkPort`] stores lines and has them answered.
+//! The HTTP API, the WebSockets and the library all call it, so a rule about talks is written here once. It knows nothing
+//! of HTTP. Below it, the store reads talks of either kind, and a [`TalkPort`] stores lines and has them answered.
 
 mod accusation;
 mod awaited;
@@ -33,16 +33,15 @@ pub use begin::ChatPartner;
 pub use cast::CastView;
 pub use export::{OwnedTalk, TalkExport, TalkExportLines};
 pub use leads::CaseLeads;
-pub use list::ListedTalk;
 pub use personas::PersonaWords;
 pub use planner::RoomCast;
 pub use playthroughs::GivenFact;
 pub use seat::{SeatRequest, TalkSeat};
-pub use stored::{LinePage, StoredTalk, TalkRef};
-pub use subscription::{JoinedChat, SubscriptionEvent, TalkSubscription};
+pub use stored::{LinePage, TalkRef};
+pub use subscription::{SubscriptionEvent, TalkSubscription};
 pub use topics::TalkTopics;
 pub use tracer::{TalkTracer, TracedTalk};
-pub use transcripts::{ImportSummaries, ImportedTalk};
+pub use transcripts::ImportSummaries;
 
 use crate::error;
 use crate::rooms::RoomService;

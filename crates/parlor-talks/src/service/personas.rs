@@ -1,19 +1,13 @@
 //! Makes, changes and deletes a person's personas, and finds the one that they choose for a talk.
 
-use crate::{StoredTalk, Talks};
-use parlor_model::Session;
-use parlor_model::talks::earlier_personas::EarlierPersonas;
+use crate::Talks;
 use parlor_model::talks::persona::Persona;
-use parlor_model::talks::talk::{PERSON_SEAT, Talk, TalkChange, TalkSetup};
+use parlor_model::talks::talk::{Talk, TalkChange, TalkSetup};
 use parlor_model::talks::talk_options::PersonaChoice;
-use parlor_model::text::nameless::NAMELESS;
-use parlor_ports::sessions::SessionFilter;
+use parlor_ports::talks::{TalkSelection, for_each_talk};
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::visitor::Visitor;
 use uuid::Uuid;
-
-/// How many of a person's chats are read at a time.
-const CHATS_READ_AT_ONCE: u32 = 200;
 
 /// A persona's name and description. In a change, `None` leaves a value as it is.
 #[derive(Debug, Clone, Default)]
@@ -85,63 +79,33 @@ impl Talks {
         self.withhold_answers_to_persona(&persona, "", &talks)
             .await?;
 
-        let current = talks
+        // A room finds out that the persona is gone when its person next connects.
+        let chats = talks
             .iter()
-            .filter(|talk| talk.room.persona_of(owner) == Some(id));
-        for chat in current.filter_map(|talk| talk.chat.as_ref()) {
+            .filter(|talk| talk.is_chat() && talk.persona_of(owner) == Some(id));
+        for chat in chats {
             let change = TalkChange {
-                earlier_personas: Some(
-                    self.personas_before(chat, &PersonaChoice::Themselves)
-                        .await?,
-                ),
+                persona: Some(PersonaChoice::Themselves),
                 ..TalkChange::default()
             };
-            self.store.change_session(chat.id, owner, &change).await?;
+            self.change_chat(chat, change).await?;
         }
 
         let is_deleted = self.store.delete_persona(owner, id).await?;
         is_deleted.then_some(()).ok_or(TalkError::UnknownPersona)
     }
 
-    /// The earlier personas that a chat has once its owner has made this choice.
-    pub(crate) async fn personas_before(
-        &self,
-        chat: &Session,
-        choice: &PersonaChoice,
-    ) -> TalkResult<EarlierPersonas> {
-        let own_name = self.visitor(chat.owner).await?.name;
-        let name = chat.person_name(own_name.as_deref()).unwrap_or(NAMELESS);
-
-        let mut talk = Talk::of_chat(chat, chat.address.as_str().into(), name.into());
-        talk.choose_persona(PERSON_SEAT, choice.persona().map(|persona| persona.id));
-        let person = talk.member(PERSON_SEAT);
-        Ok(person
-            .map(|person| person.earlier_personas.clone())
-            .unwrap_or_default())
-    }
-
     /// The talks in which a person plays this persona, or has played it.
-    async fn talks_with_persona(&self, owner: Uuid, id: Uuid) -> TalkResult<Vec<StoredTalk>> {
-        let rooms = self.rooms_ever_joined(owner).await?.into_iter();
-        let mut talks: Vec<_> = rooms
-            .filter(|room| room.played_since(owner, id).is_some())
-            .map(StoredTalk::from)
-            .collect();
-
-        let filter = SessionFilter { owner, with: None };
-        let mut after = None;
-        loop {
-            let page = self
-                .store
-                .sessions(&filter, after, CHATS_READ_AT_ONCE)
-                .await?;
-            let chats = page.items.into_iter().map(|chat| self.of_chat(chat));
-            talks.extend(chats.filter(|chat| chat.room.played_since(owner, id).is_some()));
-            after = page.next;
-            if after.is_none() {
-                return Ok(talks);
+    async fn talks_with_persona(&self, owner: Uuid, id: Uuid) -> TalkResult<Vec<Talk>> {
+        let mut talks = self.rooms_ever_joined(owner).await?;
+        talks.retain(|room| room.played_since(owner, id).is_some());
+        for_each_talk(&*self.store, owner, &TalkSelection::Chats, |chat| {
+            if chat.played_since(owner, id).is_some() {
+                talks.push(self.with_current_cast(chat));
             }
-        }
+        })
+        .await?;
+        Ok(talks)
     }
 
     /// Gives a new talk its owner's default persona, unless they have chosen another.

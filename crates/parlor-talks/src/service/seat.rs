@@ -5,7 +5,7 @@ use crate::{CastView, TalkRef, Talks};
 use chrono::{DateTime, Utc};
 use parlor_model::talks::plot::CastCircle;
 use parlor_model::talks::talk::{NamedTalkLine, Talk, TalkLine};
-use parlor_model::{MessageId, Session, SessionLine, TalkKind};
+use parlor_model::{MessageId, Slug, TalkKind};
 use parlor_ports::PortError;
 use parlor_services::rooms::RoomCommand;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
@@ -14,7 +14,6 @@ use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::line::SentRoomLine;
 use parlor_services::talk::port::TalkPort;
 use parlor_services::talk::visitor::Visitor;
-use std::sync::Arc;
 
 /// What a subscriber asks for.
 #[derive(Debug, PartialEq, Eq)]
@@ -27,8 +26,9 @@ pub enum SeatRequest {
 /// Its holder must call [`Self::leave`] or [`Self::step_out`] at the end.
 pub struct TalkSeat {
     pub(crate) talks: Talks,
-    /// Set if the talk is a chat.
-    pub(crate) chat: Option<Arc<Session>>,
+    pub(crate) kind: TalkKind,
+    /// [`Talk::partner`], with its world.
+    pub(crate) partner: Option<(Slug, Slug)>,
     pub(crate) visitor: Visitor,
     pub(crate) slot: TalkSlot,
 }
@@ -39,10 +39,7 @@ impl TalkSeat {
     }
 
     pub fn kind(&self) -> TalkKind {
-        match self.chat {
-            Some(_) => TalkKind::Chat,
-            None => TalkKind::Room,
-        }
+        self.kind
     }
 
     fn port(&self) -> TalkResult<&dyn TalkPort> {
@@ -52,13 +49,11 @@ impl TalkSeat {
     /// False once a chat's character is hidden from the person. If the character has left the cast, saying a line
     /// reports that.
     pub fn may_meet(&self) -> bool {
-        let Some(chat) = &self.chat else {
+        let Some((world, partner)) = &self.partner else {
             return true;
         };
-        let world = self.talks.worlds.get(&chat.world);
-        let me = world
-            .as_ref()
-            .and_then(|world| world.character(&chat.character));
+        let world = self.talks.worlds.get(world);
+        let me = world.as_ref().and_then(|world| world.character(partner));
         me.is_none_or(|me| CastView::of(&self.visitor).may_see(me))
     }
 
@@ -118,7 +113,7 @@ impl TalkSeat {
     pub async fn ask(&self, talk: &Talk, request: SeatRequest) -> TalkResult<AwaitedAnswer> {
         let asked = match request {
             SeatRequest::Line(line) => AskedLine {
-                line: self.say_and_read(line).await?,
+                line: self.say_and_read(talk, line).await?,
                 next: None,
             },
             SeatRequest::Command(mut command) => {
@@ -135,19 +130,15 @@ impl TalkSeat {
             SeatRequest::Seating(_) => return Err(no_answer_follows().into()),
         };
 
-        let store = &*self.talks.store;
-        Ok(match self.kind() {
-            TalkKind::Chat => AwaitedAnswer::in_chat(store, talk, asked).await?,
-            TalkKind::Room => AwaitedAnswer::in_room(store, self.slot, talk, asked).await?,
-        })
+        Ok(AwaitedAnswer::to(&*self.talks.store, self.slot, talk, asked).await?)
     }
 
-    async fn say_and_read(&self, line: SentRoomLine) -> TalkResult<TalkLine> {
+    async fn say_and_read(&self, talk: &Talk, line: SentRoomLine) -> TalkResult<TalkLine> {
         let id = line.id;
         if let Some(said) = self.say(line).await? {
             return Ok(said.line);
         }
-        let stored = self.talks.store.room_line(self.slot.talk, id).await?;
+        let stored = self.talks.store.talk_line(talk, id).await?;
         stored.ok_or(TalkError::UnknownLine(id))
     }
 
@@ -157,7 +148,7 @@ impl TalkSeat {
             return None;
         };
         let id = id.get_or_insert_with(|| MessageId((self.talks.ids)()));
-        Some(SessionLine::answer_id(*id))
+        Some(id.answer_id())
     }
 
     /// Asks for the lines that a room has withheld.

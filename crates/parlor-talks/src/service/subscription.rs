@@ -3,7 +3,7 @@
 use crate::{AwaitedAnswer, TalkRef, TalkSeat, Talks};
 use parking_lot::Mutex;
 use parlor_model::talks::talk::{NamedTalkLine, SeatNumber, Talk};
-use parlor_model::{MessageId, Session, TalkKind};
+use parlor_model::{MessageId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::TalkLineFilter;
 use parlor_services::chat::{JoinRequest, SessionChoice};
@@ -90,14 +90,6 @@ impl Backlog {
     }
 }
 
-/// A chat that a person has just subscribed to.
-pub struct JoinedChat {
-    pub session: Arc<Session>,
-    /// The same chat with its two seats.
-    pub room: Arc<Talk>,
-    pub subscription: TalkSubscription,
-}
-
 pub enum SubscriptionEvent {
     Update(TalkUpdate),
     /// It is time to call [`TalkSubscription::confirm`].
@@ -117,74 +109,75 @@ impl Talks {
         after: Option<LastLine>,
         pieces: bool,
     ) -> TalkResult<(Arc<Talk>, TalkSubscription)> {
-        let chat = match talk.kind {
+        // A room checks the seat itself when somebody connects, so it need not be read here.
+        let found = match talk.kind {
             Some(TalkKind::Room) => None,
-            _ => self.find(visitor.account, talk).await?.chat,
+            _ => Some(self.load_for(visitor.account, talk).await?),
         };
-        let Some(chat) = chat else {
+        let Some((chat, partner)) = found
+            .as_ref()
+            .and_then(|chat| Some((chat, chat.partner()?)))
+        else {
             let connection = self
                 .rooms()?
                 .connect(&visitor, talk.id, after, pieces)
                 .await?;
-            let room = connection.room.clone();
-            return Ok((room, self.subscription(None, visitor, connection)));
+            return Ok(self.subscription(visitor, connection));
         };
 
         let after = match after {
             Some(LastLine::Id(id)) => Some(id),
-            Some(LastLine::Order(order)) => Some(self.id_in_chat(&chat, order).await?),
+            Some(LastLine::Order(order)) => Some(self.last_id_through(chat, order).await?),
             None => None,
         };
         let request = JoinRequest {
             visitor,
-            world: chat.world,
-            character: chat.character,
+            world: chat.world.clone(),
+            character: partner.clone(),
             choice: SessionChoice::Resume {
                 session: chat.id,
                 after,
             },
             pieces,
         };
-        let joined = self.subscribe_to_chat(request).await?;
-        Ok((joined.room, joined.subscription))
+        self.subscribe_to_chat(request).await
     }
 
-    /// The id of a chat's last line up to an order. Before its first line, that is an id which no line has.
-    async fn id_in_chat(&self, chat: &Session, order: u32) -> PortResult<MessageId> {
-        let Some(before) = order.min(chat.lines).checked_sub(1) else {
-            return Ok(MessageId(Uuid::nil()));
+    /// The id of a talk's last line up to an order. Before its first line, that is an id which no line has.
+    async fn last_id_through(&self, talk: &Talk, order: u32) -> PortResult<MessageId> {
+        let filter = TalkLineFilter {
+            limit: 1,
+            ..TalkLineFilter::last_piece(talk.id, 0, order)
         };
-        let line = self.store.session_lines(chat.id, before, 1).await?.pop();
+        let line = self.store.talk_lines(talk, filter).await?.pop();
         Ok(line.map_or(MessageId(Uuid::nil()), |line| line.id))
     }
 
-    pub(crate) async fn subscribe_to_chat(&self, request: JoinRequest) -> TalkResult<JoinedChat> {
+    pub(crate) async fn subscribe_to_chat(
+        &self,
+        request: JoinRequest,
+    ) -> TalkResult<(Arc<Talk>, TalkSubscription)> {
         let visitor = request.visitor.clone();
         let joined = self.chats()?.join(request).await?;
-
-        let room = joined.connection.room.clone();
-        let subscription =
-            self.subscription(Some(joined.session.clone()), visitor, joined.connection);
-        Ok(JoinedChat {
-            session: joined.session,
-            room,
-            subscription,
-        })
+        Ok(self.subscription(visitor, joined.connection))
     }
 
     fn subscription(
         &self,
-        chat: Option<Arc<Session>>,
         visitor: Visitor,
         connection: TalkConnection,
-    ) -> TalkSubscription {
+    ) -> (Arc<Talk>, TalkSubscription) {
+        let talk = connection.room.clone();
         let seat = TalkSeat {
             talks: self.clone(),
-            chat,
+            kind: talk.kind,
+            partner: talk
+                .partner()
+                .map(|partner| (talk.world.clone(), partner.clone())),
             visitor,
             slot: connection.slot,
         };
-        TalkSubscription {
+        let subscription = TalkSubscription {
             seat: Arc::new(seat),
             updates: connection.updates,
             backlog: Some(Box::new(Backlog::new(
@@ -193,7 +186,8 @@ impl Talks {
                 connection.missed,
             ))),
             confirm_at: None,
-        }
+        };
+        (talk, subscription)
     }
 }
 
@@ -209,7 +203,8 @@ impl TalkSubscription {
             let piece = self
                 .seat
                 .talks
-                .matching_lines(&backlog.talk, *filter)
+                .store
+                .talk_lines(&backlog.talk, *filter)
                 .await?;
             if let Some(last) = piece.last() {
                 filter.after = last.order;

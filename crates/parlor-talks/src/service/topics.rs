@@ -1,6 +1,6 @@
 //! The questions that a person is offered in a talk: a mystery's topics, or else what a script can answer.
 
-use crate::{ChatPartner, StoredTalk, Talks};
+use crate::{ChatPartner, Talks};
 use parlor_crisis::Tact;
 use parlor_memory::turn::chat_model;
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
@@ -24,16 +24,16 @@ pub type TalkTopics = Vec<(Slug, Vec<String>)>;
 impl Talks {
     /// What a person can ask in a talk. It has no entry for a character whom a language model answers for, except before
     /// the person's first line.
-    pub async fn topics(&self, account: Uuid, talk: &StoredTalk) -> TalkResult<TalkTopics> {
-        let Some(runtime) = self.parts.runtime(&talk.room.world) else {
+    pub async fn topics(&self, account: Uuid, talk: &Talk) -> TalkResult<TalkTopics> {
+        let Some(runtime) = self.parts.runtime(&talk.world) else {
             return Ok(Vec::new());
         };
         let world = runtime.engine.world();
-        let mut cast = seated_cast(&talk.room, world);
+        let mut cast = seated_cast(talk, world);
         if world.plot.mystery.is_some() {
             let suspects = cast.iter().map(|(_, me)| &me.slug).collect();
             return self
-                .topics_of_suspects(account, world, Some(talk.room.id), suspects)
+                .topics_of_suspects(account, world, Some(talk.id), suspects)
                 .await;
         }
 
@@ -54,7 +54,7 @@ impl Talks {
         let lines = self.lines_before(talk, account, u32::MAX, ASKED_LINES_MAX);
         let lines = lines.await?;
         let topics = cast.into_iter().map(|(seat, me)| {
-            let prompt = prompt_in(&runtime, &talk.room, account, (seat, me), &lines);
+            let prompt = prompt_in(&runtime, talk, account, (seat, me), &lines);
             (me.slug.clone(), offered(&runtime, &prompt))
         });
         Ok(topics.collect())
@@ -108,10 +108,10 @@ impl Talks {
     pub(super) async fn needs_care(
         &self,
         account: Uuid,
-        talk: Option<&StoredTalk>,
+        talk: Option<&Talk>,
         latest: &[TalkLine],
     ) -> TalkResult<bool> {
-        let id = talk.map_or(ConversationId(Uuid::nil()), |talk| talk.room.id);
+        let id = talk.map_or(ConversationId(Uuid::nil()), |talk| talk.id);
         let stretch = self.store.care_context(account, id).await?.stretch;
         let now = self.parts.clock().now();
 

@@ -1,8 +1,9 @@
 //! Finds the lines of a talk that carry a piece of information, whoever heard them. It needs only a store, so that a
 //! command can search while no server runs.
 
+use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::talk::{NamedTalkLine, PERSON_SEAT, Talk, TalkLine};
-use parlor_model::{AccountId, ConversationId, Session, TalkKind};
+use parlor_model::{AccountId, ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::store::TalkStore;
@@ -16,7 +17,7 @@ pub struct TalkTracer<'a> {
     pub store: &'a dyn TalkStore,
     /// Supplies the names of the characters of chats.
     pub world: Option<&'a World>,
-    /// How many of a room's latest lines are searched.
+    /// How many of a talk's latest lines are searched.
     pub lines_max: u32,
     pub is_wanted: &'a (dyn Fn(&TalkLine) -> bool + Sync),
 }
@@ -33,65 +34,47 @@ pub struct TracedTalk {
 impl TalkTracer<'_> {
     /// Returns `None` if the talk is gone.
     pub async fn trace(&self, id: ConversationId) -> PortResult<Option<TracedTalk>> {
-        if let Some(chat) = self.store.session(id).await? {
-            return Ok(Some(TracedTalk {
-                kind: TalkKind::Chat,
-                length: chat.lines,
-                lines: self.in_chat(&chat).await?,
-            }));
-        }
-
-        let Some(room) = self.store.room(id).await? else {
+        let Some(mut talk) = self.store.talk(id, None).await? else {
             return Ok(None);
         };
+        let is_chat = talk.is_chat();
+        if is_chat {
+            self.name_members(&mut talk).await?;
+        }
+
+        let mut lines = self.carriers_in(&talk).await?;
+        if is_chat {
+            // The person is listed before their character.
+            lines.iter_mut().for_each(|line| line.audience.reverse());
+        }
         Ok(Some(TracedTalk {
-            kind: TalkKind::Room,
-            length: room.state.lines,
-            lines: self.in_room(&room).await?,
+            kind: talk.kind,
+            length: talk.state.lines,
+            lines,
         }))
     }
 
-    async fn in_chat(&self, chat: &Session) -> PortResult<Vec<NamedTalkLine>> {
-        let mut found = Vec::new();
-        let mut after = 0;
-        while after < chat.lines {
-            let lines = self
-                .store
-                .session_lines(chat.id, after, READ_AT_ONCE)
-                .await?;
-            after = lines.last().map_or(chat.lines, |line| line.order);
-            let lines = lines
-                .into_iter()
-                .map(|line| TalkLine::of_chat(line, chat.owner));
-            found.extend(lines.filter(self.is_wanted));
+    /// Names the owner of a chat as their account does, whichever persona they play.
+    async fn name_members(&self, chat: &mut Talk) -> PortResult<()> {
+        if let Some(world) = self.world {
+            RoomRules::follow_cast(chat, world);
         }
-        if found.is_empty() {
-            return Ok(Vec::new());
+        if let Some(account) = self.store.account(AccountId(chat.owner)).await? {
+            chat.rename(PERSON_SEAT, account.name.as_str().into());
         }
-
-        let account = self.store.account(AccountId(chat.owner)).await?;
-        let person = account.as_ref().map_or(&chat.username, |one| &one.name);
-        let me = self
-            .world
-            .and_then(|world| world.character(&chat.character));
-        let name = me.map_or_else(|| chat.address.as_str().into(), |me| me.name.clone());
-        let room = Talk::of_chat(chat, name, person.as_str().into());
-        for line in &mut found {
-            line.audience.sort_by_key(|seat| *seat != PERSON_SEAT);
-        }
-        Ok(found.into_iter().map(|line| room.named(line)).collect())
+        Ok(())
     }
 
-    async fn in_room(&self, room: &Talk) -> PortResult<Vec<NamedTalkLine>> {
+    async fn carriers_in(&self, talk: &Talk) -> PortResult<Vec<NamedTalkLine>> {
         let mut filter = TalkLineFilter {
-            after: room.state.lines.saturating_sub(self.lines_max),
-            ..TalkLineFilter::first(room.id, READ_AT_ONCE).in_pieces()
+            after: talk.state.lines.saturating_sub(self.lines_max),
+            ..TalkLineFilter::first(talk.id, READ_AT_ONCE).in_pieces()
         };
         let mut wanted = HashMap::new();
         let mut links = Vec::new();
-        while filter.after < room.state.lines {
-            let piece = self.store.room_lines(filter).await?;
-            filter.after = piece.last().map_or(room.state.lines, |line| line.order);
+        while filter.after < talk.state.lines {
+            let piece = self.store.talk_lines(talk, filter).await?;
+            filter.after = piece.last().map_or(talk.state.lines, |line| line.order);
             for line in piece {
                 links.extend(line.passes_on.map(|cause| (line.id, cause)));
                 if (self.is_wanted)(&line) {
@@ -113,10 +96,10 @@ impl TalkTracer<'_> {
         let mut found = Vec::new();
         for id in carriers {
             let line = match wanted.remove(&id) {
-                None => self.store.room_line(room.id, id).await?,
+                None => self.store.talk_line(talk, id).await?,
                 line => line,
             };
-            found.extend(line.map(|line| room.named(line)));
+            found.extend(line.map(|line| talk.named(line)));
         }
         Ok(found)
     }

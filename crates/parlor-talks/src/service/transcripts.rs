@@ -6,10 +6,9 @@ use crate::talk::title::title_from_line;
 use crate::{ChatPartner, TalkRef, Talks};
 use chrono::{DateTime, Utc};
 use parlor_model::talks::branch::BRANCH_BYTES_PER_LINE;
-use parlor_model::talks::talk::{CHARACTER_SEAT, Talk, TalkChange, TalkSetup};
+use parlor_model::talks::talk::{CHARACTER_SEAT, PERSON_SEAT, Talk, TalkChange, TalkSetup};
 use parlor_model::talks::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
 use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
-use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{
     ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole, TalkKind,
 };
@@ -19,12 +18,6 @@ use parlor_services::chat::ImportCost;
 use parlor_services::rooms::NewRoom;
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::visitor::Visitor;
-
-/// What an imported file has become.
-pub enum ImportedTalk {
-    Chat(Box<Session>),
-    Room(Box<Talk>),
-}
 
 /// Whether a model summarizes the lines of an imported chat. They can be read and recalled either way.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,45 +37,43 @@ impl Talks {
     ) -> TalkResult<(ChatTranscript, Option<u32>)> {
         let wanted = TalkRef::new(id, TalkKind::Chat);
         let talk = self.find(owner.account, wanted).await?;
-        let chat = talk.chat.as_ref().ok_or_else(|| wanted.unknown())?;
-        let own_name = owner.name.as_deref();
-
-        let greeting = match self.worlds.hosting(&talk.room) {
+        let greeting = match self.worlds.hosting(&talk) {
             _ if after > 0 => None,
-            Some(world) => talk
-                .greeter(&world)
-                .and_then(|me| world.chat_greeting(chat, me, own_name)),
-            None => parlor_world::greeting_without_world(chat, own_name),
+            Some(world) => world
+                .greeting_in(&talk)
+                .filter(|_| world.chosen_greeter(&talk).is_some())
+                .map(|(_, words)| words),
+            None => parlor_world::greeting_without_world(&talk),
         };
         let mut lines = Vec::from_iter(greeting.map(|text| TranscriptLine {
             by: TranscriptSpeaker::Character(0),
             text,
             versions: Vec::new(),
             chosen: 0,
-            at: Some(chat.created_at),
+            at: Some(talk.created_at),
             is_hidden: false,
         }));
         loop {
             let filter = TalkLineFilter::piece_after(id, after);
-            let piece = self.store.matching_session_lines(filter).await?;
-            after = piece.last().map_or(chat.lines, |line| line.order);
+            let piece = self.store.talk_lines(&talk, filter).await?;
+            after = piece.last().map_or(talk.state.lines, |line| line.order);
             let kept = piece.into_iter().filter(|line| !line.changes.deleted);
             lines.extend(kept.map(TranscriptLine::from));
-            if !lines.is_empty() || after >= chat.lines {
+            if !lines.is_empty() || after >= talk.state.lines {
                 break;
             }
         }
 
         let piece = ChatTranscript {
-            title: chat.title.clone(),
-            characters: vec![talk.room.name_of(CHARACTER_SEAT).to_string()],
-            person: chat.person_name(own_name).unwrap_or(NAMELESS).to_owned(),
-            note: chat.options.note.clone(),
-            is_blank: chat.options.is_blank,
-            is_separate: chat.options.is_separate,
+            title: Some(talk.state.title.clone()).filter(|title| !title.is_empty()),
+            characters: vec![talk.name_of(CHARACTER_SEAT).to_string()],
+            person: talk.name_of(PERSON_SEAT).to_string(),
+            note: talk.state.options.note.clone(),
+            is_blank: talk.state.options.is_blank,
+            is_separate: talk.state.options.is_separate,
             lines,
         };
-        Ok((piece, (after < chat.lines).then_some(after)))
+        Ok((piece, (after < talk.state.lines).then_some(after)))
     }
 
     /// Checks that this person may import a chat now. Call it before their file is read.
@@ -120,7 +111,7 @@ impl Talks {
         summaries: ImportSummaries,
         now: DateTime<Utc>,
         admission: impl Future,
-    ) -> TalkResult<ImportedTalk> {
+    ) -> TalkResult<Talk> {
         let setup = self.setup_of(owner, &partner, &transcript).await?;
         let id = ConversationId((self.ids)());
 
@@ -141,8 +132,7 @@ impl Talks {
 
             let _admitted = admission.await;
             let spoken = speakers.into_iter().zip(lines).collect();
-            let room = self.rooms()?.import(owner, new, spoken).await?;
-            return Ok(ImportedTalk::Room(Box::new(room)));
+            return self.rooms()?.import(owner, new, spoken).await;
         }
 
         let lines = self
@@ -171,7 +161,9 @@ impl Talks {
         if !self.store.import_session(session.clone(), lines).await? {
             return Err(TalkError::NoAccount);
         }
-        Ok(ImportedTalk::Chat(Box::new(session)))
+        let mut chat = self.with_current_cast(Talk::from(&session));
+        chat.name_owner(owner.name.as_deref());
+        Ok(chat)
     }
 
     /// If the owner has a persona with the name of the transcript's person, the talk gets that persona.

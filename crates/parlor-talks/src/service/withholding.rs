@@ -1,7 +1,7 @@
 //! Decides whose talks are searched for the answers that drew on something that is about to be deleted. Each of these
 //! calls comes before the deletion, because it needs the words.
 
-use crate::{StoredTalk, Talks};
+use crate::Talks;
 use parlor_model::ConversationId;
 use parlor_model::talks::persona::Persona;
 use parlor_model::talks::talk::Talk;
@@ -52,10 +52,10 @@ impl Talks {
         &self,
         persona: &Persona,
         replacement: &str,
-        talks: &[StoredTalk],
+        talks: &[Talk],
     ) -> TalkResult<()> {
         let mut meetings: HashMap<_, Vec<_>> = HashMap::new();
-        for StoredTalk { room, .. } in talks {
+        for room in talks {
             if let Some(since) = room.played_since(persona.owner, persona.id) {
                 for of in Acquaintance::all_in(room) {
                     meetings.entry(of).or_default().push((since, room));
@@ -79,17 +79,14 @@ impl Talks {
     /// Searches the talks of everybody who has shared a room with this person.
     pub(crate) async fn withhold_answers_to_person(&self, account: Uuid) -> TalkResult<()> {
         let rooms = self.rooms_ever_joined(account).await?.into_iter();
-        let shared: Vec<_> = rooms
-            .filter(|room| !room.has_had_only(account))
-            .map(StoredTalk::from)
-            .collect();
+        let shared: Vec<_> = rooms.filter(|room| !room.has_had_only(account)).collect();
         for persona in self.store.personas(account).await? {
             self.withhold_answers_to_persona(&persona, "", &shared)
                 .await?;
         }
 
         let mut searched = HashSet::new();
-        for StoredTalk { room, .. } in shared {
+        for room in shared {
             for of in Acquaintance::all_in(&room) {
                 if of.owner != account && searched.insert(of.clone()) {
                     self.withhold(&of, TakenBack::Person(account), Some(&room))

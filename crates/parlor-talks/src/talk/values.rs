@@ -21,7 +21,7 @@ pub(crate) fn rules_of(worlds: &Worlds, world: &Slug) -> ValueRules {
 
 /// True if storing this line of a room makes or withdraws a change of values.
 pub(crate) fn moves_values(room: ConversationId, line: &TalkLine) -> bool {
-    ValuedLine::in_room(room, line).moves_values()
+    ValuedLine::of(room, line).moves_values()
 }
 
 impl TalkParts {
@@ -52,8 +52,8 @@ impl TalkParts {
         let rules = rules_of(self.worlds(), &talk.world);
         let values = self.player_values(&talk.world, owner).await?;
         match edited {
-            Some(edited) => drop(values.following([ValuedLine::in_room(talk.id, edited)], &rules)?),
-            None => drop(values.before_line(ValuedLine::in_room(talk.id, line), &rules)?),
+            Some(edited) => drop(values.following([ValuedLine::of(talk.id, edited)], &rules)?),
+            None => drop(values.before_line(ValuedLine::of(talk.id, line), &rules)?),
         }
         Ok(())
     }
@@ -65,7 +65,7 @@ impl TalkParts {
         rules: &ValueRules,
     ) -> PortResult<Bounded<Option<Vec<LineReplacement>>>> {
         let line = &replacement.line;
-        if line.changes.deleted || ValuedLine::in_chat(replacement.session, line).moves_values() {
+        if line.changes.deleted || line.valued_in(replacement.session).moves_values() {
             return self.store().replace_with_values(replacement, rules).await;
         }
         self.store().replace_line(replacement).await.map(Ok)

@@ -135,10 +135,11 @@ pub async fn long_lines_of_a_chat_can_be_measured_and_read_in_pieces(store: Arc<
         assert_eq!(Vec::from_iter(piece.iter().map(|line| line.order)), orders);
     }
 
-    let beginnings = store.line_beginnings_since(&[(id(1), 4)]).await;
-    let beginnings = beginnings.expect("they can be read").into_iter();
+    let chat = store.talk(id(1), None).await.expect("it can be read");
+    let last = store.last_lines(chat.as_slice(), ann()).await;
+    let last = last.expect("it can be read").into_iter().flatten();
     assert_eq!(
-        Vec::from_iter(beginnings.map(|(_, line)| line.text)),
+        Vec::from_iter(last.map(|line| line.text)),
         ["é".repeat(1_000)]
     );
 }

@@ -35,6 +35,7 @@ pub(super) async fn room_of_both(store: &Arc<dyn Store>) -> Talk {
     let room = Talk {
         id: id(1),
         kind: TalkKind::Room,
+        chat_details: None,
         world: slug("friends"),
         owner: ann(),
         revision: 1,

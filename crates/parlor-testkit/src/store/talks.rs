@@ -41,6 +41,7 @@ async fn planned_room(store: &Arc<dyn Store>) -> Talk {
     let room = Talk::of_chat(&found(store, 1).await, "Odd".into(), "Ann".into());
     Talk {
         kind: TalkKind::Room,
+        chat_details: None,
         revision: 1,
         ..room
     }
@@ -313,7 +314,7 @@ pub async fn a_line_keeps_all_its_marks_in_a_chat_and_in_a_room(store: Arc<dyn S
     for line in &mut lines {
         room.state.lines += 1;
         line.order = room.state.lines;
-        line.id = SessionLine::answer_id(line.id);
+        line.id = line.id.answer_id();
     }
     assert_eq!(store.commit_room(&room, &[], &lines).await, Ok(true));
     let in_room = store

@@ -10489,7 +10489,7 @@ export interface operations {
                 character_id?: string;
                 /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description Page size, 1 to 200. Defaults to 50. A page ends early once its greetings have 4 MiB. */
+                /** @description Page size, 1 to 200. Defaults to 50. */
                 limit?: number;
             };
             header?: never;
@@ -30224,7 +30224,7 @@ export interface operations {
                 character_id?: string;
                 /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description Page size, 1 to 200. Defaults to 50. A page ends early once its greetings have 4 MiB. */
+                /** @description Page size, 1 to 200. Defaults to 50. */
                 limit?: number;
             };
             header?: never;

@@ -11,15 +11,12 @@ use parlor_cards::Visibility;
 use parlor_macros::operation;
 use parlor_model::Slug;
 use parlor_model::talks::session::character_id;
-use parlor_ports::sessions::SessionFilter;
+use parlor_ports::talks::{TalkSelection, for_each_talk};
 use parlor_services::rooms::ROOMS_LISTED_MAX;
 use parlor_world::World;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use uuid::Uuid;
-
-/// The number of chats that are read at a time.
-const CHATS_PER_PAGE: u32 = 200;
 
 /// A world that doesn't run now, and in which the caller has characters or talks.
 #[derive(Debug, Serialize, ToSchema)]
@@ -106,20 +103,14 @@ async fn ties_of(
         ties.entry(room.world.clone()).or_default();
     }
 
-    let filter = SessionFilter { owner, with: None };
-    let mut after = None;
-    loop {
-        let page = app.store.sessions(&filter, after, CHATS_PER_PAGE).await?;
-        for chat in page.items {
-            let address = chat.address;
-            let in_world = ties.entry(chat.world).or_default();
-            in_world.insert(chat.character, ClosedTie::ChatsWith { address });
+    for_each_talk(&*app.store, owner, &TalkSelection::Chats, |chat| {
+        if let Some((partner, details)) = chat.partner().zip(chat.chat_details.as_ref()) {
+            let address = details.address.clone();
+            let in_world = ties.entry(chat.world.clone()).or_default();
+            in_world.insert(partner.clone(), ClosedTie::ChatsWith { address });
         }
-        after = page.next;
-        if after.is_none() {
-            break;
-        }
-    }
+    })
+    .await?;
 
     for own in app.store.characters_of(owner).await? {
         let in_world = ties.entry(own.world).or_default();

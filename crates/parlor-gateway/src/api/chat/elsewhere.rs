@@ -18,12 +18,11 @@ use std::collections::HashMap;
 
 /// Passes on a request about a chat, or refuses it if there is no `chat-ws`.
 pub(crate) async fn divert_chats(
-    State(app): State<AppState>,
+    State((app, family)): State<(AppState, RouteFamily)>,
     request: Request,
     next: Next,
 ) -> Result<Response, Problem> {
     let (mut parts, body) = request.into_parts();
-    let family = RouteFamily::of(&parts);
     let is_chat = is_about_chat(&app, family, &mut parts).await?;
 
     match app.upstreams.chat.clone() {

@@ -168,32 +168,36 @@ impl ChatEndpoint {
                 after: query.after.as_deref().and_then(|id| id.parse().ok()),
             },
         };
-        let name = visitor.name.clone();
+        let username = visitor.username.clone();
         let pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
-        let joined = door.talks.join_chat(visitor, &partner, choice, pieces);
-        let joined = joined.await.map_err(refusal)?;
+        let (chat, subscription) = door
+            .talks
+            .join_chat(visitor, &partner, choice, pieces)
+            .await
+            .map_err(refusal)?;
 
-        let session = &joined.session;
+        let slug = &partner.character.slug;
         if access_log::may_log() {
-            tracing::info!(session = %session.id, character.slug = %session.character, "a client joined a session");
+            tracing::info!(session = %chat.id, character.slug = %slug, "a client joined a session");
         }
-        let greeting = partner
-            .world
-            .chat_greeting(session, &partner.character, name.as_deref());
         let first = ServerFrame::Connection {
             message: "Connected to chat",
-            session_id: session.id,
-            username: &session.username,
-            character_id: character_id(&session.world, &session.character),
+            session_id: chat.id,
+            username: &username,
+            character_id: character_id(&chat.world, slug),
             character: &partner.character.name,
             resumed: query.session.is_some(),
             timestamp: frame_time(self.clock.now()),
-            greeting: greeting.filter(|_| query.has_commands()),
+            greeting: partner
+                .world
+                .greeting_in(&chat)
+                .filter(|_| query.has_commands())
+                .map(|(_, words)| words),
         };
 
-        let client = TalkClient::new(door, &joined.room, joined.subscription, query.frame_set());
-        let client = client.with_actions(query.actions.as_deref());
-        Ok((session.id, client, first.text()))
+        let client = TalkClient::new(door, &chat, subscription, query.frame_set())
+            .with_actions(query.actions.as_deref());
+        Ok((chat.id, client, first.text()))
     }
 }
 

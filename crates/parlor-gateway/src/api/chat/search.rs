@@ -1,7 +1,7 @@
 //! Searches a person's own chats and rooms. These lines are not indexed, so that deleting one leaves no trace;
 //! instead the talks are scanned, newest first, up to a limit.
 
-use crate::api::talk::shapes::SessionShape;
+use crate::api::chat::sessions::shapes::SessionShape;
 use crate::api::{invalid_query, limit};
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
@@ -14,9 +14,8 @@ use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_macros::operation;
 use parlor_model::SpeakerRole;
-use parlor_model::talks::talk::TalkLine;
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::text::searchable;
-use parlor_talks::StoredTalk;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -102,7 +101,7 @@ pub(crate) async fn search_own_talks(
     };
     let (talks, has_all) = app.talks.list(owner, TALKS_MAX).await?;
     for talk in &talks {
-        if search.is_over(talk.room.updated_at) {
+        if search.is_over(talk.updated_at) {
             break;
         }
         search.scan(talk, owner).await?;
@@ -152,11 +151,13 @@ impl TalkSearch<'_> {
     }
 
     /// Searches a talk from its end.
-    async fn scan(&mut self, talk: &StoredTalk, reader: Uuid) -> Result<(), Problem> {
-        let chat = talk.chat.clone();
-        let chat = chat.map(|chat| SessionShape::with_greeting(chat, &self.app.worlds, None));
+    async fn scan(&mut self, talk: &Talk, reader: Uuid) -> Result<(), Problem> {
+        let chat = talk
+            .is_chat()
+            .then(|| SessionShape::of(talk, &self.app.worlds))
+            .transpose()?;
         let mut before = u32::MAX;
-        let mut at = talk.room.updated_at;
+        let mut at = talk.updated_at;
 
         while before > 1 && !self.is_over(at) {
             let lines = self
@@ -177,8 +178,7 @@ impl TalkSearch<'_> {
 }
 
 impl FoundTalkLine {
-    fn of(talk: &StoredTalk, chat: Option<&SessionShape>, line: TalkLine) -> Self {
-        let room = &talk.room;
+    fn of(talk: &Talk, chat: Option<&SessionShape>, line: TalkLine) -> Self {
         let (kind, title, speaker) = match chat {
             Some(chat) => (
                 TalkKind::Chat,
@@ -186,13 +186,13 @@ impl FoundTalkLine {
                 chat.speaker(line.role).to_owned(),
             ),
             None => {
-                let title = Some(room.state.title.clone());
-                (TalkKind::Room, title, room.name_of(line.seat).to_string())
+                let title = Some(talk.state.title.clone());
+                (TalkKind::Room, title, talk.name_of(line.seat).to_string())
             }
         };
         Self {
             kind,
-            talk_id: room.id.0,
+            talk_id: talk.id.0,
             character_id: chat.map(|chat| chat.character_id),
             title,
             line_id: line.id.0,

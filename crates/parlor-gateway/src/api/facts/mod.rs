@@ -17,9 +17,9 @@ use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use parlor_macros::operation;
 use parlor_model::talks::plot::{FactPoster, PlaythroughChange, PlaythroughFact, PostedFact};
-use parlor_model::talks::talk::TalkLine;
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, FactId, MessageId};
-use parlor_talks::{StoredTalk, Talks};
+use parlor_talks::Talks;
 use parlor_world::World;
 use serde::Deserialize;
 use std::sync::Arc;
@@ -226,15 +226,13 @@ async fn narrated_talk(
     viewer: &Viewer,
     world: &World,
     id: Option<Uuid>,
-) -> Result<Option<StoredTalk>, Problem> {
+) -> Result<Option<Talk>, Problem> {
     let Some(id) = id else {
         return Ok(None);
     };
     let talk = app.talks.load(ConversationId(id).into()).await?;
     match talk {
-        Some(talk) if talk.room.world == world.name && viewer.may_narrate_in(&talk.room) => {
-            Ok(Some(talk))
-        }
+        Some(talk) if talk.world == world.name && viewer.may_narrate_in(&talk) => Ok(Some(talk)),
         _ => {
             let detail = format!(
                 "you have no chat or room {id} in '{}': send its owner's token, a backend's key, or an administrator's token",

@@ -3,10 +3,10 @@
 use crate::described::ToSchema;
 use crate::ws::values::ValuesShape;
 use chrono::{DateTime, Utc};
+use parlor_model::Slug;
 use parlor_model::talks::plot::{Playthrough, ValueMap};
-use parlor_model::{Slug, TalkKind};
+use parlor_model::talks::talk::Talk;
 use parlor_ports::playthroughs::{ListedSave, LoadedSave};
-use parlor_talks::StoredTalk;
 use parlor_world::World;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -90,15 +90,15 @@ impl PlaythroughShape {
     pub(super) fn of(
         world: &World,
         playthrough: &Playthrough,
-        talks: &[StoredTalk],
+        talks: &[Talk],
         saves: Vec<ListedSave>,
     ) -> Self {
         let talks = talks.iter().map(|talk| {
-            let seated = talk.room.seated();
+            let seated = talk.seated();
             let characters = seated.filter_map(|member| Some(&member.character.as_ref()?.slug));
             PlaythroughTalk {
-                id: talk.room.id.0,
-                kind: kind(talk.kind() == TalkKind::Chat),
+                id: talk.id.0,
+                kind: talk.kind.name(),
                 characters: addresses(world, characters),
                 saved_as: None,
             }
@@ -130,7 +130,7 @@ impl LoadedShape {
     pub(super) fn of(world: &World, loaded: LoadedSave, values: ValueMap) -> Self {
         let talks = loaded.talks.iter().map(|talk| PlaythroughTalk {
             id: talk.id.0,
-            kind: kind(talk.is_chat),
+            kind: talk.kind.name(),
             characters: addresses(world, talk.characters.iter()),
             saved_as: Some(talk.saved_as.0),
         });
@@ -140,10 +140,6 @@ impl LoadedShape {
             values: values.into(),
         }
     }
-}
-
-fn kind(is_chat: bool) -> &'static str {
-    if is_chat { "chat" } else { "room" }
 }
 
 /// The slugs by which people find these characters.

@@ -80,7 +80,7 @@ pub(crate) async fn read_playthrough(
     let playthrough = app.store.playthrough(&player).await?;
     let saves = app.store.saves(player.owner, Some(&world.name)).await?;
     let (mut talks, _) = app.talks.list(player.owner, ROOMS_LISTED_MAX).await?;
-    talks.retain(|talk| talk.room.world == world.name);
+    talks.retain(|talk| talk.world == world.name);
 
     Ok(Json(PlaythroughShape::of(
         &world,

@@ -23,8 +23,8 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_macros::operation;
 use parlor_model::ConversationId;
-use parlor_model::talks::talk::NamedTalkLine;
-use parlor_ports::page::Page;
+use parlor_ports::talks::TalkSelection;
+use parlor_services::rooms::ROOMS_LISTED_MAX;
 use parlor_services::talk::error::TalkError;
 use parlor_talks::RoomCast;
 use serde::Deserialize;
@@ -95,29 +95,32 @@ pub(crate) async fn list_rooms(
     let account = person.account.0;
     let has_chats = query.chats == Some(true);
     let after = query.cursor.as_deref().map(cursor).transpose()?;
-    let page = if has_chats || after.is_some() || query.limit.is_some() {
-        let talks = app
-            .talks
-            .talks_of(account, has_chats, after, limit(query.limit)?);
-        talks.await?
-    } else {
-        let items = app.talks.rooms_of(account).await?;
-        Page { items, next: None }
+    let limit = match has_chats || after.is_some() || query.limit.is_some() {
+        true => limit(query.limit)?,
+        false => ROOMS_LISTED_MAX,
+    };
+    let (selection, own_name) = match has_chats {
+        true => (TalkSelection::All, app.talks.visitor(account).await?.name),
+        false => (TalkSelection::Rooms, None),
     };
 
-    let own_name = match has_chats {
-        true => app.talks.visitor(account).await?.name,
-        false => None,
-    };
-    let items = page.items.into_iter().map(|mut listed| {
-        listed.talk.name_person(own_name.as_deref());
-        let room = &listed.talk.room;
-        let mut shape = RoomShape::of(room, account, &app.worlds);
-        shape.last = listed.last.map(|NamedTalkLine { line, .. }| {
-            LastWords::of(line.role, &room.name_at(line.seat, line.at), &line.text)
+    let page = app
+        .talks
+        .talks_of(account, &selection, after, limit)
+        .await?;
+    let last_lines = app.talks.last_lines(&page.items, account).await?;
+    let items = page
+        .items
+        .into_iter()
+        .zip(last_lines)
+        .map(|(mut talk, last)| {
+            talk.name_owner(own_name.as_deref());
+            let mut shape = RoomShape::of(&talk, account, &app.worlds);
+            shape.last = last.map(|line| {
+                LastWords::of(line.role, &talk.name_at(line.seat, line.at), &line.text)
+            });
+            shape
         });
-        shape
-    });
     Ok(Json(RoomList {
         items: items.collect(),
         next_cursor: page.next.map(|next| next.to_string()),
@@ -137,7 +140,7 @@ pub(crate) async fn read_room(
     State(door): State<TalkDoor>,
     path: TalkPath,
 ) -> Result<Json<RoomShape>, Problem> {
-    let room = door.find(&person, path).await?.room;
+    let room = door.find(&person, path).await?;
     Ok(Json(RoomShape::of(
         &room,
         person.account.0,
@@ -166,8 +169,8 @@ pub(crate) async fn room_gossip(
     let gossip = app.talks.gossip(&talk, account, page).await?;
 
     let (lines, origins): (Vec<_>, Vec<_>) = gossip.into_iter().unzip();
-    let next_cursor = next_cursor(&talk.room, page, &lines);
-    let lines = with_help(&app.worlds, &talk.room, account, lines).zip(origins);
+    let next_cursor = next_cursor(&talk, page, &lines);
+    let lines = with_help(&app.worlds, &talk, account, lines).zip(origins);
     let items =
         lines.map(|(line, origin)| RoomLineShape::from(line).with_origin(origin.map(|id| id.0)));
     let items = items.collect();

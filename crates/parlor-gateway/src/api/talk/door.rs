@@ -5,13 +5,14 @@ use crate::extract::{Path, parse_id};
 use crate::limits::ChatLimits;
 use crate::problem::Problem;
 use crate::state::AppState;
-use axum::extract::{FromRef, FromRequestParts, MatchedPath};
+use axum::extract::{FromRef, FromRequestParts};
 use axum::http::request::Parts;
 use parlor_accounts::Auth;
+use parlor_model::talks::talk::Talk;
 use parlor_model::{ConversationId, MessageId, TalkKind};
 use parlor_services::talk::error::TalkResult;
 use parlor_services::talk::visitor::Visitor;
-use parlor_talks::{StoredTalk, TalkRef, Talks};
+use parlor_talks::{TalkRef, Talks};
 use tokio_util::sync::CancellationToken;
 
 /// The parts of a process that the shared handlers use. A gateway has them, and so has the role `chat-ws`.
@@ -43,28 +44,15 @@ impl TalkDoor {
     }
 
     /// The person's talk that a path names.
-    pub(crate) async fn find(&self, person: &Person, path: TalkPath) -> TalkResult<StoredTalk> {
+    pub(crate) async fn find(&self, person: &Person, path: TalkPath) -> TalkResult<Talk> {
         let talk = path.locate(&self.talks, person).await?;
-        let found = self.talks.find(person.account.0, talk).await?;
-        self.for_family(person, found, path.family).await
-    }
-
-    /// The shapes of rooms name everybody, so for them the person in a chat is looked up.
-    pub(crate) async fn for_family(
-        &self,
-        person: &Person,
-        mut talk: StoredTalk,
-        family: RouteFamily,
-    ) -> TalkResult<StoredTalk> {
-        if family == RouteFamily::Rooms && talk.chat.is_some() {
-            talk.name_person(self.visitor(person).await?.name.as_deref());
-        }
-        Ok(talk)
+        self.talks.find(person.account.0, talk).await
     }
 }
 
 /// The family of routes that a request came by, which decides the shapes of its response. The routes of rooms serve
-/// every talk. Those of chats serve chats, also after they have become rooms.
+/// every talk. Those of chats serve chats, also after they have become rooms. Each table of routes has
+/// its family as an extension.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RouteFamily {
     Sessions,
@@ -72,15 +60,6 @@ pub(crate) enum RouteFamily {
 }
 
 impl RouteFamily {
-    pub(crate) fn of(parts: &Parts) -> Self {
-        let route = parts.extensions.get::<MatchedPath>();
-        if route.is_some_and(|route| route.as_str().contains("/rooms/")) {
-            Self::Rooms
-        } else {
-            Self::Sessions
-        }
-    }
-
     /// The kind of the talks for which these routes were made.
     pub(crate) fn kind(self) -> TalkKind {
         match self {
@@ -114,7 +93,7 @@ impl TalkPath {
 
     fn parse(parts: &Parts, id: &str) -> Result<Self, Problem> {
         Ok(Self {
-            family: RouteFamily::of(parts),
+            family: *parts.extensions.get().ok_or_else(Problem::internal)?,
             id: parse_id(id)?,
         })
     }

@@ -12,8 +12,9 @@ use super::requests::{
     AfterLine, AfterRoomLine, AnswerOptions, LineChange, RoomNewcomer, SaidRoomLine, last_line,
 };
 use super::room_frames::said;
-use super::shapes::{RoomShape, SessionShape};
+use super::shapes::RoomShape;
 use super::stream;
+use crate::api::chat::sessions::shapes::SessionShape;
 use crate::auth::Person;
 use crate::extract::{JsonBody, Query};
 use crate::problem::Problem;
@@ -23,10 +24,11 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
+use parlor_model::talks::talk::Talk;
 use parlor_model::{LineEdit, MessageId, TalkKind};
 use parlor_services::rooms::LastLine;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
-use parlor_talks::{SeatRequest, StoredTalk};
+use parlor_talks::SeatRequest;
 
 async fn command(
     door: &TalkDoor,
@@ -40,26 +42,16 @@ async fn command(
 }
 
 /// A talk as JSON, as this person sees it.
-pub(crate) async fn talk_json(
+fn talk_json(
     door: &TalkDoor,
     person: &Person,
-    talk: StoredTalk,
+    talk: &Talk,
     family: RouteFamily,
 ) -> Result<Response, Problem> {
     let worlds = &door.talks.worlds;
-    let talk = door.for_family(person, talk, family).await?;
-    Ok(match (family, talk.chat) {
-        (RouteFamily::Rooms, _) => {
-            Json(RoomShape::of(&talk.room, person.account.0, worlds)).into_response()
-        }
-        (RouteFamily::Sessions, Some(chat)) => {
-            let name = door.visitor(person).await?.name;
-            Json(SessionShape::of(chat, worlds, name.as_deref())).into_response()
-        }
-        (RouteFamily::Sessions, None) => {
-            let shape = SessionShape::of_former_chat(&talk.room, worlds);
-            Json(shape.ok_or_else(Problem::internal)?).into_response()
-        }
+    Ok(match family {
+        RouteFamily::Sessions => Json(SessionShape::of(talk, worlds)?).into_response(),
+        RouteFamily::Rooms => Json(RoomShape::of(talk, person.account.0, worlds)).into_response(),
     })
 }
 
@@ -77,7 +69,7 @@ pub(crate) async fn change(
     }
     let change = request.into_change(&door.talks, account).await?;
     let changed = door.talks.change(account, talk, change).await?;
-    talk_json(&door, &person, changed, path.family).await
+    talk_json(&door, &person, &changed, path.family)
 }
 
 pub(crate) async fn delete(
@@ -249,7 +241,7 @@ pub(crate) async fn branch(
         return Err(Problem::internal());
     };
     let made = door.talks.find(person.account.0, branch.into()).await?;
-    let made = talk_json(&door, &person, made, path.family).await?;
+    let made = talk_json(&door, &person, &made, path.family)?;
     Ok((StatusCode::CREATED, made))
 }
 

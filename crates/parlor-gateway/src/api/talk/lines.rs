@@ -13,7 +13,7 @@ use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use parlor_model::talks::talk::{NamedTalkLine, Talk};
 use parlor_ports::page::Cursor;
-use parlor_talks::{LinePage, StoredTalk};
+use parlor_talks::LinePage;
 use serde::Deserialize;
 use uuid::Uuid;
 
@@ -79,12 +79,12 @@ pub(crate) async fn lines(
 /// Lines with the help and the marks that this reader sees beside them.
 pub(super) async fn shown_to(
     door: &TalkDoor,
-    talk: &StoredTalk,
+    talk: &Talk,
     reader: Uuid,
     lines: Vec<NamedTalkLine>,
 ) -> Result<Vec<ShownLine>, Problem> {
     let reasons = door.talks.withheld_reasons(talk, reader, &lines).await?;
-    Ok(with_help(&door.talks.worlds, &talk.room, reader, lines)
+    Ok(with_help(&door.talks.worlds, talk, reader, lines)
         .zip(reasons)
         .map(|(line, withheld)| ShownLine { withheld, ..line })
         .collect())
@@ -93,7 +93,7 @@ pub(super) async fn shown_to(
 /// A page of what `reader` has said and heard in a talk.
 pub(crate) async fn lines_json(
     door: &TalkDoor,
-    talk: &StoredTalk,
+    talk: &Talk,
     reader: Uuid,
     page: LinePage,
     family: RouteFamily,
@@ -110,7 +110,7 @@ pub(crate) async fn lines_json(
 
     let is_full = lines.len() == page.limit as usize;
     let next_after = lines.last().filter(|_| is_full).map(|last| last.line.order);
-    let next_cursor = next_cursor(&talk.room, page, &lines);
+    let next_cursor = next_cursor(talk, page, &lines);
 
     let lines = shown_to(door, talk, reader, lines).await?.into_iter();
     Ok(match family {

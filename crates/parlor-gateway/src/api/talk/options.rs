@@ -3,12 +3,8 @@
 use crate::described::ToSchema;
 use crate::extract::parse_id;
 use crate::problem::Problem;
-use crate::ws::line::ExportedLine;
-use chrono::{DateTime, Utc};
-use parlor_model::Session;
-use parlor_model::talks::talk::{Talk, TalkChange, TalkOptions};
+use parlor_model::talks::talk::{Talk, TalkChange};
 use parlor_model::talks::talk_options::{ReplyLength, TalkChoices};
-use parlor_model::text::without_invisible;
 use parlor_services::talk::error::TalkResult;
 use parlor_talks::Talks;
 use parlor_world::World;
@@ -198,7 +194,7 @@ impl TalkWish {
 pub(crate) struct TalkOptionsShape {
     /// The words of the (first) character that come before line 1; null if there are none.
     #[schema(required = true)]
-    pub(super) greeting: Option<String>,
+    pub(crate) greeting: Option<String>,
     /// Which of the character's `greetings` that is.
     greeting_number: usize,
     /// The author's note; empty if there is none, and for everybody but the owner.
@@ -222,7 +218,7 @@ pub(crate) struct TalkOptionsShape {
     /// Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
     /// owner of a room that began as one or has an author's note.
     #[serde(skip_serializing_if = "Option::is_none")]
-    share_story: Option<bool>,
+    pub(crate) share_story: Option<bool>,
     /// The id of the persona that you appear as; left out if you are yourself.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
@@ -230,117 +226,31 @@ pub(crate) struct TalkOptionsShape {
 }
 
 impl TalkOptionsShape {
-    pub(crate) fn new(options: TalkOptions, greeting: Option<String>, is_story: bool) -> Self {
+    /// The talk's options as this member sees them. The greeting of a room that began as a chat belongs to its story.
+    pub(crate) fn of(talk: &Talk, account: Uuid, world: Option<&World>) -> Self {
+        let is_owner = talk.owner == account;
+        let was_chat = talk.state.confided_through > 0;
+        let has_story = was_chat || !talk.state.options.note.is_empty();
+        let is_told = talk
+            .seat_of(account)
+            .is_some_and(|seat| talk.state.story_told_to.contains(&seat));
+        let has_heard = is_owner || !was_chat || is_told;
+
+        let options = talk.options_for(account);
         Self {
-            story: is_story,
-            greeting,
+            greeting: world
+                .filter(|_| has_heard)
+                .and_then(|world| world.greeting_in(talk))
+                .map(|(_, words)| words),
             greeting_number: options.greeting,
             reply_length: options.reply_length,
             date: options.date().map(ToString::to_string),
-            note: options.note,
+            story: world.map_or(options.is_story == Some(true), |world| world.is_story(talk)),
             blank: options.is_blank,
             separate: options.is_separate,
-            share_story: options.shares_story.then_some(true),
-            persona: options.persona.map(|persona| persona.id),
-        }
-    }
-
-    /// The room's options as this member sees them. The greeting of a room that began as a chat belongs to its story.
-    pub(crate) fn of_room(room: &Talk, account: Uuid, world: Option<&World>) -> Self {
-        let is_owner = room.owner == account;
-        let was_chat = room.state.confided_through > 0;
-        let has_story = was_chat || !room.state.options.note.is_empty();
-        let is_told = |seat| room.state.story_told_to.contains(&seat);
-        let has_heard = is_owner || !was_chat || room.seat_of(account).is_some_and(is_told);
-        let greeting = world
-            .filter(|_| has_heard)
-            .and_then(|world| world.greeting_in(room));
-        let is_story = world.map_or(room.state.options.is_story == Some(true), |world| {
-            world.is_story(room)
-        });
-        Self {
-            share_story: (is_owner && has_story).then_some(room.state.options.shares_story),
-            persona: room.persona_of(account),
-            ..Self::new(
-                room.options_for(account),
-                greeting.map(|(_, words)| words),
-                is_story,
-            )
-        }
-    }
-}
-
-/// A talk with a character.
-#[derive(Debug, Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct ExportedSession {
-    /// Its id.
-    id: Uuid,
-    /// Slug of the world.
-    world: String,
-    /// Slug of the character.
-    character: String,
-    /// What the character calls the person.
-    username: String,
-    /// What it is about.
-    title: Option<String>,
-    /// Which of the character's greetings opens it.
-    greeting_number: usize,
-    /// The author's note; empty if there is none.
-    note: String,
-    /// `short`, `medium` or `long`; left out if no length of reply was chosen.
-    #[serde(skip_serializing_if = "ReplyLength::is_auto")]
-    #[schema(value_type = crate::word_sets::ReplyLengthName, required = false)]
-    reply_length: ReplyLength,
-    /// The story's date; left out if none was chosen.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
-    date: Option<String>,
-    /// Whether it is a story; left out if that was not chosen.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
-    story: Option<bool>,
-    /// It began without what the character knew from other talks.
-    blank: bool,
-    /// It recalls no other talk, and is recalled in none. Left out if that isn't so.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
-    separate: bool,
-    /// The id of the persona that the person appears as; left out if there is none.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
-    persona: Option<Uuid>,
-    /// When it began.
-    created_at: DateTime<Utc>,
-    /// When something was last said, or it was opened or closed.
-    updated_at: DateTime<Utc>,
-    /// When it was closed.
-    ended_at: Option<DateTime<Utc>>,
-    /// All that was said.
-    lines: Vec<ExportedLine>,
-}
-
-impl ExportedSession {
-    /// The session without its lines, which are written afterwards.
-    pub(crate) fn head(session: &Session) -> Self {
-        Self {
-            id: session.id.0,
-            world: session.world.to_string(),
-            character: session.address.to_string(),
-            username: session.username.clone(),
-            title: session.title.as_deref().map(without_invisible),
-            greeting_number: session.options.greeting,
-            reply_length: session.options.reply_length,
-            date: session.options.date().map(ToString::to_string),
-            note: session.options.note.clone(),
-            story: session.options.is_story,
-            blank: session.options.is_blank,
-            separate: session.options.is_separate,
-            persona: session.options.persona.as_ref().map(|persona| persona.id),
-            created_at: session.created_at,
-            updated_at: session.updated_at,
-            ended_at: session.ended_at,
-            lines: Vec::new(),
+            share_story: (is_owner && has_story).then_some(options.shares_story),
+            persona: talk.persona_of(account),
+            note: options.note,
         }
     }
 }

@@ -1,178 +1,15 @@
-//! Chats and rooms as JSON, as their members see them.
+//! Talks as JSON, as their members see them.
 
 use super::options::TalkOptionsShape;
-use crate::api::pictures::thumbnail_url;
 use crate::described::ToSchema;
 use crate::ws::line::RoomLineShape;
 use chrono::{DateTime, Utc};
+use parlor_model::SpeakerRole;
 use parlor_model::talks::session::character_id;
-use parlor_model::talks::talk::{CHARACTER_SEAT, Talk, TalkMember, TalkOptions};
-use parlor_model::text::without_invisible;
-use parlor_model::{ConversationStatus, Session, SpeakerRole};
+use parlor_model::talks::talk::{Talk, TalkMember};
 use parlor_services::worlds::Worlds;
-use parlor_world::World;
 use serde::Serialize;
-use std::sync::Arc;
 use uuid::Uuid;
-
-/// A talk with a character.
-#[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
-pub(crate) struct SessionShape {
-    /// Its id; pass it as `?session=` to resume it.
-    pub(crate) id: Uuid,
-    /// Slug of the world.
-    world: String,
-    /// True if it can't go on until its world is open again.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    #[schema(required = false)]
-    world_closed: bool,
-    /// Id of the character.
-    pub(crate) character_id: Uuid,
-    /// Slug of the character.
-    character_slug: String,
-    /// Name of the character; null if they were deleted, or the person may no longer see them. While the chat has to
-    /// wait for its world, it is null too, and `GET /me/closed-worlds` has it.
-    #[schema(required = true)]
-    character: Option<String>,
-    /// That name with a number, only if the person has several characters of this name.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
-    character_label: Option<String>,
-    /// The URL of the character's thumbnail, if they have a picture.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
-    thumbnail: Option<String>,
-    /// What it is about; null before anything was said.
-    #[schema(required = true)]
-    pub(crate) title: Option<String>,
-    /// ACTIVE while somebody is connected, else CLOSED.
-    #[schema(value_type = crate::json::ConversationStatus)]
-    status: ConversationStatus,
-    /// Lines said.
-    pub(crate) lines: u32,
-    created_at: DateTime<Utc>,
-    /// When something was last said, or it was opened or closed.
-    updated_at: DateTime<Utc>,
-    /// When it was closed; null while it is active.
-    #[schema(required = true)]
-    ended_at: Option<DateTime<Utc>>,
-    #[serde(flatten)]
-    options: TalkOptionsShape,
-    /// What was said last; only in lists.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(nullable = false)]
-    pub(crate) last: Option<LastWords>,
-}
-
-impl SessionShape {
-    /// `person` is the name by which the session's owner is greeted.
-    pub(crate) fn of(session: Session, worlds: &Worlds, person: Option<&str>) -> Self {
-        let greeting = match world_of(&session, worlds) {
-            Some(world) => world
-                .partner(&session.character, session.owner)
-                .and_then(|me| world.chat_greeting(&session, me, person)),
-            None => parlor_world::greeting_without_world(&session, person),
-        };
-        Self::with_greeting(session, worlds, greeting)
-    }
-
-    pub(crate) fn with_greeting(
-        session: Session,
-        worlds: &Worlds,
-        greeting: Option<String>,
-    ) -> Self {
-        let world = world_of(&session, worlds);
-        let me = world
-            .as_ref()
-            .and_then(|world| world.partner(&session.character, session.owner));
-        let chosen = session.options.is_story;
-        let cast = me.map(std::slice::from_ref).unwrap_or_default();
-        let is_story = world.as_ref().map_or(chosen == Some(true), |world| {
-            world.is_story_with(cast, chosen)
-        });
-        Self {
-            id: session.id.0,
-            character_id: character_id(&session.world, &session.character),
-            world: session.world.to_string(),
-            world_closed: world.is_none(),
-            character_slug: me.map_or(&session.address, |me| me.address()).to_string(),
-            character: me.map(|me| me.name.to_string()),
-            character_label: world.as_ref().zip(me).and_then(|(world, me)| {
-                Some(world.label_of(me, Some(session.owner)))
-                    .filter(|label| *label != me.name.as_str())
-            }),
-            thumbnail: world
-                .as_ref()
-                .zip(me)
-                .and_then(|(world, me)| thumbnail_url(world, me)),
-            title: session.title.as_deref().map(without_invisible),
-            status: session.status,
-            lines: session.lines,
-            created_at: session.created_at,
-            updated_at: session.updated_at,
-            ended_at: session.ended_at,
-            options: TalkOptionsShape::new(session.options, greeting, is_story),
-            last: None,
-        }
-    }
-
-    /// A room that began as a chat, with the character that it had then. `None` if it never had one.
-    pub(crate) fn of_former_chat(room: &Talk, worlds: &Worlds) -> Option<Self> {
-        let character = room.member(CHARACTER_SEAT)?.character.as_ref()?;
-        let is_connected = room.person(room.owner).is_some_and(TalkMember::is_present);
-        let session = Session {
-            id: room.id,
-            world: room.world.clone(),
-            character: character.slug.clone(),
-            address: character.slug.clone(),
-            owner: room.owner,
-            username: String::new(),
-            title: Some(room.state.title.clone()),
-            status: match is_connected {
-                true => ConversationStatus::Active,
-                false => ConversationStatus::Closed,
-            },
-            lines: room.state.lines,
-            created_at: room.created_at,
-            updated_at: room.updated_at,
-            ended_at: (!is_connected).then_some(room.updated_at),
-            branched_from: Vec::new(),
-            options: TalkOptions::default(),
-        };
-
-        let world = worlds.hosting(room);
-        Some(Self {
-            options: TalkOptionsShape::of_room(room, room.owner, world.as_deref()),
-            ..Self::with_greeting(session, worlds, None)
-        })
-    }
-
-    /// The name that the session's owner sees for lines with this role.
-    pub(crate) fn speaker(&self, role: SpeakerRole) -> &str {
-        match role {
-            SpeakerRole::User => "You",
-            SpeakerRole::Ai => self.character.as_deref().unwrap_or(&self.character_slug),
-        }
-    }
-}
-
-/// The world of a chat, unless the chat has to wait until that is open again.
-fn world_of(session: &Session, worlds: &Worlds) -> Option<Arc<World>> {
-    let world = worlds.get(&session.world)?;
-    (!world.is_closed() || world.partner(&session.character, session.owner).is_some())
-        .then_some(world)
-}
-
-/// One page of a person's sessions.
-#[derive(Debug, Default, Clone, PartialEq, Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct SessionList {
-    /// Newest first.
-    pub(crate) items: Vec<SessionShape>,
-    /// Pass it as `cursor` to get the next page; null on the last page.
-    #[schema(required = true)]
-    pub(crate) next_cursor: Option<String>,
-}
 
 /// A room.
 #[derive(Debug, Serialize, ToSchema)]
@@ -241,7 +78,7 @@ impl RoomShape {
             members: RoomMemberShape::all(room),
             created_at: room.created_at,
             updated_at: room.updated_at,
-            options: TalkOptionsShape::of_room(room, account, world.as_deref()),
+            options: TalkOptionsShape::of(room, account, world.as_deref()),
             invite: None,
             link: None,
             last: None,

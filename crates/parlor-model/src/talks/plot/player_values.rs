@@ -7,7 +7,7 @@ use super::{BrokenBound, ValueRules};
 use crate::talks::session::line_plot::TakenAction;
 use crate::talks::story_value::{StoryValue, ValueMap};
 use crate::talks::talk::TalkLine;
-use crate::{ActionId, ConversationId, LineChanges, SessionLine};
+use crate::{ActionId, ConversationId, LineChanges};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 
@@ -34,21 +34,13 @@ struct CountedChange {
 /// A line of a talk as it is about to be stored.
 #[derive(Debug, Clone, Copy)]
 pub struct ValuedLine<'a> {
-    talk: ConversationId,
-    at: DateTime<Utc>,
-    changes: &'a LineChanges,
+    pub(crate) talk: ConversationId,
+    pub(crate) at: DateTime<Utc>,
+    pub(crate) changes: &'a LineChanges,
 }
 
 impl<'a> ValuedLine<'a> {
-    pub fn in_chat(talk: ConversationId, line: &'a SessionLine) -> Self {
-        Self {
-            talk,
-            at: line.at,
-            changes: &line.changes,
-        }
-    }
-
-    pub fn in_room(talk: ConversationId, line: &'a TalkLine) -> Self {
+    pub fn of(talk: ConversationId, line: &'a TalkLine) -> Self {
         Self {
             talk,
             at: line.at,

@@ -12,6 +12,7 @@ use crate::conversations::conversation::{ConversationStatus, SpeakerRole};
 use crate::id::{ConversationId, MessageId};
 use crate::talks::branch::TalkLineage;
 use crate::talks::care::LineCare;
+use crate::talks::plot::ValuedLine;
 pub use crate::talks::talk_options::TITLE_CHARS_MAX;
 use crate::talks::talk_options::TalkOptions;
 use crate::text::name::Slug;
@@ -84,9 +85,13 @@ pub struct SessionLine {
 }
 
 impl SessionLine {
-    /// The id of the line that answers the line `said`.
-    pub fn answer_id(said: MessageId) -> MessageId {
-        MessageId::derive(said.0, "answer")
+    /// The line as the player's values see it.
+    pub fn valued_in(&self, talk: ConversationId) -> ValuedLine<'_> {
+        ValuedLine {
+            talk,
+            at: self.at,
+            changes: &self.changes,
+        }
     }
 }
 

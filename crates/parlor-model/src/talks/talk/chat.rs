@@ -4,10 +4,12 @@ use super::{
     MemberStanding, NARRATOR_SEAT, Privacy, RoomCharacter, SeatNumber, SeatPersona, Talk, TalkKind,
     TalkLine, TalkMember, TalkOptions, TalkState,
 };
-use crate::conversations::conversation::SpeakerRole;
+use crate::conversations::conversation::{ConversationStatus, SpeakerRole};
 use crate::talks::earlier_personas::EarlierPersonas;
 use crate::talks::session::{Session, SessionLine};
-use crate::text::name::Name;
+use crate::text::name::{Name, Slug};
+use crate::text::nameless::NAMELESS;
+use chrono::{DateTime, Utc};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -15,9 +17,50 @@ use uuid::Uuid;
 pub const CHARACTER_SEAT: SeatNumber = 1;
 pub const PERSON_SEAT: SeatNumber = 2;
 
+/// What the released formats of a chat say, and a room has no use for. The fields are those of [`Session`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ChatDetails {
+    pub address: Slug,
+    pub username: String,
+    pub status: ConversationStatus,
+    pub ended_at: Option<DateTime<Utc>>,
+}
+
 impl Talk {
     pub fn is_chat(&self) -> bool {
         self.kind == TalkKind::Chat
+    }
+
+    /// The character whom a chat is with. `None` for a room.
+    pub fn partner(&self) -> Option<&Slug> {
+        self.first_character().filter(|_| self.is_chat())
+    }
+
+    /// The character with whom the talk began.
+    pub fn first_character(&self) -> Option<&Slug> {
+        Some(&self.member(CHARACTER_SEAT)?.character.as_ref()?.slug)
+    }
+
+    /// True while the person in this seat is connected.
+    pub fn is_attended_by(&self, seat: SeatNumber) -> bool {
+        match &self.chat_details {
+            Some(chat) => chat.status == ConversationStatus::Active,
+            None => self.member(seat).is_some_and(TalkMember::is_present),
+        }
+    }
+
+    /// True if the owner goes by their account's name here, which a chat doesn't store.
+    pub fn lacks_owner_name(&self) -> bool {
+        self.is_chat() && self.persona_in(PERSON_SEAT).is_none()
+    }
+
+    /// Gives the owner their account's name, if the talk lacks it.
+    pub fn name_owner(&mut self, own_name: Option<&str>) {
+        if let Some(name) = own_name.filter(|_| self.lacks_owner_name())
+            && let Some(owner) = self.member_mut(PERSON_SEAT)
+        {
+            owner.name = name.into();
+        }
     }
 
     /// True for a room that a chat has become. One that was stored without that mark is known by the chat's lines.
@@ -30,7 +73,7 @@ impl Talk {
         line.order <= self.state.confided_through || self.state.confided_answer == Some(line.id)
     }
 
-    /// Represents a chat as a room with two seats. It has no revision, and nobody is connected to it.
+    /// The talk that a stored chat is, with these names for its two seats.
     pub fn of_chat(session: &Session, character: Name, person: Name) -> Self {
         let member = |seat, name| TalkMember {
             seat,
@@ -83,7 +126,21 @@ impl Talk {
                 ..TalkState::default()
             },
             members: vec![character, person],
+            chat_details: Some(Box::new(ChatDetails {
+                address: session.address.clone(),
+                username: session.username.clone(),
+                status: session.status,
+                ended_at: session.ended_at,
+            })),
         }
+    }
+}
+
+impl From<&Session> for Talk {
+    /// Uses the names that the chat itself has: the character's address, and the name of the owner's persona.
+    fn from(session: &Session) -> Self {
+        let person = session.person_name(None).unwrap_or(NAMELESS);
+        Self::of_chat(session, session.address.as_str().into(), person.into())
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::{Privacy, SeatNumber, TalkLine};
 use crate::talks::session::line_plot::{LinePlot, PlotMark};
-use crate::{LineChanges, MessageId, SessionLine, SpeakerRole};
+use crate::{LineChanges, MessageId, SpeakerRole};
 use chrono::{DateTime, Utc};
 
 /// The narrator's seat number, which is never given to a member.
@@ -38,7 +38,7 @@ impl TalkLine {
 
     /// The id of the line with which a character reacts to this narration.
     pub fn reaction_id(&self) -> MessageId {
-        SessionLine::answer_id(Self::reaction_request(self.id))
+        Self::reaction_request(self.id).answer_id()
     }
 
     pub fn is_narration(&self) -> bool {

@@ -187,14 +187,14 @@ impl<'a> Table<'a> {
 
         let talks = self.house.talks();
         let witnesses = CastCircle::everybody();
-        talks.narrate(&room.into(), line, &witnesses).await.unwrap();
+        talks.narrate(&room, line, &witnesses).await.unwrap();
     }
 
     async fn withdraw_narration(&mut self) {
         let Some((line, marker)) = self.narrated.pop() else {
             return;
         };
-        let talk = self.room().await.into();
+        let talk = self.room().await;
         let talks = self.house.talks();
         assert!(talks.withdraw_narration(&talk, line).await.unwrap());
         self.deleted.push((marker, self.room().await.state.lines));

@@ -243,7 +243,7 @@ impl ParlorPerson {
         let parts = self.talks.parts()?;
         let listed = parts.talks.list(self.account, ROOMS_LISTED_MAX).await;
         let (talks, _) = listed.map_err(ParlorError::of)?;
-        Ok(talks.iter().map(|talk| self.handle(talk.room.id)).collect())
+        Ok(talks.iter().map(|talk| self.handle(talk.id)).collect())
     }
 
     /// What a character remembers of this person that fits these words, best first. With no words, it is what the

@@ -4,7 +4,7 @@ use super::{LibraryParts, ParlorPerson, new_fact};
 use crate::library::events::{EventBacklog, READ_AT_ONCE};
 use crate::library::lines::SeatView;
 use crate::library::{ParlorError, ParlorLine, TalkEvents};
-use parlor_model::talks::talk::{TalkChange, TalkLine};
+use parlor_model::talks::talk::{Talk, TalkChange, TalkLine};
 use parlor_model::talks::talk_options::ReplyLength;
 use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, TalkKind};
 use parlor_ports::retention::UsedThing;
@@ -15,8 +15,7 @@ use parlor_services::talk::error::TalkError;
 use parlor_services::talk::line::SentRoomLine;
 use parlor_services::talk::visitor::Visitor;
 use parlor_talks::{
-    AwaitedAnswer, CastView, LinePage, SeatRequest, StoredTalk, SubscriptionEvent,
-    TalkSubscription, Talks,
+    AwaitedAnswer, CastView, LinePage, SeatRequest, SubscriptionEvent, TalkSubscription, Talks,
 };
 use std::sync::Arc;
 use tokio::time::timeout;
@@ -42,7 +41,7 @@ impl TalkHandle {
         Ok((parts, visitor))
     }
 
-    async fn stored(&self, parts: &LibraryParts) -> Result<StoredTalk, ParlorError> {
+    async fn stored(&self, parts: &LibraryParts) -> Result<Talk, ParlorError> {
         let found = parts.talks.find(self.person.account, self.id.into()).await;
         found.map_err(ParlorError::of)
     }
@@ -50,7 +49,7 @@ impl TalkHandle {
     /// Its title, which is empty for a chat in which nothing has been said.
     pub async fn title(&self) -> Result<String, ParlorError> {
         let parts = self.person.talks.parts()?;
-        Ok(self.stored(&parts).await?.room.state.title)
+        Ok(self.stored(&parts).await?.state.title)
     }
 
     /// Says a line, and waits for all the answers that follow from it. A room has none if no character felt addressed.
@@ -129,7 +128,7 @@ impl TalkHandle {
     pub async fn lines(&self) -> Result<Vec<ParlorLine>, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
         let talk = self.stored(&parts).await?;
-        let reader = SeatView::new(&parts.talks.worlds, &talk.room, &visitor);
+        let reader = SeatView::new(&parts.talks.worlds, &talk, &visitor);
 
         let mut all: Vec<ParlorLine> = Vec::new();
         loop {
@@ -205,11 +204,11 @@ impl TalkHandle {
     pub async fn narrate(&self, text: &str) -> Result<Uuid, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
         let talk = self.stored(&parts).await?;
-        if talk.room.owner != visitor.account {
+        if talk.owner != visitor.account {
             return Err(ParlorError::of(TalkError::NotOwner));
         }
 
-        let world = parts.talks.world_of_talks(talk.room.world.as_str());
+        let world = parts.talks.world_of_talks(talk.world.as_str());
         let world = world.map_err(ParlorError::of)?;
         let fact = new_fact(&parts, CastView::of(&visitor), &world, text, &[]).await?;
         Talks::check_witnesses(&talk, &world, &fact.known_by).map_err(ParlorError::of)?;
@@ -333,7 +332,7 @@ impl TalkHandle {
     /// The names of the people and characters who have a seat in it, whether or not they are present.
     pub async fn members(&self) -> Result<Vec<String>, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
-        let room = self.stored(&parts).await?.room;
+        let room = self.stored(&parts).await?;
         let own_name = visitor.name.filter(|_| room.is_chat());
 
         let members = room.members.iter().filter(|member| member.has_seat());
@@ -347,7 +346,7 @@ impl TalkHandle {
     /// Gives up the person's seat in a room.
     pub async fn leave(self) -> Result<(), ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
-        let room = self.stored(&parts).await?.room;
+        let room = self.stored(&parts).await?;
         let Some(seat) = room.seat_of(visitor.account).filter(|_| !room.is_chat()) else {
             return Err(ParlorError::Invalid(
                 "a chat can't be left: delete it".to_owned(),

@@ -97,19 +97,19 @@ fn abandon_since_save(content: &mut SaveContent, changed: &[TalkLine], now: Date
 
 fn restored_talks(content: &SaveContent, old_ids: Vec<ConversationId>) -> Vec<RestoredTalk> {
     let chats = content.chats.iter();
-    let chats = chats.map(|chat| (chat.id, true, vec![chat.character.clone()]));
+    let chats = chats.map(|chat| (chat.id, TalkKind::Chat, vec![chat.character.clone()]));
     let rooms = content.rooms.iter().map(|room| {
         let seated = room.members.iter().filter(|member| member.has_seat());
         let characters = seated.filter_map(|member| Some(member.character.as_ref()?.slug.clone()));
-        (room.id, false, characters.collect())
+        (room.id, TalkKind::Room, characters.collect())
     });
 
     let talks = chats.chain(rooms).zip(old_ids);
     talks
-        .map(|((id, is_chat, characters), saved_as)| RestoredTalk {
+        .map(|((id, kind, characters), saved_as)| RestoredTalk {
             id,
             saved_as,
-            is_chat,
+            kind,
             characters,
         })
         .collect()
@@ -194,6 +194,7 @@ async fn restore_room(tx: &SqlTransaction, of: &WorldPlayer, saved: SavedRoom, n
     let room = Talk {
         id: saved.id,
         kind: TalkKind::Room,
+        chat_details: None,
         world: of.world.clone(),
         owner: of.owner,
         revision: 1,

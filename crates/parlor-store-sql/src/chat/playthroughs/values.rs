@@ -51,7 +51,7 @@ impl ValueWrites for dyn Database {
             }
 
             let line = new.line(count + 1);
-            let valued = ValuedLine::in_chat(new.session, &line);
+            let valued = line.valued_in(new.session);
             if let Err(broken) = follow(&tx, &player, vec![valued], &rules).await? {
                 return Ok(Err(broken));
             }
@@ -84,7 +84,7 @@ impl ValueWrites for dyn Database {
             };
 
             let all = std::iter::once(&replacement).chain(&copies);
-            let lines = all.map(|one| ValuedLine::in_chat(one.session, &one.line));
+            let lines = all.map(|one| one.line.valued_in(one.session));
             if let Err(broken) = follow(&tx, &player, lines.collect(), &rules).await? {
                 tx.run(query!(ROLL_BACK)).await;
                 return Ok(Err(broken));
@@ -107,7 +107,7 @@ impl ValueWrites for dyn Database {
             let mut by_player: BTreeMap<_, Vec<_>> = BTreeMap::new();
             for RoomCommit { room, lines } in commits {
                 for line in lines {
-                    let valued = ValuedLine::in_room(room.id, line);
+                    let valued = ValuedLine::of(room.id, line);
                     if let Some(owner) = line.account.filter(|_| valued.moves_values()) {
                         let player = (owner, room.world.clone());
                         by_player.entry(player).or_default().push(valued);

@@ -132,7 +132,7 @@ impl SessionReader<'_> {
         let session = self.said.session_id;
         let order = self.said.order;
         let id = self.said.message_id;
-        let answer = SessionLine::answer_id(id);
+        let answer = id.answer_id();
         let span = self.span(order);
         let ends_with_it = |lines: &[SessionLine]| {
             lines
@@ -218,12 +218,12 @@ impl SessionReader<'_> {
         let lines = self.read(state, span).await?;
 
         let is_retry = matches!(said.task, Some(AnswerTask::Retry { .. }));
-        let mut answer = SessionLine::answer_id(said.message_id);
+        let mut answer = said.message_id.answer_id();
         while let Some(existing) = lines.iter().find(|line| line.id == answer) {
             if !(is_retry && existing.changes.deleted) {
                 return Ok(None);
             }
-            answer = SessionLine::answer_id(answer);
+            answer = answer.answer_id();
         }
 
         let mut undeleted = lines.iter().filter(|line| !line.changes.deleted);

@@ -26,7 +26,7 @@ impl ChatTurn {
         me: Arc<Character>,
     ) -> Self {
         let own_name = Some(said.username.as_str()).filter(|name| !name.is_empty());
-        let room_of = |session| chat_for_prompts(session, &me, own_name);
+        let room_of = |session: &Session| chat_for_prompts(session.into(), &me, own_name);
         let room = match &history.session {
             Some(session) => room_of(session),
             None => room_of(&session_from_event(event, said)),

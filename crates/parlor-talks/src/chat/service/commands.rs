@@ -239,7 +239,7 @@ impl TalkTables for ChatTables<'_> {
         };
 
         // Drop a title that came from a line the branch doesn't have: deleting that line would never find this copy.
-        if is_titled_by_a_line(&**store, &self.session, last.order).await? {
+        if is_titled_by_a_line(&**store, talk, last.order).await? {
             let untitled = TalkChange {
                 title: Some(String::new()),
                 ..TalkChange::default()

@@ -1,11 +1,12 @@
-//! Stores what an answer finds out about a person's line, in whichever tables now hold that line.
+//! Stores what an answer finds out about a person's line.
 //!
 //! Like any change of a line, that reaches everybody who reads along, and makes an answer that is being written begin again.
 
 use crate::talk::parts::TalkParts;
 use async_trait::async_trait;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::{ConversationId, LineCare, LineChanges, LineEdit, MessageId, SessionLine};
+use parlor_model::talks::talk::TalkLine;
+use parlor_model::{ConversationId, LineCare, LineChanges, LineEdit, MessageId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomCommit;
 use std::sync::Arc;
@@ -17,12 +18,8 @@ const MARK_TRIES_MAX: usize = 16;
 #[async_trait]
 pub(crate) trait ChatMarks: Send + Sync {
     /// Returns false if another change came first.
-    async fn mark(
-        &self,
-        chat: ConversationId,
-        line: &SessionLine,
-        edit: &LineEdit,
-    ) -> PortResult<bool>;
+    async fn mark(&self, chat: ConversationId, line: TalkLine, edit: &LineEdit)
+    -> PortResult<bool>;
 }
 
 /// A change that leaves a line's text as it is.
@@ -38,12 +35,6 @@ pub(super) struct FoundMark<'a> {
     pub(super) is_settled: fn(&LineChanges) -> bool,
 }
 
-impl FoundMark<'_> {
-    fn applies_to(&self, text: &str, changes: &LineChanges) -> bool {
-        text == self.text && !(self.is_settled)(changes)
-    }
-}
-
 #[derive(Clone)]
 pub(super) struct LineMarker {
     pub(super) parts: Arc<TalkParts>,
@@ -54,7 +45,7 @@ pub(super) struct LineMarker {
 impl LineMarker {
     pub(super) async fn mark(&self, found: &FoundMark<'_>) -> PortResult<()> {
         for _ in 0..MARK_TRIES_MAX {
-            if self.mark_in_chat(found).await? && self.mark_in_room(found).await? {
+            if self.try_to_mark(found).await? {
                 break;
             }
         }
@@ -62,39 +53,31 @@ impl LineMarker {
     }
 
     /// Returns false if another change came first, and true if nothing is left to do.
-    async fn mark_in_chat(&self, found: &FoundMark<'_>) -> PortResult<bool> {
-        let Some(chats) = &self.chats else {
-            return Ok(true);
-        };
-        let stored = self
-            .parts
-            .store()
-            .session_line(found.talk, found.line)
-            .await?;
-        let Some(mut stored) = stored.filter(|line| found.applies_to(&line.text, &line.changes))
-        else {
-            return Ok(true);
-        };
-
-        stored.care = LineCare::graver(stored.care, found.care.clone());
-        chats.mark(found.talk, &stored, &found.edit).await
-    }
-
-    /// The same for a room. The processes that hold it detect the change by its revision.
-    async fn mark_in_room(&self, found: &FoundMark<'_>) -> PortResult<bool> {
+    async fn try_to_mark(&self, found: &FoundMark<'_>) -> PortResult<bool> {
         let store = self.parts.store();
-        let Some(mut room) = store.room(found.talk).await? else {
+        let Some(mut talk) = store.talk(found.talk, None).await? else {
             return Ok(true);
         };
-        let stored = store.room_line(found.talk, found.line).await?;
-        let Some(mut stored) = stored.filter(|line| found.applies_to(&line.text, &line.changes))
-        else {
-            return Ok(true);
+        // A chat's line is not found if the chat has just become a room.
+        let Some(mut line) = store.talk_line(&talk, found.line).await? else {
+            return Ok(false);
         };
+        if line.text != found.text || (found.is_settled)(&line.changes) {
+            return Ok(true);
+        }
 
-        stored.care = LineCare::graver(stored.care, found.care.clone());
-        let lines = Vec::from_iter(RoomRules::edit(&mut room, &stored, &found.edit));
-        room.revision += 1;
-        store.commit_rooms(vec![RoomCommit { room, lines }]).await
+        line.care = LineCare::graver(line.care, found.care.clone());
+        match (talk.kind, &self.chats) {
+            (TalkKind::Chat, Some(chats)) => chats.mark(talk.id, line, &found.edit).await,
+            (TalkKind::Chat, None) => Ok(true),
+            (TalkKind::Room, _) => {
+                let lines = Vec::from_iter(RoomRules::edit(&mut talk, &line, &found.edit));
+                // The processes that hold the room detect the change by its revision.
+                talk.revision += 1;
+                store
+                    .commit_rooms(vec![RoomCommit { room: talk, lines }])
+                    .await
+            }
+        }
     }
 }

@@ -54,7 +54,7 @@ impl Answerer {
             };
             let mut own = self.parts.player_values(&world.name, person).await?;
             if let Some(line) = &replaced {
-                own = own.without_line(ValuedLine::in_room(context.room.id, line));
+                own = own.without_line(ValuedLine::of(context.room.id, line));
             }
             values
                 .by_seat
@@ -67,12 +67,6 @@ impl Answerer {
         let Some(id) = context.turn.rewrites else {
             return Ok(None);
         };
-        let store = self.parts.store();
-        let talk = context.room;
-        if !talk.is_chat() {
-            return store.room_line(talk.id, id).await;
-        }
-        let line = store.session_line(talk.id, id).await?;
-        Ok(line.map(|line| TalkLine::of_chat(line, talk.owner)))
+        self.parts.store().talk_line(context.room, id).await
     }
 }

@@ -7,17 +7,14 @@
 use crate::talk::parts::TalkParts;
 use crate::talk::values::rules_of;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::talks::talk::{CHARACTER_SEAT, Talk, TalkLine};
-use parlor_model::{LineCare, LineEdit, Session, SessionLine};
+use parlor_model::talks::talk::{Talk, TalkLine};
+use parlor_model::{ConversationId, LineCare, LineEdit, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomCommit;
 use parlor_ports::session_edits::LineReplacement;
-use parlor_ports::sessions::SessionFilter;
 use parlor_ports::store::TalkRecords;
+use parlor_ports::talks::{TalkSelection, for_each_talk};
 use parlor_services::talk::error::TalkResult;
-
-/// How many of a person's chats are read at a time.
-const CHATS_PER_PAGE: u32 = 200;
 
 /// Applies to those copies an edit that is about to be made to `line`. Returns false if a
 /// concurrent change was committed first.
@@ -67,14 +64,12 @@ async fn in_chats(
 ) -> TalkResult<bool> {
     let store = &**parts.store();
     let rules = rules_of(parts.worlds(), &room.world);
-    let source = room.lineage();
-    for chat in chats_beside(store, room).await? {
-        if source.is_source_of(&chat.lineage(), line.at)
-            && let Some(copy) = store.session_line(chat.id, line.id).await?
+    for chat in branches_in_chats(store, room, line).await? {
+        if let Some(copy) = store.session_line(chat, line.id).await?
             && let Some(edited) = copy.edited(edit).filter(|_| copy.at == line.at)
         {
             let replacement = LineReplacement {
-                session: chat.id,
+                session: chat,
                 line: SessionLine {
                     care: LineCare::graver(copy.care, line.care.clone()),
                     ..edited
@@ -89,22 +84,27 @@ async fn in_chats(
     Ok(true)
 }
 
-/// Returns the owner's chats with the character that this room had when it was a chat.
-async fn chats_beside(store: &dyn TalkRecords, room: &Talk) -> PortResult<Vec<Session>> {
-    let character = room.member(CHARACTER_SEAT);
-    let character = character.and_then(|member| member.character.as_ref());
-    let filter = SessionFilter {
-        owner: room.owner,
-        with: character.map(|me| (room.world.clone(), me.slug.clone())),
+/// The owner's chats that may have copied this line from the time when the room was a chat.
+async fn branches_in_chats(
+    store: &dyn TalkRecords,
+    room: &Talk,
+    line: &TalkLine,
+) -> PortResult<Vec<ConversationId>> {
+    let selection = match room.first_character() {
+        Some(character) => TalkSelection::ChatsWith {
+            world: room.world.clone(),
+            character: character.clone(),
+        },
+        None => TalkSelection::Chats,
     };
+
+    let source = room.lineage();
     let mut chats = Vec::new();
-    let mut after = None;
-    loop {
-        let page = store.sessions(&filter, after, CHATS_PER_PAGE).await?;
-        chats.extend(page.items);
-        after = page.next;
-        if after.is_none() {
-            return Ok(chats);
+    for_each_talk(store, room.owner, &selection, |chat| {
+        if source.is_source_of(&chat.lineage(), line.at) {
+            chats.push(chat.id);
         }
-    }
+    })
+    .await?;
+    Ok(chats)
 }

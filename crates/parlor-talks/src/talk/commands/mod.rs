@@ -16,7 +16,7 @@ use super::{guests, help, stretch, typed};
 use crate::talk::parts::TalkParts;
 use parlor_memory::{return_to_notebooks, withhold_for_line};
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
-use parlor_model::{ChatTask, LineEdit, MessageId, SessionLine, SpeakerRole};
+use parlor_model::{ChatTask, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::PortError;
 use parlor_ports::guests::GuestSpending;
 use parlor_ranking::amendment;
@@ -145,7 +145,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         let talk = self.tables.talk().await?;
         let seat = self.seat_in(&talk)?;
 
-        let said = self.tables.line(SessionLine::answer_id(asked)).await?;
+        let said = self.tables.line(asked.answer_id()).await?;
         if said.iter().any(|said| !said.audience.contains(&seat)) {
             return Err(TalkError::Impossible(ID_IS_TAKEN));
         }

@@ -12,6 +12,7 @@ use parlor_engine::rooms::RoomRules;
 use parlor_memory::turn::{TalkHistory, TurnContext, character_at, chat_for_prompts, chat_model};
 use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine};
 use parlor_model::{ChatTask, LineCare, SpeakerRole};
+use parlor_ports::room_store::TalkLineFilter;
 use parlor_runtime::WorldRuntime;
 use parlor_services::talk::error::TalkError;
 use parlor_services::talk::prompt_view::{
@@ -119,38 +120,42 @@ impl PromptViewer<'_> {
 
     async fn find(&self, request: PromptRequest) -> Result<FoundAnswer, TalkError> {
         let store = self.parts.store();
-        let account = self.person.account;
-        let runtime_of = |world| self.parts.runtime(world).ok_or(TalkError::CharacterLeft);
-        let unknown = TalkError::UnknownLine(request.answer);
-
-        if let Some(chat) = store.session(request.talk).await? {
-            let line = store.session_line(chat.id, request.answer).await?;
-            let line = line.filter(|_| chat.owner == account).ok_or(unknown)?;
-            let runtime = runtime_of(&chat.world)?;
-            let me = runtime.engine.world().character(&chat.character);
-            let me = me.filter(|me| me.is_for(Some(account))).cloned();
-            let me = me.ok_or(TalkError::CharacterLeft)?;
-            return Ok(FoundAnswer {
-                room: chat_for_prompts(&chat, &me, self.person.name.as_deref()),
-                line: TalkLine::of_chat(line, account),
-                runtime,
-                me,
-            });
-        }
-
         let stored = store
-            .room(request.talk)
+            .talk(request.talk, None)
             .await?
             .ok_or(TalkError::UnknownRoom)?;
-        let room = RoomRules::for_prompts(&stored).into_owned();
         let line = store
-            .room_line(room.id, request.answer)
+            .talk_line(&stored, request.answer)
             .await?
-            .ok_or(unknown)?;
-        self.seat_if_answered(&room, &line)?;
-        let runtime = runtime_of(&stored.world)?;
-        let speaker = room.member(line.seat).ok_or(TalkError::CharacterLeft)?;
-        let me = character_at(&runtime, &room, speaker).ok_or(TalkError::CharacterLeft)?;
+            .ok_or(TalkError::UnknownLine(request.answer))?;
+
+        let runtime = self
+            .parts
+            .runtime(&stored.world)
+            .ok_or(TalkError::CharacterLeft)?;
+        let (room, me) = match stored.partner() {
+            Some(partner) => {
+                let world = runtime.engine.world();
+                let me = world
+                    .partner(partner, stored.owner)
+                    .cloned()
+                    .ok_or(TalkError::CharacterLeft)?;
+                (
+                    chat_for_prompts(stored, &me, self.person.name.as_deref()),
+                    me,
+                )
+            }
+            None => {
+                // This comes first, so that no error reveals who said a line that the person didn't hear.
+                self.seat_if_answered(&stored, &line)?;
+                let room = RoomRules::for_prompts(&stored).into_owned();
+                let me = room
+                    .member(line.seat)
+                    .and_then(|speaker| character_at(&runtime, &room, speaker))
+                    .ok_or(TalkError::CharacterLeft)?;
+                (room, me)
+            }
+        };
         Ok(FoundAnswer {
             runtime,
             room,
@@ -189,11 +194,11 @@ impl PromptViewer<'_> {
         let span = HistorySpan::through(order - 1, runtime.engine.world(), reader);
 
         let lines: Vec<_> = if room.is_chat() {
-            let lines = store
-                .session_lines(room.id, span.after, span.lines())
-                .await?;
-            let of_chat = |line| TalkLine::of_chat(line, room.owner);
-            lines.into_iter().map(of_chat).collect()
+            let filter = TalkLineFilter {
+                after: span.after,
+                ..TalkLineFilter::first(room.id, span.lines())
+            };
+            store.talk_lines(room, filter).await?
         } else {
             store.heard_lines(&filter_of(context, span)).await?
         };

@@ -2,9 +2,9 @@
 //! never with the content.
 
 use super::{LastLines, ListQuery, list};
+use crate::api::chat::sessions::shapes::SessionList;
 use crate::api::talk::door::{RouteFamily, TalkDoor};
 use crate::api::talk::lines::{LinesQuery, lines_json};
-use crate::api::talk::shapes::SessionList;
 use crate::auth::Admin;
 use crate::extract::{Id, Path, Query};
 use crate::openapi::errors::{AdminErrors, IdErrors};
@@ -78,7 +78,7 @@ pub(crate) async fn messages_of(
     let session = session.ok_or_else(|| {
         Problem::not_found("unknown_session", format!("there is no session {id}"))
     })?;
-    let owner = session.room.owner;
+    let owner = session.owner;
     let lines = lines_json(&door, &session, owner, query.page()?, RouteFamily::Sessions).await?;
     tracing::warn!(admin = %admin.account, account = %owner, session = %id,
         "an administrator looked at what was said in somebody's session");

@@ -1,8 +1,9 @@
 //! One chat as a file: exporting and importing it.
 
 use super::import_cost::ImportEstimate;
+use crate::api::chat::sessions::shapes::SessionShape;
 use crate::api::talk::door::{TalkDoor, TalkPath};
-use crate::api::talk::shapes::{RoomShape, SessionShape};
+use crate::api::talk::shapes::RoomShape;
 use crate::auth::Person;
 use crate::bodies::BodyLimit;
 use crate::described::{IntoParams, ToSchema};
@@ -24,10 +25,10 @@ use parlor_macros::operation;
 use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine};
 use parlor_model::text::likeness::look_alike;
 use parlor_model::text::nameless::NAMELESS;
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{ConversationId, Slug, TalkKind};
 use parlor_services::chat::ImportCost;
 use parlor_services::talk::visitor::Visitor;
-use parlor_talks::{ChatPartner, ImportSummaries, ImportedTalk, Talks};
+use parlor_talks::{ChatPartner, ImportSummaries, Talks};
 use serde::{Deserialize, Serialize};
 
 const CHAT_LIMIT: BodyLimit = BodyLimit {
@@ -318,11 +319,7 @@ pub(crate) async fn import_session(
         })
         .await??;
 
-    let own_name = owner.name.as_deref();
-    let here = match &imported {
-        ImportedTalk::Chat(session) => session.person_name(own_name),
-        ImportedTalk::Room(room) => room.person(owner.account).map(|me| me.name.as_str()),
-    };
+    let here = imported.person(owner.account).map(|me| me.name.as_str());
     if !["", here.unwrap_or(NAMELESS)].contains(&in_file.as_str()) {
         let before = excerpt(&in_file);
         notes.push(format!(
@@ -331,9 +328,9 @@ pub(crate) async fn import_session(
     }
 
     let worlds = &talks.worlds;
-    let (session, room) = match imported {
-        ImportedTalk::Chat(chat) => (Some(SessionShape::of(*chat, worlds, own_name)), None),
-        ImportedTalk::Room(room) => (None, Some(RoomShape::of(&room, owner.account, worlds))),
+    let (session, room) = match imported.kind {
+        TalkKind::Chat => (Some(SessionShape::of(&imported, worlds)?), None),
+        TalkKind::Room => (None, Some(RoomShape::of(&imported, owner.account, worlds))),
     };
     Ok((
         StatusCode::CREATED,

@@ -3,10 +3,12 @@
 pub(crate) mod admin;
 pub(crate) mod files;
 mod import_cost;
+pub(crate) mod shapes;
 
+use self::shapes::{SessionList, SessionShape};
 use crate::api::talk::door::TalkDoor;
 use crate::api::talk::options::NewSession;
-use crate::api::talk::shapes::{LastWords, SessionList, SessionShape};
+use crate::api::talk::shapes::LastWords;
 use crate::api::{cursor, limit};
 use crate::auth::{NamedPerson, Person};
 use crate::described::IntoParams;
@@ -16,9 +18,10 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_macros::operation;
-use parlor_model::Session;
+use parlor_model::talks::talk::Talk;
 use parlor_ports::page::Page;
-use parlor_talks::{ListedTalk, Talks};
+use parlor_ports::talks::TalkSelection;
+use parlor_talks::Talks;
 use serde::Deserialize;
 use uuid::Uuid;
 
@@ -42,10 +45,11 @@ pub(crate) async fn begin_session(
     let partner = talks.partner(&visitor, body.world.as_deref(), &body.character);
     let partner = partner.await?;
 
-    let name = visitor.name.clone();
-    let session = talks.begin_chat(visitor, partner, choices).await?;
-    let session = SessionShape::of(Session::clone(&session), &talks.worlds, name.as_deref());
-    Ok((StatusCode::CREATED, Json(session)))
+    let chat = talks.begin_chat(visitor, partner, choices).await?;
+    Ok((
+        StatusCode::CREATED,
+        Json(SessionShape::of(&chat, &talks.worlds)?),
+    ))
 }
 
 #[derive(Debug, Default, Deserialize, IntoParams)]
@@ -55,7 +59,7 @@ pub(crate) struct ListQuery {
     character_id: Option<Uuid>,
     /// The `nextCursor` of the previous page.
     cursor: Option<String>,
-    /// Page size, 1 to 200. Defaults to 50. A page ends early once its greetings have 4 MiB.
+    /// Page size, 1 to 200. Defaults to 50.
     limit: Option<u32>,
 }
 
@@ -93,17 +97,22 @@ async fn list(
     query: &ListQuery,
     last_lines: LastLines,
 ) -> Result<SessionList, Problem> {
-    let mut page = chats(talks, owner, query, limit(query.limit)?).await?;
-    if last_lines == LastLines::Shown {
-        talks.add_last_lines(&mut page.items).await?;
-    }
+    let page = chats(talks, owner, query, limit(query.limit)?).await?;
+    let last = match last_lines {
+        LastLines::Shown => talks.last_lines(&page.items, owner).await?,
+        LastLines::LeftOut => vec![None; page.items.len()],
+    };
 
+    let mut items = Vec::new();
+    for (mut chat, last) in page.items.into_iter().zip(last) {
+        chat.name_owner(name);
+        let mut shape = SessionShape::of(&chat, &talks.worlds)?;
+        shape.last =
+            last.map(|line| LastWords::of(line.role, shape.speaker(line.role), &line.text));
+        items.push(shape);
+    }
     Ok(SessionList {
-        items: page
-            .items
-            .into_iter()
-            .filter_map(|listed| shape_of(talks, listed, name))
-            .collect(),
+        items,
         next_cursor: page.next.map(|cursor| cursor.to_string()),
     })
 }
@@ -113,27 +122,21 @@ async fn chats(
     owner: Uuid,
     query: &ListQuery,
     limit: u32,
-) -> Result<Page<ListedTalk>, Problem> {
-    let worlds = talks.worlds.with_stand_ins();
-    let with = query.character_id.map(|id| {
-        worlds.iter().find_map(|world| {
-            let character = world.character_of_id(id)?;
-            Some((world.name.clone(), character.slug.clone()))
-        })
-    });
-    if matches!(with, Some(None)) {
+) -> Result<Page<Talk>, Problem> {
+    let selection = match query.character_id {
+        None => Some(TalkSelection::Chats),
+        Some(id) => talks.worlds.with_stand_ins().iter().find_map(|world| {
+            Some(TalkSelection::ChatsWith {
+                character: world.character_of_id(id)?.slug.clone(),
+                world: world.name.clone(),
+            })
+        }),
+    };
+    let Some(selection) = selection else {
         // No character here has this id.
         return Ok(Page::empty());
-    }
+    };
 
     let after = query.cursor.as_deref().map(cursor).transpose()?;
-    let page = talks.chats_of(owner, with.flatten(), after, limit);
-    Ok(page.await?)
-}
-
-fn shape_of(talks: &Talks, listed: ListedTalk, name: Option<&str>) -> Option<SessionShape> {
-    let mut shape = SessionShape::of(listed.talk.chat?, &talks.worlds, name);
-    let last = listed.last.map(|named| named.line);
-    shape.last = last.map(|line| LastWords::of(line.role, shape.speaker(line.role), &line.text));
-    Some(shape)
+    Ok(talks.talks_of(owner, &selection, after, limit).await?)
 }

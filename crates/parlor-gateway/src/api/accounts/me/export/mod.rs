@@ -8,8 +8,8 @@ use crate::api::accounts::json::{Account, Coins, Grant};
 use crate::api::chat::check_ins::CheckInShape;
 use crate::api::chat::memories::MemoryShape;
 use crate::api::chat::notebook::EntryShape;
+use crate::api::chat::sessions::shapes::ExportedSession;
 use crate::api::companions::json::{CompanionTalk, Notification};
-use crate::api::talk::options::ExportedSession;
 use crate::api::talk::shapes::ExportedRoom;
 use crate::person_usage::PersonDayUsage;
 use crate::problem::Problem;
@@ -288,13 +288,9 @@ impl ExportWriter {
         let mut export = self.talks.export(account, kind).await?;
         while let Some(talk) = export.next_talk().await? {
             owned.extend(talk.as_owned());
-            let head = match &talk.known.chat {
-                Some(chat) => json_items([ExportedSession::head(chat)]),
-                None => json_items([ExportedRoom::head(
-                    &talk.known.room,
-                    account,
-                    &self.talks.worlds,
-                )]),
+            let head = match ExportedSession::head(&talk.known) {
+                Some(chat) => json_items([chat]),
+                None => json_items([ExportedRoom::head(&talk.known, account, &self.talks.worlds)]),
             };
             // The last field is an empty list, which is left open for the lines.
             self.out.begin_item();
