@@ -13,6 +13,7 @@ mod branches;
 mod choice;
 pub mod embedding;
 mod embedding_batches;
+mod erasing;
 mod forgetting;
 mod import_cost;
 mod meaning;
@@ -31,6 +32,7 @@ mod withheld_lines;
 mod withholding;
 mod written;
 
+pub use self::erasing::{forget_person, replace_summary};
 pub use self::forgetting::Forgetting;
 pub use self::import_cost::import_cost;
 pub use self::parts::MemoryParts;

@@ -210,4 +210,14 @@ impl Talks {
     ) -> TalkResult<Vec<NotebookEntry>> {
         Ok(parlor_memory::notebook(&self.parts.memory, of, query).await?)
     }
+
+    /// Makes a character forget a person in every world, and remember only `notes`.
+    pub async fn forget(&self, of: &Acquaintance, notes: &str) -> TalkResult<()> {
+        Ok(parlor_memory::forget_person(&self.parts.memory, of, notes).await?)
+    }
+
+    /// Replaces a character's summary of a person with their own text.
+    pub async fn replace_summary(&self, of: &Acquaintance, notes: &str) -> TalkResult<()> {
+        Ok(parlor_memory::replace_summary(&self.parts.memory, of, notes).await?)
+    }
 }

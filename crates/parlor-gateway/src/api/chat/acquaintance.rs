@@ -72,23 +72,6 @@ pub(super) async fn remembering(
     Ok(of)
 }
 
-/// Finds the same character in the other worlds in which it may know the person: its home, and those of its tables.
-pub(super) async fn in_other_worlds(
-    app: &AppState,
-    person: &Person,
-    of: &Acquaintance,
-) -> Result<Vec<Acquaintance>, Problem> {
-    let id = character_id(&of.world, &of.character).to_string();
-    let mut found = beyond_casts(app, person, &id).await?;
-    found.extend(
-        present(app, person, &id)
-            .ok()
-            .filter(|home| !found.contains(home)),
-    );
-    found.retain(|other| other.world != of.world);
-    Ok(found)
-}
-
 /// Finds the characters with this id or slug in the worlds' casts, those of chat worlds first. If the person owns any
 /// of them, only those are returned.
 fn in_casts(app: &AppState, person: &Person, id: &str, name: Option<&str>) -> Vec<Acquaintance> {

@@ -1,6 +1,6 @@
 //! Reading, correcting and deleting what a character remembers about the caller.
 
-use super::acquaintance::{in_other_worlds, remembering};
+use super::acquaintance::remembering;
 use super::notebook::{EntryShape, NotebookChange, checked_text, entries, unknown_entry};
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
@@ -25,8 +25,6 @@ use uuid::Uuid;
 
 /// Maximum number of lines in `told`.
 const TOLD_MAX: usize = 16;
-/// Maximum number of attempts at a change that conflicts with a new summary.
-const CHANGE_TRIES_MAX: usize = 5;
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -186,7 +184,7 @@ pub(crate) async fn correct_memory(
 ) -> Result<Json<MemoryShape>, Problem> {
     let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
     let Some(wanted) = &change.entries else {
-        replace(&app, &person, &of, checked_text(&change.text)?).await?;
+        app.talks.forget(&of, checked_text(&change.text)?).await?;
         return memory_response(&app, &of).await;
     };
 
@@ -198,14 +196,7 @@ pub(crate) async fn correct_memory(
     let entries = entry_changes(&app, &of, wanted, change.entries_through).await?;
     entries.store(&app, &of).await?;
     if let Some(notes) = notes {
-        // The person's text replaces the existing summary.
-        let with_notes = |memory| PersonMemory {
-            notes: notes.to_owned(),
-            summary: String::new(),
-            pinned: String::new(),
-            ..memory
-        };
-        change_memory(&app, &of, with_notes).await?;
+        app.talks.replace_summary(&of, notes).await?;
     }
     memory_response(&app, &of).await
 }
@@ -270,59 +261,6 @@ pub(crate) async fn delete_memory(
     Query(query): Query<MemoryQuery>,
 ) -> Result<StatusCode, Problem> {
     let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
-    replace(&app, &person, &of, "").await?;
+    app.talks.forget(&of, "").await?;
     Ok(StatusCode::NO_CONTENT)
-}
-
-/// Forgets everything so far, except `notes`. That includes what the character has heard at tables in other worlds.
-async fn replace(
-    app: &AppState,
-    person: &Person,
-    of: &Acquaintance,
-    notes: &str,
-) -> Result<(), Problem> {
-    for elsewhere in in_other_worlds(app, person, of).await? {
-        replace_in_world(app, &elsewhere, "").await?;
-    }
-    replace_in_world(app, of, notes).await
-}
-
-async fn replace_in_world(app: &AppState, of: &Acquaintance, notes: &str) -> Result<(), Problem> {
-    let now = app.clock.now();
-    let blank = |memory: PersonMemory| PersonMemory {
-        notes: notes.to_owned(),
-        since: now,
-        through: now,
-        revision: memory.revision,
-        ..PersonMemory::default()
-    };
-    change_memory(app, of, blank).await?;
-
-    let marks = app
-        .store
-        .notebook_marks(&of.world, &of.character, &[of.owner])
-        .await?;
-    // Keep the marks that withhold answers, so that those stay out of the talks that the person continues.
-    let own = marks.iter().filter(|(_, mark)| !mark.is_withholding());
-    let keys: Vec<_> = own.map(|(_, mark)| mark.key).collect();
-    if !keys.is_empty() {
-        app.store.change_notebook(of, &[], &keys).await?;
-    }
-    Ok(())
-}
-
-async fn change_memory(
-    app: &AppState,
-    of: &Acquaintance,
-    change: impl Fn(PersonMemory) -> PersonMemory,
-) -> Result<(), Problem> {
-    for _ in 0..CHANGE_TRIES_MAX {
-        let memory = change(app.store.memory(of).await?);
-        if app.store.keep_memory(of, &memory, true).await? {
-            return Ok(());
-        }
-    }
-    Err(Problem::unavailable(
-        "the memory is being changed right now: try again in a moment",
-    ))
 }

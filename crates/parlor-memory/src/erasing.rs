@@ -1,0 +1,105 @@
+//! Changes what a character remembers of a person, at that person's request.
+
+use crate::parts::MemoryParts;
+use parlor_model::talks::session::character_id;
+use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::{PortError, PortResult};
+use std::collections::BTreeMap;
+
+/// Maximum number of attempts at a change that conflicts with a new summary.
+const CHANGE_TRIES_MAX: usize = 5;
+
+/// Makes a character forget all that a person has said so far, and remember only `notes`. That includes what it has
+/// heard in other worlds. A talk that the person continues still has its own lines.
+pub async fn forget_person(parts: &MemoryParts, of: &Acquaintance, notes: &str) -> PortResult<()> {
+    for elsewhere in in_other_worlds(parts, of).await? {
+        forget_in_world(parts, &elsewhere, "").await?;
+    }
+    forget_in_world(parts, of, notes).await
+}
+
+/// Replaces a character's summary of a person with their own text, and forgets no line.
+pub async fn replace_summary(
+    parts: &MemoryParts,
+    of: &Acquaintance,
+    notes: &str,
+) -> PortResult<()> {
+    change_memory(parts, of, |memory| PersonMemory {
+        notes: notes.to_owned(),
+        summary: String::new(),
+        pinned: String::new(),
+        ..memory
+    })
+    .await
+}
+
+/// The same character in the other worlds in which it may know the person: its home, and those of its tables.
+async fn in_other_worlds(parts: &MemoryParts, of: &Acquaintance) -> PortResult<Vec<Acquaintance>> {
+    let id = character_id(&of.world, &of.character);
+
+    let mut by_world = BTreeMap::new();
+    for (world, me) in parts.store().room_characters(of.owner).await? {
+        if character_id(&world, &me.slug) == id {
+            by_world.insert(world, me.slug);
+        }
+    }
+    for world in parts.process.worlds().with_stand_ins() {
+        if let Some(me) = world.character_of_id(id) {
+            by_world.insert(world.name.clone(), me.slug.clone());
+        }
+    }
+    by_world.remove(&of.world);
+
+    Ok(by_world
+        .into_iter()
+        .map(|(world, character)| Acquaintance {
+            owner: of.owner,
+            world,
+            character,
+        })
+        .collect())
+}
+
+async fn forget_in_world(parts: &MemoryParts, of: &Acquaintance, notes: &str) -> PortResult<()> {
+    let now = parts.clock().now();
+    change_memory(parts, of, |memory| PersonMemory {
+        notes: notes.to_owned(),
+        since: now,
+        through: now,
+        revision: memory.revision,
+        ..PersonMemory::default()
+    })
+    .await?;
+
+    // The marks that withhold answers are kept, so that those stay out of the talks that the person continues.
+    let store = parts.store();
+    let keys: Vec<_> = store
+        .notebook_marks(&of.world, &of.character, &[of.owner])
+        .await?
+        .into_iter()
+        .filter(|(_, mark)| !mark.is_withholding())
+        .map(|(_, mark)| mark.key)
+        .collect();
+    if !keys.is_empty() {
+        store.change_notebook(of, &[], &keys).await?;
+    }
+    Ok(())
+}
+
+async fn change_memory(
+    parts: &MemoryParts,
+    of: &Acquaintance,
+    change: impl Fn(PersonMemory) -> PersonMemory,
+) -> PortResult<()> {
+    let store = parts.store();
+    for _ in 0..CHANGE_TRIES_MAX {
+        let memory = change(store.memory(of).await?);
+        if store.keep_memory(of, &memory, true).await? {
+            return Ok(());
+        }
+    }
+    Err(PortError::retryable(
+        "a memory can't be changed",
+        "it is being summarized right now",
+    ))
+}
