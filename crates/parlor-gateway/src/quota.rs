@@ -16,6 +16,7 @@ const COUNTED: &[(Method, &str)] = &[
     (Method::PATCH, "/me"),
     (Method::PATCH, "/me/sessions/{id}"),
     (Method::GET, "/me/sessions/{id}/export"),
+    (Method::GET, "/me/rooms/{id}/export"),
     (Method::GET, "/me/sessions/{id}/messages/{line}/prompt"),
     (Method::GET, "/me/rooms/{id}/messages/{line}/prompt"),
     (Method::PUT, "/me/sessions/{id}/messages/{line}/summary"),

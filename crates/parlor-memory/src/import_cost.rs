@@ -51,7 +51,7 @@ fn lines_with(character: usize, transcript: &ChatTranscript, name: &Name) -> Vec
     let latest = latest_first(transcript).take(SUMMARIZED_LINES_MAX);
     let between_them = latest.filter(|line| match line.by {
         TranscriptSpeaker::Character(speaker) => speaker == character,
-        TranscriptSpeaker::Person | TranscriptSpeaker::Narrator => true,
+        TranscriptSpeaker::Person | TranscriptSpeaker::Other | TranscriptSpeaker::Narrator => true,
     });
     oldest_first(between_them, name)
 }

@@ -17,6 +17,6 @@ pub use completion::CompletionService;
 pub use service::{
     AwaitedAnswer, CaseLeads, CastView, ChatPartner, GivenFact, ImportSummaries, LinePage,
     OwnedTalk, PersonaWords, PlayerAccusation, RoomCast, SeatRequest, SubscriptionEvent,
-    TalkExport, TalkExportLines, TalkRef, TalkSeat, TalkSubscription, TalkTopics, TalkTracer,
-    Talks, TracedTalk,
+    TalkDownload, TalkExport, TalkExportLines, TalkRef, TalkSeat, TalkSubscription, TalkTopics,
+    TalkTracer, Talks, TracedTalk,
 };

@@ -54,18 +54,11 @@ pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Resul
 
 /// Fails if the id is that of a person's chat or room, and says where to find what the commands show of conversations.
 async fn refuse_talk(store: &dyn Store, id: ConversationId) -> anyhow::Result<()> {
-    const PROMPT: &str = "and opens the prompt behind an answer under 'More' at that line";
-    if store.session(id).await?.is_some() {
+    if store.talk(id, None).await?.is_some() {
         bail!(
-            "{id} is a person's chat, and this command reads only conversations among characters. On the page, its \
-             owner downloads it from the talk's menu (GET /me/sessions/{id}/export), {PROMPT} \
-             (GET /me/sessions/{id}/messages/LINE/prompt)"
-        );
-    }
-    if store.room(id).await?.is_some() {
-        bail!(
-            "{id} is a room with people, and this command reads only conversations among characters. On the page, each \
-             member downloads it with their data (GET /me/export), {PROMPT} (GET /me/rooms/{id}/messages/LINE/prompt)"
+            "{id} is a person's chat or room, and this command reads only conversations among characters. On the page, \
+             its members download it from the talk's menu (GET /me/rooms/{id}/export), and open the prompt behind an \
+             answer under 'More' at that line (GET /me/rooms/{id}/messages/LINE/prompt)"
         );
     }
     Ok(())

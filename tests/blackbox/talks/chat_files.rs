@@ -309,7 +309,7 @@ async fn a_wrong_file_or_command_says_what_it_has_been_given() {
     for command in ["export", "prompt"] {
         let refusal = chat.scratch.parlor(&[command, &id]).await.err;
         assert!(
-            refusal.contains(&format!("GET /me/sessions/{id}/export")),
+            refusal.contains(&format!("GET /me/rooms/{id}/export")),
             "{refusal}"
         );
     }

@@ -19,6 +19,7 @@ use super::operations::{
 use super::rooms::operations as of_room;
 use super::rooms::{self, members};
 use super::talk::door::{RouteFamily, TalkDoor};
+use super::talk::download::download;
 use super::talk::handlers as talk;
 use super::talk::lines::lines;
 use super::talk::prompt::{correct_summary, prompt_behind};
@@ -188,7 +189,7 @@ fn gateway_sessions() -> OpenApiRouter<AppState> {
         .routes(served_by(lines, routes!(of_chat::session_messages)))
         .routes(served_by(talk::change, routes!(of_chat::rename_session)))
         .routes(served_by(talk::delete, routes!(of_chat::delete_session)))
-        .routes(routes!(sessions::files::export_session))
+        .routes(served_by(download, routes!(of_chat::export_session)))
         .routes(served_by(recalled, routes!(of_chat::recalled_in_session)))
         .routes(served_by(
             prompt_behind,
@@ -217,6 +218,7 @@ fn gateway_rooms() -> OpenApiRouter<AppState> {
         .routes(served_by(talk::delete, routes!(of_room::delete_room)))
         .routes(served_by(lines, routes!(of_room::room_lines)))
         .routes(routes!(rooms::room_gossip))
+        .routes(served_by(download, routes!(of_room::export_room)))
         .routes(served_by(
             talk::invite,
             routes!(of_room::renew_room_invitation),

@@ -348,6 +348,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /me/rooms",
             "GET /me/rooms/{id}",
             "GET /me/rooms/{id}/events",
+            "GET /me/rooms/{id}/export",
             "GET /me/rooms/{id}/gossip",
             "GET /me/rooms/{id}/messages",
             "GET /me/rooms/{id}/messages/{line}/prompt",

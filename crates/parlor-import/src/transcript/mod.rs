@@ -1,8 +1,9 @@
-//! Reads and writes one chat as a file, in Parlor's format or in SillyTavern's.
+//! Reads and writes one talk as a file, in Parlor's format or in SillyTavern's.
 //!
 //! Unlike the readers of [`crate::chat`], these cut nothing: a file is read whole or refused, and a note names
 //! whatever has no place in a chat.
 
+mod audience;
 mod own;
 mod silly_tavern;
 mod speakers;
@@ -13,7 +14,9 @@ use parlor_model::files::encoding::{UnreadableText, decode};
 use parlor_model::files::json_extent::{JsonExcess, JsonExtent};
 use parlor_model::talks::session::VERSIONS_MAX;
 use parlor_model::talks::talk_options::NOTE_CHARS_MAX;
-use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
+use parlor_model::talks::transcript::{
+    ChatTranscript, TranscriptAudience, TranscriptLine, TranscriptSpeaker,
+};
 use parlor_model::text::{grouped, shorten};
 use serde_json::value::RawValue;
 
@@ -177,7 +180,23 @@ impl CollectedLines {
 
 impl ReadTranscript {
     /// Adds the lines, and leaves out what a chat has no place for.
-    fn with_lines(mut self, collected: CollectedLines) -> Result<Self, TranscriptError> {
+    fn with_lines(mut self, mut collected: CollectedLines) -> Result<Self, TranscriptError> {
+        let read = collected.lines.len();
+        collected.lines.retain(|line| {
+            let is_unheard = line.audience.characters.as_ref().is_some_and(Vec::is_empty);
+            !(line.audience.is_whisper && (is_unheard || line.by == TranscriptSpeaker::Narrator))
+        });
+        self.count(
+            "Whispers by or to somebody who is not at the new table, which are left out",
+            read - collected.lines.len(),
+        );
+        if !self.chat.is_group() {
+            // In a chat, the character hears every line that isn't hidden.
+            for line in &mut collected.lines {
+                line.is_hidden |= !line.audience.includes(0);
+            }
+        }
+
         if collected.lines.is_empty() {
             return Err(TranscriptError::Empty);
         }
@@ -263,7 +282,27 @@ fn fit_versions(line: &mut TranscriptLine) -> bool {
 }
 
 fn name_in(object: &Members, key: &str) -> String {
-    shorten(object.text(key).trim(), NAME_CHARS_MAX)
+    short_name(&object.text(key))
+}
+
+fn short_name(name: &str) -> String {
+    shorten(name.trim(), NAME_CHARS_MAX)
+}
+
+/// Turns a line into narration that begins with its speaker's name, unless that is just a word for the narrator.
+fn narrate(line: &mut TranscriptLine, number: usize) -> Result<(), TranscriptError> {
+    line.by = TranscriptSpeaker::Narrator;
+    let name = std::mem::take(&mut line.name);
+    if name.is_empty() || speakers::is_narrator(&name) || line.text.trim().is_empty() {
+        return Ok(());
+    }
+
+    // A prompt would take a name with a colon for a forged turn, and change it into an address.
+    line.text = format!("{name} — {}", line.text);
+    if let Some(chosen) = line.versions.get_mut(line.chosen) {
+        chosen.clone_from(&line.text);
+    }
+    check_text(&line.text, number)
 }
 
 /// Reads the words of the message with this number. `keys` name its text, its versions and the chosen one's index.
@@ -281,6 +320,8 @@ fn line_of(
     let versions = message.list(versions).unwrap_or_default();
     let line = TranscriptLine {
         by,
+        name: name_in(message, "name"),
+        audience: TranscriptAudience::default(),
         text,
         versions: versions.into_iter().map(text_of_version).collect(),
         chosen: message.get(chosen).unwrap_or(usize::MAX),

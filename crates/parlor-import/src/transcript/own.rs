@@ -1,11 +1,16 @@
-//! Parlor's file of one chat: a JSON object whose fields are named as in the export of an account.
+//! Parlor's file of one talk: a JSON object whose fields are named as in the export of an account.
 
-use super::{CollectedLines, PiecePlace, ReadTranscript, TranscriptError, line_of, name_in};
+use super::{
+    CollectedLines, PiecePlace, ReadTranscript, TranscriptError, audience, line_of, name_in,
+    narrate,
+};
 use parlor_cards::Members;
 use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use serde_json::{Value, json};
 
-const VERSION: u32 = 1;
+const CHAT_VERSION: u32 = 1;
+/// Earlier releases would give all lines of a table to one character, so they must refuse its file.
+const TABLE_VERSION: u32 = 2;
 
 pub(super) fn write(piece: &ChatTranscript, place: PiecePlace) -> String {
     let mut text = if place.is_first {
@@ -17,7 +22,7 @@ pub(super) fn write(piece: &ChatTranscript, place: PiecePlace) -> String {
         if index > 0 || !place.is_first {
             text.push(',');
         }
-        let indented = format!("\n{:#}", message(line)).replace('\n', "\n    ");
+        let indented = format!("\n{:#}", message(piece, line)).replace('\n', "\n    ");
         text.push_str(&indented);
     }
 
@@ -29,9 +34,9 @@ pub(super) fn write(piece: &ChatTranscript, place: PiecePlace) -> String {
 
 /// The file up to the bracket that opens its lines.
 fn opening(chat: &ChatTranscript) -> String {
-    let file = json!({
+    let mut file = json!({
         "format": "parlor-chat",
-        "version": VERSION,
+        "version": CHAT_VERSION,
         "title": chat.title,
         "character": chat.character(0),
         "person": chat.person,
@@ -39,17 +44,28 @@ fn opening(chat: &ChatTranscript) -> String {
         "blank": chat.is_blank,
         "separate": chat.is_separate,
     });
+    if chat.is_table {
+        file["version"] = json!(TABLE_VERSION);
+        file["characters"] = json!(chat.characters);
+    }
     let object = format!("{file:#}");
     format!("{},\n  \"lines\": [", object.trim_end_matches(['\n', '}']))
 }
 
-fn message(line: &TranscriptLine) -> Value {
-    let role = if line.by == TranscriptSpeaker::Person {
-        "user"
-    } else {
-        "ai"
+fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
+    let (role, has_own_name) = match line.by {
+        TranscriptSpeaker::Person => ("user", line.name != chat.person),
+        TranscriptSpeaker::Character(_) => ("ai", chat.is_table),
+        TranscriptSpeaker::Other => ("other", true),
+        TranscriptSpeaker::Narrator => ("ai", false),
     };
     let mut message = json!({ "role": role, "content": line.text, "timestamp": line.at });
+    if has_own_name && !line.name.is_empty() {
+        message["name"] = json!(line.name);
+    }
+    for (key, value) in audience::write(&line.audience, chat) {
+        message[key] = value;
+    }
     if line.by == TranscriptSpeaker::Narrator {
         message["narration"] = json!(true);
     }
@@ -66,43 +82,80 @@ fn message(line: &TranscriptLine) -> Value {
 pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
     if file
         .get::<u32>("version")
-        .is_some_and(|version| version > VERSION)
+        .is_some_and(|version| version > TABLE_VERSION)
     {
         return Err(TranscriptError::Newer);
     }
     let messages = file.list("lines").ok_or(TranscriptError::Unknown)?;
 
-    let mut lines = CollectedLines::default();
-    for (number, message) in (1..).zip(messages) {
-        let message = &Members::of(message).ok_or(TranscriptError::Unknown)?;
-        let by = match message.text("role").as_str() {
-            _ if message.get("narration") == Some(true) => TranscriptSpeaker::Narrator,
-            "user" => TranscriptSpeaker::Person,
-            "ai" => TranscriptSpeaker::Character(0),
-            _ => {
-                let problem = "has a 'role' that is neither \"user\" nor \"ai\"";
-                return Err(TranscriptError::Line { number, problem });
-            }
-        };
-        lines.push(TranscriptLine {
-            at: message.get("timestamp"),
-            is_hidden: message.get("hidden") == Some(true),
-            ..line_of(message, number, by, ["content", "versions", "chosen"])?
-        })?;
+    let mut characters = audience::names_in(file, "characters");
+    let is_table = !characters.is_empty();
+    if !is_table {
+        characters.push(name_in(file, "character"));
     }
-
     let chat = ChatTranscript {
         title: file.string("title"),
-        characters: vec![name_in(file, "character")],
+        characters,
+        is_table,
         person: name_in(file, "person"),
         note: file.text("note"),
         is_separate: file.get("separate").unwrap_or_default(),
         is_blank: file.get("blank").unwrap_or_default(),
         lines: Vec::new(),
     };
-    ReadTranscript {
+
+    let mut lines = CollectedLines::default();
+    let mut by_others = 0;
+    for (number, message) in (1..).zip(messages) {
+        let message = &Members::of(message).ok_or(TranscriptError::Unknown)?;
+        let by = speaker_of(message, number, &chat)?;
+        let mut line = TranscriptLine {
+            at: message.get("timestamp"),
+            is_hidden: message.get("hidden") == Some(true),
+            audience: audience::read(message, &chat.characters),
+            ..line_of(message, number, by, ["content", "versions", "chosen"])?
+        };
+        match by {
+            TranscriptSpeaker::Person if line.name.is_empty() => line.name.clone_from(&chat.person),
+            TranscriptSpeaker::Character(index) => line.name = chat.character(index).to_owned(),
+            TranscriptSpeaker::Other => {
+                by_others += usize::from(!line.audience.is_whisper);
+                narrate(&mut line, number)?;
+            }
+            _ => {}
+        }
+        lines.push(line)?;
+    }
+
+    let mut read = ReadTranscript {
         chat,
         notes: Vec::new(),
-    }
-    .with_lines(lines)
+    };
+    read.count(
+        "Messages by other people, or by characters who had left, which become narration under their names",
+        by_others,
+    );
+    read.with_lines(lines)
+}
+
+fn speaker_of(
+    message: &Members,
+    number: usize,
+    chat: &ChatTranscript,
+) -> Result<TranscriptSpeaker, TranscriptError> {
+    Ok(match message.text("role").as_str() {
+        _ if message.get("narration") == Some(true) => TranscriptSpeaker::Narrator,
+        "user" => TranscriptSpeaker::Person,
+        "ai" if chat.is_table => {
+            let name = name_in(message, "name");
+            let index = chat.characters.iter().position(|one| *one == name);
+            index.map_or(TranscriptSpeaker::Other, TranscriptSpeaker::Character)
+        }
+        "ai" => TranscriptSpeaker::Character(0),
+        "other" => TranscriptSpeaker::Other,
+        _ => {
+            let problem = "has a 'role' that is neither \"user\" nor \"ai\"";
+            return Err(TranscriptError::Line { number, problem });
+        }
+    })
 }

@@ -1,9 +1,9 @@
 //! SillyTavern's file of one chat: a header, which older group chats lack, then one message on each line.
 
-use super::speakers::{Appearance, CastHints, SpeakerTally, is_narrator};
+use super::speakers::{Appearance, CastHints, SpeakerTally};
 use super::{
     CollectedLines, PiecePlace, ReadTranscript, TEXT_CHARS_MAX, TEXTS_BYTES_MAX, TranscriptError,
-    check_text, line_of, name_in,
+    audience, line_of, name_in, narrate,
 };
 use crate::chat::silly_tavern::{UNUSED, sent};
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -18,6 +18,10 @@ const NARRATOR: &str = "narrator";
 const COMMENT: &str = "comment";
 /// The name under which the program shows its help and other notices.
 const PROGRAM: &str = "SillyTavern System";
+/// The `api` in the `extra` of a message that the person has written under somebody else's name.
+const TYPED: &str = "manual";
+/// The key, in a chat's metadata and in a message's `extra`, of what only Parlor reads. SillyTavern keeps it as it is.
+const OWN_FIELDS: &str = "parlor";
 /// The settings of a chat that shape its prompts there, and that a talk doesn't have.
 const CHAT_SETTINGS: [(&str, &str); 6] = [
     ("scenario", "scenario"),
@@ -36,31 +40,48 @@ pub(super) fn write(chat: &ChatTranscript, place: PiecePlace) -> String {
         .first()
         .and_then(|line| line.at)
         .unwrap_or_default();
-    let header = json!({
+    let mut header = json!({
         "user_name": chat.person,
         "character_name": chat.character(0),
         "create_date": began.format("%Y-%m-%d@%Hh%Mm%Ss").to_string(),
         "chat_metadata": { "note_prompt": chat.note },
     });
+    if chat.is_table {
+        header["chat_metadata"][OWN_FIELDS] = json!({ "characters": chat.characters });
+    }
     let messages = chat.lines.iter().map(|line| message(chat, line));
     let rows = place.is_first.then_some(header).into_iter().chain(messages);
     rows.map(|row| row.to_string() + "\n").collect()
 }
 
 fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
-    let (name, extra) = match line.by {
-        TranscriptSpeaker::Person => (chat.person.as_str(), json!({})),
+    let (name, mut extra) = match line.by {
+        TranscriptSpeaker::Person if line.name.is_empty() => (chat.person.as_str(), json!({})),
+        TranscriptSpeaker::Person => (line.name.as_str(), json!({})),
         TranscriptSpeaker::Character(index) => (chat.character(index), json!({})),
+        TranscriptSpeaker::Other => (line.name.as_str(), json!({ "api": TYPED })),
         TranscriptSpeaker::Narrator => ("System", json!({ "type": NARRATOR })),
     };
+    let mut own_fields = audience::write(&line.audience, chat);
+    if line.audience.is_whisper && line.is_hidden {
+        own_fields.insert("hidden".into(), json!(true));
+    }
+    if !own_fields.is_empty() {
+        extra[OWN_FIELDS] = own_fields.into();
+    }
+
     let mut message = json!({
         "name": name,
         "is_user": line.by == TranscriptSpeaker::Person,
-        "is_system": line.is_hidden,
+        // All characters hear every message there, so a whisper is hidden from them.
+        "is_system": line.is_hidden || line.audience.is_whisper,
         "send_date": line.at.map(|at| at.to_rfc3339_opts(SecondsFormat::Millis, true)),
         "mes": line.text,
         "extra": extra,
     });
+    if chat.is_table && matches!(line.by, TranscriptSpeaker::Character(_)) {
+        message["original_avatar"] = json!(format!("{name}.png"));
+    }
     if !line.versions.is_empty() {
         message["swipes"] = json!(line.versions);
         message["swipe_id"] = json!(line.chosen);
@@ -79,7 +100,13 @@ pub(super) fn read(
         (first, None)
     };
 
-    let mut reader = MessageReader::default();
+    let own_fields = header
+        .object("chat_metadata")
+        .and_then(|metadata| metadata.object(OWN_FIELDS));
+    let mut reader = MessageReader {
+        seated: audience::names_in(&own_fields.unwrap_or_default(), "characters"),
+        ..MessageReader::default()
+    };
     for (number, message) in (1..).zip(first.into_iter().chain(rest)) {
         reader.read(&message, number)?;
     }
@@ -91,9 +118,9 @@ struct MessageReader {
     /// Until the whole file is read, a character's index in these lines refers to `speakers`.
     lines: CollectedLines,
     speakers: SpeakerTally,
-    person: String,
+    /// The characters of a table that Parlor has exported. Audiences refer to these.
+    seated: Vec<String>,
     notices: usize,
-    by_other_persona: usize,
     without_zone: usize,
     with_attachment: usize,
 }
@@ -117,34 +144,27 @@ impl MessageReader {
         let keys = ["mes", "swipes", "swipe_id"];
         let mut line = line_of(message, number, TranscriptSpeaker::Narrator, keys)?;
         line.at = at;
-        line.is_hidden = is_hidden;
+        let own_fields = extra.object(OWN_FIELDS).unwrap_or_default();
+        line.audience = audience::read(&own_fields, &self.seated);
+        line.is_hidden = is_hidden && (!line.audience.is_whisper || own_fields.has("hidden"));
         if line.text.trim().is_empty() {
             return self.lines.push(line);
         }
 
         if [NARRATOR, COMMENT].contains(&extra.text("type").as_str()) {
-            narrate(&mut line, &name, number)?;
+            narrate(&mut line, number)?;
         } else if message.get("is_user") == Some(true) {
             line.by = TranscriptSpeaker::Person;
-            self.note_person(name);
+            self.speakers.begin_round();
         } else {
             let appearance = Appearance {
                 avatar: avatar_of(message),
-                is_typed: extra.text("api") == "manual",
+                is_typed: extra.text("api") == TYPED,
                 is_hidden,
             };
             line.by = TranscriptSpeaker::Character(self.speakers.count(name, appearance)?);
         }
         self.lines.push(line)
-    }
-
-    fn note_person(&mut self, name: String) {
-        self.speakers.begin_round();
-        if self.person.is_empty() {
-            self.person = name;
-        } else if !name.is_empty() && name != self.person {
-            self.by_other_persona += 1;
-        }
     }
 
     fn finish(
@@ -158,6 +178,15 @@ impl MessageReader {
             in_header: &in_header,
             partner,
         });
+
+        let is_table = !self.seated.is_empty();
+        let mut characters = self.seated;
+        let seats: Vec<_> = cast
+            .characters
+            .into_iter()
+            .map(|name| seat_of(name, &mut characters))
+            .collect();
+
         let lines = &mut self.lines.lines;
         let narrated = lines
             .iter()
@@ -165,19 +194,24 @@ impl MessageReader {
             .count();
         for (number, line) in (1..).zip(lines.iter_mut()) {
             if let TranscriptSpeaker::Character(speaker) = line.by {
-                match cast.character_of[speaker] {
+                match cast.character_of[speaker].and_then(|index| seats[index]) {
                     Some(index) => line.by = TranscriptSpeaker::Character(index),
-                    None => narrate(line, self.speakers.name(speaker), number)?,
+                    None => narrate(line, number)?,
                 }
             }
         }
 
-        if self.person.is_empty() {
-            self.person = name_in_header(header, "user_name");
-        }
+        let mut names = lines
+            .iter()
+            .filter(|line| line.by == TranscriptSpeaker::Person && !line.name.is_empty())
+            .map(|line| line.name.clone());
+        let first_name = names
+            .next()
+            .unwrap_or_else(|| name_in_header(header, "user_name"));
         let chat = ChatTranscript {
-            characters: cast.characters,
-            person: self.person,
+            characters,
+            is_table,
+            person: names.next_back().unwrap_or_else(|| first_name.clone()),
             note: header
                 .object("chat_metadata")
                 .unwrap_or_default()
@@ -185,7 +219,7 @@ impl MessageReader {
             ..ChatTranscript::default()
         };
         if let Some(greeting) = lines.first_mut() {
-            fill_in_names(greeting, &chat)?;
+            fill_in_names(greeting, &chat, &first_name)?;
         }
         if lines.iter().map(TranscriptLine::bytes).sum::<usize>() > TEXTS_BYTES_MAX {
             return Err(TranscriptError::TooLarge);
@@ -204,10 +238,6 @@ impl MessageReader {
             self.notices,
         );
         read.count(
-            "Messages that you wrote under a further name, which is not kept",
-            self.by_other_persona,
-        );
-        read.count(
             "Messages whose time has no zone, and is taken as UTC",
             self.without_zone,
         );
@@ -218,6 +248,18 @@ impl MessageReader {
         read.notes.extend(settings_left_out(header));
         read.with_lines(self.lines)
     }
+}
+
+/// The index of a character among `characters`, to which it is added if it is new. A table has no nameless one.
+fn seat_of(name: String, characters: &mut Vec<String>) -> Option<usize> {
+    if let Some(known) = characters.iter().position(|one| *one == name) {
+        return Some(known);
+    }
+    if name.is_empty() && !characters.is_empty() {
+        return None;
+    }
+    characters.push(name);
+    Some(characters.len() - 1)
 }
 
 fn settings_left_out(header: &Members) -> Option<String> {
@@ -235,21 +277,6 @@ fn avatar_of(message: &Members) -> Option<String> {
         .into_iter()
         .map(|key| name_in(message, key))
         .find(|avatar| !avatar.is_empty())
-}
-
-/// Turns a line into narration that begins with its speaker's name, unless that is just a word for the narrator.
-fn narrate(line: &mut TranscriptLine, name: &str, number: usize) -> Result<(), TranscriptError> {
-    line.by = TranscriptSpeaker::Narrator;
-    if name.is_empty() || is_narrator(name) {
-        return Ok(());
-    }
-
-    // A prompt would take a name with a colon for a forged turn, and change it into an address.
-    line.text = format!("{name} — {}", line.text);
-    if let Some(chosen) = line.versions.get_mut(line.chosen) {
-        chosen.clone_from(&line.text);
-    }
-    check_text(&line.text, number)
 }
 
 /// Reads the date forms that don't depend on the zone of the computer that wrote them.
@@ -270,17 +297,14 @@ fn name_in_header(header: &Members, key: &str) -> String {
 fn fill_in_names(
     greeting: &mut TranscriptLine,
     chat: &ChatTranscript,
+    person: &str,
 ) -> Result<(), TranscriptError> {
     let greeter = match greeting.by {
         TranscriptSpeaker::Character(index) => chat.character(index),
         _ => chat.character(0),
     };
     let character = Some(greeter).filter(|name| !name.is_empty());
-    let person = if chat.person.is_empty() {
-        NAMELESS
-    } else {
-        &chat.person
-    };
+    let person = if person.is_empty() { NAMELESS } else { person };
 
     let name_bytes = person.len().max(greeter.len());
     for text in greeting.versions.iter_mut().chain([&mut greeting.text]) {

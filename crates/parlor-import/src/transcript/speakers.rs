@@ -100,10 +100,6 @@ impl SpeakerTally {
         Ok(index)
     }
 
-    pub(super) fn name(&self, speaker: usize) -> &str {
-        &self.speakers[speaker].name
-    }
-
     pub(super) fn cast(&self, hints: CastHints<'_>) -> TranscriptCast {
         let found = self.characters(hints);
         let latest = found.iter().filter_map(|aliases| aliases.last());

@@ -125,7 +125,7 @@ fn a_refusal_names_its_cause() {
             "a whole account",
         ),
         (
-            json!({ "version": 2, "character": "Orla", "lines": [] }).to_string(),
+            json!({ "version": 3, "character": "Orla", "lines": [] }).to_string(),
             "newer version",
         ),
     ] {
@@ -158,7 +158,7 @@ fn speakers_in(file: &str) -> String {
     let names = chat.lines.iter().map(|line| match line.by {
         TranscriptSpeaker::Person => chat.person.as_str(),
         TranscriptSpeaker::Character(index) => chat.character(index),
-        TranscriptSpeaker::Narrator => "-",
+        TranscriptSpeaker::Other | TranscriptSpeaker::Narrator => "-",
     });
     Vec::from_iter(names).join(" ")
 }

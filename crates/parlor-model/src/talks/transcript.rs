@@ -1,7 +1,5 @@
-//! One chat apart from any store: what is exported to a file, and what is imported from one.
+//! One talk apart from any store: what is exported to a file, and what is imported from one.
 
-use crate::conversations::conversation::SpeakerRole;
-use crate::talks::talk::TalkLine;
 use chrono::{DateTime, Utc};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -9,6 +7,9 @@ pub struct ChatTranscript {
     pub title: Option<String>,
     /// The names of its characters. Only a group chat has more than one.
     pub characters: Vec<String>,
+    /// True if the file says that it was a room, however few characters it has.
+    pub is_table: bool,
+    /// The latest name of the person whose talk it is.
     pub person: String,
     /// The author's note.
     pub note: String,
@@ -21,7 +22,7 @@ pub struct ChatTranscript {
 
 impl ChatTranscript {
     pub fn is_group(&self) -> bool {
-        self.characters.len() > 1
+        self.characters.len() > 1 || (self.is_table && !self.characters.is_empty())
     }
 
     /// The name of the character with this index. It is empty if the file doesn't say.
@@ -35,42 +36,48 @@ pub enum TranscriptSpeaker {
     Person,
     /// By index in [`ChatTranscript::characters`].
     Character(usize),
+    /// Another person, or a character who has left. Their lines are read back as narration.
+    Other,
     Narrator,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TranscriptLine {
     pub by: TranscriptSpeaker,
+    /// The name that its speaker had then. Empty if the file doesn't say.
+    pub name: String,
+    pub audience: TranscriptAudience,
     pub text: String,
     /// Its versions, if it has several. `text` is the one at the index `chosen`.
     pub versions: Vec<String>,
     pub chosen: usize,
     /// `None` if the file doesn't say.
     pub at: Option<DateTime<Utc>>,
-    /// See [`LineChanges::hidden`].
+    /// See [`crate::LineChanges::hidden`].
     pub is_hidden: bool,
+}
+
+/// Who heard a line, besides the person whose talk it is. By default, everybody did.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct TranscriptAudience {
+    /// The characters who said or heard it, by index in [`ChatTranscript::characters`]. `None` if all did.
+    pub characters: Option<Vec<usize>>,
+    pub is_whisper: bool,
+    /// True if it was said while the talk was a chat, and has not been shared.
+    pub is_private: bool,
+}
+
+impl TranscriptAudience {
+    pub fn includes(&self, character: usize) -> bool {
+        self.characters
+            .as_ref()
+            .is_none_or(|heard| heard.contains(&character))
+    }
 }
 
 impl TranscriptLine {
     /// The bytes of all its texts.
     pub fn bytes(&self) -> usize {
         self.text.len() + self.versions.iter().map(String::len).sum::<usize>()
-    }
-}
-
-impl From<TalkLine> for TranscriptLine {
-    fn from(line: TalkLine) -> Self {
-        Self {
-            by: match line.role {
-                _ if line.changes.plot.is_narration() => TranscriptSpeaker::Narrator,
-                SpeakerRole::User => TranscriptSpeaker::Person,
-                SpeakerRole::Ai => TranscriptSpeaker::Character(0),
-            },
-            text: line.text,
-            at: Some(line.changes.first_said_at.unwrap_or(line.at)),
-            versions: line.changes.versions,
-            chosen: line.changes.chosen,
-            is_hidden: line.changes.hidden,
-        }
     }
 }

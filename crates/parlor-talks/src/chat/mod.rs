@@ -27,6 +27,7 @@ mod awaited_turns;
 mod check_ins;
 pub mod dispatcher;
 mod events;
+pub(crate) mod import;
 pub(crate) mod limits;
 mod pace;
 mod parts;

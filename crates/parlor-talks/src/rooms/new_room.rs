@@ -2,13 +2,14 @@
 
 use super::{RoomHost, full, impossible, rules};
 use crate::talk::guests;
+use crate::talk::imported::ImportedLine;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::session::title_of;
 use parlor_model::talks::talk::{
     MemberStanding, NARRATOR_SEAT, Privacy, SeatNumber, Talk, TalkLine, TalkState,
 };
 use parlor_model::talks::transcript::TranscriptSpeaker;
-use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole, TalkKind};
+use parlor_model::{ConversationId, LineChanges, MessageId, SpeakerRole, TalkKind};
 use parlor_services::rooms::{JoinedTalk, NewRoom};
 use parlor_services::talk::error::TalkError;
 use parlor_services::talk::visitor::Visitor;
@@ -31,6 +32,7 @@ impl RoomHost {
         let now = self.parts.clock().now();
         let mut setup = new.setup.clone();
         let persona = setup.options.persona.take();
+        let earlier_personas = std::mem::take(&mut setup.options.earlier_personas);
         let mut room = Talk {
             id: ConversationId((self.ids)()),
             kind: TalkKind::Room,
@@ -58,7 +60,11 @@ impl RoomHost {
 
         let name = persona.as_ref().map(|persona| persona.name.as_str());
         let seat = rules.seat_person(&mut room, owner.account, name.or(owner.name.as_deref()));
-        room.choose_persona(seat.map_err(full)?, persona.map(|persona| persona.id));
+        let seat = seat.map_err(full)?;
+        room.choose_persona(seat, persona.map(|persona| persona.id));
+        if let Some(member) = room.member_mut(seat) {
+            member.earlier_personas = earlier_personas;
+        }
         Ok((room, seats))
     }
 }
@@ -99,20 +105,27 @@ pub(super) fn join_in(room: &mut Talk, seats: &[SeatNumber], talk: JoinedTalk) -
     lines
 }
 
-/// Fills a new room from an imported group chat, as if all had been said aloud there. Returns the room's lines.
+/// Fills a new room from an imported group chat. Returns the room's lines.
 pub(super) fn take_over(
     room: &mut Talk,
     seats: &[SeatNumber],
-    imported: Vec<(TranscriptSpeaker, SessionLine)>,
+    imported: Vec<ImportedLine>,
 ) -> Result<Vec<TalkLine>, TalkError> {
     let person = room.seat_of(room.owner).ok_or(TalkError::UnknownRoom)?;
-    let audience: Vec<_> = room.members.iter().map(|member| member.seat).collect();
 
     let mut lines = Vec::with_capacity(imported.len());
-    for (speaker, line) in imported {
-        let (seat, to) = match speaker {
+    for ImportedLine {
+        by, audience, line, ..
+    } in imported
+    {
+        let mut hearers: Vec<_> = (0..seats.len())
+            .filter(|index| audience.includes(*index) || by == TranscriptSpeaker::Character(*index))
+            .map(|index| seats[index])
+            .collect();
+        let (seat, to) = match by {
+            TranscriptSpeaker::Person if audience.is_whisper => (person, hearers.clone()),
             TranscriptSpeaker::Person => (person, Vec::new()),
-            TranscriptSpeaker::Narrator => (NARRATOR_SEAT, Vec::new()),
+            TranscriptSpeaker::Narrator | TranscriptSpeaker::Other => (NARRATOR_SEAT, Vec::new()),
             TranscriptSpeaker::Character(index) => {
                 let seat = *seats
                     .get(index)
@@ -122,15 +135,23 @@ pub(super) fn take_over(
                 (seat, vec![person])
             }
         };
+        hearers.push(person);
+        hearers.sort_unstable();
+        hearers.dedup();
+
         room.state.lines = line.order;
+        if audience.is_private {
+            room.state.confided_through = line.order;
+        }
         room.created_at = room.created_at.min(line.at);
         room.updated_at = room.updated_at.max(line.at);
         lines.push(TalkLine {
             seat,
             to,
-            audience: audience.clone(),
-            drawn_from: Privacy::Open,
-            ..TalkLine::of_chat(line, room.owner)
+            audience: hearers,
+            whisper: audience.is_whisper,
+            account: Some(room.owner),
+            ..line
         });
     }
 

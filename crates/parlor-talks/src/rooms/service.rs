@@ -9,10 +9,10 @@ use super::{RoomHost, RoomService, full, impossible, rules};
 use crate::talk::commands::busy;
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
+use crate::talk::imported::ImportedLine;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::talk::{MemberStanding, RoomCharacter, SeatNumber, Talk, TalkMember};
-use parlor_model::talks::transcript::TranscriptSpeaker;
-use parlor_model::{AccountId, ConversationId, Name, SessionLine};
+use parlor_model::{AccountId, ConversationId, Name};
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
 use parlor_services::rooms::{
     LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomCommand,
@@ -45,13 +45,13 @@ impl RoomService {
         Ok((Arc::new(room), code))
     }
 
-    /// Creates a room with lines that all its members have heard, whole or not at all. Nothing answers them, and the
+    /// Creates a room with lines that were said earlier, whole or not at all. Nothing answers them, and the
     /// room has no invitation. A speaker's index refers to [`NewRoom::characters`].
-    pub async fn import(
+    pub(crate) async fn import(
         &self,
         owner: &Visitor,
         new: NewRoom,
-        lines: Vec<(TranscriptSpeaker, SessionLine)>,
+        lines: Vec<ImportedLine>,
     ) -> Result<Talk, TalkError> {
         let (mut room, seats) = self.0.new_room(owner, &new).await?;
         let lines = take_over(&mut room, &seats, lines)?;

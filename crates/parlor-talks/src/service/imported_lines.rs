@@ -1,27 +1,33 @@
-//! Gives the lines of an imported chat their ids, times and marks.
+//! Gives the lines of an imported talk their ids, times and marks, and keeps the names that they were said under.
 
+use crate::talk::imported::ImportedLine;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_crisis::{CrisisHelp, stretch_after};
+use parlor_model::people::account::is_person_name;
 use parlor_model::talks::care::{CareStretch, LineCare};
+use parlor_model::talks::earlier_personas::{EarlierPersona, EarlierPersonas};
 use parlor_model::talks::plot::{LinePlot, PlotMark};
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::talks::transcript::{TranscriptLine, TranscriptSpeaker};
-use parlor_model::{ConversationId, LineChanges, MessageId, SessionLine, SpeakerRole};
+use parlor_model::text::nameless::NAMELESS;
+use parlor_model::{ConversationId, LineChanges, MessageId, SpeakerRole};
+use uuid::Uuid;
 
 /// The smallest difference between two times that the stores keep.
 const TICK: TimeDelta = TimeDelta::microseconds(1);
 
-/// Turns a transcript's lines into those of a new chat.
+/// Turns a transcript's lines into those of a new talk.
 ///
 /// The character hears them `now`. So every rule that goes by time, such as forgetting, saves and the day on which the
 /// character was made, treats them as new. Their own times are kept apart, in order and never later than `now`.
 /// `in_story` is as in [`LineChanges::in_story`].
-pub(super) fn session_lines(
+pub(super) fn imported_lines(
     lines: Vec<TranscriptLine>,
     chat: ConversationId,
     phrases: &CrisisHelp,
     in_story: Option<bool>,
     now: DateTime<Utc>,
-) -> Vec<SessionLine> {
+) -> Vec<ImportedLine> {
     let phrases = phrases.reading(in_story.unwrap_or(phrases.is_story()));
     let first_time = lines.iter().find_map(|line| line.at).unwrap_or(now);
     let mut said_at = first_time.min(now) - TICK;
@@ -52,23 +58,66 @@ pub(super) fn session_lines(
         };
 
         let narration = (line.by == TranscriptSpeaker::Narrator).then_some(PlotMark::Narration);
-        SessionLine {
-            id,
-            order,
-            role,
-            text: line.text,
-            fallback: false,
-            at: heard_at,
-            changes: LineChanges {
-                versions: line.versions,
-                chosen: line.chosen,
-                first_said_at: Some(said_at),
-                hidden: line.is_hidden,
-                in_story: in_story.filter(|_| role == SpeakerRole::User),
-                ..LineChanges::of_plot(LinePlot(Vec::from_iter(narration)))
+        let changes = LineChanges {
+            versions: line.versions,
+            chosen: line.chosen,
+            first_said_at: Some(said_at),
+            hidden: line.is_hidden,
+            in_story: in_story.filter(|_| role == SpeakerRole::User),
+            ..LineChanges::of_plot(LinePlot(Vec::from_iter(narration)))
+        };
+        ImportedLine {
+            by: line.by,
+            name: line.name,
+            audience: line.audience,
+            line: TalkLine {
+                order,
+                role,
+                changes,
+                care,
+                ..TalkLine::narration(id, line.text, heard_at)
             },
-            care,
         }
     };
     (1..).zip(lines).map(stored).collect()
+}
+
+/// The personas under which the person's lines keep their names, if the talk goes on under the name `own_name` and the
+/// persona `own_id`. A name that no person may have here is not kept.
+pub(super) fn earlier_personas(
+    lines: &[ImportedLine],
+    own_name: &str,
+    own_id: Option<Uuid>,
+    talk: ConversationId,
+) -> EarlierPersonas {
+    let own_lines: Vec<_> = lines
+        .iter()
+        .filter(|one| one.by == TranscriptSpeaker::Person)
+        .collect();
+    let mut earlier = EarlierPersonas::default();
+    for (index, one) in own_lines.iter().enumerate() {
+        let next = own_lines.get(index + 1);
+        let is_own = one.name == own_name || one.name == NAMELESS || !is_person_name(&one.name);
+        let until = match next {
+            Some(next) if next.name == one.name => continue,
+            Some(next) => next.line.at - TICK,
+            None if is_own => break,
+            None => lines.last().map_or(one.line.at, |last| last.line.at),
+        };
+
+        earlier.push(match is_own {
+            true => EarlierPersona {
+                until,
+                id: own_id,
+                name: own_name.into(),
+            },
+            // Like the id of a deleted persona, this one leads nowhere.
+            false => EarlierPersona {
+                until,
+                id: Some(Uuid::new_v5(&talk.0, one.name.as_bytes())),
+                name: one.name.as_str().into(),
+            },
+        });
+    }
+    earlier
 }

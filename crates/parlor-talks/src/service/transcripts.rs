@@ -1,19 +1,18 @@
-//! Exports one chat, and imports a chat or a group chat as history.
+//! Imports a chat or a group chat as history.
 
-use super::imported_lines::session_lines;
+use super::imported_lines::{earlier_personas, imported_lines};
+use crate::chat::import::ImportedChat;
 use crate::service::planner::RoomPlanner;
-use crate::talk::title::title_from_line;
-use crate::{ChatPartner, TalkRef, Talks};
+use crate::talk::imported::ImportedLine;
+use crate::{ChatPartner, Talks};
 use chrono::{DateTime, Utc};
+use parlor_model::ConversationId;
 use parlor_model::talks::branch::BRANCH_BYTES_PER_LINE;
-use parlor_model::talks::talk::{CHARACTER_SEAT, PERSON_SEAT, Talk, TalkChange, TalkSetup};
+use parlor_model::talks::talk::{Talk, TalkChange, TalkSetup};
 use parlor_model::talks::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
-use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
-use parlor_model::{
-    ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole, TalkKind,
-};
+use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine};
+use parlor_model::text::nameless::NAMELESS;
 use parlor_ports::PortError;
-use parlor_ports::room_store::TalkLineFilter;
 use parlor_services::chat::ImportCost;
 use parlor_services::rooms::NewRoom;
 use parlor_services::talk::error::{TalkError, TalkResult};
@@ -27,55 +26,6 @@ pub enum ImportSummaries {
 }
 
 impl Talks {
-    /// The piece of one of this person's chats that follows the order `after`, without deleted lines. The first piece has
-    /// the greeting. Also returns where the next piece begins, if there is one; only the last can be empty.
-    pub async fn transcript_piece(
-        &self,
-        owner: &Visitor,
-        id: ConversationId,
-        mut after: u32,
-    ) -> TalkResult<(ChatTranscript, Option<u32>)> {
-        let wanted = TalkRef::new(id, TalkKind::Chat);
-        let talk = self.find(owner.account, wanted).await?;
-        let greeting = match self.worlds.hosting(&talk) {
-            _ if after > 0 => None,
-            Some(world) => world
-                .greeting_in(&talk)
-                .filter(|_| world.chosen_greeter(&talk).is_some())
-                .map(|(_, words)| words),
-            None => parlor_world::greeting_without_world(&talk),
-        };
-        let mut lines = Vec::from_iter(greeting.map(|text| TranscriptLine {
-            by: TranscriptSpeaker::Character(0),
-            text,
-            versions: Vec::new(),
-            chosen: 0,
-            at: Some(talk.created_at),
-            is_hidden: false,
-        }));
-        loop {
-            let filter = TalkLineFilter::piece_after(id, after);
-            let piece = self.store.talk_lines(&talk, filter).await?;
-            after = piece.last().map_or(talk.state.lines, |line| line.order);
-            let kept = piece.into_iter().filter(|line| !line.changes.deleted);
-            lines.extend(kept.map(TranscriptLine::from));
-            if !lines.is_empty() || after >= talk.state.lines {
-                break;
-            }
-        }
-
-        let piece = ChatTranscript {
-            title: Some(talk.state.title.clone()).filter(|title| !title.is_empty()),
-            characters: vec![talk.name_of(CHARACTER_SEAT).to_string()],
-            person: talk.name_of(PERSON_SEAT).to_string(),
-            note: talk.state.options.note.clone(),
-            is_blank: talk.state.options.is_blank,
-            is_separate: talk.state.options.is_separate,
-            lines,
-        };
-        Ok((piece, (after < talk.state.lines).then_some(after)))
-    }
-
     /// Checks that this person may import a chat now. Call it before their file is read.
     pub async fn admit_import(&self, owner: &Visitor) -> TalkResult<()> {
         if owner.is_guest() {
@@ -112,58 +62,52 @@ impl Talks {
         now: DateTime<Utc>,
         admission: impl Future,
     ) -> TalkResult<Talk> {
-        let setup = self.setup_of(owner, &partner, &transcript).await?;
+        let mut setup = self.setup_of(owner, &partner, &transcript).await?;
         let id = ConversationId((self.ids)());
-
+        let mut characters = None;
         if transcript.is_group() {
             let planner = RoomPlanner::new(self, owner.account);
-            let new = NewRoom {
-                world: partner.world.name.clone(),
-                setup,
-                characters: planner
+            characters = Some(
+                planner
                     .group(&partner.world, &partner.character, &transcript.characters)
                     .await?,
-                joined: None,
-            };
-            let speakers: Vec<_> = transcript.lines.iter().map(|line| line.by).collect();
-            let lines = self
-                .admit_lines(owner, &partner, transcript.lines, summaries, id, now)
-                .await?;
-
-            let _admitted = admission.await;
-            let spoken = speakers.into_iter().zip(lines).collect();
-            return self.rooms()?.import(owner, new, spoken).await;
+            );
         }
 
         let lines = self
             .admit_lines(owner, &partner, transcript.lines, summaries, id, now)
             .await?;
-        let last = lines.last();
-        let updated_at = last.map_or(now, |line| line.at);
-        let session = Session {
+        let persona = setup.options.persona.as_ref();
+        let own_name = persona
+            .map(|persona| persona.name.as_str())
+            .or(owner.name.as_deref());
+        setup.options.earlier_personas = earlier_personas(
+            &lines,
+            own_name.unwrap_or(NAMELESS),
+            persona.map(|persona| persona.id),
             id,
-            world: partner.world.name.clone(),
-            character: partner.character.slug.clone(),
-            address: partner.character.address().clone(),
-            owner: owner.account,
-            username: owner.username.clone(),
-            title: setup.title.or_else(|| title_from(&lines)),
-            status: ConversationStatus::Closed,
-            lines: last.map_or(0, |line| line.order),
-            created_at: now,
-            updated_at,
-            ended_at: Some(updated_at),
-            branched_from: Vec::new(),
-            options: setup.options,
-        };
+        );
 
         let _admitted = admission.await;
-        if !self.store.import_session(session.clone(), lines).await? {
-            return Err(TalkError::NoAccount);
+        let world = &partner.world.name;
+        if let Some(characters) = characters {
+            let new = NewRoom {
+                world: world.clone(),
+                setup,
+                characters,
+                joined: None,
+            };
+            return self.rooms()?.import(owner, new, lines).await;
         }
-        let mut chat = self.with_current_cast(Talk::from(&session));
-        chat.name_owner(owner.name.as_deref());
-        Ok(chat)
+        let chat = ImportedChat {
+            id,
+            owner,
+            world,
+            character: &partner.character,
+            setup,
+            now,
+        };
+        Ok(self.with_current_cast(chat.store(&*self.store, lines).await?))
     }
 
     /// If the owner has a persona with the name of the transcript's person, the talk gets that persona.
@@ -201,7 +145,7 @@ impl Talks {
         summaries: ImportSummaries,
         id: ConversationId,
         now: DateTime<Utc>,
-    ) -> TalkResult<Vec<SessionLine>> {
+    ) -> TalkResult<Vec<ImportedLine>> {
         let bytes = lines
             .iter()
             .map(|line| line.bytes() as u64 + u64::from(BRANCH_BYTES_PER_LINE))
@@ -214,21 +158,13 @@ impl Talks {
         let in_story =
             world.story_mark(world.is_story_with(std::slice::from_ref(&partner.character), None));
         let mut lines =
-            tokio::task::spawn_blocking(move || session_lines(lines, id, &phrases, in_story, now))
+            tokio::task::spawn_blocking(move || imported_lines(lines, id, &phrases, in_story, now))
                 .await
                 .map_err(|error| PortError::terminal("can't import a chat", error))?;
 
         for line in &mut lines {
-            line.changes.skips_summaries = summaries == ImportSummaries::Skip;
+            line.line.changes.skips_summaries = summaries == ImportSummaries::Skip;
         }
         Ok(lines)
     }
-}
-
-/// As in any chat, the title is the beginning of the person's first line that is neither painful nor hidden.
-fn title_from(lines: &[SessionLine]) -> Option<String> {
-    lines
-        .iter()
-        .filter(|line| line.role == SpeakerRole::User && !line.changes.hidden)
-        .find_map(|line| title_from_line(&line.text, line.care.as_ref()))
 }

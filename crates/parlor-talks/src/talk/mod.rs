@@ -8,6 +8,7 @@ pub(crate) mod guests;
 pub(crate) mod help;
 pub(crate) mod history;
 pub mod hub;
+pub(crate) mod imported;
 pub mod parts;
 pub(crate) mod prompt_view;
 pub mod quota;

@@ -172,6 +172,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /me/sessions", SignedIn),
     ("GET /me/sessions/{id}/events", Owner),
     ("GET /me/sessions/{id}/export", Owner),
+    ("GET /me/rooms/{id}/export", Owner),
     ("GET /me/sessions/{id}/messages", Owner),
     ("GET /me/sessions/{id}/messages/{line}/prompt", Owner),
     ("GET /me/sessions/{id}/messages/{line}/recalled", Owner),

@@ -4,6 +4,7 @@
 use super::notebook::EntryList;
 use crate::api::chat::sessions::shapes::SessionShape;
 use crate::api::talk::answer::AnsweredLine;
+use crate::api::talk::download::ChatExportQuery;
 use crate::api::talk::lines::LinesQuery;
 use crate::api::talk::options::TalkWish;
 use crate::api::talk::prompt::{PromptShape, SummaryCorrection};
@@ -266,3 +267,15 @@ pub(crate) async fn invite_to_session() {}
         IdErrors,
     ))]
 pub(crate) async fn bring_to_session() {}
+
+/// Download a chat of yours
+///
+/// The file has the greeting, the lines with their versions and times, and the author's note.
+#[operation(get, path = "/me/sessions/{id}/export", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the session."), ChatExportQuery),
+    responses(
+        (status = 200, content((Vec<u8> = "application/octet-stream")), description = "The chat's file."),
+        (status = 404, description = "`unknown_session`"),
+        IdErrors,
+    ))]
+pub(crate) async fn export_session() {}

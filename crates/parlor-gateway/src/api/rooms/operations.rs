@@ -3,6 +3,7 @@
 
 use crate::api::chat::notebook::EntryList;
 use crate::api::talk::answer::AnsweredRoomLine;
+use crate::api::talk::download::ChatExportQuery;
 use crate::api::talk::lines::LinesQuery;
 use crate::api::talk::options::TalkWish;
 use crate::api::talk::prompt::{PromptShape, SummaryCorrection};
@@ -251,3 +252,15 @@ pub(crate) async fn renew_room_invitation() {}
         IdErrors, RoomErrors,
     ))]
 pub(crate) async fn bring_character() {}
+
+/// Download a talk
+///
+/// The file has the greeting and the lines that you said or heard, each with its speaker's name, its versions, its time
+/// and the characters who heard it. Only the owner's has the author's note.
+#[operation(get, path = "/me/rooms/{id}/export", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), ChatExportQuery),
+    responses(
+        (status = 200, content((Vec<u8> = "application/octet-stream")), description = "The talk's file."),
+        IdErrors, RoomErrors,
+    ))]
+pub(crate) async fn export_room() {}

@@ -5,6 +5,7 @@ mod actions;
 pub(crate) mod answer;
 pub(crate) mod client;
 pub(crate) mod door;
+pub(crate) mod download;
 pub(crate) mod encoder;
 pub(crate) mod handlers;
 pub(crate) mod lines;

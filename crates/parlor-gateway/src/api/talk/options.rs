@@ -226,20 +226,15 @@ pub(crate) struct TalkOptionsShape {
 }
 
 impl TalkOptionsShape {
-    /// The talk's options as this member sees them. The greeting of a room that began as a chat belongs to its story.
+    /// The talk's options as this member sees them.
     pub(crate) fn of(talk: &Talk, account: Uuid, world: Option<&World>) -> Self {
         let is_owner = talk.owner == account;
-        let was_chat = talk.state.confided_through > 0;
-        let has_story = was_chat || !talk.state.options.note.is_empty();
-        let is_told = talk
-            .seat_of(account)
-            .is_some_and(|seat| talk.state.story_told_to.contains(&seat));
-        let has_heard = is_owner || !was_chat || is_told;
+        let has_story = talk.state.confided_through > 0 || !talk.state.options.note.is_empty();
 
         let options = talk.options_for(account);
         Self {
             greeting: world
-                .filter(|_| has_heard)
+                .filter(|_| talk.has_heard_greeting(account))
                 .and_then(|world| world.greeting_in(talk))
                 .map(|(_, words)| words),
             greeting_number: options.greeting,

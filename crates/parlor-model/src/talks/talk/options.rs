@@ -42,6 +42,14 @@ impl Talk {
         all_may_hear.then_some((note, Privacy::Whispered))
     }
 
+    /// True if this person knows the greeting. That of a room which began as a chat belongs to its story.
+    pub fn has_heard_greeting(&self, account: Uuid) -> bool {
+        let is_told = self
+            .seat_of(account)
+            .is_some_and(|seat| self.state.story_told_to.contains(&seat));
+        account == self.owner || self.state.confided_through == 0 || is_told
+    }
+
     /// True if the owner has shared this answer with those who missed it.
     pub fn has_shared(&self, answer: &TalkLine) -> bool {
         Some(answer.order) <= self.state.answers_shared_through

@@ -1,34 +1,29 @@
-//! One chat as a file: exporting and importing it.
+//! Imports a talk from a file.
 
 use super::import_cost::ImportEstimate;
 use crate::api::chat::sessions::shapes::SessionShape;
-use crate::api::talk::door::{TalkDoor, TalkPath};
+use crate::api::talk::door::TalkDoor;
 use crate::api::talk::shapes::RoomShape;
 use crate::auth::Person;
 use crate::bodies::BodyLimit;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::Query;
-use crate::openapi::errors::IdErrors;
 use crate::problem::{Problem, excerpt};
-use crate::responses::parts::{PartKind, PartWriter, ResponsePart};
 use crate::uploads::{UploadTurn, receive_upload};
 use axum::Json;
 use axum::extract::{Request, State};
-use axum::http::{StatusCode, header};
-use axum::response::{IntoResponse, Response};
+use axum::http::StatusCode;
 use chrono::{DateTime, Utc};
 use futures::FutureExt;
-use parlor_import::transcript::{
-    FILE_BYTES_MAX, PiecePlace, ReadTranscript, TranscriptFile, read_transcript,
-};
+use parlor_import::transcript::{FILE_BYTES_MAX, ReadTranscript, read_transcript};
 use parlor_macros::operation;
+use parlor_model::TalkKind;
 use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine};
 use parlor_model::text::likeness::look_alike;
 use parlor_model::text::nameless::NAMELESS;
-use parlor_model::{ConversationId, Slug, TalkKind};
 use parlor_services::chat::ImportCost;
 use parlor_services::talk::visitor::Visitor;
-use parlor_talks::{ChatPartner, ImportSummaries, Talks};
+use parlor_talks::{ChatPartner, ImportSummaries};
 use serde::{Deserialize, Serialize};
 
 const CHAT_LIMIT: BodyLimit = BodyLimit {
@@ -36,118 +31,6 @@ const CHAT_LIMIT: BodyLimit = BodyLimit {
     bytes_max: FILE_BYTES_MAX,
     remedy: "split it into several files",
 };
-
-/// The format of a chat's file.
-#[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
-#[serde(rename_all = "lowercase")]
-pub(crate) enum ChatFileFormat {
-    Parlor,
-    SillyTavern,
-}
-
-#[derive(Debug, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
-pub(crate) struct ChatExportQuery {
-    /// `parlor` (JSON, the default) or `sillytavern` (JSON Lines).
-    #[param(inline)]
-    format: Option<ChatFileFormat>,
-}
-
-/// Download a chat of yours
-///
-/// The file has the greeting, the lines with their versions and times, and the author's note.
-#[operation(get, path = "/me/sessions/{id}/export", tag = "chat", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the session."), ChatExportQuery),
-    responses(
-        (status = 200, content((Vec<u8> = "application/octet-stream")), description = "The chat's file."),
-        (status = 404, description = "`unknown_session`"),
-        IdErrors,
-    ))]
-pub(crate) async fn export_session(
-    person: Person,
-    State(door): State<TalkDoor>,
-    path: TalkPath,
-    Query(query): Query<ChatExportQuery>,
-) -> Result<Response, Problem> {
-    let owner = door.visitor(&person).await?;
-    let format = match query.format {
-        None | Some(ChatFileFormat::Parlor) => TranscriptFile::Parlor,
-        Some(ChatFileFormat::SillyTavern) => TranscriptFile::SillyTavern,
-    };
-    let file = ChatDownload {
-        talks: door.talks,
-        owner,
-        chat: path.named().id,
-        format,
-    };
-    let (
-        first,
-        FilePiece {
-            character,
-            mut next,
-        },
-    ) = file.piece(0).await?;
-    let body = PartWriter::body(|mut writer| async move {
-        writer.part(first).await?;
-        while let Some(after) = next {
-            let (part, piece) = file.piece(after).await?;
-            writer.part(part).await?;
-            next = piece.next;
-        }
-        Ok(writer)
-    });
-
-    let character = character.as_ref().map_or("chat", Slug::as_str);
-    let day = door.auth.clock.now().date_naive();
-    let name = format!(
-        "attachment; filename=\"{character}-{day}.{}\"",
-        format.ending()
-    );
-    let headers = [
-        (header::CONTENT_TYPE, "application/octet-stream"),
-        (header::CONTENT_DISPOSITION, name.as_str()),
-    ];
-    Ok((headers, body).into_response())
-}
-
-#[derive(Clone)]
-struct ChatDownload {
-    talks: Talks,
-    owner: Visitor,
-    chat: ConversationId,
-    format: TranscriptFile,
-}
-
-/// What is known of a chat once a piece of it has been written.
-struct FilePiece {
-    /// For the file's name.
-    character: Option<Slug>,
-    /// The order after which the next piece begins.
-    next: Option<u32>,
-}
-
-impl ChatDownload {
-    async fn piece(&self, after: u32) -> Result<(ResponsePart, FilePiece), Problem> {
-        let file = self.clone();
-        ResponsePart::make(PartKind::File, move || file.clone().write(after).boxed()).await
-    }
-
-    async fn write(self, after: u32) -> Result<(Vec<u8>, FilePiece), Problem> {
-        let (piece, next) = self
-            .talks
-            .transcript_piece(&self.owner, self.chat, after)
-            .await?;
-        let place = PiecePlace {
-            is_first: after == 0,
-            is_last: next.is_none(),
-        };
-        let character = Slug::candidates(piece.character(0)).next();
-        Ok((
-            self.format.write(&piece, place).into(),
-            FilePiece { character, next },
-        ))
-    }
-}
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -262,6 +145,7 @@ pub(crate) async fn estimate_import(
 ///
 /// The body is a chat's file from Parlor or SillyTavern, of 32 MiB at most. It becomes a new chat, whole or not at all,
 /// and the character remembers its lines. They are not answered, and no webhook gets them. A group chat becomes a room.
+/// Your lines keep their names, and other people's become narration.
 #[operation(post, path = "/me/sessions/import", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(ChatImportQuery),
     request_body(content = Vec<u8>, content_type = "application/octet-stream",
@@ -323,7 +207,7 @@ pub(crate) async fn import_session(
     if !["", here.unwrap_or(NAMELESS)].contains(&in_file.as_str()) {
         let before = excerpt(&in_file);
         notes.push(format!(
-            "In the file you are called {before}. To keep that name, make a persona and choose it for this chat."
+            "In the file you are called {before}. To go on under that name, make a persona and choose it for this chat."
         ));
     }
 
@@ -369,5 +253,9 @@ fn notes_on(chat: &ChatTranscript, partner: &str, now: DateTime<Utc>) -> Vec<Str
 
 /// The memory that a line takes, in bytes.
 fn memory_of(line: &TranscriptLine) -> usize {
-    size_of::<TranscriptLine>() + size_of_val(line.versions.as_slice()) + line.bytes()
+    size_of::<TranscriptLine>()
+        + size_of_val(line.versions.as_slice())
+        + line.name.len()
+        + line.audience.characters.as_deref().map_or(0, size_of_val)
+        + line.bytes()
 }
