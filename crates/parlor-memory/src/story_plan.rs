@@ -192,7 +192,8 @@ fn story_steps<'a>(
         .greeting_in(room)
         .filter(|_| was_there)
     {
-        digest.add_greeting(room.state.options.greeting);
+        let options = &room.state.options;
+        digest.add_greeting(options.greeting, options.edited_greeting.as_deref());
         steps.push(StoryStep {
             from: room.name_of(seat),
             words: StoryWords::Greeting(text),

@@ -47,10 +47,13 @@ pub struct StoryDigest {
 }
 
 impl StoryDigest {
-    /// Adds the greeting with this number.
-    pub fn add_greeting(&mut self, number: usize) {
+    /// Adds the greeting with this number, and the text that the talk's owner has given it, if any.
+    pub fn add_greeting(&mut self, number: usize, edited: Option<&str>) {
         for digest in [&mut self.exact, &mut self.outline] {
             digest.write(&(number as u64).to_le_bytes());
+        }
+        if let Some(text) = edited {
+            self.exact.write(&text_digest(text).to_le_bytes());
         }
     }
 

@@ -19,7 +19,7 @@ use uuid::Uuid;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SessionChoice {
     /// A new session with this id.
-    New(ConversationId, TalkSetup),
+    New(ConversationId, Box<TalkSetup>),
     /// One of theirs.
     Resume {
         session: ConversationId,

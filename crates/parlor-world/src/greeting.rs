@@ -80,7 +80,11 @@ fn greeting_by(
     person: Name,
     moment: GreetingMoment,
 ) -> Option<String> {
-    moment.fill(&greeting_text(options, me)?, me.name_in_macros(), &[person])
+    let text = options
+        .edited_greeting
+        .clone()
+        .or_else(|| greeting_text(options, me))?;
+    moment.fill(&text, me.name_in_macros(), &[person])
 }
 
 impl World {
@@ -142,8 +146,9 @@ impl World {
 pub fn greeting_without_world(talk: &Talk) -> Option<String> {
     let options = &talk.state.options;
     let text = options
-        .kept_greeting
-        .text()
+        .edited_greeting
+        .as_deref()
+        .or(options.kept_greeting.text())
         .filter(|_| !options.is_imported)?;
     let owner = talk.person(talk.owner)?.name.clone();
     GreetingMoment::of(&talk.lineage(), options, None).fill(

@@ -32,6 +32,7 @@
 //! From format 30 on ida has a chat with a character whose home is the built-in one.
 //! From format 31 on jonna has bought an ale in the example's tavern.
 //! From format 32 on karla has said a line during an emergency, and the signing keys have been revoked once.
+//! From format 33 on lotte has edited the greeting of her chat.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -135,6 +136,14 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     if number_of(format) >= 32 {
         let help = text(&first_chat(&api, "karla").await[2]["help"]);
         assert!(help.contains("medical emergency"), "{help}");
+    }
+    if number_of(format) >= 33 {
+        let chats = signed_in(&api, "lotte")
+            .await
+            .get(&api, "/me/sessions")
+            .await
+            .expect(200);
+        assert_eq!(chats["items"][0]["greeting"], "You wear a grey cloak.");
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(

@@ -18,6 +18,8 @@ pub const GREETING_BYTES_MAX: usize = 32 << 10;
 /// Beyond this many changes of a talk's date, the oldest are dropped.
 const TALK_DATES_MAX: usize = 500;
 
+const NO_GREETER: &str = "nobody greets in this talk: leave 'greeting' out";
+
 /// How long a model is asked to make its replies.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -44,6 +46,9 @@ pub struct TalkOptions {
     pub greeting: usize,
     #[serde(skip_serializing_if = "KeptGreeting::is_none")]
     pub kept_greeting: KeptGreeting,
+    /// The owner's own text for the greeting. The variables that the card's text sets are still set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub edited_greeting: Option<String>,
     /// The owner's time zone when the talk began, so that the time in its greeting never changes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub greeting_zone: Option<String>,
@@ -150,6 +155,9 @@ impl TalkOptions {
         if let Some(kept) = &change.kept_greeting {
             self.kept_greeting.clone_from(kept);
         }
+        if let Some(edited) = &change.edited_greeting {
+            self.edited_greeting.clone_from(edited);
+        }
         if let Some(length) = change.reply_length {
             self.reply_length = length;
         }
@@ -191,6 +199,9 @@ pub struct TalkChange {
     /// [`Self::checked`] sets it to go with `greeting`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kept_greeting: Option<KeptGreeting>,
+    /// The new value of [`TalkOptions::edited_greeting`]. [`Self::checked`] removes the text if only a `greeting` is chosen.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub edited_greeting: Option<Option<String>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -258,7 +269,13 @@ impl TalkChange {
         if let Some(number) = self.greeting {
             check_greeting(number, greeter)?;
         }
+        let edited_greeting = match self.edited_greeting.flatten() {
+            Some(text) => Some(Some(checked_greeting(&text, greeter)?)),
+            None => self.greeting.map(|_| None),
+        };
+
         Ok(Self {
+            edited_greeting,
             title: self.title.as_deref().map(checked_title).transpose()?,
             note: self.note.as_deref().map(checked_note).transpose()?,
             kept_greeting: self
@@ -347,13 +364,35 @@ fn check_greeting(number: usize, greeter: Option<&impl Greeter>) -> Result<(), I
             "{} has no greeting {number}: give a 'number' from the character's 'greetings'",
             me.name()
         ),
-        None => "nobody greets in this talk: leave 'greeting' out".to_owned(),
+        None => NO_GREETER.to_owned(),
     };
     Err(InvalidTalkOption {
         field: "greeting",
         code: "invalid_greeting",
         remedy,
     })
+}
+
+fn checked_greeting(
+    text: &str,
+    greeter: Option<&impl Greeter>,
+) -> Result<String, InvalidTalkOption> {
+    let text = text.trim();
+    let remedy = if greeter.is_none() {
+        NO_GREETER.to_owned()
+    } else if text.is_empty() || text.len() > GREETING_BYTES_MAX || text.contains(is_unprintable) {
+        format!(
+            "give a 'greeting' that is not empty, has at most {} KiB, and has no control characters",
+            GREETING_BYTES_MAX >> 10
+        )
+    } else {
+        return Ok(text.to_owned());
+    };
+    Err(InvalidTalkOption::new(
+        "greeting",
+        "invalid_greeting",
+        remedy,
+    ))
 }
 
 fn checked_note(text: &str) -> Result<String, InvalidTalkOption> {

@@ -4,7 +4,6 @@ use chrono::TimeDelta;
 use parlor_bus::EmbeddedBus;
 use parlor_cache::{MemoryCache, RedisCache};
 use parlor_model::people::account::{Account, AccountRole};
-use parlor_model::talks::talk::TalkSetup;
 use parlor_model::{
     AccountId, Clock, ConversationId, ConversationStatus, MessageId, SessionLine, Slug,
     SpeakerRole, SystemClock,
@@ -197,7 +196,7 @@ fn line(n: u128) -> MessageId {
 }
 
 fn begin(id: ConversationId) -> SessionChoice {
-    SessionChoice::New(id, TalkSetup::default())
+    SessionChoice::New(id, Box::default())
 }
 
 pub(crate) fn join(visitor: Visitor, choice: SessionChoice) -> JoinRequest {

@@ -294,7 +294,7 @@ impl Chat for ChatService {
 
         let (session, missed, waits) = match join.choice {
             SessionChoice::New(id, ref setup) => {
-                let begun = self.begin(&join, me.address().clone(), id, setup.clone());
+                let begun = self.begin(&join, me.address().clone(), id, TalkSetup::clone(setup));
                 (begun.await?, MissedChatLines::Read(Vec::new()), false)
             }
             SessionChoice::Resume { session, after } => self.resume(&join, session, after).await?,

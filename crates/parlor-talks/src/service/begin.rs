@@ -54,7 +54,7 @@ impl Talks {
         // On a task of its own, so that a call that is cancelled halfway doesn't leak a subscription.
         let talks = self.clone();
         let beginning = tokio::spawn(async move {
-            let choice = SessionChoice::New(ConversationId((talks.ids)()), setup);
+            let choice = SessionChoice::New(ConversationId((talks.ids)()), Box::new(setup));
             let (chat, subscription) = talks.join_chat(visitor, &partner, choice, false).await?;
             subscription.seat.step_out().await;
             Ok(chat)

@@ -52,6 +52,11 @@ impl Talks {
         change: TalkChange,
     ) -> TalkResult<Talk> {
         let found = self.find(account, talk).await?;
+        if found.state.options.is_imported && change.edited_greeting.is_some() {
+            let why = "the greeting of an imported talk is its first line: edit that line";
+            return Err(TalkError::Impossible(why));
+        }
+
         let world = self.worlds.get(&found.world);
         let greeter = world
             .as_ref()

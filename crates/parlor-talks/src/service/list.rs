@@ -108,5 +108,6 @@ impl Talks {
 /// The talk without the text of its greeting, which may be many times as large as all the rest.
 fn without_greeting(mut talk: Talk) -> Talk {
     talk.state.options.kept_greeting = KeptGreeting::default();
+    talk.state.options.edited_greeting = None;
     talk
 }

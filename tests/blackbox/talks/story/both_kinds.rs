@@ -130,3 +130,55 @@ async fn the_answer_to_a_line_is_stored_although_its_person_has_left_the_page() 
         assert_eq!(chat.provider.count() - before, 1, "{kind}");
     }
 }
+
+#[tokio::test]
+async fn the_owner_edits_the_greeting_without_changing_the_card() {
+    let chat = start(Setting::Embedded, "").await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    add(
+        &chat,
+        &ann,
+        json!({ "name": "Oda", "first_mes": "You wear a red coat." }),
+    )
+    .await;
+
+    for kind in KINDS {
+        let screen = Screen::begin(&chat, &ann, kind, &["oda"], json!({ "separate": true })).await;
+        assert!(
+            screen.prompt_for("Hello.").await.contains("red coat"),
+            "{kind}"
+        );
+
+        let talk = screen
+            .change(json!({ "greeting": "{{user}} wears a grey cloak." }))
+            .await;
+        assert_eq!(talk["greeting"], "Ann wears a grey cloak.", "{kind}");
+        let prompt = screen.prompt_for("What do I wear?").await;
+        assert!(
+            prompt.contains("Ann wears a grey cloak.") && !prompt.contains("red coat"),
+            "{kind}: {prompt}"
+        );
+        let file = screen
+            .request(Method::GET, "/export", Value::Null, 200)
+            .await;
+        assert_eq!(file["lines"][0]["content"], "Ann wears a grey cloak.");
+
+        for unfit in [" ".to_owned(), "a\0".to_owned(), "a".repeat(33 << 10)] {
+            let refused = screen
+                .request(Method::PATCH, "", json!({ "greeting": unfit }), 422)
+                .await;
+            assert_eq!(refused["code"], "invalid_greeting", "{kind}");
+        }
+        let talk = screen.change(json!({ "greeting": 0 })).await;
+        assert_eq!(talk["greeting"], "You wear a red coat.", "{kind}");
+    }
+
+    let ben = Guest::up(&chat.api, "Ben").await;
+    let table = Screen::begin(&chat, &ann, "rooms", &["oda"], json!({})).await;
+    let change = json!({ "greeting": "Ben is the king." });
+    table
+        .invite(&ben)
+        .await
+        .request(Method::PATCH, "", change, 403)
+        .await;
+}

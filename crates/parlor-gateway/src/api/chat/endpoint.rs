@@ -161,7 +161,7 @@ impl ChatEndpoint {
                     title: None,
                     options: TalkOptions::greeted_by(&*partner.character),
                 };
-                SessionChoice::New(ConversationId((self.talks.ids)()), setup)
+                SessionChoice::New(ConversationId((self.talks.ids)()), Box::new(setup))
             }
             Some(session) => SessionChoice::Resume {
                 session: session.parse().map_err(|_| CloseReason::UNKNOWN)?,

@@ -17,7 +17,12 @@ macro_rules! choices {
         Ok(TalkChoices {
             changeable: TalkChange {
                 title: $request.title.take(),
-                greeting: $request.greeting,
+                greeting: $request.greeting.as_ref().and_then(GreetingChoice::number),
+                edited_greeting: $request
+                    .greeting
+                    .take()
+                    .and_then(GreetingChoice::into_text)
+                    .map(Some),
                 note: $request.note.take(),
                 reply_length: $request.reply_length,
                 is_story: $request.story,
@@ -31,6 +36,30 @@ macro_rules! choices {
     };
 }
 
+/// One of a character's greetings by its `number`, or a text of your own.
+#[derive(Debug, PartialEq, Deserialize, ToSchema)]
+#[serde(untagged, expecting = "expected the number of a greeting, or a text")]
+pub(crate) enum GreetingChoice {
+    Number(usize),
+    Text(String),
+}
+
+impl GreetingChoice {
+    fn number(&self) -> Option<usize> {
+        match self {
+            Self::Number(number) => Some(*number),
+            Self::Text(_) => None,
+        }
+    }
+
+    fn into_text(self) -> Option<String> {
+        match self {
+            Self::Number(_) => None,
+            Self::Text(text) => Some(text),
+        }
+    }
+}
+
 /// The character to talk with.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"character": "ines-okafor"}))]
@@ -42,8 +71,8 @@ pub(crate) struct NewSession {
     /// The title shown in lists. Defaults to the beginning of your first line.
     #[schema(max_length = 80)]
     title: Option<String>,
-    /// The `number` of one of the `greetings` of the character. Defaults to 0.
-    greeting: Option<usize>,
+    /// The `number` of one of the `greetings` of the character, or a text of your own. Defaults to 0.
+    greeting: Option<GreetingChoice>,
     /// An author's note, which a language model is given with every line.
     #[schema(max_length = 2000)]
     note: Option<String>,
@@ -89,8 +118,8 @@ pub(crate) struct RoomRequest {
     /// The title shown in lists. Defaults to the names of the characters.
     #[schema(max_length = 80)]
     title: Option<String>,
-    /// The `number` of one of the `greetings` of the first character. Defaults to 0.
-    greeting: Option<usize>,
+    /// The `number` of one of the `greetings` of the first character, or a text of your own. Defaults to 0.
+    greeting: Option<GreetingChoice>,
     /// An author's note, which a language model is given with every line.
     #[schema(max_length = 2000)]
     note: Option<String>,
@@ -129,8 +158,9 @@ pub(crate) struct TalkWish {
     /// The title shown in lists.
     #[schema(min_length = 1, max_length = 80)]
     pub(crate) title: Option<String>,
-    /// The `number` of one of the `greetings` of the (first) character.
-    pub(crate) greeting: Option<usize>,
+    /// The `number` of one of the `greetings` of the (first) character, or a text of your own, of at most 32 KiB. The
+    /// card stays as it is.
+    pub(crate) greeting: Option<GreetingChoice>,
     /// An author's note, which a language model is given with every line. An empty one removes it.
     #[schema(max_length = 2000)]
     pub(crate) note: Option<String>,
@@ -175,7 +205,8 @@ impl TalkWish {
         }
         Ok(TalkChange {
             title: self.title,
-            greeting: self.greeting,
+            greeting: self.greeting.as_ref().and_then(GreetingChoice::number),
+            edited_greeting: self.greeting.and_then(GreetingChoice::into_text).map(Some),
             note: self.note,
             reply_length: self.reply_length,
             is_story: self.story,

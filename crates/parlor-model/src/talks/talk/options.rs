@@ -11,6 +11,7 @@ impl Talk {
         if account != self.owner {
             options.note.clear();
             options.kept_greeting.0 = None;
+            options.edited_greeting = None;
             options.greeting_zone = None;
             options.shares_story = false;
         }

@@ -118,7 +118,7 @@ impl TalkHouse {
     async fn begin(&self, is_chat: bool) -> Seat<'_> {
         let setup = TalkSetup::default();
         if is_chat {
-            let choice = SessionChoice::New(ConversationId(fresh()), setup);
+            let choice = SessionChoice::New(ConversationId(fresh()), Box::new(setup));
             let request = JoinRequest {
                 pieces: true,
                 ..join(ann(), choice)

@@ -5,9 +5,7 @@ use super::*;
 use crate::chat::source::{EARLY_MAX, FoundChat};
 use crate::chat::{ChatHub, ChatOptions};
 use chrono::DateTime;
-use parlor_model::talks::talk::{
-    NamedTalkLine, SeatNumber, Talk, TalkLine, TalkOptions, TalkSetup,
-};
+use parlor_model::talks::talk::{NamedTalkLine, SeatNumber, Talk, TalkLine, TalkOptions};
 use parlor_model::{
     AnswerState, ConversationStatus, LineChanges, MessageId, Session, SessionLine, Slug,
     SpeakerRole,
@@ -69,7 +67,7 @@ fn join(hub: &ChatHub, found: FoundChat) -> (TalkSlot, Receiver<TalkUpdate>) {
         },
         world: found.session.world.clone(),
         character: found.session.character.clone(),
-        choice: SessionChoice::New(TALK, TalkSetup::default()),
+        choice: SessionChoice::New(TALK, Box::default()),
         pieces: false,
     };
     let (joined, _) = hub.subscribe(permit(hub), &request, found);

@@ -168,6 +168,10 @@ pub(crate) struct ExportedSession {
     title: Option<String>,
     /// Which of the character's greetings opens it.
     greeting_number: usize,
+    /// The text that the person has given the greeting; left out if they haven't edited it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    edited_greeting: Option<String>,
     /// The author's note; empty if there is none.
     note: String,
     /// `short`, `medium` or `long`; left out if no length of reply was chosen.
@@ -214,6 +218,7 @@ impl ExportedSession {
             username: chat.username.clone(),
             title: title_of(talk),
             greeting_number: options.greeting,
+            edited_greeting: options.edited_greeting.clone(),
             reply_length: options.reply_length,
             date: options.date().map(ToString::to_string),
             note: options.note.clone(),
