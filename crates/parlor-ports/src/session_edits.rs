@@ -5,7 +5,7 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::talks::branch::TalkLineage;
+use parlor_model::talks::branch::{EditScope, TalkLineage};
 use parlor_model::talks::session::title_of;
 use parlor_model::{
     AnswerTask, ConversationId, LineCare, LineEdit, Session, SessionEvent, SessionLine,
@@ -53,6 +53,7 @@ pub struct LineReplacement {
     /// The text that is taken back, if any. It is erased from the files, and from a title derived from it
     /// ([`parlor_model::talks::session::title_of`]).
     pub taken_back: Option<String>,
+    pub scope: EditScope,
 }
 
 impl LineReplacement {
@@ -84,6 +85,7 @@ impl LineReplacement {
                     ..copy.edited(&edit)?
                 },
                 taken_back: Some(copy.text.clone()),
+                scope: self.scope,
             })
         };
 
@@ -115,7 +117,8 @@ pub trait SessionEdits: Send + Sync {
     /// Records that the person stopped the answer being written.
     async fn stop_session(&self, id: ConversationId) -> PortResult<()>;
 
-    /// Replaces a line, and takes its text back from its copies ([`LineReplacement::of_copies`]), in one transaction.
+    /// Replaces a line, and takes its text back from its copies ([`LineReplacement::of_copies`]) if its scope says so,
+    /// in one transaction.
     /// Returns what became of the copies. Returns `None` and does nothing if the stored line is not at the previous
     /// revision, so only one of several concurrent edits wins.
     async fn replace_line(

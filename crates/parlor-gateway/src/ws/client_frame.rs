@@ -2,6 +2,7 @@
 
 use super::frame::ServerFrame;
 use crate::problem::Problem;
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk_options::{INSTRUCTION_CHARS_MAX, is_unprintable};
 use parlor_model::{LineEdit, MessageId};
 use parlor_services::talk::command::TalkCommand;
@@ -107,13 +108,16 @@ pub(crate) fn command(
     let id_in = |name: &str| sent.get(name)?.as_str()?.parse::<MessageId>().ok();
     let line =
         || id_in("line").ok_or_else(|| mistake("invalid_id", "'line' must be the id of a line"));
+    let scope = edit_scope(sent.get("keep_branches").and_then(Value::as_bool));
     let command = match kind {
         Some("regenerate") => regeneration(line()?, sent.get("instruction"))?,
         Some("continue") => TalkCommand::Continue(line()?),
-        Some("edit") => {
-            TalkCommand::Edit(line()?, LineEdit::Replace(checked(content?, bytes_max)?))
-        }
-        Some("delete") => TalkCommand::Edit(line()?, LineEdit::Delete),
+        Some("edit") => TalkCommand::edit(
+            line()?,
+            LineEdit::Replace(checked(content?, bytes_max)?),
+            scope,
+        ),
+        Some("delete") => TalkCommand::edit(line()?, LineEdit::Delete, scope),
         Some("choose") => {
             let version = sent.get("version").and_then(Value::as_u64);
             let version = version.and_then(|version| usize::try_from(version).ok());
@@ -130,6 +134,14 @@ pub(crate) fn command(
         }
     };
     Ok(command)
+}
+
+/// The scope that a request's `keep_branches` asks for.
+pub(crate) fn edit_scope(keep_branches: Option<bool>) -> EditScope {
+    match keep_branches {
+        Some(true) => EditScope::ThisTalk,
+        _ => EditScope::WithBranches,
+    }
 }
 
 /// The command for another answer. A blank instruction counts as none.

@@ -8,6 +8,13 @@ pub const BRANCH_BYTES_PER_LINE: u32 = 200;
 /// How many ancestors a branch remembers; the nearest are kept.
 const ANCESTORS_MAX: usize = 32;
 
+/// Whether taking back a line's text also takes it from the line's copies in branches.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum EditScope {
+    WithBranches,
+    ThisTalk,
+}
+
 /// Where a talk comes from.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TalkLineage {

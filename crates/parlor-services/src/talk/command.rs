@@ -1,5 +1,6 @@
 //! What a person does in a talk besides saying a line.
 
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::{NamedTalkLine, TalkLine};
 use parlor_model::{ConversationId, LineEdit, MessageId};
 
@@ -16,6 +17,8 @@ pub enum TalkCommand {
     /// Continue this line of a character's.
     Continue(MessageId),
     Edit(MessageId, LineEdit),
+    /// Like `Edit`, but in a story that one person plays alone, branches serve as saves and keep the line as it was.
+    EditKeepingBranches(MessageId, LineEdit),
     /// An empty line: a character says a further line, or answers the person's last if that has no answer.
     GoOn {
         /// Repeating an id refers to the same line.
@@ -30,6 +33,15 @@ pub enum TalkCommand {
     /// Creates a new talk for the person, with the lines that they heard up to this one. If this line is theirs, it is
     /// answered in the new talk.
     Branch(MessageId),
+}
+
+impl TalkCommand {
+    pub fn edit(line: MessageId, edit: LineEdit, wanted: EditScope) -> Self {
+        match wanted {
+            EditScope::WithBranches => Self::Edit(line, edit),
+            EditScope::ThisTalk => Self::EditKeepingBranches(line, edit),
+        }
+    }
 }
 
 /// The result of a [`TalkCommand`].

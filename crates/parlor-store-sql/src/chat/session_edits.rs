@@ -11,7 +11,7 @@ use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use async_trait::async_trait;
-use parlor_model::talks::branch::{BRANCH_BYTES_PER_LINE, TalkLineage};
+use parlor_model::talks::branch::{BRANCH_BYTES_PER_LINE, EditScope, TalkLineage};
 use parlor_model::talks::session::title_of;
 use parlor_model::{ConversationId, Session, SessionLine};
 use parlor_ports::PortResult;
@@ -137,7 +137,8 @@ pub(super) async fn replace_with_copies(
     replacement: &LineReplacement,
 ) -> SqlResult<Option<Vec<LineReplacement>>> {
     let LineReplacement { session, line, .. } = replacement;
-    let copies = if replacement.taken_back.is_some() {
+    let copies = if replacement.taken_back.is_some() && replacement.scope == EditScope::WithBranches
+    {
         tx.run(query!(LOCK_OWNER, session)).await;
         let holders = tx.rows(query!(HOLDERS, session, line.id, line.at)).await?;
         replacement.of_copies(&holders)
@@ -161,6 +162,7 @@ async fn replace(tx: &SqlTransaction, replacement: &LineReplacement) -> bool {
         session,
         line,
         taken_back,
+        ..
     } = replacement;
     tx.run(query!(LOCK, session)).await;
     let replace = query!(

@@ -4,6 +4,7 @@ use super::parts::ChatParts;
 use crate::talk::answer::ChatMarks;
 use async_trait::async_trait;
 use parlor_macros::outlined;
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::plot::ValueRules;
 use parlor_model::talks::session::title_of;
 use parlor_model::talks::talk::{TalkChange, TalkLine};
@@ -51,7 +52,10 @@ impl ChatMarks for ChatParts {
         };
         // A mark changes no value.
         let no_rules = ValueRules::default();
-        let is_stored = self.replace(chat, line, edit, &edited, &no_rules).await? == Ok(true);
+        let is_stored = self
+            .replace(chat, line, edit, EditScope::ThisTalk, &edited, &no_rules)
+            .await?
+            == Ok(true);
         if *edit == LineEdit::NoticeDanger {
             self.drop_title(chat, std::slice::from_ref(&line.text))
                 .await?;

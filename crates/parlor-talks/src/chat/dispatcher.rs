@@ -8,6 +8,7 @@ use super::route::TurnRoute;
 use super::writer::{cache_lines, push_to_holders};
 use crate::talk::values::rules_of;
 use futures::FutureExt;
+use parlor_model::talks::branch::EditScope;
 use parlor_model::{
     AnswerState, AnswerTask, ConversationId, EventBody, LineEdit, Slug, SpeakerRole,
 };
@@ -146,9 +147,14 @@ impl DispatcherRole {
             line.changes.plot.drop_copied_actions(new.session);
             new.marks.record_in(&mut line.changes);
             let rules = rules_of(self.parts.talks.worlds(), &self.options.world);
-            let replaced = self
-                .parts
-                .replace(new.session, &before, &edit, &line, &rules);
+            let replaced = self.parts.replace(
+                new.session,
+                &before,
+                &edit,
+                EditScope::ThisTalk,
+                &line,
+                &rules,
+            );
             if replaced.await?.is_err() {
                 let state = AnswerState::OutOfBounds;
                 self.parts.notify_status(new.session, state, true).await;

@@ -4,6 +4,7 @@
 use super::parts::ChatParts;
 use chrono::{DateTime, Utc};
 use parlor_model::steps::trace::SpanContext;
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::plot::ValueRules;
 use parlor_model::talks::session::character_id;
 use parlor_model::{
@@ -147,6 +148,7 @@ impl ChatParts {
         session: ConversationId,
         before: &SessionLine,
         edit: &LineEdit,
+        scope: EditScope,
         line: &SessionLine,
         rules: &ValueRules,
     ) -> PortResult<Bounded<bool>> {
@@ -154,6 +156,7 @@ impl ChatParts {
             session,
             line: line.clone(),
             taken_back: edit.takes_back().then(|| before.text.clone()),
+            scope,
         };
         let copies = match self.talks.replace_line(&replacement, rules).await? {
             Ok(Some(copies)) => copies,

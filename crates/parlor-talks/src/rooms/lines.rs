@@ -8,6 +8,7 @@ use crate::talk::commands::{CommandRun, FurtherLine, NEAR_LINES, TalkTables, cau
 use async_trait::async_trait;
 use parlor_engine::rooms::{RoomRules, TurnRequest};
 use parlor_macros::outlined;
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId};
 use parlor_ports::PortResult;
@@ -172,7 +173,12 @@ impl TalkTables for RoomTables<'_> {
             .await
     }
 
-    async fn edit(&self, line: &TalkLine, edit: &LineEdit) -> Result<Option<TalkLine>, TalkError> {
+    async fn edit(
+        &self,
+        line: &TalkLine,
+        edit: &LineEdit,
+        scope: EditScope,
+    ) -> Result<Option<TalkLine>, TalkError> {
         let locked = self.local.lock().await;
         if !edit.takes_back() {
             let change = |room: &mut Talk, line: &TalkLine| Ok(RoomRules::edit(room, line, edit));
@@ -180,7 +186,9 @@ impl TalkTables for RoomTables<'_> {
         }
         let host = self.host;
         let room = self.local.id;
-        let edited = host.take_back(room, line, edit, self.account).await?;
+        let edited = host
+            .take_back(room, line, edit, scope, self.account)
+            .await?;
         locked.refresh().await?;
         Ok(edited)
     }

@@ -2,6 +2,7 @@
 
 use super::RoomHost;
 use parlor_engine::rooms::RoomRules;
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::{ConversationId, LineCare, LineEdit, SpeakerRole};
 use parlor_ports::PortResult;
@@ -20,6 +21,7 @@ impl RoomHost {
         room: ConversationId,
         marked: &TalkLine,
         edit: &LineEdit,
+        scope: EditScope,
         account: Uuid,
     ) -> Result<Option<TalkLine>, TalkError> {
         let id = marked.id;
@@ -33,7 +35,9 @@ impl RoomHost {
         let lineage = source.lineage();
         holders.retain(|(holder, copy)| {
             let is_same = copy.at == line.at && copy.account == line.account;
-            is_same && lineage.is_source_of(&holder.lineage(), line.at)
+            scope == EditScope::WithBranches
+                && is_same
+                && lineage.is_source_of(&holder.lineage(), line.at)
         });
 
         let mut commits = Vec::from_iter(self.edited(source.clone(), &line, edit).await?);

@@ -3,7 +3,7 @@
 use super::fixture::slug;
 use super::sessions::{ann, append, at, begun, id, told};
 use futures::future::join_all;
-use parlor_model::talks::branch::BRANCH_BYTES_PER_LINE;
+use parlor_model::talks::branch::{BRANCH_BYTES_PER_LINE, EditScope};
 use parlor_model::{LineEdit, SessionLine};
 use parlor_ports::invitations::digest;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
@@ -35,6 +35,7 @@ pub async fn a_line_changes_once_for_each_revision(store: Arc<dyn Store>) {
     let before = store.memory(&anns()).await.expect("it can be read");
 
     let edit = |n: u32| LineReplacement {
+        scope: EditScope::WithBranches,
         session: id(1),
         line: line
             .edited(&LineEdit::Replace(format!("edit {n}")))
@@ -68,6 +69,7 @@ pub async fn a_branch_has_the_undeleted_lines_and_loses_what_is_taken_back(store
     };
     let lines = read(1).await;
     let deletion = |session, line: &SessionLine| LineReplacement {
+        scope: EditScope::WithBranches,
         session: id(session),
         line: line.edited(&LineEdit::Delete).expect("it is there"),
         taken_back: Some(line.text.clone()),

@@ -5,6 +5,7 @@ use super::fixture::slug;
 use super::room_memory::room;
 use super::rooms::line;
 use super::sessions::{ann, append, at, begun, ben, id, told};
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::Talk;
 use parlor_model::{AccountId, ConversationId, LineEdit, TalkKind};
 use parlor_ports::past_lines::{LineEmbeddings, LineRange};
@@ -192,6 +193,7 @@ pub async fn embeddings_go_with_the_lines_of_a_chat(store: Arc<dyn Store>) {
 
     let first = appended[0].line().expect("it is there");
     let edit = LineReplacement {
+        scope: EditScope::WithBranches,
         session: id(1),
         line: first
             .edited(&LineEdit::Add("Other words.".to_owned()))

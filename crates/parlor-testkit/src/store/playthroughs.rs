@@ -2,6 +2,7 @@
 
 use super::fixture::slug;
 use super::sessions::{ann, append, at, begun, ben, id, told};
+use parlor_model::talks::branch::EditScope;
 use parlor_model::{AccountId, LineEdit};
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::playthroughs::{
@@ -54,6 +55,7 @@ pub async fn a_loaded_save_has_its_lines_as_they_were(store: Arc<dyn Store>) {
         .await
         .expect("it can be read");
     let regenerated = LineReplacement {
+        scope: EditScope::WithBranches,
         session: id(1),
         line: second[0]
             .edited(&LineEdit::Add("again".to_owned()))

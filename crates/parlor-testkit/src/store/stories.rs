@@ -3,6 +3,7 @@
 use super::room_memory::room;
 use super::rooms::line;
 use super::sessions::{ann, append, begun, ben, id, told};
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::Talk;
 use parlor_model::{AccountId, ConversationId, LineEdit};
 use parlor_ports::session_edits::LineReplacement;
@@ -61,6 +62,7 @@ pub async fn summaries_of_a_story_go_with_the_lines_of_a_chat(store: Arc<dyn Sto
 
     let second = appended[1].line().expect("it is there");
     let amended = LineReplacement {
+        scope: EditScope::WithBranches,
         session: id(1),
         line: second.edited(&amendment()).expect("it is there"),
         taken_back: Some(second.text.clone()),
@@ -88,6 +90,7 @@ pub async fn summaries_of_a_story_go_with_the_lines_of_a_chat(store: Arc<dyn Sto
 
     let second = amended.line;
     let edit = LineReplacement {
+        scope: EditScope::WithBranches,
         session: id(1),
         line: second.edited(&LineEdit::Delete).expect("it is there"),
         taken_back: Some(second.text.clone()),

@@ -4,6 +4,7 @@ use super::acquaintances::anns;
 use super::fixture::slug;
 use super::sessions::{ann, append, at, begun, ben, id, session, told};
 use futures::future::join_all;
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::care::{CareLevel, Emergency};
 use parlor_model::talks::plot::LinePlot;
 use parlor_model::talks::talk::{Talk, TalkChange, TalkLine, TalkOptions};
@@ -58,6 +59,7 @@ async fn converted(store: &Arc<dyn Store>) -> Talk {
 
 async fn edit_in_chat(store: &Arc<dyn Store>, line: &SessionLine, edit: &LineEdit) -> SessionLine {
     let replacement = LineReplacement {
+        scope: EditScope::WithBranches,
         session: id(1),
         line: line.edited(edit).expect("it can be edited"),
         taken_back: edit.takes_back().then(|| line.text.clone()),

@@ -1,12 +1,14 @@
 //! Rules that hold for a chat and for a room.
 
-use super::{KINDS, Screen, start};
+use super::{KINDS, Screen, path_of, start};
 use crate::talks::rooms::Guest;
 use crate::with_model::{ModelChat, text};
 use parlor_blackbox::{Setting, Socket, until};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::time::Duration;
+
+const KEEP: &str = "?keep_branches=true";
 
 /// Returns the new character as the lists show it.
 async fn add(chat: &ModelChat, owner: &Guest, fields: Value) -> Value {
@@ -181,4 +183,72 @@ async fn the_owner_edits_the_greeting_without_changing_the_card() {
         .await
         .request(Method::PATCH, "", change, 403)
         .await;
+}
+
+#[tokio::test]
+async fn a_branch_serves_as_a_save_only_in_a_story_that_one_person_plays_alone() {
+    let chat = start(Setting::Embedded, "").await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let ben = Guest::up(&chat.api, "Ben").await;
+
+    for kind in KINDS {
+        for (is_story, has_friend, query, is_kept) in [
+            (true, false, KEEP, true),
+            (true, false, "", false),
+            (false, false, KEEP, false),
+            (true, true, KEEP, false),
+        ] {
+            let case = format!("{kind}, story: {is_story}, friend: {has_friend}, query: {query:?}");
+            let options = json!({ "story": is_story, "separate": true });
+            let source = Screen::begin(&chat, &ann, kind, &["tony-stark"], options).await;
+            let said = source.say("I take the left tunnel.").await;
+            let made = source
+                .request(
+                    Method::POST,
+                    &format!("{}/branch", path_of(&said["answer"])),
+                    json!({}),
+                    201,
+                )
+                .await;
+            let branch = Screen {
+                id: text(&made["id"]),
+                ..source.clone()
+            };
+            let saved = branch.lines().await;
+            if has_friend {
+                source.invite(&ben).await;
+            }
+
+            let line = format!("{}{query}", path_of(&said["line"]));
+            source
+                .request(
+                    Method::PATCH,
+                    &line,
+                    json!({ "content": "I take the right tunnel." }),
+                    200,
+                )
+                .await;
+            assert_eq!(branch.lines().await == saved, is_kept, "{case}");
+            source
+                .request(Method::DELETE, &line, Value::Null, 204)
+                .await;
+            assert_eq!(branch.lines().await == saved, is_kept, "{case}");
+
+            assert_eq!(
+                branch
+                    .prompt_for("Where am I?")
+                    .await
+                    .contains("left tunnel"),
+                is_kept,
+                "{case}"
+            );
+            assert!(
+                !source
+                    .prompt_for("Where am I?")
+                    .await
+                    .contains("I take the"),
+                "{case}"
+            );
+        }
+    }
 }

@@ -8,7 +8,7 @@ use crate::api::talk::download::ChatExportQuery;
 use crate::api::talk::lines::LinesQuery;
 use crate::api::talk::options::TalkWish;
 use crate::api::talk::prompt::{PromptShape, SummaryCorrection};
-use crate::api::talk::requests::{AfterLine, AnswerOptions, LineChange, RoomNewcomer};
+use crate::api::talk::requests::{AfterLine, AnswerOptions, EditQuery, LineChange, RoomNewcomer};
 use crate::api::talk::shapes::RoomShape;
 use crate::described::ToSchema;
 use crate::openapi::errors::{IdErrors, SessionErrors};
@@ -123,7 +123,8 @@ pub(crate) async fn session_events() {}
 
 /// Edit a line, or choose one of its versions
 #[operation(patch, path = "/me/sessions/{id}/messages/{line}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
+    params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line."),
+        EditQuery),
     request_body(content = LineChange),
     responses(
         (status = 200, body = LineShape),
@@ -139,7 +140,8 @@ pub(crate) async fn change_line() {}
 ///
 /// Its text is deleted permanently, also from branches and the character's memory. Its position remains, so `order` has no gaps.
 #[operation(delete, path = "/me/sessions/{id}/messages/{line}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
+    params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line."),
+        EditQuery),
     responses(
         (status = 204, description = "It is gone."),
         (status = 404, description = "`unknown_line`"),

@@ -8,7 +8,7 @@ use crate::api::talk::lines::LinesQuery;
 use crate::api::talk::options::TalkWish;
 use crate::api::talk::prompt::{PromptShape, SummaryCorrection};
 use crate::api::talk::requests::{
-    AfterRoomLine, AnswerOptions, LineChange, RoomNewcomer, SaidRoomLine,
+    AfterRoomLine, AnswerOptions, EditQuery, LineChange, RoomNewcomer, SaidRoomLine,
 };
 use crate::api::talk::shapes::RoomShape;
 use crate::openapi::errors::{IdErrors, RoomErrors};
@@ -92,7 +92,8 @@ pub(crate) async fn room_events() {}
 /// Your own, or a character's that was said because of you or in a room that you made. Everybody who heard it is
 /// notified.
 #[operation(patch, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the line.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the line."),
+        EditQuery),
     request_body(content = LineChange),
     responses(
         (status = 200, body = RoomLineShape),
@@ -109,7 +110,8 @@ pub(crate) async fn change_room_line() {}
 /// Its text is deleted permanently, with its copies in branches and the gossip that passed it on. Its position remains.
 /// You can delete your own lines even after you have lost your seat.
 #[operation(delete, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the line.")),
+    params(("id" = Uuid, Path, description = "Id of the room or chat."), ("line" = Uuid, Path, description = "Id of the line."),
+        EditQuery),
     responses(
         (status = 204, description = "It is gone."),
         (status = 403, description = "`not_owner`"),

@@ -9,16 +9,17 @@ use super::lines::shown_to;
 use super::options::TalkWish;
 use super::request::RequestConnection;
 use super::requests::{
-    AfterLine, AfterRoomLine, AnswerOptions, LineChange, RoomNewcomer, SaidRoomLine, last_line,
+    AfterLine, AfterRoomLine, AnswerOptions, EditQuery, LineChange, RoomNewcomer, SaidRoomLine,
+    last_line,
 };
 use super::room_frames::said;
 use super::shapes::RoomShape;
 use super::stream;
 use crate::api::chat::sessions::shapes::SessionShape;
 use crate::auth::Person;
-use crate::extract::{JsonBody, Query};
+use crate::extract::{JsonBody, LenientQuery, Query};
 use crate::problem::Problem;
-use crate::ws::client_frame::{regeneration, typed};
+use crate::ws::client_frame::{edit_scope, regeneration, typed};
 use crate::ws::line::{LineShape, RoomLineShape};
 use axum::Json;
 use axum::extract::State;
@@ -156,9 +157,14 @@ pub(crate) async fn change_line(
     person: Person,
     State(door): State<TalkDoor>,
     LinePath(path, line): LinePath,
+    LenientQuery(query): LenientQuery<EditQuery>,
     JsonBody(change): JsonBody<LineChange>,
 ) -> Result<Response, Problem> {
-    let edit = TalkCommand::Edit(line, change.edit(door.text_bytes_max)?);
+    let edit = TalkCommand::edit(
+        line,
+        change.edit(door.text_bytes_max)?,
+        edit_scope(query.keep_branches),
+    );
     let TalkOutcome::Changed(line) = command(&door, &person, path, edit).await? else {
         return Err(Problem::internal());
     };
@@ -177,8 +183,9 @@ pub(crate) async fn delete_line(
     person: Person,
     State(door): State<TalkDoor>,
     LinePath(path, line): LinePath,
+    LenientQuery(query): LenientQuery<EditQuery>,
 ) -> Result<StatusCode, Problem> {
-    let delete = TalkCommand::Edit(line, LineEdit::Delete);
+    let delete = TalkCommand::edit(line, LineEdit::Delete, edit_scope(query.keep_branches));
     command(&door, &person, path, delete).await?;
     Ok(StatusCode::NO_CONTENT)
 }

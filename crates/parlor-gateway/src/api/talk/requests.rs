@@ -58,6 +58,13 @@ impl LineChange {
     }
 }
 
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct EditQuery {
+    /// True: in a story that you play alone, its branches keep the line as it was. Other talks ignore this.
+    pub(crate) keep_branches: Option<bool>,
+}
+
 /// How to write and deliver the answer.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"stream": false}))]

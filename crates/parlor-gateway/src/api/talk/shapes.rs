@@ -26,6 +26,10 @@ pub(crate) struct RoomShape {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     chat: bool,
+    /// True for a story in which no other person has ever had a part; omitted otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    solo_story: bool,
     /// The title shown in lists. That of a chat is empty before anything was said.
     title: String,
     /// Name of the place at which its owner joined in.
@@ -68,6 +72,9 @@ impl RoomShape {
             id: room.id.0,
             world: room.world.to_string(),
             chat: room.is_chat(),
+            solo_story: world
+                .as_ref()
+                .is_some_and(|world| world.is_solo_story(room)),
             world_closed: world.is_none(),
             title: room.state.title.clone(),
             place: room.state.place.clone(),

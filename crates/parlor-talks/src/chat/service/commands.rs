@@ -6,6 +6,7 @@ use crate::talk::title::is_titled_by_a_line;
 use crate::talk::values::rules_of;
 use async_trait::async_trait;
 use parlor_macros::outlined;
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkChange, TalkLine};
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{
@@ -191,7 +192,12 @@ impl TalkTables for ChatTables<'_> {
         Ok(())
     }
 
-    async fn edit(&self, line: &TalkLine, edit: &LineEdit) -> Result<Option<TalkLine>, TalkError> {
+    async fn edit(
+        &self,
+        line: &TalkLine,
+        edit: &LineEdit,
+        scope: EditScope,
+    ) -> Result<Option<TalkLine>, TalkError> {
         let parts = &self.service.parts;
         let session = &self.session;
         let before = SessionLine::from(line.clone());
@@ -199,7 +205,7 @@ impl TalkTables for ChatTables<'_> {
         edited.changes.plot.drop_copied_actions(session.id);
         let rules = rules_of(parts.talks.worlds(), &session.world);
         if !parts
-            .replace(session.id, &before, edit, &edited, &rules)
+            .replace(session.id, &before, edit, scope, &edited, &rules)
             .await??
         {
             return Ok(None);

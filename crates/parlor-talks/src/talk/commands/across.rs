@@ -7,8 +7,9 @@
 use crate::talk::parts::TalkParts;
 use crate::talk::values::rules_of;
 use parlor_engine::rooms::RoomRules;
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::{Talk, TalkLine};
-use parlor_model::{ConversationId, LineCare, LineEdit, SessionLine};
+use parlor_model::{LineCare, LineEdit};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomCommit;
 use parlor_ports::session_edits::LineReplacement;
@@ -65,16 +66,18 @@ async fn in_chats(
     let store = &**parts.store();
     let rules = rules_of(parts.worlds(), &room.world);
     for chat in branches_in_chats(store, room, line).await? {
-        if let Some(copy) = store.session_line(chat, line.id).await?
+        if let Some(copy) = store.talk_line(&chat, line.id).await?
             && let Some(edited) = copy.edited(edit).filter(|_| copy.at == line.at)
         {
             let replacement = LineReplacement {
-                session: chat,
-                line: SessionLine {
+                session: chat.id,
+                line: TalkLine {
                     care: LineCare::graver(copy.care, line.care.clone()),
                     ..edited
-                },
+                }
+                .into(),
                 taken_back: Some(copy.text),
+                scope: EditScope::WithBranches,
             };
             if parts.replace_line(&replacement, &rules).await??.is_none() {
                 return Ok(false);
@@ -84,25 +87,53 @@ async fn in_chats(
     Ok(true)
 }
 
-/// The owner's chats that may have copied this line from the time when the room was a chat.
+/// True if one of the owner's branches of a talk still has this line.
+pub(super) async fn has_copy(
+    store: &dyn TalkRecords,
+    talk: &Talk,
+    line: &TalkLine,
+) -> PortResult<bool> {
+    let source = talk.lineage();
+    for (room, copy) in store.rooms_with_line(talk.owner, line.id).await? {
+        if source.is_source_of(&room.lineage(), line.at)
+            && copy.at == line.at
+            && !copy.changes.deleted
+        {
+            return Ok(true);
+        }
+    }
+    if !talk.is_chat() && !talk.is_from_chat(line) {
+        return Ok(false);
+    }
+
+    for chat in branches_in_chats(store, talk, line).await? {
+        let copy = store.talk_line(&chat, line.id).await?;
+        if copy.is_some_and(|copy| copy.at == line.at && !copy.changes.deleted) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// The owner's chats that may have copied this line from a talk that is or was a chat.
 async fn branches_in_chats(
     store: &dyn TalkRecords,
-    room: &Talk,
+    talk: &Talk,
     line: &TalkLine,
-) -> PortResult<Vec<ConversationId>> {
-    let selection = match room.first_character() {
+) -> PortResult<Vec<Talk>> {
+    let selection = match talk.first_character() {
         Some(character) => TalkSelection::ChatsWith {
-            world: room.world.clone(),
+            world: talk.world.clone(),
             character: character.clone(),
         },
         None => TalkSelection::Chats,
     };
 
-    let source = room.lineage();
+    let source = talk.lineage();
     let mut chats = Vec::new();
-    for_each_talk(store, room.owner, &selection, |chat| {
+    for_each_talk(store, talk.owner, &selection, |chat| {
         if source.is_source_of(&chat.lineage(), line.at) {
-            chats.push(chat.id);
+            chats.push(chat);
         }
     })
     .await?;

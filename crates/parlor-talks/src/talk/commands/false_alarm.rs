@@ -2,6 +2,7 @@
 
 use super::{CHANGE_TRIES_MAX, CommandRun, NEAR_LINES, Outcome, TalkTables, busy};
 use parlor_crisis::CrisisHelp;
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::TalkLine;
 use parlor_model::{LineEdit, MessageId, SpeakerRole};
 use parlor_services::talk::command::TalkOutcome;
@@ -42,7 +43,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             };
             if self
                 .tables
-                .edit(&line, &LineEdit::FalseAlarm)
+                .edit(&line, &LineEdit::FalseAlarm, EditScope::ThisTalk)
                 .await?
                 .is_some()
             {

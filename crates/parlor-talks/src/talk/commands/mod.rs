@@ -15,6 +15,7 @@ use super::quota::LineQuota;
 use super::{guests, help, stretch, typed};
 use crate::talk::parts::TalkParts;
 use parlor_memory::{return_to_notebooks, withhold_for_line};
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::{ChatTask, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::PortError;
@@ -65,7 +66,10 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 rules::check_continuable(&line)?;
                 self.rewrite(&talk, line, ChatTask::Continue, None).await
             }
-            TalkCommand::Edit(line, edit) => self.edit(line, &edit).await,
+            TalkCommand::Edit(line, edit) => self.edit(line, &edit, EditScope::WithBranches).await,
+            TalkCommand::EditKeepingBranches(line, edit) => {
+                self.edit(line, &edit, EditScope::ThisTalk).await
+            }
             TalkCommand::GoOn { id, to } => {
                 let asked = id.unwrap_or(MessageId(self.id));
                 self.go_on(asked, to.as_deref()).await
@@ -179,7 +183,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
     }
 
     /// Replaces a line's words, chooses one of its versions, restores it, or deletes it.
-    async fn edit(&self, id: MessageId, edit: &LineEdit) -> Outcome {
+    async fn edit(&self, id: MessageId, edit: &LineEdit, wanted: EditScope) -> Outcome {
         let deed = match edit {
             LineEdit::Delete => Deed::Delete,
             LineEdit::Restore => Deed::Restore,
@@ -215,8 +219,18 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 other => other,
             };
 
+            let scope = if is_solo_story {
+                wanted
+            } else {
+                EditScope::WithBranches
+            };
+
+            // A line that lives on in a branch isn't taken back. A mark on its answers would reach their copies too.
+            let is_taken_back = edit.takes_back()
+                && (scope == EditScope::WithBranches
+                    || !across::has_copy(&**self.parts.store(), &talk, &line).await?);
             // This comes first, since the words can't be found again if the process dies after the edit.
-            let after_edit = line.edited(&edit).filter(|_| edit.takes_back());
+            let after_edit = line.edited(&edit).filter(|_| is_taken_back);
             let withhold_answers = async || match &after_edit {
                 Some(now) => {
                     Box::pin(withhold_for_line(
@@ -231,8 +245,9 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             };
             withhold_answers().await?;
 
-            if across::take_back(self.parts, &talk, &line, &edit).await?
-                && let Some(edited) = self.tables.edit(&line, &edit).await?
+            if (scope == EditScope::ThisTalk
+                || across::take_back(self.parts, &talk, &line, &edit).await?)
+                && let Some(edited) = self.tables.edit(&line, &edit, scope).await?
             {
                 // An answer may have been stored in the meantime.
                 withhold_answers().await?;

@@ -1,6 +1,7 @@
 //! The part of a command that differs between chats and rooms: reading and writing their tables.
 
 use async_trait::async_trait;
+use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::{ChatTask, ConversationId, LineEdit, MessageId};
 use parlor_ports::PortResult;
@@ -67,8 +68,13 @@ pub(crate) trait TalkTables: Sync {
 
     async fn stop(&self) -> Result<(), TalkError>;
 
-    /// Edits a line, and removes the deleted words from its copies. Returns the edited line.
-    async fn edit(&self, line: &TalkLine, edit: &LineEdit) -> Result<Option<TalkLine>, TalkError>;
+    /// Edits a line, and removes the deleted words from its copies within `scope`. Returns the edited line.
+    async fn edit(
+        &self,
+        line: &TalkLine,
+        edit: &LineEdit,
+        scope: EditScope,
+    ) -> Result<Option<TalkLine>, TalkError>;
 
     /// Returns what a branch ending with this line would copy, and its size in bytes.
     async fn copies(&self, talk: &Talk, last: &TalkLine) -> Result<(Self::Copies, u64), TalkError>;
