@@ -3146,6 +3146,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/me/rooms/{id}/export": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Download a talk
+         * @description The file has the greeting and the lines that you said or heard, each with its speaker's name, its versions, its time
+         *     and the characters who heard it. Only the owner's has the author's note.
+         */
+        get: operations["export_room"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/me/rooms/{id}/false-alarm": {
         parameters: {
             query?: never;
@@ -3472,6 +3493,7 @@ export interface paths {
          * Import a chat
          * @description The body is a chat's file from Parlor or SillyTavern, of 32 MiB at most. It becomes a new chat, whole or not at all,
          *     and the character remembers its lines. They are not answered, and no webhook gets them. A group chat becomes a room.
+         *     Your lines keep their names, and other people's become narration.
          */
         post: operations["import_session"];
         delete?: never;
@@ -5840,6 +5862,8 @@ export interface components {
             createdAt: string;
             /** @description The story's date; left out if none was chosen. */
             date?: string;
+            /** @description The text that the person has given the greeting; left out if they haven't edited it. */
+            editedGreeting?: string;
             /**
              * Format: date-time
              * @description When it was closed.
@@ -6188,6 +6212,8 @@ export interface components {
         GrantKindName: "program" | "browser";
         /** @enum {string} */
         GrantTypeName: "password" | "refresh_token";
+        /** @description One of a character's greetings by its `number`, or a text of your own. */
+        GreetingChoice: number | string;
         /** @description What a guest may still do. */
         Guest: {
             /**
@@ -7890,8 +7916,7 @@ export interface components {
             character: string;
             /** @description The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date. */
             date?: string | null;
-            /** @description The `number` of one of the `greetings` of the character. Defaults to 0. */
-            greeting?: number | null;
+            greeting?: components["schemas"]["GreetingChoice"] | null;
             /** @description An author's note, which a language model is given with every line. */
             note?: string | null;
             /**
@@ -8892,8 +8917,7 @@ export interface components {
             conversation?: string | null;
             /** @description The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date. */
             date?: string | null;
-            /** @description The `number` of one of the `greetings` of the first character. Defaults to 0. */
-            greeting?: number | null;
+            greeting?: components["schemas"]["GreetingChoice"] | null;
             /** @description An author's note, which a language model is given with every line. */
             note?: string | null;
             /**
@@ -8946,6 +8970,8 @@ export interface components {
             members: components["schemas"]["RoomMemberShape"][];
             /** @description Name of the place at which its owner joined in. */
             place: string | null;
+            /** @description True for a story in which no other person has ever had a part; omitted otherwise. */
+            solo_story?: boolean;
             /** @description The title shown in lists. That of a chat is empty before anything was said. */
             title: string;
             /**
@@ -9668,8 +9694,7 @@ export interface components {
         TalkWish: {
             /** @description The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date. */
             date?: string | null;
-            /** @description The `number` of one of the `greetings` of the (first) character. */
-            greeting?: number | null;
+            greeting?: components["schemas"]["GreetingChoice"] | null;
             /** @description An author's note, which a language model is given with every line. An empty one removes it. */
             note?: string | null;
             /**
@@ -28261,6 +28286,95 @@ export interface operations {
             };
         };
     };
+    export_room: {
+        parameters: {
+            query?: {
+                /** @description `parlor` (JSON, the default) or `sillytavern` (JSON Lines). */
+                format?: "parlor" | "sillytavern";
+            };
+            header?: never;
+            path: {
+                /** @description Id of the room or chat. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The talk's file. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description `invalid_id`, `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_rooms_here`, `unknown_room` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     dismiss_room_alarm: {
         parameters: {
             query?: never;
@@ -29093,7 +29207,10 @@ export interface operations {
     };
     delete_room_line: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description True: in a story that you play alone, its branches keep the line as it was. Other talks ignore this. */
+                keep_branches?: boolean;
+            };
             header?: never;
             path: {
                 /** @description Id of the room or chat. */
@@ -29112,7 +29229,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description `invalid_id` */
+            /** @description `invalid_id`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -29197,7 +29314,10 @@ export interface operations {
     };
     change_room_line: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description True: in a story that you play alone, its branches keep the line as it was. Other talks ignore this. */
+                keep_branches?: boolean;
+            };
             header?: never;
             path: {
                 /** @description Id of the room or chat. */
@@ -29222,7 +29342,7 @@ export interface operations {
                     "application/json": components["schemas"]["RoomLineShape"];
                 };
             };
-            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `invalid_query`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -31589,7 +31709,10 @@ export interface operations {
     };
     delete_line: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description True: in a story that you play alone, its branches keep the line as it was. Other talks ignore this. */
+                keep_branches?: boolean;
+            };
             header?: never;
             path: {
                 /** @description Id of the session. */
@@ -31608,7 +31731,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description `invalid_id` */
+            /** @description `invalid_id`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -31693,7 +31816,10 @@ export interface operations {
     };
     change_line: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description True: in a story that you play alone, its branches keep the line as it was. Other talks ignore this. */
+                keep_branches?: boolean;
+            };
             header?: never;
             path: {
                 /** @description Id of the session. */
@@ -31718,7 +31844,7 @@ export interface operations {
                     "application/json": components["schemas"]["LineShape"];
                 };
             };
-            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `invalid_query`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
