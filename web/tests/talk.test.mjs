@@ -125,6 +125,48 @@ for (const [kind, options] of [['chat', DESK], ['room', PHONE]]) {
   });
 }
 
+for (const [kind, begin, options] of [['chat', sitDown, PHONE], ['room', setTable, DESK]]) {
+  test(`in a story in a ${kind}, the greeting is edited, a branch serves as a save, and the talk is downloaded`, async () => {
+    const page = await withOrla(options);
+    await begin(page, 'Orla');
+    await press(page, 'Edit the greeting');
+    await page.getByLabel('The words of this line').fill('You are early.');
+    assert.deepEqual(await faultsOf(page, `talk-greeting-editor-${kind}`), []);
+    await press(page, 'Save changes');
+    await log(page).getByText('You are early.').waitFor();
+    await openSheet(page);
+    await page.getByLabel('Story or real life').selectOption({ label: 'A story' });
+    await press(page, 'Save');
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    await say(page, 'I take the left tunnel.');
+    await answered(page, 1);
+
+    const source = page.url();
+    await doWithLast(page, 'Branch off here');
+    await until('the branch', async () => page.url() !== source && (await lines(page)).length === 2);
+    const branch = page.url();
+    await page.goto(source);
+    await answered(page, 1);
+    await doWithLast(page, 'Delete this line');
+    await page.getByRole('alertdialog').getByText('Branches serve as saves').waitFor();
+    await press(page, 'Delete');
+    await until('one line', async () => (await lines(page)).length === 1);
+    await doWithLast(page, 'Edit');
+    await page.getByLabel('The words of this line').fill('I take the right tunnel.');
+    await press(page, 'Save changes');
+    await log(page).getByText('I take the right tunnel.').waitFor();
+
+    await page.goto(branch);
+    await answered(page, 1);
+    await openSheet(page);
+    const address = await page.getByRole('link', { name: 'Download this talk' }).getAttribute('href');
+    const file = await (await page.request.get(`${server.url}${address}`)).json();
+    assert.match(file.lines.map(({ content }) => content).join(' '), /^You are early\. I take the left tunnel\. Reply \d+\.$/);
+    assert.deepEqual(page.faults, []);
+    await page.context().close();
+  });
+}
+
 test('choosing a greeting before the talk exists creates the talk', async () => {
   const page = await withOrla(PHONE);
   await sitDown(page, 'Orla');

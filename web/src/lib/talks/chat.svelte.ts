@@ -68,8 +68,8 @@ export class ChatTalk extends Talk {
     return this.#widen(sessions.invite);
   }
 
-  async edit(line: TalkLine, text: string): Promise<void> {
-    if (this.session !== null) await sessions.edit(this.session, line.id, text);
+  async edit(line: TalkLine, text: string, keepsBranches: boolean): Promise<void> {
+    if (this.session !== null) await sessions.edit(this.session, line.id, text, keepsBranches);
   }
 
   async restoreLine(line: TalkLine): Promise<void> {

@@ -20,7 +20,8 @@ export type Frame =
 /** What a person does with a line that was said. */
 export type Command =
   | { type: 'regenerate'; line: string; instruction?: string }
-  | { type: 'continue' | 'delete' | 'branch'; line: string }
+  | { type: 'continue' | 'branch'; line: string }
+  | { type: 'delete'; line: string; keep_branches?: true }
   | { type: 'choose'; line: string; version: number };
 
 /** A line that the server does not have yet. Its id makes it safe to resend. */

@@ -96,8 +96,8 @@ export class RoomTalk extends Talk {
     super.stop();
   }
 
-  async edit(line: TalkLine, text: string): Promise<void> {
-    await rooms.edit(this.id, line.id, text);
+  async edit(line: TalkLine, text: string, keepsBranches: boolean): Promise<void> {
+    await rooms.edit(this.id, line.id, text, keepsBranches);
   }
 
   async restoreLine(line: TalkLine): Promise<void> {
@@ -164,7 +164,8 @@ export class RoomTalk extends Talk {
     this.lines = renamed(this.lines, this.members, members);
     // Only the server knows whether a new name applies to earlier lines, and what is kept from those who are here now.
     this.marks.invalidate();
-    if (this.room) this.room = { ...this.room, members };
+    const isAlone = members.filter(({ role }) => role === 'user').length < 2;
+    if (this.room) this.room = { ...this.room, members, solo_story: this.room.solo_story === true && isAlone };
     if (!this.answerers.some(({ seat }) => seat === this.answerer)) this.answerer = null;
     // The end of that line will never arrive.
     if (!this.you?.present || !this.memberAt(this.typing?.seat)?.present) this.typing = null;

@@ -92,8 +92,8 @@ export abstract class Talk {
   abstract change(changes: DetailChanges): Promise<void>;
   /** Gives a character a seat. `key` is a slug or an id. */
   abstract bring(key: string): Promise<void>;
-  /** Replaces a line's text. */
-  abstract edit(line: TalkLine, text: string): Promise<void>;
+  /** Replaces a line's text, also in the talk's branches unless they keep theirs. */
+  abstract edit(line: TalkLine, text: string, keepsBranches: boolean): Promise<void>;
   /** Lets the characters see a withheld line again. */
   abstract restoreLine(line: TalkLine): Promise<void>;
   /**

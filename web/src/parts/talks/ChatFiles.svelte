@@ -8,6 +8,7 @@
   import { type ImportEstimate, sessions } from '../../lib/talks/sessions';
   import FileField from '../you/FileField.svelte';
   import ImportQuestion from './ImportQuestion.svelte';
+  import TalkDownloads from './TalkDownloads.svelte';
 
   /** Downloads this chat, or imports another one with its character, who is called `name`. */
   let { talk, name }: { talk: ChatTalk; name: string } = $props();
@@ -60,12 +61,7 @@
   }
 </script>
 
-{#if talk.session !== null}
-  <div class="row">
-    <a class="button small" href="/me/sessions/{talk.session}/export" download>Download this talk</a>
-    <a class="button small" href="/me/sessions/{talk.session}/export?format=sillytavern" download>Download for SillyTavern</a>
-  </div>
-{/if}
+{#if talk.session !== null}<TalkDownloads id={talk.session} />{/if}
 {#if me.isGuest}
   <p class="soft">To import a talk, you need an account.</p>
 {:else if talk.state !== 'ended'}
@@ -93,11 +89,6 @@
 {/if}
 
 <style>
-  .row {
-    display: flex;
-    flex-wrap: wrap;
-    gap: var(--s2);
-  }
   p {
     font-size: var(--text-s);
     overflow-wrap: anywhere;

@@ -8,13 +8,18 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { describeError } from '../../lib/api/plain';
-  import type { TalkLine } from '../../lib/talks/lines';
-  import type { Talk } from '../../lib/talks/talk.svelte';
 
-  let { talk, line, onclose }: { talk: Talk; line: TalkLine; onclose: () => void } = $props();
+  interface Props {
+    /** Identifies the line. */
+    of: string;
+    original: string;
+    onsave: (text: string) => Promise<void>;
+    onclose: () => void;
+  }
+  let { of, original, onsave, onclose }: Props = $props();
 
-  const key = untrack(() => `${line.id} ${line.text}`);
-  let text = $state(unfinished().get(key) ?? untrack(() => line.text));
+  const key = untrack(() => `${of} ${original}`);
+  let text = $state(unfinished().get(key) ?? untrack(() => original));
   let failure = $state<string | null>(null);
 
   function finish(): void {
@@ -25,7 +30,7 @@
   async function keep(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     try {
-      if (text.trim() !== line.text) await talk.edit(line, text.trim());
+      if (text.trim() !== original) await onsave(text.trim());
       finish();
     } catch (error) {
       failure = describeError(error);
@@ -50,6 +55,9 @@
     max-width: 100%;
   }
   textarea {
+    field-sizing: content;
+    min-height: 5lh;
+    max-height: 55dvh;
     padding-block: var(--s2);
   }
   .buttons {

@@ -7,7 +7,7 @@
   import { quotaInWords } from '../../lib/model/quota';
   import { router } from '../../lib/router.svelte';
   import { casts } from '../../lib/casts.svelte';
-  import { type AnyTalk, type Company, isUnattended } from '../../lib/talks/company';
+  import { type AnyTalk, type Company, isSoloStory, isUnattended } from '../../lib/talks/company';
   import { anchorOf, audienceInShort, lineOfHash, type TalkLine } from '../../lib/talks/lines';
   import { helpNotes } from '../../lib/talks/notes';
   import { asBegun } from '../../lib/talks/overtaking';
@@ -40,6 +40,9 @@
   /** The states that the operator can end in *Connect a model*. */
   const FOR_THE_OPERATOR = new Set(['bad_key', 'unknown_model', 'no_credit', 'bad_request', 'out_of_budget']);
   const UNATTENDED = 'The part of the server that writes answers is not running. Your line is kept, and is answered when it is back.';
+  const DELETED_EVERYWHERE =
+    'The line is permanently deleted from this talk, from all its branches, and from what characters remember. Answers that reply to it or repeat its words stay on the page, but characters no longer see them. If this talk is itself a branch, the line stays in the original talk.';
+  const DELETED_HERE = 'The line is permanently deleted from this talk, and the answers to it stay in the story. Branches serve as saves, so they keep the line, and characters may still remember it from there.';
 
   const loadPrompt = () => import('./PromptSheet.svelte');
 
@@ -49,6 +52,7 @@
   let wanted = $state.raw<{ what: 'edit' | 'delete' | 'knows' | 'recalled' | 'prompt'; line: TalkLine } | null>(null);
 
   const table = $derived(talk instanceof RoomTalk ? talk : null);
+  const keepsBranches = $derived(isSoloStory(talk, company));
   const isMixed = $derived((table?.members.length ?? 0) > 2);
   const characters = $derived(table?.members.filter(({ role }) => role === 'ai') ?? [company]);
   const onlyCharacter = $derived(characters.length === 1 ? (characters[0]?.name ?? null) : null);
@@ -116,7 +120,7 @@
   {@const anew = talk.rewriting?.line === line.id ? talk.rewriting.text : null}
   {@const audience = seating && table && audienceInShort(seating, table.members)}
   {@const isLastAnswer = line.id === last?.id && line.role === 'ai' && !isOverheard}
-  {#snippet editor()}<LineEditor {talk} {line} onclose={() => closeEditor(line)} />{/snippet}
+  {#snippet editor()}<LineEditor of={line.id} original={line.text} onsave={(text) => talk.edit(line, text, keepsBranches)} onclose={() => closeEditor(line)} />{/snippet}
   {#snippet withheld()}{@render markOf(line)}{/snippet}
   <Line
     id={anchorOf(line.id)}
@@ -201,8 +205,8 @@
   {@const { id } = wanted.line}
   <Confirm
     title="Delete this line?"
-    text="The line is permanently deleted from this talk, from all its branches, and from what characters remember. Answers that reply to it or repeat its words stay on the page, but characters no longer see them. If this talk is itself a branch, the line stays in the original talk."
-    drop={async () => talk.command({ type: 'delete', line: id })}
+    text={keepsBranches ? DELETED_HERE : DELETED_EVERYWHERE}
+    drop={async () => talk.command({ type: 'delete', line: id, ...(keepsBranches && { keep_branches: true }) })}
     onclose={() => (wanted = null)}
   />
 {:else if wanted?.what === 'recalled'}

@@ -10,6 +10,7 @@
   import Sheet from '../Sheet.svelte';
   import CardButton from './CardButton.svelte';
   import ChatChoices from './ChatChoices.svelte';
+  import TalkDownloads from './TalkDownloads.svelte';
 
   /** The settings that the owner can change for a talk. */
   let { talk, company, onclose }: { talk: AnyTalk; company: Company; onclose: () => void } = $props();
@@ -112,7 +113,15 @@
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
     <button type="submit" class="button">Save</button>
   </form>
-  {#if talk instanceof ChatTalk}<ChatChoices {talk} {company} />{/if}
+  {#if talk instanceof ChatTalk}
+    <ChatChoices {talk} {company} />
+  {:else}
+    <section>
+      <h3>As a file</h3>
+      <TalkDownloads id={talk.id} />
+      <p class="soft">The file has what you heard. To import it, open a chat with one of its characters, and press ⋯ there.</p>
+    </section>
+  {/if}
 </Sheet>
 
 <style>
@@ -127,6 +136,16 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: var(--s3);
+  }
+  section {
+    display: grid;
+    gap: var(--s2);
+    margin-top: var(--s5);
+    padding-top: var(--s4);
+    border-top: 1px solid var(--line);
+  }
+  h3 {
+    font-size: var(--text-m);
   }
   .apart {
     display: flex;

@@ -9,6 +9,7 @@
   import Confirm from '../../Confirm.svelte';
   import SavedSwitch from '../../SavedSwitch.svelte';
   import AcquaintanceSheet from '../AcquaintanceSheet.svelte';
+  import TalkDownloads from '../TalkDownloads.svelte';
   import BringCharacters from './BringCharacters.svelte';
   import Gossip from './Gossip.svelte';
   import Invitation from './Invitation.svelte';
@@ -50,7 +51,7 @@
       router.go(to.talks(), { replace: true });
     };
     question = is_owner
-      ? { title: 'Delete this talk?', text: 'Everything said in it is deleted permanently, for everybody. Branches keep their copies, unless you delete those lines first.', verb: 'Delete', drop }
+      ? { title: 'Delete this talk?', text: 'Everything said in it is deleted permanently, for everybody. Branches keep their copies.', verb: 'Delete', drop }
       : { title: 'Leave this talk for good?', text: 'You give up your seat and can’t read here any more. What you said stays.', verb: 'Leave', drop };
   }
 </script>
@@ -87,6 +88,12 @@
     <section>
       <h3>Invite people</h3>
       <Invitation room={room.id} isOut={room.has_invitation} onchange={(isOut) => (talk.room = { ...room, has_invitation: isOut })} />
+    </section>
+  {:else}
+    <!-- The owner finds these among the talk's settings. -->
+    <section>
+      <h3>As a file</h3>
+      <TalkDownloads id={room.id} />
     </section>
   {/if}
   <section>

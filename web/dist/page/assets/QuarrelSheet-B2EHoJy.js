@@ -1,1 +1,0 @@
-import"./index-B92HuLQx.js";import{t as e}from"./Sheet-D6G5zPj.js";import{t}from"./QuarrelList-DugjG7q.js";function n(n,r){e(n,{title:`Who is cross with whom`,about:`Whoever is wronged stays cross until there is an apology.`,get onclose(){return r.onclose},children:(e,n)=>{t(e,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};

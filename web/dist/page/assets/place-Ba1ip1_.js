@@ -1,0 +1,1 @@
+import{mt as e}from"./index-CXPVSefR.js";var t=e(()=>({left:null}));export{t};

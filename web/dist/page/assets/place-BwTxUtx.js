@@ -1,1 +1,0 @@
-import{mt as e}from"./index-B92HuLQx.js";var t=e(()=>({left:null}));export{t};
