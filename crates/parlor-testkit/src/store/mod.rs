@@ -215,6 +215,8 @@ macro_rules! store_conformance {
             a_line_is_told_of_in_the_same_transaction
             lines_go_on_after_an_order_of_a_session
             sessions_of_a_person_are_listed
+            a_talk_reads_the_same_as_a_chat_and_as_a_room
+            the_pages_of_a_list_of_talks_have_the_rooms_and_then_the_chats
             a_session_is_renamed_by_its_owner
             sessions_are_deleted_by_their_owner
             care_contexts_come_in_the_order_of_the_request

@@ -16,6 +16,7 @@ use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
 use parlor_ports::session_edits::{LineReplacement, SessionBranch, SessionState};
 use parlor_ports::sessions::{LINES_SINCE_MAX, NewLine};
 use parlor_ports::store::Store;
+use parlor_ports::talks::TalkSelection;
 use parlor_ports::webhooks::{Webhook, WebhookKind};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -55,6 +56,82 @@ async fn converted(store: &Arc<dyn Store>) -> Talk {
         Ok(true)
     );
     room
+}
+
+pub async fn a_talk_reads_the_same_as_a_chat_and_as_a_room(store: Arc<dyn Store>) {
+    let stored = chat(&store, 5).await;
+    let expected: Vec<_> = stored
+        .into_iter()
+        .map(|line| TalkLine::of_chat(line, ann()))
+        .collect();
+
+    for (kind, other_kind) in [
+        (TalkKind::Chat, TalkKind::Room),
+        (TalkKind::Room, TalkKind::Chat),
+    ] {
+        if kind == TalkKind::Room {
+            converted(&store).await;
+        }
+        let talk = store
+            .talk(id(1), None)
+            .await
+            .ok()
+            .flatten()
+            .expect("it is there");
+        assert_eq!((talk.kind, talk.state.lines), (kind, 5));
+        assert_eq!(store.talk(id(1), Some(other_kind)).await, Ok(None));
+
+        let middle = TalkLineFilter::last_piece(id(1), 1, 4);
+        assert_eq!(
+            store.talk_lines(&talk, middle).await,
+            Ok(expected[1..4].to_vec())
+        );
+        let gossip = TalkLineFilter {
+            gossip_about: Some(ann()),
+            ..middle
+        };
+        assert_eq!(store.talk_lines(&talk, gossip).await, Ok(Vec::new()));
+        assert_eq!(
+            store.talk_line(&talk, expected[2].id).await,
+            Ok(Some(expected[2].clone()))
+        );
+        assert_eq!(
+            store.last_lines(&[talk], ann()).await,
+            Ok(vec![Some(expected[4].clone())])
+        );
+    }
+}
+
+pub async fn the_pages_of_a_list_of_talks_have_the_rooms_and_then_the_chats(store: Arc<dyn Store>) {
+    chat(&store, 1).await;
+    converted(&store).await;
+    for (number, owner) in [(2, ann()), (3, ben()), (4, ann())] {
+        begun(&store, number, owner).await;
+    }
+
+    for (selection, expected) in [
+        (TalkSelection::All, &[id(1), id(4), id(2)][..]),
+        (TalkSelection::Rooms, &[id(1)]),
+        (TalkSelection::Chats, &[id(4), id(2)]),
+    ] {
+        for limit in 1..=4 {
+            let mut listed = Vec::new();
+            let mut after = None;
+            loop {
+                let page = store
+                    .talks(ann(), &selection, after, limit)
+                    .await
+                    .expect("they can be listed");
+                assert!(page.items.len() <= limit as usize);
+                listed.extend(page.items.iter().map(|talk| talk.id));
+                after = page.next;
+                if after.is_none() {
+                    break;
+                }
+            }
+            assert_eq!(listed, expected, "{selection:?} in pages of {limit}");
+        }
+    }
 }
 
 async fn edit_in_chat(store: &Arc<dyn Store>, line: &SessionLine, edit: &LineEdit) -> SessionLine {
