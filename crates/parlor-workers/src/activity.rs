@@ -1,9 +1,7 @@
 //! Reports a process's settled steps as they happen: on the terminal if somebody is watching, otherwise line by line
 //! in the log. The log contains no message text and no login names.
 
-use parlor_model::{
-    Conversation, ConversationId, Effects, MoveState, SessionLine, Slug, SpeakerRole,
-};
+use parlor_model::{Conversation, ConversationId, Effects, MoveState, Slug, SpeakerRole};
 use parlor_ports::store::Happening;
 use parlor_telemetry::log_quota::{LogQuota, Permit};
 use std::sync::OnceLock;
@@ -58,17 +56,18 @@ impl ActivityLog {
         &self,
         session: ConversationId,
         character: &Slug,
-        line: &SessionLine,
+        role: SpeakerRole,
+        order: u32,
         what: &'static str,
     ) {
         if !enabled!(Level::INFO) || !self.may_report() {
             return;
         }
-        let by = match line.role {
+        let by = match role {
             SpeakerRole::Ai => "character",
             SpeakerRole::User => "person",
         };
-        info!(%session, character.slug = %character, order = line.order, by, "{what}");
+        info!(%session, character.slug = %character, order, by, "{what}");
     }
 
     /// Reports that a character's answer to a person is ready.

@@ -204,7 +204,7 @@ impl<'a> TalksToEmbed<'a> {
         Self {
             parts,
             embedding,
-            kinds_left: &[TalkKind::Chat, TalkKind::Room],
+            kinds_left: &TalkKind::ALL,
             after: Self::START,
         }
     }

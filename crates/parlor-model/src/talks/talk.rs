@@ -39,6 +39,8 @@ pub enum TalkKind {
 }
 
 impl TalkKind {
+    pub const ALL: [Self; 2] = [Self::Chat, Self::Room];
+
     pub fn name(self) -> &'static str {
         match self {
             Self::Chat => "chat",

@@ -268,7 +268,13 @@ impl DispatcherRole {
             if let AppendResult::Added(line, _) = &appended {
                 added += 1;
                 let activity = &runner.activity;
-                activity.session_line(session, &character, line, "stored an answer");
+                activity.session_line(
+                    session,
+                    &character,
+                    line.role,
+                    line.order,
+                    "stored an answer",
+                );
             }
             // Include lines that were already stored: the process that stored them may not have delivered them.
             if let Some(line) = appended.line() {

@@ -65,7 +65,9 @@ impl TalkParts {
         rules: &ValueRules,
     ) -> PortResult<Bounded<Option<Vec<LineReplacement>>>> {
         let line = &replacement.line;
-        if line.changes.deleted || line.valued_in(replacement.session).moves_values() {
+        if line.changes.deleted
+            || ValuedLine::new(replacement.session, line.at, &line.changes).moves_values()
+        {
             return self.store().replace_with_values(replacement, rules).await;
         }
         self.store().replace_line(replacement).await.map(Ok)

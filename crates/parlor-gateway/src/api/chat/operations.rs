@@ -2,13 +2,13 @@
 //! `routes.rs` mounts the handlers of `talk/handlers.rs` in their place.
 
 use super::notebook::EntryList;
-use crate::api::chat::sessions::shapes::SessionShape;
 use crate::api::talk::answer::AnsweredLine;
 use crate::api::talk::download::ChatExportQuery;
 use crate::api::talk::lines::LinesQuery;
 use crate::api::talk::options::TalkWish;
 use crate::api::talk::prompt::{PromptShape, SummaryCorrection};
 use crate::api::talk::requests::{AfterLine, AnswerOptions, EditQuery, LineChange, RoomNewcomer};
+use crate::api::talk::session_shapes::SessionShape;
 use crate::api::talk::shapes::RoomShape;
 use crate::described::ToSchema;
 use crate::openapi::errors::{IdErrors, SessionErrors};

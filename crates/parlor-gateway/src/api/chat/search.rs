@@ -1,7 +1,7 @@
 //! Searches a person's own chats and rooms. These lines are not indexed, so that deleting one leaves no trace;
 //! instead the talks are scanned, newest first, up to a limit.
 
-use crate::api::chat::sessions::shapes::SessionShape;
+use crate::api::talk::session_shapes::SessionShape;
 use crate::api::{invalid_query, limit};
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};

@@ -13,9 +13,9 @@ use super::requests::{
     last_line,
 };
 use super::room_frames::said;
+use super::session_shapes::SessionShape;
 use super::shapes::RoomShape;
 use super::stream;
-use crate::api::chat::sessions::shapes::SessionShape;
 use crate::auth::Person;
 use crate::extract::{JsonBody, LenientQuery, Query};
 use crate::problem::Problem;

@@ -14,6 +14,7 @@ pub(crate) mod prompt;
 pub(crate) mod request;
 pub(crate) mod requests;
 pub(crate) mod room_frames;
+pub(crate) mod session_shapes;
 pub(crate) mod shapes;
 pub(crate) mod socket;
 pub(crate) mod stream;

@@ -1,8 +1,8 @@
 //! Translates a talk into the shapes in which `/me/sessions` and an account's export show a chat.
 
+use super::options::TalkOptionsShape;
+use super::shapes::LastWords;
 use crate::api::pictures::thumbnail_url;
-use crate::api::talk::options::TalkOptionsShape;
-use crate::api::talk::shapes::LastWords;
 use crate::described::ToSchema;
 use crate::problem::Problem;
 use crate::ws::line::ExportedLine;

@@ -56,7 +56,7 @@ impl SentTalk {
     pub(super) fn read(messages: Vec<SentMessage>, list: &str) -> Result<Self, Problem> {
         let said = messages.iter().filter(|message| !message.is_note()).count();
         let mut to_skip = said.saturating_sub(MESSAGES_MAX);
-        let mut reader = TalkReader::default();
+        let mut reader = ClientTalkReader::default();
         for (n, message) in messages.into_iter().enumerate() {
             // If a call is skipped, its result is skipped too.
             let is_cut_off = reader.has_skipped
@@ -75,7 +75,7 @@ impl SentTalk {
 }
 
 #[derive(Default)]
-struct TalkReader {
+struct ClientTalkReader {
     talk: SentTalk,
     has_skipped: bool,
     /// The calls that have no result yet. All of them belong to the latest round.
@@ -90,7 +90,7 @@ struct AwaitedCall {
     place: String,
 }
 
-impl TalkReader {
+impl ClientTalkReader {
     fn take(&mut self, message: SentMessage, place: &str) -> Result<(), Problem> {
         let is_note = message.is_note();
         let text = text(message.content, place)?;

@@ -34,18 +34,18 @@ struct CountedChange {
 /// A line of a talk as it is about to be stored.
 #[derive(Debug, Clone, Copy)]
 pub struct ValuedLine<'a> {
-    pub(crate) talk: ConversationId,
-    pub(crate) at: DateTime<Utc>,
-    pub(crate) changes: &'a LineChanges,
+    talk: ConversationId,
+    at: DateTime<Utc>,
+    changes: &'a LineChanges,
 }
 
 impl<'a> ValuedLine<'a> {
+    pub fn new(talk: ConversationId, at: DateTime<Utc>, changes: &'a LineChanges) -> Self {
+        Self { talk, at, changes }
+    }
+
     pub fn of(talk: ConversationId, line: &'a TalkLine) -> Self {
-        Self {
-            talk,
-            at: line.at,
-            changes: &line.changes,
-        }
+        Self::new(talk, line.at, &line.changes)
     }
 
     /// True if this revision of the line has made or withdrawn a change.

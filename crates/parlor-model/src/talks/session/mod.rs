@@ -12,7 +12,6 @@ use crate::conversations::conversation::{ConversationStatus, SpeakerRole};
 use crate::id::{ConversationId, MessageId};
 use crate::talks::branch::TalkLineage;
 use crate::talks::care::LineCare;
-use crate::talks::plot::ValuedLine;
 pub use crate::talks::talk_options::TITLE_CHARS_MAX;
 use crate::talks::talk_options::TalkOptions;
 use crate::text::name::Slug;
@@ -82,17 +81,6 @@ pub struct SessionLine {
     /// Set on the lines of a painful stretch. It is removed only if the person says that it was a false alarm.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,
-}
-
-impl SessionLine {
-    /// The line as the player's values see it.
-    pub fn valued_in(&self, talk: ConversationId) -> ValuedLine<'_> {
-        ValuedLine {
-            talk,
-            at: self.at,
-            changes: &self.changes,
-        }
-    }
 }
 
 /// The id of a character, for programs that identify characters by UUID. A character added to a chat world gets a

@@ -115,7 +115,7 @@ impl LiveConnector {
         );
 
         for world in &worlds {
-            for kind in [TalkKind::Chat, TalkKind::Room] {
+            for kind in TalkKind::ALL {
                 // No model has an empty name, so every line counts.
                 let talks = store
                     .talks_to_embed(kind, world, "", ConversationId(Uuid::nil()), TALKS_READ)

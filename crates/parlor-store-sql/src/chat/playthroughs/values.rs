@@ -51,7 +51,7 @@ impl ValueWrites for dyn Database {
             }
 
             let line = new.line(count + 1);
-            let valued = line.valued_in(new.session);
+            let valued = ValuedLine::new(new.session, line.at, &line.changes);
             if let Err(broken) = follow(&tx, &player, vec![valued], &rules).await? {
                 return Ok(Err(broken));
             }
@@ -84,7 +84,7 @@ impl ValueWrites for dyn Database {
             };
 
             let all = std::iter::once(&replacement).chain(&copies);
-            let lines = all.map(|one| one.line.valued_in(one.session));
+            let lines = all.map(|one| ValuedLine::new(one.session, one.line.at, &one.line.changes));
             if let Err(broken) = follow(&tx, &player, lines.collect(), &rules).await? {
                 tx.run(query!(ROLL_BACK)).await;
                 return Ok(Err(broken));

@@ -79,9 +79,13 @@ impl LineDestination for ChatDestination<'_> {
         if let Some(event) = traced_event {
             span.said(session.id, said.id, &session.world, event);
         }
-        runner
-            .activity
-            .session_line(session.id, &session.character, &said, "stored a line");
+        runner.activity.session_line(
+            session.id,
+            &session.character,
+            said.role,
+            said.order,
+            "stored a line",
+        );
         Ok(LineReceipt {
             line: TalkLine::of_chat(said, session.owner),
             is_new,

@@ -2,9 +2,9 @@
 //! never with the content.
 
 use super::{LastLines, ListQuery, list};
-use crate::api::chat::sessions::shapes::SessionList;
 use crate::api::talk::door::{RouteFamily, TalkDoor};
 use crate::api::talk::lines::{LinesQuery, lines_json};
+use crate::api::talk::session_shapes::SessionList;
 use crate::auth::Admin;
 use crate::extract::{Id, Path, Query};
 use crate::openapi::errors::{AdminErrors, IdErrors};

@@ -1,8 +1,8 @@
 //! Imports a talk from a file.
 
 use super::import_cost::ImportEstimate;
-use crate::api::chat::sessions::shapes::SessionShape;
 use crate::api::talk::door::TalkDoor;
+use crate::api::talk::session_shapes::SessionShape;
 use crate::api::talk::shapes::RoomShape;
 use crate::auth::Person;
 use crate::bodies::BodyLimit;
@@ -14,7 +14,6 @@ use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
 use chrono::{DateTime, Utc};
-use futures::FutureExt;
 use parlor_import::transcript::{FILE_BYTES_MAX, ReadTranscript, read_transcript};
 use parlor_macros::operation;
 use parlor_model::TalkKind;

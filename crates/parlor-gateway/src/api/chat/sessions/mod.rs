@@ -3,11 +3,10 @@
 pub(crate) mod admin;
 pub(crate) mod files;
 mod import_cost;
-pub(crate) mod shapes;
 
-use self::shapes::{SessionList, SessionShape};
 use crate::api::talk::door::TalkDoor;
 use crate::api::talk::options::NewSession;
+use crate::api::talk::session_shapes::{SessionList, SessionShape};
 use crate::api::talk::shapes::LastWords;
 use crate::api::{cursor, limit};
 use crate::auth::{NamedPerson, Person};
