@@ -1,7 +1,6 @@
 //! Searches a person's own chats and rooms. These lines are not indexed, so that deleting one leaves no trace;
 //! instead the talks are scanned, newest first, up to a limit.
 
-use crate::api::talk::session_shapes::SessionShape;
 use crate::api::{invalid_query, limit};
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
@@ -14,8 +13,9 @@ use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_macros::operation;
 use parlor_model::SpeakerRole;
-use parlor_model::talks::talk::{Talk, TalkLine};
-use parlor_model::text::searchable;
+use parlor_model::talks::session::character_id;
+use parlor_model::talks::talk::{CHARACTER_SEAT, Talk, TalkLine};
+use parlor_model::text::{searchable, without_invisible};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -152,10 +152,6 @@ impl TalkSearch<'_> {
 
     /// Searches a talk from its end.
     async fn scan(&mut self, talk: &Talk, reader: Uuid) -> Result<(), Problem> {
-        let chat = talk
-            .is_chat()
-            .then(|| SessionShape::of(talk, &self.app.worlds))
-            .transpose()?;
         let mut before = u32::MAX;
         let mut at = talk.updated_at;
 
@@ -169,7 +165,7 @@ impl TalkSearch<'_> {
             for line in lines.into_iter().rev() {
                 at = line.at;
                 if self.matches(&line.text) {
-                    self.add(FoundTalkLine::of(talk, chat.as_ref(), line));
+                    self.add(FoundTalkLine::of(talk, line));
                 }
             }
         }
@@ -178,27 +174,23 @@ impl TalkSearch<'_> {
 }
 
 impl FoundTalkLine {
-    fn of(talk: &Talk, chat: Option<&SessionShape>, line: TalkLine) -> Self {
-        let (kind, title, speaker) = match chat {
-            Some(chat) => (
-                TalkKind::Chat,
-                chat.title.clone(),
-                chat.speaker(line.role).to_owned(),
-            ),
-            None => {
-                let title = Some(talk.state.title.clone());
-                (TalkKind::Room, title, talk.name_of(line.seat).to_string())
-            }
+    fn of(talk: &Talk, line: TalkLine) -> Self {
+        let (kind, speaker) = match (talk.is_chat(), line.role) {
+            (true, SpeakerRole::User) => (TalkKind::Chat, "You".into()),
+            (true, SpeakerRole::Ai) => (TalkKind::Chat, talk.name_of(CHARACTER_SEAT)),
+            (false, _) => (TalkKind::Room, talk.name_at(line.seat, line.at)),
         };
         Self {
             kind,
             talk_id: talk.id.0,
-            character_id: chat.map(|chat| chat.character_id),
-            title,
+            character_id: talk
+                .partner()
+                .map(|partner| character_id(&talk.world, partner)),
+            title: Some(without_invisible(&talk.state.title)).filter(|title| !title.is_empty()),
             line_id: line.id.0,
             order: line.order,
             role: line.role,
-            speaker,
+            speaker: speaker.to_string(),
             content: line.text,
             at: line.at,
         }
