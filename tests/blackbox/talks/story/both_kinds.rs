@@ -177,12 +177,14 @@ async fn the_owner_edits_the_greeting_without_changing_the_card() {
 
     let ben = Guest::up(&chat.api, "Ben").await;
     let table = Screen::begin(&chat, &ann, "rooms", &["oda"], json!({})).await;
-    let change = json!({ "greeting": "Ben is the king." });
-    table
-        .invite(&ben)
-        .await
-        .request(Method::PATCH, "", change, 403)
-        .await;
+    let change = json!({ "greeting": "Ann is the queen." });
+    let bens = table.invite(&ben).await;
+    bens.request(Method::PATCH, "", change.clone(), 403).await;
+
+    table.change(change).await;
+    let branch = format!("{}/branch", path_of(&bens.say("Hello.").await["answer"]));
+    let made = bens.request(Method::POST, &branch, json!({}), 201).await;
+    assert_eq!(made["greeting"], Value::Null);
 }
 
 #[tokio::test]

@@ -11,7 +11,8 @@ impl Talk {
         if account != self.owner {
             options.note.clear();
             options.kept_greeting.0 = None;
-            options.edited_greeting = None;
+            // The card's text must not come back in place of the owner's, so such a branch has no greeting.
+            options.edited_greeting = options.edited_greeting.map(|_| String::new());
             options.greeting_zone = None;
             options.shares_story = false;
         }
