@@ -13,10 +13,12 @@
     /** Identifies the line. */
     of: string;
     original: string;
+    /** What else saving will change. */
+    warning?: string | undefined;
     onsave: (text: string) => Promise<void>;
     onclose: () => void;
   }
-  let { of, original, onsave, onclose }: Props = $props();
+  let { of, original, warning, onsave, onclose }: Props = $props();
 
   const key = untrack(() => `${of} ${original}`);
   let text = $state(unfinished().get(key) ?? untrack(() => original));
@@ -40,6 +42,7 @@
 
 <form onsubmit={keep}>
   <textarea class="field" aria-label="The words of this line" rows="4" dir="auto" required bind:value={text} oninput={({ currentTarget }) => unfinished().set(key, currentTarget.value)} onkeydown={(event) => event.key === 'Escape' && onclose()} {@attach (field) => field.focus()}></textarea>
+  {#if warning}<p class="soft">{warning}</p>{/if}
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <div class="buttons">
     <button type="button" class="button small" onclick={finish}>Cancel</button>
@@ -59,6 +62,10 @@
     min-height: 5lh;
     max-height: 55dvh;
     padding-block: var(--s2);
+  }
+  .soft {
+    font-size: var(--text-xs);
+    text-align: start;
   }
   .buttons {
     display: flex;

@@ -7,7 +7,7 @@
   import { quotaInWords } from '../../lib/model/quota';
   import { router } from '../../lib/router.svelte';
   import { casts } from '../../lib/casts.svelte';
-  import { type AnyTalk, type Company, isSoloStory, isUnattended } from '../../lib/talks/company';
+  import { type AnyTalk, type Company, isSoloStory, isStory, isUnattended } from '../../lib/talks/company';
   import { anchorOf, audienceInShort, lineOfHash, type TalkLine } from '../../lib/talks/lines';
   import { helpNotes } from '../../lib/talks/notes';
   import { asBegun } from '../../lib/talks/overtaking';
@@ -53,6 +53,8 @@
 
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const keepsBranches = $derived(isSoloStory(talk, company));
+  /** In a story, people expect branches to be saves. */
+  const editWarning = $derived(!keepsBranches && isStory(talk, company) ? 'Other people have had a part in this talk, so the line also changes in its branches.' : undefined);
   const isMixed = $derived((table?.members.length ?? 0) > 2);
   const characters = $derived(table?.members.filter(({ role }) => role === 'ai') ?? [company]);
   const onlyCharacter = $derived(characters.length === 1 ? (characters[0]?.name ?? null) : null);
@@ -120,7 +122,7 @@
   {@const anew = talk.rewriting?.line === line.id ? talk.rewriting.text : null}
   {@const audience = seating && table && audienceInShort(seating, table.members)}
   {@const isLastAnswer = line.id === last?.id && line.role === 'ai' && !isOverheard}
-  {#snippet editor()}<LineEditor of={line.id} original={line.text} onsave={(text) => talk.edit(line, text, keepsBranches)} onclose={() => closeEditor(line)} />{/snippet}
+  {#snippet editor()}<LineEditor of={line.id} original={line.text} warning={editWarning} onsave={(text) => talk.edit(line, text, keepsBranches)} onclose={() => closeEditor(line)} />{/snippet}
   {#snippet withheld()}{@render markOf(line)}{/snippet}
   <Line
     id={anchorOf(line.id)}

@@ -46,6 +46,7 @@
   {#if isOpen}
     <div class="picker">
       <p class="soft">A character who joins now knows nothing of what was said before.</p>
+      {#if isSingle}<p class="soft">Choose one. You can bring more once the talk is a table.</p>{/if}
       <CharacterPicker {world} {seated} {isSingle} bind:chosen />
       {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
       <button type="button" class="button small primary" onclick={bring} disabled={busy || chosen.length === 0}>Bring them</button>

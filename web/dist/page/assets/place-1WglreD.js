@@ -1,0 +1,1 @@
+import{mt as e}from"./index-INjl3omi.js";var t=e(()=>({left:null}));export{t};

@@ -1,1 +1,0 @@
-import{mt as e}from"./index-CXPVSefR.js";var t=e(()=>({left:null}));export{t};
