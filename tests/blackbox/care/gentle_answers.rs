@@ -217,9 +217,11 @@ async fn a_painful_line_gets_its_answers_and_is_not_passed_on() {
 
     let edited = house.hold(&mut socket, "Ross, I have news.").await;
     let edit = json!({ "type": "edit", "line": edited["id"], "content": "My dog died." });
+    // The edit starts a check for danger. If that hung too, all later gossip would wait for it.
+    house.provider.set_latency(Duration::ZERO);
     send(&mut socket, edit).await;
     socket.until("changed").await;
-    house.release(&mut socket).await;
+    socket.until("ai_response").await;
 
     for _ in 0..6 {
         say(&mut socket, "Ross, it was in front of the children.").await;
