@@ -1,10 +1,10 @@
 //! A world makes no calls to a model that nobody has asked for.
 
-use super::prompt::sent;
+use super::prompt::{sent, voiced};
 use super::story::{copy_of, llm_flag, up};
 use crate::talks::options::OwnTalk;
 use crate::talks::rooms::Guest;
-use parlor_blackbox::{command, ended, until};
+use parlor_blackbox::{Scratch, Setting, command, ended, until};
 use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -149,6 +149,19 @@ async fn the_banner_names_the_model_of_bots_and_each_has_a_persona() {
         },
     )
     .await;
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test-all"]
+async fn the_banner_of_separate_roles_names_the_model_and_what_it_spends() {
+    let provider = counting_provider().await;
+    let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
+    voiced(&scratch);
+    let server = scratch.up(&[&llm_flag(&provider)]).await;
+
+    let banner = server.log_with("kill one by hand").await;
+    assert!(banner.contains("model      openai:test-model"), "{banner}");
+    assert!(banner.contains("  spends     "), "{banner}");
 }
 
 #[tokio::test]

@@ -4,7 +4,6 @@
 use parlor_accounts::SignUp;
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
-use parlor_llm::ProviderKeys;
 use parlor_model::retention::{Retention, RetentionScope};
 use parlor_server::addresses;
 use parlor_server::config::{Settings, USUAL_BUS, USUAL_STORE, redact};
@@ -42,6 +41,19 @@ impl Banner {
         self.add("address", [format!("http://{address}   {advice}")]);
     }
 
+    /// Adds which model speaks, and what the worlds spend on it by themselves.
+    pub(super) fn add_model(&mut self, parts: &ServerParts, starts: Starts) {
+        let worlds = parts.runner.worlds().all();
+        let keys = &parts.models.current().keys;
+        self.add("model", [models::in_words(&worlds, &parts.settings, keys)]);
+        self.add(
+            "spends",
+            worlds
+                .iter()
+                .filter_map(|world| own_life::in_words(parts, world, starts)),
+        );
+    }
+
     /// Adds what an operator has changed, or must know.
     pub(super) async fn add_operation(&mut self, parts: &ServerParts) {
         let settings = &parts.settings;
@@ -66,7 +78,6 @@ impl Banner {
 pub(super) async fn print(
     parts: &ServerParts,
     address: SocketAddr,
-    keys: &ProviderKeys,
     starts: Starts,
 ) -> anyhow::Result<()> {
     let settings = &parts.settings;
@@ -75,12 +86,7 @@ pub(super) async fn print(
 
     let mut banner = Banner::new(&titles.join(", "));
     banner.add_address(address, settings);
-    banner.add("model", [models::in_words(&worlds, settings, keys)]);
-    let spending = |world| own_life::in_words(parts, world, starts);
-    banner.add(
-        "spends",
-        worlds.iter().map(|world| &**world).filter_map(spending),
-    );
+    banner.add_model(parts, starts);
     banner.add("data", [place_of_data(parts)]);
     banner.add("stop", [how_to_stop(parts)]);
     banner.add("closed", describe_closed(parts).await);

@@ -54,7 +54,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         opener.reopen().await;
     }
 
-    banner::print(&server.parts, address, &config.keys()?, starts).await?;
+    banner::print(&server.parts, address, starts).await?;
     if !args.quiet {
         // Worlds that are opened on the page are watched there.
         let named = server.parts.started.to_vec();

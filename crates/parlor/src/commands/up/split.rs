@@ -135,9 +135,10 @@ async fn print_banner(
 ) -> anyhow::Result<()> {
     let mut banner = Banner::new(&format!("{role_count} roles, each a process of its own"));
     banner.add_address(listen, &parts.settings);
+    let starts = Starts::of(!args.no_start, args.keep_going);
+    banner.add_model(parts, starts);
     banner.add_operation(parts).await;
 
-    let starts = Starts::of(!args.no_start, args.keep_going);
     banner.add(
         "next",
         parts.worlds().first().map(|world| starts.in_words(world)),
