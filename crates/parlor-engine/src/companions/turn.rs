@@ -288,19 +288,19 @@ impl Generator {
         free: &[usize],
         dice: Dice,
     ) -> Result<Vec<usize>, Skip> {
-        let in_team = |index: usize| household.companions[index].team_slot.is_some();
-        let candidates = match &self.rules.synergy {
-            Some(synergy) => synergy.candidates(free, in_team, dice),
-            None => free.to_vec(),
-        };
-
         let mut roll = dice.roll("group");
-        let Some(size) = self.rules.group.size(candidates.len(), &mut roll) else {
+        let Some(size) = self.rules.group.size(free.len(), &mut roll) else {
             return Err(if household.companions.len() < 2 {
                 Skip::TooFewCompanions
             } else {
                 Skip::Meditating
             });
+        };
+
+        let in_team = |index: usize| household.companions[index].team_slot.is_some();
+        let candidates = match &self.rules.synergy {
+            Some(synergy) => synergy.candidates(free, size, in_team, dice),
+            None => free.to_vec(),
         };
         let drawn = Group::draw(candidates.len(), size, &mut roll);
         let mut drawn: Vec<usize> = drawn.into_iter().map(|at| candidates[at]).collect();

@@ -14,7 +14,7 @@ pub struct Synergy {
     /// (all the way).
     #[schemars(range(min = 0.0, max = 1.0))]
     pub pull: f64,
-    /// The chance that a conversation is among members of the team alone, from 0 to 1.
+    /// The chance that a conversation is among members of the team alone, if it has enough of them, from 0 to 1.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub together: f64,
     /// The maximum number of companions in a team.
@@ -37,10 +37,12 @@ impl MechanicSettings for Synergy {
 }
 
 impl Synergy {
-    /// Those of the `free` companions who may take part in a conversation: the team, if it talks alone this time.
+    /// Those of the `free` companions who may take part in a conversation of `size` speakers: the team, if it is large
+    /// enough and talks alone this time.
     pub fn candidates(
         &self,
         free: &[usize],
+        size: usize,
         in_team: impl Fn(usize) -> bool,
         dice: Dice,
     ) -> Vec<usize> {
@@ -49,7 +51,7 @@ impl Synergy {
             .copied()
             .filter(|index| in_team(*index))
             .collect();
-        match team.len() >= 2 && dice.chance("team", self.together) {
+        match team.len() >= size && dice.chance("team", self.together) {
             true => team,
             false => free.to_vec(),
         }

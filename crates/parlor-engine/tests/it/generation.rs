@@ -445,8 +445,28 @@ fn a_team_has_fewer_conflicts() {
         companion.team_slot = None;
     }
     assert!(conflicts(&setting, &household) > 100);
-    let together = Setting::new("[mechanics.synergy]\npull = 1.0\ntogether = 1.0");
-    assert_eq!(conflicts(&together, &household), 0);
+}
+
+#[test]
+fn a_team_talks_alone_only_when_the_drawn_number_of_speakers_fits_it() {
+    let mut household = adas_and_bos(Mood::Neutral, 0);
+    for (companion, slot) in household.companions.iter_mut().zip(1..=3) {
+        companion.team_slot = Some(slot);
+    }
+    let without_team = Setting::new("");
+    let together = Setting::new("[mechanics.synergy]\ntogether = 1.0");
+
+    let mut sizes = BTreeSet::new();
+    for event in 0..200 {
+        let drawn = without_team.turn(&household, event).conversation.unwrap();
+        let held = together.turn(&household, event).conversation.unwrap();
+        let size = held.participants.len();
+        assert_eq!(size, drawn.participants.len());
+        let is_team_alone = held.participants.iter().all(|one| one.companion < 3);
+        assert_eq!(is_team_alone, size <= 3);
+        sizes.insert(size);
+    }
+    assert_eq!(sizes, BTreeSet::from([2, 3, 4, 5]));
 }
 
 #[test]
