@@ -76,24 +76,30 @@ impl<T> Page<T> {
     /// Builds a page of a list ordered by time, newest first, from up to `limit` + 1 items read from the cursor
     /// `from`. The cursor is a time (microseconds) and the number of items with that time already shown.
     pub fn of_times(
-        mut items: Vec<T>,
+        items: Vec<T>,
         limit: u32,
         from: Cursor,
         time: impl Fn(&T) -> DateTime<Utc>,
     ) -> Self {
+        Self::of_descending(items, limit, from, |item| time(item).timestamp_micros())
+    }
+
+    /// Like [`Self::of_times`], for any descending key that several items may share.
+    pub fn of_descending(
+        mut items: Vec<T>,
+        limit: u32,
+        from: Cursor,
+        key: impl Fn(&T) -> i64,
+    ) -> Self {
         let more = items.len() > limit as usize;
         items.truncate(limit as usize);
 
-        let last = items.last().filter(|_| more).map(&time);
+        let last = items.last().filter(|_| more).map(&key);
         let next = last.map(|last| {
-            let same = items.iter().filter(|item| time(item) == last).count();
-            let before = if last.timestamp_micros() == from.major {
-                from.minor
-            } else {
-                0
-            };
+            let same = items.iter().filter(|item| key(item) == last).count();
+            let before = if last == from.major { from.minor } else { 0 };
             Cursor {
-                major: last.timestamp_micros(),
+                major: last,
                 minor: before + i64::try_from(same).unwrap_or(i64::MAX),
             }
         });

@@ -126,6 +126,15 @@ pub trait TravelReports: Send + Sync {
     /// A character's location in the world's current run.
     async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>>;
 
+    /// The moves that have a scene in the selected runs of a world, newest first, after a cursor.
+    async fn scene_moves(
+        &self,
+        world: &Slug,
+        runs: RunFilter,
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> PortResult<Page<Move>>;
+
     /// A character's moves in the selected runs of a world, oldest first, after a cursor.
     async fn journey(
         &self,

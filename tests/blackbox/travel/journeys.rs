@@ -72,6 +72,20 @@ async fn hogwarts_travels_within_one_process_and_can_be_followed() {
     moved(&api, 10).await;
     hold_together(&api, "hogwarts").await;
     by_hand_and_home(&api).await;
+    earlier_scenes_have_pages(&api).await;
+}
+
+/// The world is at rest, and has had several runs.
+async fn earlier_scenes_have_pages(api: &Api) {
+    let path = "/api/worlds/hogwarts/moves?runs=all";
+    let ten = api.get(&format!("{path}&limit=10")).await.expect(200);
+    let first = api.get(&format!("{path}&limit=4")).await.expect(200);
+    let cursor = first["nextCursor"].as_str().unwrap();
+    let next = api.get(&format!("{path}&limit=6&cursor={cursor}")).await;
+
+    let pages = [first.clone(), next.expect(200)];
+    let paged = pages.map(|page| page["items"].as_array().unwrap().clone());
+    assert_eq!(json!(paged.concat()), ten["items"]);
 }
 
 /// Sends a character somewhere by hand while the world is at rest, and then sends everybody home.

@@ -13,6 +13,8 @@ use std::collections::BTreeMap;
 const WORLD: &str = "{$1|(SELECT id FROM worlds WHERE name = $1)}";
 const LATEST: &str = "ORDER BY number DESC LIMIT 1";
 const WHEREABOUTS: &str = "SELECT character, place, state, since, tired, moves FROM whereabouts";
+/// Later than any move in microseconds, and still a time that PostgreSQL can compute.
+const MOVE_KEY_MAX: i64 = 1 << 53;
 
 statements! {
     RUN = "SELECT id, number, {began_at|at} FROM journey_runs WHERE world =", WORLD, LATEST;
@@ -27,6 +29,15 @@ statements! {
     JOURNEY = "SELECT r.number, t.nth, m.data, m.state, m.arrived_at FROM journey_runs r
         JOIN travellers t ON t.run = r.id AND t.character = $2 JOIN moves m ON m.{id|seq} = t.move
         WHERE r.world =", WORLD, "AND r.number >= $3 AND (r.number > $3 OR t.nth > $4) ORDER BY r.number, t.nth LIMIT $5";
+    /// The first column is the key that the cursor holds. `$2` is the number of the earliest run.
+    SCENE_MOVES = "SELECT (extract(epoch FROM sent_at) * 1000000)::bigint, data, state, arrived_at FROM moves
+        WHERE world = $1 AND run IN (SELECT id FROM journey_runs WHERE world = $1 AND number >= $2) AND scene <> ''
+            AND sent_at <= timestamptz 'epoch' + $3::bigint * interval '1 microsecond'
+        ORDER BY sent_at DESC, id LIMIT $5 OFFSET $4"
+        => sqlite: "SELECT seq, data, state, arrived_at FROM moves
+        WHERE +run IN (SELECT id FROM journey_runs WHERE world = (SELECT id FROM worlds WHERE name = $1) AND number >= $2)
+            AND json_extract(data, '$.scene') <> '' AND seq <= $3
+        ORDER BY seq DESC LIMIT $5 OFFSET $4";
 }
 
 #[async_trait]
@@ -63,6 +74,32 @@ impl TravelReports for dyn Database {
             .await
     }
 
+    async fn scene_moves(
+        &self,
+        world: &Slug,
+        runs: RunFilter,
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> PortResult<Page<Move>> {
+        let first_run = first_run(self, world, runs).await?;
+        let from = after.unwrap_or(Cursor::NEWEST);
+        let latest = from.major.min(MOVE_KEY_MAX);
+        let one_more = i64::from(limit) + 1;
+        let list = query!(SCENE_MOVES, world, first_run, latest, from.minor, one_more);
+        let rows: Vec<(i64, Move, _, _)> = self.rows("read a world's scenes", list).await?;
+
+        let Page { items, next } = Page::of_descending(rows, limit, from, |(key, ..)| *key);
+        let items = items
+            .into_iter()
+            .map(|(_, made, state, arrived_at)| Move {
+                state,
+                arrived_at,
+                ..made
+            })
+            .collect();
+        Ok(Page { items, next })
+    }
+
     async fn journey(
         &self,
         world: &Slug,
@@ -73,8 +110,7 @@ impl TravelReports for dyn Database {
     ) -> PortResult<Page<Move>> {
         let mut after = after.unwrap_or(Cursor::START);
         if runs == RunFilter::Latest {
-            let latest: Option<(RunId, i64)> = self.row("read a run", query!(RUN, world)).await?;
-            after = within_run(after, latest.map_or(0, |(_, number)| number));
+            after = within_run(after, first_run(self, world, runs).await?);
         }
 
         let one_more = i64::from(limit) + 1;
@@ -99,6 +135,15 @@ impl TravelReports for dyn Database {
         });
         Ok(Page::of_items(Vec::from_iter(moves), limit))
     }
+}
+
+/// The number of the earliest of the selected runs. Runs are numbered from 1.
+async fn first_run(database: &dyn Database, world: &Slug, runs: RunFilter) -> PortResult<i64> {
+    if runs == RunFilter::All {
+        return Ok(0);
+    }
+    let latest: Option<(RunId, i64)> = database.row("read a run", query!(RUN, world)).await?;
+    Ok(latest.map_or(0, |(_, number)| number))
 }
 
 /// Groups a world's characters into crowds, ordered by place. Keeps the first `named` people (at least one) of each

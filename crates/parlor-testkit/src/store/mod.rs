@@ -193,6 +193,7 @@ macro_rules! store_conformance {
             only_who_is_there_leaves
             many_at_once_send_somebody_once
             a_journey_remembers_earlier_runs
+            the_scenes_of_a_world_are_paged_to_the_first
             the_latest_moves_around_a_place_are_told
             a_group_that_waits_is_relieved_once
             a_group_goes_on_from_one_place

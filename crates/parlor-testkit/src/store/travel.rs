@@ -542,6 +542,51 @@ pub async fn a_journey_remembers_earlier_runs(store: Arc<dyn Store>) {
     assert!(journey_in(&store, "draco", RunFilter::All).await.is_empty());
 }
 
+/// A world's scenes are paged newest first, also where many have the same time.
+pub async fn the_scenes_of_a_world_are_paged_to_the_first(store: Arc<dyn Store>) {
+    for n in 1..=2 {
+        let run = begun(&store, n).await;
+        let moves = [
+            ("harry", "tower", "hall"),
+            ("ron", "tower", "hall"),
+            ("draco", "hall", "tower"),
+        ];
+        for (number, (who, from, to)) in (10 * n..).zip(moves) {
+            let mut sent = made(run, number, Some(from), to, &[who]);
+            sent.sent_at = at(i64::from(n) * 2_000_000);
+            if who == "draco" && n == 1 {
+                sent.incident.text.clear();
+            }
+            let step = step(run, None, vec![sent]);
+            assert_eq!(one(&store, step).await, CommitOutcome::Applied);
+        }
+    }
+
+    for (runs, wanted) in [
+        (RunFilter::Latest, &[20, 21, 22][..]),
+        (RunFilter::All, &[10, 11, 20, 21, 22]),
+    ] {
+        let mut found = Vec::new();
+        let mut after = None;
+        for _ in 0..10 {
+            let page = store.scene_moves(&slug(WORLD), runs, after, 2).await;
+            let page = page.expect("a read");
+            // The starts of this suite have a scene, unlike those of a real world.
+            found.extend(page.items.into_iter().filter(|made| made.from.is_some()));
+            after = page.next;
+            if after.is_none() {
+                break;
+            }
+        }
+
+        assert_eq!(after, None);
+        assert!(found.is_sorted_by(|one, next| one.sent_at >= next.sent_at));
+        let mut numbers: Vec<_> = found.iter().map(|made| made.hop).collect();
+        numbers.sort_unstable();
+        assert_eq!(numbers, wanted);
+    }
+}
+
 /// The log records every move, both when it sets out and when it arrives.
 pub async fn the_log_tells_of_moves(store: Arc<dyn Store>) {
     let run = begun(&store, 1).await;

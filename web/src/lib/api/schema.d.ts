@@ -2217,7 +2217,7 @@ export interface paths {
         };
         /**
          * Recent moves
-         * @description Moves of this run that have a scene, newest first, drawn from the latest few of each of the first 200 characters.
+         * @description Moves of this run that have a scene, newest first. `runs=all` goes on into earlier runs.
          */
         get: operations["latest_moves"];
         put?: never;
@@ -22102,6 +22102,10 @@ export interface operations {
     latest_moves: {
         parameters: {
             query?: {
+                /** @description `latest` (the world's run, which is the default) or `all` (those before it as well; `run` tells them apart). */
+                runs?: "latest" | "all";
+                /** @description The `nextCursor` of the previous page. */
+                cursor?: string;
                 /** @description Maximum number of items. */
                 limit?: number;
             };
@@ -22117,7 +22121,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description There is no next page. */
+            /** @description One page of the moves. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -22126,7 +22130,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Move"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;

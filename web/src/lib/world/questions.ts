@@ -30,6 +30,10 @@ export const fetchLines = async (id: string): Promise<Message[]> =>
 export const fetchScenes = async (world: string, limit: number): Promise<Move[]> =>
   (await ask(client.GET('/api/worlds/{world}/moves', { params: { path: { world }, query: { limit } } }))).items;
 
+/** One page of the scenes of all runs, newest first. */
+export const fetchPastScenes = (world: string, limit: number, cursor: string | null): Promise<{ items: Move[]; nextCursor: string | null }> =>
+  ask(client.GET('/api/worlds/{world}/moves', { params: { path: { world }, query: { limit, runs: 'all', ...(cursor === null ? {} : { cursor }) } } }));
+
 /**
  * Tells the world that somebody is watching. The world either begins a conversation or names one to
  * replay.

@@ -18,7 +18,7 @@ use parlor_macros::operation;
 use parlor_model::{MoveState, Slug};
 use parlor_ports::archive::HistoryKind;
 use parlor_ports::presence::RoleReport;
-use parlor_ports::travel::{PastRequest, RunFilter, Whereabouts};
+use parlor_ports::travel::{RunFilter, Whereabouts};
 use parlor_services::director::MoveWish;
 use parlor_world::{Character, World};
 use serde::Deserialize;
@@ -152,6 +152,11 @@ pub(crate) struct MoveRequest {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct MovesQuery {
+    /// `latest` (the world's run, which is the default) or `all` (those before it as well; `run` tells them apart).
+    #[param(inline, value_type = Option<crate::word_sets::RunsName>)]
+    runs: Option<String>,
+    /// The `nextCursor` of the previous page.
+    cursor: Option<String>,
     /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
@@ -159,10 +164,10 @@ pub(crate) struct MovesQuery {
 
 /// Recent moves
 ///
-/// Moves of this run that have a scene, newest first, drawn from the latest few of each of the first 200 characters.
+/// Moves of this run that have a scene, newest first. `runs=all` goes on into earlier runs.
 #[operation(get, path = "/api/worlds/{world}/moves", tag = "journeys",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends"), MovesQuery),
-    responses((status = 200, body = List<Move>, description = "There is no next page."), WorldErrors))]
+    responses((status = 200, body = List<Move>, description = "One page of the moves."), WorldErrors))]
 pub(crate) async fn latest_moves(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -170,20 +175,13 @@ pub(crate) async fn latest_moves(
     Query(query): Query<MovesQuery>,
 ) -> Result<Json<List<Move>>, Problem> {
     let world = app.enter(&viewer, &name)?;
-    let limit = limit(query.limit)?;
-    let Some(place) = world.places.first() else {
-        return Ok(Json(List::whole(Vec::new())));
-    };
-    let people = world.public_cast().take(200);
-    let request = PastRequest {
-        world: world.name.clone(),
-        place: place.slug.clone(),
-        people: people.map(|one| one.slug.clone()).collect(),
-        limit: (limit / 4).max(limit.min(8)),
-    };
-    let moves = app.store.recent_moves(&request).await?.into_iter().rev();
-    let scenes = moves.filter(|made| !made.incident.text.is_empty());
-    Ok(Json(scenes.take(limit as usize).map(Into::into).collect()))
+    let runs = runs(query.runs.as_deref())?;
+    let from = query.cursor.as_deref().map(cursor).transpose()?;
+    let page = app
+        .store
+        .scene_moves(&world.name, runs, from, limit(query.limit)?)
+        .await?;
+    Ok(Json(List::of(page)))
 }
 
 /// Send somebody by hand
