@@ -307,6 +307,15 @@ impl TalkHandle {
         .await
     }
 
+    /// Lets the characters tell those who join what they have said aloud so far, even if it came from other talks.
+    pub async fn share_answers(&self) -> Result<(), ParlorError> {
+        self.change(TalkChange {
+            shares_answers: Some(true),
+            ..TalkChange::default()
+        })
+        .await
+    }
+
     async fn change(&self, change: TalkChange) -> Result<(), ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
         let changed = parts.talks.change(visitor.account, self.id.into(), change);

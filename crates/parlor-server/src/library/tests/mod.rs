@@ -297,6 +297,7 @@ async fn a_guest_reads_a_shared_story_and_can_leave() {
     let bob = parlor.talks().person("2", "Bob").await.unwrap();
     let bobs = bob.accept(&talk.invite().await.unwrap()).await.unwrap();
     talk.share_story().await.unwrap();
+    talk.share_answers().await.unwrap();
     assert_eq!(texts(&bobs.lines().await.unwrap()), ["Rex.", "So: Rex."]);
     assert_eq!(bobs.members().await.unwrap(), ["Maud", "Ann", "Bob"]);
 
