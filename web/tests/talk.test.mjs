@@ -192,6 +192,10 @@ test('a chat with Rachel becomes a room through an invitation, and the newcomer 
   await openSheet(ann);
   assert.deepEqual(await faultsOf(ann, 'talk-invite'), []);
   await press(ann, 'Invite a person');
+  await ann.getByRole('group', { name: /share the story so far/ }).waitFor();
+  assert.equal(await ann.getByLabel('Invitation link').count(), 0);
+  assert.deepEqual(await faultsOf(ann, 'talk-sharing-question'), []);
+  await press(ann, 'Don’t share');
   const link = await ann.getByLabel('Invitation link').inputValue();
   assert.equal(ann.url(), `${server.url}/rooms/${id}`);
   await press(ann, 'Close');
@@ -216,6 +220,26 @@ test('a chat with Rachel becomes a room through an invitation, and the newcomer 
   await log(bob).getByText('I keep a newt.').waitFor();
   assert.deepEqual(await faultsOf(ann, 'story-shared'), []);
   assert.deepEqual([...ann.faults, ...bob.faults], []);
+  await Promise.all([ann, bob].map((page) => page.context().close()));
+});
+
+test('an invitation asks once whether to share the story, and the guest then has it', async () => {
+  const ann = await newcomer(browser, server, DESK);
+  await ann.goto(`${server.url}/worlds/friends/people/rachel`);
+  await press(ann, 'Talk with them');
+  await say(ann, 'I keep a newt.');
+  await answered(ann, 1);
+  await openSheet(ann);
+  await press(ann, 'Invite a person');
+  await press(ann, 'Share the story');
+  await ann.getByLabel('Invitation link').waitFor();
+  await press(ann, 'Close');
+  await openSeats(ann);
+  const link = await ann.getByLabel('Invitation link').inputValue();
+
+  const bob = await newcomer(browser, server, DESK);
+  await bob.goto(link);
+  await log(bob).getByText('I keep a newt.').waitFor();
   await Promise.all([ann, bob].map((page) => page.context().close()));
 });
 

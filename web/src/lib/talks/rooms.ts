@@ -17,6 +17,9 @@ const atSeat = (id: string, seat: number) => ({ params: { path: { id, seat } } }
 /** The paths of the links that were made on this page, by room: the server returns each only once. */
 export const invitationLinks = new Map<string, string>();
 
+/** The links for which the owner has said whether to share the story so far. */
+export const settledLinks = new Set<string>();
+
 /** Ids of chats that became rooms on this page, until those are opened. */
 export const newRooms = new Set<string>();
 

@@ -1,20 +1,24 @@
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import { tick, untrack } from 'svelte';
   import { describeError } from '../../../lib/api/plain';
   import { me } from '../../../lib/me.svelte';
-  import { invitationLinks, rooms } from '../../../lib/talks/rooms';
+  import { invitationLinks, rooms, settledLinks } from '../../../lib/talks/rooms';
   import SharedLink from '../../SharedLink.svelte';
+  import SharingQuestion from './SharingQuestion.svelte';
 
   interface Props {
     /** The room's id. */
     room: string;
     /** The room has a valid invitation link. */
     isOut: boolean;
+    /** Shares the story so far. It is null if a guest would change nothing for the characters. */
+    share: (() => Promise<void>) | null;
     onchange: (isOut: boolean) => void;
   }
-  let { room, isOut, onchange }: Props = $props();
+  let { room, isOut, share, onchange }: Props = $props();
 
   let link = $state(untrack(() => (isOut ? invitationLinks.get(room) : undefined)));
+  let isSettled = $derived(link !== undefined && settledLinks.has(link));
   let renewer: HTMLElement | undefined = $state();
   let outcome = $state<string | null>(null);
   let failure = $state<string | null>(null);
@@ -31,6 +35,13 @@
     return isOut ? 'An invitation link is active. It can’t be shown again, but you can replace it.' : 'There is no invitation link, so nobody new can join.';
   });
 
+  async function showLink(): Promise<void> {
+    if (link !== undefined) settledLinks.add(link);
+    isSettled = true;
+    await tick();
+    renewer?.focus();
+  }
+
   async function change(request: (room: string) => Promise<unknown>, done: string): Promise<void> {
     outcome = failure = null;
     try {
@@ -45,24 +56,28 @@
   }
 </script>
 
-{#if link}
-  <SharedLink path={link} label="Invitation link" />
-  {#if me.signUp === 'invitation'}
-    <p>Somebody without an account also needs a code to sign up from whoever runs the server.</p>
-  {:else if me.signUp === 'closed'}
-    <p>Nobody can sign up here. Whoever runs the server makes the accounts.</p>
+{#if link && share && !isSettled}
+  <SharingQuestion {share} onanswered={showLink} />
+{:else}
+  {#if link}
+    <SharedLink path={link} label="Invitation link" />
+    {#if me.signUp === 'invitation'}
+      <p>Somebody without an account also needs a code to sign up from whoever runs the server.</p>
+    {:else if me.signUp === 'closed'}
+      <p>Nobody can sign up here. Whoever runs the server makes the accounts.</p>
+    {/if}
   {/if}
+  <p class="soft" role="status">{outcome ?? standing}</p>
+  {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+  <div class="row">
+    <button type="button" class="button small" bind:this={renewer} onclick={() => change(rooms.renewInvitation, 'This is the new link. Earlier ones no longer work.')}>
+      Make a new link
+    </button>
+    {#if isOut}
+      <button type="button" class="button small" onclick={() => change(rooms.revokeInvitation, 'The link no longer works. Whoever has a seat keeps it.')}>Revoke it</button>
+    {/if}
+  </div>
 {/if}
-<p class="soft" role="status">{outcome ?? standing}</p>
-{#if failure}<p class="failure" role="alert">{failure}</p>{/if}
-<div class="row">
-  <button type="button" class="button small" bind:this={renewer} onclick={() => change(rooms.renewInvitation, 'This is the new link. Earlier ones no longer work.')}>
-    Make a new link
-  </button>
-  {#if isOut}
-    <button type="button" class="button small" onclick={() => change(rooms.revokeInvitation, 'The link no longer works. Whoever has a seat keeps it.')}>Revoke it</button>
-  {/if}
-</div>
 
 <style>
   .row {

@@ -29,6 +29,13 @@
   const present = $derived(room.members.filter((member) => member.present));
   const away = $derived(room.members.filter((member) => !member.present));
 
+  // A script never brings up what a guest has missed, so without a model only a former chat has something to share.
+  const hasStory = $derived(talk.lines.some(({ role }) => role === 'user') && (room.share_story === false || Boolean(worlds.hosting(room.world)?.model)));
+
+  function shareStory(): Promise<void> {
+    return talk.change({ share_story: true, share_answers: true });
+  }
+
   function openNotebook({ character, name }: Member): void {
     if (character !== null) notebook = { acquaintance: new Acquaintance(character, room.world), name };
   }
@@ -73,8 +80,8 @@
         isOn={room.share_story}
         meaning={room.share_story
           ? 'Everybody who has a seat, or gets one, can read what was said before others joined, and your note shapes the answers to them.'
-          : 'Lets the others read what was said before others joined, and lets the characters talk about it and about your note. What you share can’t be taken back.'}
-        save={(isShared: boolean) => talk.change({ share_story: isShared })}
+          : 'Lets the others read what was said before others joined, and lets the characters talk about it, about your note and about their answers so far. What you share can’t be taken back.'}
+        save={(isShared: boolean) => (isShared ? shareStory() : talk.change({ share_story: false }))}
       />
     </section>
   {/if}
@@ -87,7 +94,7 @@
   {#if room.is_owner}
     <section>
       <h3>Invite people</h3>
-      <Invitation room={room.id} isOut={room.has_invitation} onchange={(isOut) => (talk.room = { ...room, has_invitation: isOut })} />
+      <Invitation room={room.id} isOut={room.has_invitation} share={hasStory ? shareStory : null} onchange={(isOut) => (talk.room = { ...room, has_invitation: isOut })} />
     </section>
   {:else}
     <!-- The owner finds these among the talk's settings. -->

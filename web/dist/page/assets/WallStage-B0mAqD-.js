@@ -1,1 +1,0 @@
-import{Qn as e,ar as t,ir as n,jn as r}from"./index-INjl3omi.js";import{t as i}from"./Wall-D9bBerg.js";function a(a,o){t(o,!0);{let t=e(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return r(t)}})}n()}export{a as default};

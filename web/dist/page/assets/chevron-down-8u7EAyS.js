@@ -1,1 +1,0 @@
-import{Rt as e,st as t,zt as n}from"./index-INjl3omi.js";var r=new Set([`$$slots`,`$$events`,`$$legacy`]);function i(i,a){let o=e(a,r),s={name:`chevron-down`,size:24,node:[[`path`,{d:`m6 9 6 6 6-6`}]]};t(i,n(()=>o,{get icon(){return s}}))}export{i as t};

@@ -1,1 +1,0 @@
-import{mt as e}from"./index-INjl3omi.js";var t=e(()=>({left:null}));export{t};

@@ -1,1 +1,0 @@
-import{Rt as e,st as t,zt as n}from"./index-INjl3omi.js";var r=new Set([`$$slots`,`$$events`,`$$legacy`]);function i(i,a){let o=e(a,r),s={name:`x`,size:24,node:[[`path`,{d:`M18 6 6 18`}],[`path`,{d:`m6 6 12 12`}]]};t(i,n(()=>o,{get icon(){return s}}))}export{i as t};
