@@ -53,7 +53,7 @@ impl RecallScope for MemoryChoice<'_> {
         let name = match self.reach.source_of(found) {
             MemorySource::Heard(name) => Some(name),
             MemorySource::Own => current.map(|current| current.room.name_of(current.speaker)),
-            MemorySource::Notebook => current.map(|current| current.addressee.clone()),
+            MemorySource::Notebook => current.map(|current| current.asker.clone()),
         };
         name.is_some_and(|name| {
             let mut mentioned = self.mentioned.borrow_mut();
@@ -167,7 +167,7 @@ impl MemoryChoice<'_> {
             .collect()
     }
 
-    /// Returns the person's notebook entries, the latest gossip, events and actions, and what the addressed person has
+    /// Returns the person's notebook entries, the latest gossip, events and actions, and what the person who asks has
     /// said about themselves.
     fn always_in_mind<'p>(&self, past: &Past<'p>, indexes: &[&LineIndex]) -> Vec<FoundLine<'p>> {
         let written = indexes[MemoryReach::WRITTEN];
@@ -191,7 +191,7 @@ impl MemoryChoice<'_> {
             plot.is_narration() || plot.actions().next().is_some()
         };
         lines.extend(latest.iter().filter(is_deed).take(DEEDS_MAX));
-        if let Some(person) = self.reach.reading.search.addressed_person() {
+        if let Some(person) = self.reach.reading.search.person {
             // In a story, nearly every line is in the first person.
             let is_story = self.reach.reading.search.is_in_story();
             latest.retain(|found| {

@@ -198,6 +198,13 @@ impl TalkMemory {
             let mut memories = choice.choose();
             memories.summary = summary::for_talk(choice.reach).to_owned();
             memories.has_personas = choice.reach.has_personas();
+            if let Some(current) = &choice.reach.reading.search.current_talk {
+                memories.person = Some(current.asker.clone());
+                memories.other_characters = current
+                    .other_characters()
+                    .map(|member| member.name.clone())
+                    .collect();
+            }
             if !memories.summary.is_empty() {
                 memories.privacy = Some(Privacy::Confided);
             }

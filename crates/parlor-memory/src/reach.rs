@@ -1,9 +1,9 @@
 //! Decides which lines may be recalled. A character recalls a line only if it witnessed the line
-//! and every current listener may hear it.
+//! and every person who listens may hear it.
 //!
 //! - A line of the current talk may be recalled if [`Hearers`] allows it.
-//! - A line of another talk may be recalled if all current listeners heard it. Gossip may be
-//!   recalled if the person it is about is the only person listening.
+//! - A line of another talk may be recalled if all the people who listen heard it, and is marked if a
+//!   character didn't. Gossip may be recalled if the person it is about is the only person listening.
 //! - A branch, its source and the source's other branches recall nothing from each other.
 //! - A separate talk recalls no other, and is recalled in none.
 //! - Nothing is recalled from a time that the person has abandoned by loading a save.
@@ -17,7 +17,9 @@ use crate::past_cache::{PastSnapshot, PastSource};
 use foldhash::HashMap;
 use parlor_engine::rooms::{Hearers, RoomRules};
 use parlor_model::talks::memory_source::MemorySource;
-use parlor_model::talks::talk::{CHARACTER_SEAT, NARRATOR, Privacy, SeatNumber, Talk, TalkLine};
+use parlor_model::talks::talk::{
+    CHARACTER_SEAT, NARRATOR, Privacy, SeatNumber, Talk, TalkLine, TalkMember,
+};
 use parlor_model::text::likeness::NamesInTalk;
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{Name, SpeakerRole};
@@ -92,9 +94,8 @@ enum SourceKind {
 struct OtherRoom {
     room: Arc<Talk>,
     character: SeatNumber,
-    /// The current listeners' seats in that room, with `None` for a character who has no seat
-    /// there.
-    listeners: Vec<Option<SeatNumber>>,
+    /// The seats in that room of the people who listen now.
+    listeners: Vec<SeatNumber>,
     /// A copy of the room whose members have the names that they have in the current talk.
     renamed: OnceCell<Talk>,
 }
@@ -220,7 +221,7 @@ impl<'a> MemoryReach<'a> {
             (SourceKind::Written, _) => MemorySource::Notebook,
             _ if found.indexed.line.is_narration() => MemorySource::Heard(NARRATOR.into()),
             (SourceKind::Chats, _) if seat == CHARACTER_SEAT => MemorySource::Own,
-            (SourceKind::Chats, Some(current)) => MemorySource::Heard(current.addressee.clone()),
+            (SourceKind::Chats, Some(current)) => MemorySource::Heard(current.asker.clone()),
             (SourceKind::Here, Some(current)) if seat == current.speaker => MemorySource::Own,
             (SourceKind::Here, Some(current)) => MemorySource::Heard(current.room.name_of(seat)),
             (SourceKind::Chats | SourceKind::Here, None) => MemorySource::Heard(NAMELESS.into()),
@@ -235,12 +236,27 @@ impl<'a> MemoryReach<'a> {
     /// not hear it.
     pub(crate) fn hearing_of(&self, found: FoundLine<'_>) -> (Privacy, Option<HearingMark>) {
         let line = &found.indexed.line;
-        match (&self.kinds[found.source], &self.reading.search.current_talk) {
-            (SourceKind::Here, Some(current)) => {
-                (hearers(current).privacy(line), hearers(current).mark(line))
+        let Some(current) = &self.reading.search.current_talk else {
+            return (Privacy::Confided, None);
+        };
+        let other_room = match &self.kinds[found.source] {
+            SourceKind::Here => {
+                return (hearers(current).privacy(line), hearers(current).mark(line));
             }
-            _ => (Privacy::Confided, None),
-        }
+            SourceKind::Room(other) => Some(&other.room),
+            SourceKind::Chats | SourceKind::Written => None,
+        };
+
+        let missed_by: Vec<_> = current
+            .other_characters()
+            .filter(|member| !other_room.is_some_and(|room| has_heard_in(room, member, line)))
+            .map(|member| member.name.clone())
+            .collect();
+        let mark = (!missed_by.is_empty()).then(|| HearingMark {
+            missed_by,
+            ..HearingMark::default()
+        });
+        (Privacy::Confided, mark)
     }
 
     /// True if a line of the current talk would be in the history, were there room for it. A person who has had
@@ -275,13 +291,19 @@ impl<'a> MemoryReach<'a> {
         let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
         let may_hear = match line.passes_on {
             Some(_) => search.listeners == line.account.as_slice(),
-            None => other
-                .listeners
-                .iter()
-                .all(|seat| seat.as_ref().is_some_and(has_heard)),
+            None => other.listeners.iter().all(has_heard),
         };
         has_heard(&other.character) && may_hear
     }
+}
+
+/// True if a character of the current talk was in the audience of a line in another room.
+fn has_heard_in(room: &Talk, member: &TalkMember, line: &TalkLine) -> bool {
+    member
+        .character
+        .as_ref()
+        .and_then(|character| room.character(character))
+        .is_some_and(|there| line.audience.contains(&there.seat))
 }
 
 pub(crate) fn hearers(current: &CurrentTalk) -> Hearers<'_> {
@@ -361,17 +383,11 @@ impl SourceKind {
                     .is_some_and(|me| me.slug == search.character),
             })?;
 
-        let people = search
+        let listeners = search
             .listeners
             .iter()
-            .map(|person| room.seat_of(*person).map(Some));
-        let mut listeners = people.collect::<Option<Vec<_>>>()?;
-        if let Some(current) = &search.current_talk {
-            let seats = current.audience.iter();
-            let characters =
-                seats.filter_map(|seat| current.room.member(*seat)?.character.as_ref());
-            listeners.extend(characters.map(|one| Some(room.character(one)?.seat)));
-        }
+            .map(|person| room.seat_of(*person))
+            .collect::<Option<_>>()?;
 
         Some(Self::Room(Box::new(OtherRoom {
             character: character.seat,

@@ -6,7 +6,7 @@ use crate::turn::{TalkHistory, TurnContext};
 use chrono::{DateTime, Utc};
 use parlor_crisis::CrisisHelp;
 use parlor_model::talks::plot::Playthrough;
-use parlor_model::talks::talk::{RoomCharacter, SeatNumber, Talk};
+use parlor_model::talks::talk::{RoomCharacter, SeatNumber, Talk, TalkMember};
 use parlor_model::{ConversationId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
@@ -31,10 +31,6 @@ pub(crate) struct MemorySearch {
     pub(crate) listeners: Vec<Uuid>,
     /// True if the character remembers the person beyond this talk.
     pub(crate) remembers_other_talks: bool,
-    /// True if the person and the character are alone together.
-    pub(crate) is_alone: bool,
-    /// Whether the person's notes may be used: the person is addressed, and no other person listens.
-    pub(crate) has_notes: bool,
     /// The talk in which the answer will be given. `None` when the search is for the notebook.
     pub(crate) current_talk: Option<CurrentTalk>,
 }
@@ -46,10 +42,21 @@ pub(crate) struct CurrentTalk {
     pub(crate) character: Option<RoomCharacter>,
     pub(crate) audience: Vec<SeatNumber>,
     pub(crate) to: SeatNumber,
-    pub(crate) addressee: Name,
+    /// The name of the person who asks.
+    pub(crate) asker: Name,
     /// The order of the first line that is too late to be recalled, because it came after the line that is being
     /// written.
     pub(crate) before: u32,
+}
+
+impl CurrentTalk {
+    /// The characters who will hear the answer, other than its speaker.
+    pub(crate) fn other_characters(&self) -> impl Iterator<Item = &TalkMember> {
+        self.audience
+            .iter()
+            .filter_map(|seat| self.room.member(*seat))
+            .filter(|member| member.seat != self.speaker && !member.is_person())
+    }
 }
 
 impl MemorySearch {
@@ -76,9 +83,6 @@ impl MemorySearch {
             person,
             playthrough: history.playthrough.clone(),
             remembers_other_talks: remembers_other_talks && person.is_some(),
-            is_alone: person.is_some() && context.confidant() == person,
-            has_notes: context.account_at(context.turn.to) == person
-                && listeners == person.as_slice(),
             listeners,
             current_talk: Some(CurrentTalk {
                 room: context.room.clone(),
@@ -86,7 +90,7 @@ impl MemorySearch {
                 character: context.speaker.character.clone(),
                 audience: context.audience.clone(),
                 to: context.turn.to,
-                addressee: context.room.name_of(context.turn.to),
+                asker: context.room.name_of(context.turn.asker),
                 before: history.before,
             }),
         }
@@ -101,8 +105,6 @@ impl MemorySearch {
             playthrough: Arc::default(),
             listeners: vec![of.owner],
             remembers_other_talks: true,
-            is_alone: true,
-            has_notes: true,
             current_talk: None,
         }
     }
@@ -125,6 +127,11 @@ impl MemorySearch {
         current.room.member(current.to)?.account
     }
 
+    /// True if the character may draw on all that the person has confided elsewhere, because no other person listens.
+    pub(crate) fn has_confidences(&self) -> bool {
+        self.remembers_other_talks && self.listeners == self.person.as_slice()
+    }
+
     /// Returns true if the person's other chats are searched. They are not for a person's own
     /// companion, because those chats were with its kind of character and not with the companion
     /// itself.
@@ -133,7 +140,7 @@ impl MemorySearch {
             .current_talk
             .as_ref()
             .and_then(|current| current.character.as_ref());
-        self.remembers_other_talks && self.is_alone && me.is_none_or(|me| me.companion.is_none())
+        self.has_confidences() && me.is_none_or(|me| me.companion.is_none())
     }
 
     /// Updates the indexes and returns them. `has_older_lines` says whether the current talk has

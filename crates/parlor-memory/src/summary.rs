@@ -1,5 +1,5 @@
 //! A model's summary of what a person and a character have said to each other, in chats and rooms. It is used and
-//! renewed only while the two are alone, and leaves out branches.
+//! renewed only while no other person listens, and leaves out branches.
 
 use super::reach::{MemoryReach, MemoryReading};
 use crate::turn::chat_model;
@@ -239,7 +239,10 @@ impl DueSummary {
             .current_talk
             .as_ref()
             .filter(|current| search.has_chats() && current.room.state.branched_from.is_empty())?;
-        let of = search.acquaintance()?;
+        // The request names whoever is addressed as its subject.
+        let of = search
+            .acquaintance()
+            .filter(|of| search.addressed_person() == Some(of.owner))?;
 
         let indexes = reach.indexes();
         let past = Past::new(&indexes, reach);

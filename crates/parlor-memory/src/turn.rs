@@ -75,13 +75,6 @@ impl TurnContext<'_> {
         seats.filter_map(|seat| self.account_at(*seat)).collect()
     }
 
-    /// The person addressed, if nobody else will hear it: no other person, and no other character.
-    pub fn confidant(&self) -> Option<Uuid> {
-        let two = [self.turn.speaker, self.turn.to];
-        let is_alone = self.audience.iter().all(|seat| two.contains(seat));
-        self.account_at(self.turn.to).filter(|_| is_alone)
-    }
-
     /// The speaker's acquaintance with a person.
     pub fn acquaintance(&self, person: Uuid) -> Acquaintance {
         Acquaintance {

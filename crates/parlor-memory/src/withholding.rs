@@ -10,6 +10,7 @@ use crate::parts::MemoryParts;
 use crate::past_cache::off_thread;
 use crate::reach::people_in;
 use crate::search::{ROOMS_MAX, all_sources};
+use parlor_model::Slug;
 use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
@@ -18,7 +19,7 @@ use parlor_ports::past_lines::LineRange;
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ranking::{EchoSearch, EchoingAnswer, GivenWords, TakenBack, TakenBackLine};
 use parlor_world::{PeopleMemory, World};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 /// Withholds the answers that drew on a line whose text is replaced by `replacement`, or deleted if that is empty.
@@ -39,7 +40,8 @@ pub async fn withhold_for_line(
     Ok(())
 }
 
-/// Marks the answers in all talks of one person with one character. It can safely be repeated.
+/// Marks the answers in all talks of one person with one character. If that character has repeated the words of `said_in` in
+/// front of others elsewhere, it does the same for those. It can safely be repeated.
 ///
 /// The world need not be running. It only tells which answers have another source, so without it more are withheld, and
 /// never fewer.
@@ -57,52 +59,119 @@ pub async fn withhold(
     }
 
     let world = parts.process.worlds().get(&of.world);
-    let recalls_other_talks = world
-        .as_ref()
-        .is_none_or(|world| world.memory.people == PeopleMemory::Always);
-    let is_solo_story = |talk: &Talk| {
-        world
-            .as_ref()
-            .is_some_and(|world| world.is_solo_story(talk))
-    };
-    // Deleting one talk never changes the history of another.
-    let is_of_talk = matches!(taken_back, TakenBack::Talk(_));
-    let is_own_fiction = match &taken_back {
-        TakenBack::Lines(_) => said_in.is_some_and(is_solo_story),
-        TakenBack::Persona { owner, .. } => *owner == of.owner,
-        TakenBack::Talk(_) | TakenBack::Person(_) => false,
-    };
+    let marking = EchoMarking::of(world.as_deref(), of, &taken_back, said_in);
+    let (answers, lines) = echoing_answers(parts, world.clone(), of, taken_back, said_in).await?;
+    let mut hearers = marking.mark(store, of, answers).await?;
 
-    let mut by_talk: HashMap<_, Vec<_>> = HashMap::new();
-    for answer in echoing_answers(parts, world.clone(), of, taken_back, said_in).await? {
-        by_talk.entry(answer.talk).or_default().push(answer);
-    }
-
-    // A line and its copies share one mark.
-    let mut by_key = HashMap::new();
-    for (talk, answers) in by_talk {
-        let talk = store.talk(talk, None).await?;
-        let mark_of = if is_of_talk || is_own_fiction && talk.as_ref().is_some_and(is_solo_story) {
-            NotebookMark::withholding_from_recall
-        } else {
-            NotebookMark::withholding
-        };
-
-        let options = talk.map(|talk| talk.state.options).unwrap_or_default();
-        let note = GivenWords::of([options.note.as_str()]);
-        let marks = answers
-            .iter()
-            .filter(|answer| answer.shares_talk || recalls_other_talks && !options.is_blank)
-            .filter(|answer| !note.explain(answer))
-            .map(|answer| mark_of(&answer.line));
-        by_key.extend(marks.map(|mark| (mark.key, mark)));
-    }
-
-    if by_key.is_empty() {
+    // A change of a notebook concerns only that notebook's character.
+    let Some(talk) = said_in else {
         return Ok(());
+    };
+    // The caller searches for the talk's own characters.
+    let mut searched: HashSet<_> = talk
+        .members
+        .iter()
+        .filter_map(|member| Some(member.character.as_ref()?.slug.clone()))
+        .collect();
+    while let Some(character) = hearers.pop() {
+        if searched.insert(character.clone()) {
+            let hearer = Acquaintance {
+                character,
+                ..of.clone()
+            };
+            let words = TakenBack::Lines(lines.clone());
+            let (answers, _) =
+                echoing_answers(parts, world.clone(), &hearer, words, said_in).await?;
+            hearers.extend(marking.mark(store, &hearer, answers).await?);
+        }
     }
-    let marks: Vec<_> = by_key.into_values().collect();
-    store.change_notebook(of, &marks, &[]).await
+    Ok(())
+}
+
+/// Decides which mark an answer gets for having drawn on something that is taken back.
+struct EchoMarking<'a> {
+    world: Option<&'a World>,
+    /// Deleting one talk never changes the history of another.
+    is_of_talk: bool,
+    is_own_fiction: bool,
+}
+
+impl<'a> EchoMarking<'a> {
+    fn of(
+        world: Option<&'a World>,
+        of: &Acquaintance,
+        taken_back: &TakenBack,
+        said_in: Option<&Talk>,
+    ) -> Self {
+        Self {
+            world,
+            is_of_talk: matches!(taken_back, TakenBack::Talk(_)),
+            is_own_fiction: match taken_back {
+                TakenBack::Lines(_) => is_solo_story(world, said_in),
+                TakenBack::Persona { owner, .. } => *owner == of.owner,
+                TakenBack::Talk(_) | TakenBack::Person(_) => false,
+            },
+        }
+    }
+
+    /// Stores the marks in one notebook, and returns the characters who have heard a marked answer.
+    async fn mark(
+        &self,
+        store: &dyn PersonMemoryStore,
+        of: &Acquaintance,
+        answers: Vec<EchoingAnswer>,
+    ) -> PortResult<Vec<Slug>> {
+        let recalls_other_talks = self
+            .world
+            .is_none_or(|world| world.memory.people == PeopleMemory::Always);
+        let mut by_talk: HashMap<_, Vec<_>> = HashMap::new();
+        for answer in answers {
+            by_talk.entry(answer.talk).or_default().push(answer);
+        }
+
+        // A line and its copies share one mark.
+        let mut by_key = HashMap::new();
+        let mut hearers = HashSet::new();
+        for (talk, mut answers) in by_talk {
+            let talk = store.talk(talk, None).await?;
+            let stays_in_its_talk =
+                self.is_of_talk || self.is_own_fiction && is_solo_story(self.world, talk.as_ref());
+            let (options, members) = talk
+                .map(|talk| (talk.state.options, talk.members))
+                .unwrap_or_default();
+
+            let note = GivenWords::of([options.note.as_str()]);
+            answers.retain(|answer| {
+                (answer.shares_talk || recalls_other_talks && !options.is_blank)
+                    && !note.explain(answer)
+            });
+            for EchoingAnswer { line, .. } in &answers {
+                let mark = match stays_in_its_talk {
+                    true => NotebookMark::withholding_from_recall(line),
+                    false => NotebookMark::withholding(line),
+                };
+                by_key.insert(mark.key, mark);
+                hearers.extend(
+                    members
+                        .iter()
+                        .filter(|member| line.audience.contains(&member.seat))
+                        .filter_map(|member| Some(member.character.as_ref()?.slug.clone())),
+                );
+            }
+        }
+
+        if !by_key.is_empty() {
+            let marks: Vec<_> = by_key.into_values().collect();
+            store.change_notebook(of, &marks, &[]).await?;
+        }
+        Ok(hearers.into_iter().collect())
+    }
+}
+
+fn is_solo_story(world: Option<&World>, talk: Option<&Talk>) -> bool {
+    world
+        .zip(talk)
+        .is_some_and(|(world, talk)| world.is_solo_story(talk))
 }
 
 /// False if no other talk has a line as late as this talk's first. Then no answer has drawn on it, and the past need not be
@@ -134,13 +203,14 @@ async fn has_talked_elsewhere_since(
     store.has_chatted_since(of, first.at, talk.id).await
 }
 
+/// The answers that drew on what is taken back, and the lines that it consists of.
 async fn echoing_answers(
     parts: &MemoryParts,
     world: Option<Arc<World>>,
     of: &Acquaintance,
     taken_back: TakenBack,
     said_in: Option<&Talk>,
-) -> PortResult<Vec<EchoingAnswer>> {
+) -> PortResult<(Vec<EchoingAnswer>, Vec<TakenBackLine>)> {
     let store = &**parts.store();
     let members = said_in.iter().flat_map(|talk| &talk.members);
     let slugs = members.filter_map(|member| Some(&member.character.as_ref()?.slug));
@@ -172,7 +242,7 @@ async fn echoing_answers(
             given: &given,
             is_gone: &|line| forgetting.hides(line),
         };
-        search.answers()
+        (search.answers(), search.taken_back_lines())
     })
     .await
 }

@@ -19,10 +19,7 @@ pub(crate) fn written_index(
     related: &RelatedTalks,
 ) -> LineIndex {
     let mut index = LineIndex::default();
-    let Some(person) = search
-        .person
-        .filter(|_| search.remembers_other_talks && search.has_notes)
-    else {
+    let Some(person) = search.person.filter(|_| search.has_confidences()) else {
         return index;
     };
 
@@ -35,11 +32,9 @@ pub(crate) fn written_index(
         )
     });
 
-    // A correction may reveal what its line said, which other characters must not hear.
-    let is_known = |talk| search.is_alone && !related.contains(talk);
     let marks = forgetting
         .marks_of(person)
-        .filter(|mark| mark.talk.is_none_or(is_known));
+        .filter(|mark| mark.talk.is_none_or(|talk| !related.contains(talk)));
     let marks = marks.filter_map(|mark| Some((mark.key, mark.at, mark.text.as_deref()?)));
 
     let mut lines = Vec::new();

@@ -231,24 +231,27 @@ impl<'a> EchoSearch<'a> {
         })
     }
 
+    /// The lines that are taken back. Those of a talk or a person are looked up in the indexes.
+    pub fn taken_back_lines(&self) -> Vec<TakenBackLine> {
+        match self.taken_back {
+            TakenBack::Lines(lines)
+            | TakenBack::Persona {
+                sentences: lines, ..
+            } => lines.clone(),
+            TakenBack::Talk(_) | TakenBack::Person(_) => self
+                .lines()
+                .filter(|(talk, one)| {
+                    one.line.role == SpeakerRole::User && self.is_taken_back(*talk, one)
+                })
+                .map(|(_, one)| TakenBackLine::of(&one.line, ""))
+                .collect(),
+        }
+    }
+
     /// The lines that are deleted or lose a word, oldest first.
     fn sources(&self) -> Vec<EchoSource> {
-        let lines = if let TakenBack::Lines(lines)
-        | TakenBack::Persona {
-            sentences: lines, ..
-        } = self.taken_back
-        {
-            lines.clone()
-        } else {
-            let said = self.lines().filter(|(talk, one)| {
-                one.line.role == SpeakerRole::User && self.is_taken_back(*talk, one)
-            });
-            said.map(|(_, one)| TakenBackLine::of(&one.line, ""))
-                .collect()
-        };
-
         let mut sources = Vec::new();
-        for line in lines {
+        for line in self.taken_back_lines() {
             let lost = line.lost_terms();
             let is_deleted = line.replacement.is_empty();
             if !lost.is_empty() || is_deleted {

@@ -89,6 +89,11 @@ async fn check_recall_of_a_private_exchange(setting: Setting) {
         let company = json!({ "characters": ["tony-stark", "ines"] });
         let mut three = Seat::begin(&chat, &who, "rooms", company).await;
         let prompt = three.prompt_for(question).await;
+        assert!(
+            prompt.contains("Quillon.\" (not heard by Ines)"),
+            "{kind}: {prompt}"
+        );
+        let prompt = three.prompt_for("Ines, what is my parrot's name?").await;
         assert!(!prompt.contains("Quillon"), "{kind}: {prompt}");
 
         let mut shared = Seat::begin(&chat, &who, "rooms", json!({})).await;
@@ -111,19 +116,24 @@ async fn check_recall_of_a_private_exchange(setting: Setting) {
         .await;
         assert!(notebook().await.text.contains("Quillon"));
         assert!(second.prompt_for("Good.").await.contains(SUMMARY));
-        assert!(!three.prompt_for("Tony, fine.").await.contains(SUMMARY));
+        let prompt = three.prompt_for("Tony, fine.").await;
+        assert!(
+            prompt.contains("(Ines may not know it)") && prompt.contains(SUMMARY),
+            "{kind}: {prompt}"
+        );
+        assert!(!shared.prompt_for("Tony, hm.").await.contains(SUMMARY));
         assert!(!blank.prompt_for("Well.").await.contains(SUMMARY));
     }
 }
 
 #[tokio::test]
-async fn a_private_exchange_is_recalled_only_where_the_two_are_alone() {
+async fn a_private_exchange_is_recalled_only_where_no_other_person_listens() {
     check_recall_of_a_private_exchange(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test-all"]
-async fn a_private_exchange_is_recalled_only_where_the_two_are_alone_on_postgresql() {
+async fn a_private_exchange_is_recalled_only_where_no_other_person_listens_on_postgresql() {
     check_recall_of_a_private_exchange(Setting::Shared).await;
 }
 

@@ -130,7 +130,8 @@ async fn a_pending_line_is_answered_and_an_added_character_hears_neither_line_no
         let answer = ask(&mut socket, json!({ "content": content })).await;
         assert_eq!(answer["from"], who);
         let prompt = house.prompts_with(&content).pop().unwrap();
-        assert!(!prompt.contains("Zanzibar"), "{prompt}");
+        assert_eq!(prompt.contains("Zanzibar"), who == "Rachel", "{prompt}");
+        assert_eq!(prompt.contains("(not heard by Ross)"), who == "Rachel");
     }
 }
 

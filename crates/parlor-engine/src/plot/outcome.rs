@@ -59,7 +59,7 @@ impl PlotOutlook {
             )
         };
         if self.has_own_facts || self.known.iter().any(is_earned) {
-            Privacy::Whispered
+            Privacy::Confided
         } else {
             Privacy::Open
         }

@@ -1,11 +1,7 @@
 //! Which of the lines that a character has witnessed at this table may be in its prompt, given who will hear the answer.
 //!
-//! | the line | who missed it | |
-//! | --- | --- | --- |
-//! | [`Privacy::Open`] | anybody | yes, marked |
-//! | [`Privacy::Whispered`] | characters only | yes, marked as a secret |
-//! | [`Privacy::Whispered`] | a person | no |
-//! | [`Privacy::Confided`] | anybody | no |
+//! Only the people who listen limit that: a line is left out if it is [`Privacy::Confided`] and one of them missed it. Any other
+//! line that a listener missed is marked. The exception is a line about a danger, which is kept from other characters too.
 
 use parlor_model::SpeakerRole;
 use parlor_model::talks::talk::{Privacy, RoomTurn, SeatNumber, Talk, TalkLine, TalkMember};
@@ -34,29 +30,24 @@ impl Hearers<'_> {
     /// Returns how private a line is. An answer is as private as the most private line in its prompt, until the
     /// room's owner shares it.
     pub fn privacy(self, line: &TalkLine) -> Privacy {
-        if self.room.is_from_chat(line) || line.crisis_care().is_some() {
+        if line.whisper || self.room.is_from_chat(line) || line.crisis_care().is_some() {
             return Privacy::Confided;
         }
-        let own = if line.whisper {
-            Privacy::Whispered
-        } else {
-            Privacy::Open
-        };
+
         let is_answer =
             line.role == SpeakerRole::Ai && line.account.is_some() && line.passes_on.is_none();
         if is_answer && !self.room.has_shared(line) {
-            own.max(line.drawn_from)
+            line.drawn_from
         } else {
-            own
+            Privacy::Open
         }
     }
 
     pub fn may_hear(self, line: &TalkLine) -> bool {
-        match self.privacy(line) {
-            Privacy::Open => true,
-            Privacy::Whispered => !self.is_missed_by_a_person(line),
-            Privacy::Confided => self.who_missed(line).next().is_none(),
+        if line.crisis_care().is_some() {
+            return self.who_missed(line).next().is_none();
         }
+        self.privacy(line) == Privacy::Open || !self.is_missed_by_a_person(line)
     }
 
     /// True for a line that was said aloud, and is kept from these hearers only because the owner hasn't shared it.
@@ -79,7 +70,7 @@ impl Hearers<'_> {
             whispered_to: self
                 .room
                 .names_of(if line.whisper { &line.to } else { &[] }),
-            is_secret: !missed.is_empty() && self.privacy(line) > Privacy::Open,
+            is_secret: line.whisper && !missed.is_empty(),
             missed_by: self.room.names_of(&missed),
         })
     }

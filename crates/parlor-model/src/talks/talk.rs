@@ -93,8 +93,8 @@ pub struct TalkState {
     /// Who the people at these seats are here.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub personas: BTreeMap<SeatNumber, SeatPersona>,
-    /// The lines up to this order were said while the room was still a chat. They are left out of prompts while anybody
-    /// else is listening.
+    /// The lines up to this order were said while the room was still a chat. They are left out of prompts while another
+    /// person is listening.
     pub confided_through: u32,
     /// True if it began as a chat, or branched off from a room that did. See [`Talk::began_as_chat`].
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -268,9 +268,10 @@ pub struct RoomTurn {
 pub enum Privacy {
     /// Said aloud at this table.
     Open,
-    Whispered,
-    /// From another talk, a former chat, the notebook or a crisis. This is the default when nothing is known.
+    /// From a whisper, another talk, a former chat, a note or a crisis, and so kept from the people who missed it. This is the
+    /// default when nothing is known.
     #[default]
+    #[serde(alias = "whispered")]
     Confided,
 }
 

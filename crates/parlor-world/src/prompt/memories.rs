@@ -51,8 +51,12 @@ pub struct PromptMemories {
     pub history_start: usize,
     /// See [`parlor_model::LineChanges::history_from`].
     pub history_from: Option<HistoryMark>,
+    /// The person who asks, and whom the summary and the notebook are about. The answer may be addressed to somebody else.
+    pub person: Option<Name>,
     /// A model's summary of the person.
     pub summary: String,
+    /// The other characters who listen, and who may not know what the summary says.
+    pub other_characters: Vec<Name>,
     /// True if the person has played personas, so that the summary and the notebook may be about several people.
     pub has_personas: bool,
     pub story: PromptStory,

@@ -126,7 +126,7 @@ impl<'a> DatedLines<'a> {
             MemorySource::Notebook if layout.chat.memories.has_personas => {
                 format!("You were left the note \"{words}\"")
             }
-            MemorySource::Notebook => format!("{} noted \"{words}\"", layout.whom()),
+            MemorySource::Notebook => format!("{} noted \"{words}\"", layout.remembered_person()),
         };
         if let Some(deeds) = &line.deeds {
             row = format!(
@@ -384,15 +384,30 @@ impl ChatLayout<'_> {
         }
     }
 
+    fn remembered_person(&self) -> String {
+        match &self.chat.memories.person {
+            Some(name) => self.called(name),
+            None => self.whom(),
+        }
+    }
+
     /// The summary changes more often than the remembered lines, so it comes after them.
     fn summary(&self) -> String {
-        let summary = data::noted(&self.chat.memories.summary, &self.names);
-        match head(&summary, SUMMARY_TOKENS_MAX.min(self.memory_share() / 2)) {
-            "" => String::new(),
-            summary if self.chat.memories.has_personas => {
-                format!("\n\nWhat you remember of the people you have met:\n{summary}")
-            }
-            summary => format!("\n\nWhat you remember of {}:\n{summary}", self.whom()),
+        let memories = &self.chat.memories;
+        let summary = data::noted(&memories.summary, &self.names);
+        let summary = head(&summary, SUMMARY_TOKENS_MAX.min(self.memory_share() / 2));
+        if summary.is_empty() {
+            return String::new();
         }
+
+        let subject = match memories.has_personas {
+            true => "the people you have met".to_owned(),
+            false => self.remembered_person(),
+        };
+        let mark = match &memories.other_characters[..] {
+            [] => String::new(),
+            others => format!(" ({} may not know it)", marks::listed(others)),
+        };
+        format!("\n\nWhat you remember of {subject}{mark}:\n{summary}")
     }
 }

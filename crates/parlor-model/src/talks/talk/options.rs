@@ -1,6 +1,6 @@
 //! How a room follows its owner's choices.
 
-use super::{CHARACTER_SEAT, Privacy, SeatNumber, Talk, TalkLine, TalkMember};
+use super::{Privacy, SeatNumber, Talk, TalkLine, TalkMember};
 use crate::talks::talk_options::{TalkChange, TalkOptions};
 use uuid::Uuid;
 
@@ -27,21 +27,15 @@ impl Talk {
             return Some((note, Privacy::Open));
         }
 
-        // The note is meant for the characters, except that a chat's note is as private as the chat's lines.
-        let is_from_chat = state.confided_through > 0 && state.note_audience.is_empty();
         let may_hear = |member: &TalkMember| {
-            let is_meant = match member.account {
-                Some(account) => account == self.owner,
-                None => !is_from_chat || member.seat == CHARACTER_SEAT,
-            };
-            is_meant
+            member.account.is_none_or(|account| account == self.owner)
                 || state.note_audience.contains(&member.seat)
                 || state.story_told_to.contains(&member.seat)
         };
         let all_may_hear = listeners
             .iter()
             .all(|seat| self.member(*seat).is_some_and(may_hear));
-        all_may_hear.then_some((note, Privacy::Whispered))
+        all_may_hear.then_some((note, Privacy::Confided))
     }
 
     /// True if this person knows the greeting. That of a room which began as a chat belongs to its story.

@@ -1,7 +1,7 @@
 //! Who learns a persona. Its name is its person's name at the table. Its description is like a line that they say
 //! aloud before each answer that they hear.
 
-use super::{CHARACTER_SEAT, Privacy, SeatNumber, SeatPersona, Talk};
+use super::{Privacy, SeatNumber, SeatPersona, Talk};
 use crate::talks::earlier_personas::EarlierPersona;
 use crate::text::likeness::look_alike;
 use crate::text::name::Name;
@@ -76,9 +76,11 @@ impl Talk {
         let state = &self.state;
         let describe = |(&seat, persona): (&SeatNumber, &SeatPersona)| {
             let knows_chat = |listener: &SeatNumber| {
-                [seat, CHARACTER_SEAT].contains(listener) || state.story_told_to.contains(listener)
+                *listener == seat
+                    || state.story_told_to.contains(listener)
+                    || self.member(*listener).is_some_and(|one| !one.is_person())
             };
-            let privacy = match persona.is_from_chat {
+            let privacy = match persona.is_from_chat && !state.options.shares_story {
                 false => Privacy::Open,
                 true if listeners.iter().all(knows_chat) => Privacy::Confided,
                 true => return None,

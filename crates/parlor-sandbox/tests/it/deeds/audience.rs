@@ -19,6 +19,7 @@ struct Table<'a> {
     house: &'a TalkHouse,
     id: ConversationId,
     seats: Vec<Seat<'a>>,
+    characters: Vec<&'static str>,
     branches: Vec<ConversationId>,
     aloud: BTreeSet<String>,
     /// The markers that were taken back, each with the number of lines that the room had then.
@@ -68,6 +69,7 @@ impl<'a> Table<'a> {
             house,
             id,
             seats: vec![seat],
+            characters: vec!["Tony Stark"],
             branches: Vec::new(),
             aloud: BTreeSet::new(),
             deleted: Vec::new(),
@@ -86,6 +88,12 @@ impl<'a> Table<'a> {
             self.house.rooms.accept(&bob(), &code).await.unwrap();
             self.seats.push(self.house.sit(bob(), self.id).await);
         }
+    }
+
+    async fn bring_ines(&mut self) {
+        let (ines, name) = character("Ines Okafor");
+        self.order(0, RoomCommand::Bring(ines, name)).await;
+        self.characters = vec!["Tony Stark", "Ines Okafor"];
     }
 
     async fn order(&self, who: usize, command: RoomCommand) {
@@ -108,17 +116,18 @@ impl<'a> Table<'a> {
         });
         let deed = roll.below(19);
         let line = roll.pick(&own);
+        let to = *roll.pick(&self.characters).unwrap();
         println!("{number}: deed {deed} of {}", seat.who.username);
         match (deed, line) {
             (0..=3, _) => {
                 let is_still_chat = self.is_still_chat().await;
                 let marker = format!("zq{number}{}", if is_still_chat { "ann" } else { "all" });
-                seat.send(&marker, false).await;
+                seat.send_to(to, &marker, false).await;
                 self.aloud.extend((!is_still_chat).then_some(marker));
             }
             (4 | 5, _) => {
                 _ = seat
-                    .send(&format!("zq{number}{}", seat.who.username), true)
+                    .send_to(to, &format!("zq{number}{}", seat.who.username), true)
                     .await
             }
             (6..=8, _) => {
@@ -153,10 +162,7 @@ impl<'a> Table<'a> {
                 let note = with_note(&format!("It rains zqnote{number}all."));
                 self.order(0, RoomCommand::Change(note)).await;
             }
-            (14, _) if number > 20 => {
-                let (ines, name) = character("Ines Okafor");
-                self.order(0, RoomCommand::Bring(ines, name)).await;
-            }
+            (14, _) if number > 20 => self.bring_ines().await,
             (16 | 17, _) => self.narrate(number).await,
             (18, _) => self.withdraw_narration().await,
             _ => self.invite().await,
@@ -275,10 +281,18 @@ impl<'a> Table<'a> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_marker_reaches_the_wrong_person_or_survives_its_deletion() {
     let mut exported = String::new();
-    for round in 0..6 {
+    for round in 0..7 {
         let house = TalkHouse::open_in(Place::with_action(), true).await;
         let mut roll = dice(round);
         let mut table = Table::of_chat(&house, round % 2 == 0).await;
+        if round >= 4 {
+            // Tony tells Ines what Ann has confided to him, and she repeats it, before Bob can come.
+            table.bring_ines().await;
+            for to in table.characters.clone() {
+                table.seats[0].send_to(to, "Well?", false).await;
+                table.settle().await;
+            }
+        }
         for number in 0..50 {
             house.let_answers_get(
                 *roll
@@ -292,8 +306,10 @@ async fn no_marker_reaches_the_wrong_person_or_survives_its_deletion() {
             }
         }
         table.invite().await;
-        table.seats[1].send("What did I miss?", false).await;
-        table.settle().await;
+        for to in table.characters.clone().into_iter().rev() {
+            table.seats[1].send_to(to, "What did I miss?", false).await;
+            table.settle().await;
+        }
         let lines = house.lines(table.id).await;
         let answer = lines.iter().rfind(|line| line.seat == 1).unwrap();
         assert!(

@@ -1,6 +1,7 @@
 //! People's commands in chats and rooms, including those sent in the middle of an answer.
 
 mod audience;
+mod company;
 mod memory;
 mod parrot;
 mod taking_back;
@@ -179,9 +180,13 @@ impl Seat<'_> {
     }
 
     async fn send(&self, text: &str, whisper: bool) -> MessageId {
+        self.send_to("1", text, whisper).await
+    }
+
+    async fn send_to(&self, to: &str, text: &str, whisper: bool) -> MessageId {
         let id = MessageId(fresh());
         let line = SentRoomLine {
-            to: vec!["1".to_owned()],
+            to: vec![to.to_owned()],
             whisper,
             ..SentRoomLine::aloud(id, text)
         };

@@ -90,7 +90,7 @@ impl PromptSight<'_> {
         only_if(are_own, "This includes somebody else's persona.")
     }
 
-    /// A line of another talk is recalled only if every listener heard it. One of this talk has a mark otherwise.
+    /// A line of another talk is recalled only if every person who listens heard it. One of this talk has a mark otherwise.
     fn memories(&self) -> Permission {
         let own_name = self.room.name_of(self.seat);
         let mut marks = self
