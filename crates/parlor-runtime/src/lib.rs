@@ -8,6 +8,7 @@ pub mod posted_facts;
 mod process;
 pub mod quarrel_cache;
 pub mod retry;
+pub mod witnessed;
 mod world;
 
 pub use process::ProcessRuntime;

@@ -13,6 +13,7 @@ use parlor_ports::PortError;
 use parlor_ports::store::{MessageCursor, SceneRequest, Store};
 use parlor_runtime::posted_facts::PostedFacts;
 use parlor_runtime::quarrel_cache::QuarrelCache;
+use parlor_runtime::witnessed;
 use parlor_world::{Character, Prompt};
 use std::sync::Arc;
 
@@ -92,11 +93,10 @@ pub async fn rehearse(
 
     let mut prompt = prompt(engine, &scene)?;
     let world = engine.world();
-    let witnessed = store
-        .witnessed(&world.name, &scene.me.name, WITNESSED_LINES_MAX)
-        .await?;
-    let witnessed = Vec::from_iter(witnessed.into_iter().map(Arc::new));
-    let background = background_of(world, &scene, &scene.conversation, &prompt, &witnessed);
+    let mut lines =
+        witnessed::lines(store, world, &scene.me, Some(id), WITNESSED_LINES_MAX).await?;
+    lines.retain(|line| line.created_at <= scene.envelope.time);
+    let background = background_of(world, &scene, &prompt, &lines);
     prompt.background = Some(Box::new(background));
 
     let posted = PostedFacts::default().of(engine.world(), store).await;

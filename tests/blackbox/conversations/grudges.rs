@@ -164,7 +164,7 @@ async fn a_grudge_lasts_until_an_apology(setting: Setting) {
     assert!(prompts.iter().all(|prompt| prompt.contains(INSULT)));
     let prompts = couch.prompts(&provider, "rachel", "joey").await;
     assert!(prompts[0].contains("not on good terms with Ross"));
-    assert!(!prompts.concat().contains("turquoise"));
+    assert!(prompts[0].contains(INSULT) && !prompts[1].contains("turquoise"));
 
     couch.talk(ross_says("I'm sorry, Rachel.")).await;
     within(SOON, "the two have made up", || async {

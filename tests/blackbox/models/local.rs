@@ -135,7 +135,15 @@ async fn small_talk_only_adds_the_answer_and_the_line_to_the_prompt() {
                 expected.push(call.system.clone());
             }
             expected.push((*line).to_owned());
-            assert_eq!(turns(call), expected);
+            let mut sent = turns(call);
+            // Only a question brings what has happened meanwhile, and it comes after all that the model has read before.
+            if world == "friends" && line.ends_with('?') {
+                let last = sent.pop().unwrap();
+                let (words, note) = last.split_once("[Note:").unwrap();
+                assert!(note.contains("You talked with Rachel"), "{note}");
+                sent.push(words.trim_end().to_owned());
+            }
+            assert_eq!(sent, expected);
             expected.push(text(&said["answer"]["content"]));
         }
         assert!(!local.provider.requests().iter().any(is_summary));

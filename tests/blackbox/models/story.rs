@@ -46,37 +46,97 @@ pub(super) async fn copy_of(bundled: &str, dir: &Path) -> &'static str {
 }
 
 #[tokio::test]
-async fn a_speaker_gets_the_end_of_the_pairs_last_conversation_and_nobody_else_does() {
+async fn an_errand_passes_through_three_friends_and_reaches_nobody_else() {
+    const ERRAND: &str = "The audition has moved to Friday.";
     let provider = FakeProvider::start().await;
-    provider.reply_counting("That is remark {} of mine.");
-    let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
-    voiced(&scratch);
-    let server = scratch.up(&["--pace", "0", &llm_flag(&provider)]).await;
+    let count = AtomicUsize::new(0);
+    // Whoever knows of it opens their next conversation with it.
+    provider.reply_with(move |request| {
+        let prompt = sent(request);
+        match prompt.contains("(You begin") && prompt.contains(ERRAND) {
+            true => ERRAND.to_owned(),
+            false => format!(
+                "That is remark {} of mine, and it is about as long as the lines of a real model are.",
+                count.fetch_add(1, Ordering::Relaxed)
+            ),
+        }
+    });
+    let dir = tempfile::tempdir().unwrap();
+    let file = copy_of("friends", dir.path()).await;
+    let world = std::fs::read_to_string(dir.path().join(file)).unwrap();
+    let world = world
+        .replace("probability = 0.10", "probability = 0")
+        .replace("probability = 0.25", "probability = 0");
+    std::fs::write(dir.path().join(file), world).unwrap();
+    let server = up(dir.path(), file, &provider, &["--no-start", "--pace=0"]).await;
     let api = server.api().await;
-    let talk = async |from, to| {
-        let id = api
-            .start(&scratch.world.name, &json!({ "from": from, "to": to }))
-            .await;
+    let talk = async |request| {
+        let id = api.start("copy", &request).await;
         api.closed(&id).await;
         api.lines(&id).await
     };
 
-    let first = talk("ross", "rachel").await;
-    talk("joey", "ross").await;
-    talk("rachel", "ross").await;
+    talk(json!({ "from": "ross", "to": "rachel", "message": ERRAND })).await;
+    talk(json!({ "from": "chandler", "to": "joey" })).await;
+    for outsider in ["Chandler", "Joey"] {
+        assert!(!prompts_of(&provider, outsider).concat().contains(ERRAND));
+    }
 
-    let last_words = first[9]["text"].as_str().unwrap();
-    let has_them = |prompt: &&String| {
-        prompt.contains("How your last conversation with Ross") && prompt.contains(last_words)
-    };
-    assert_eq!(
-        prompts_of(&provider, "Rachel")
-            .iter()
-            .filter(has_them)
-            .count(),
-        5
-    );
-    assert!(!prompts_of(&provider, "Joey").concat().contains(last_words));
+    for (from, to) in [("rachel", "joey"), ("joey", "chandler")] {
+        let lines = talk(json!({ "from": from, "to": to })).await;
+        assert_eq!(lines[0]["text"], ERRAND, "{from}");
+    }
+}
+
+#[tokio::test]
+async fn a_drawn_topic_is_a_suggestion_and_a_given_one_is_not() {
+    let provider = FakeProvider::start().await;
+    provider.reply_counting("That is remark {} of mine.");
+    let dir = tempfile::tempdir().unwrap();
+    let server = up(
+        dir.path(),
+        "friends",
+        &provider,
+        &["--no-start", "--pace=0"],
+    )
+    .await;
+    let api = server.api().await;
+
+    for (topic, wanted) in [
+        (Value::Null, "If nothing is pending, you might talk about: "),
+        (json!("the lamp"), "What it is about: the lamp"),
+    ] {
+        let before = provider.requests().len();
+        let request = json!({ "from": "ross", "to": "rachel", "topic": topic });
+        api.start("friends", &request).await;
+        api.quiet("friends").await;
+        assert!(sent(&provider.requests()[before]).contains(wanted));
+    }
+}
+
+#[tokio::test]
+async fn the_suspects_of_a_mystery_bring_no_line_from_another_conversation() {
+    let provider = FakeProvider::start().await;
+    provider.reply_counting("That is remark {} of mine.");
+    let dir = tempfile::tempdir().unwrap();
+    let file = copy_of("mystery", dir.path()).await;
+    let world = std::fs::read_to_string(dir.path().join(file)).unwrap();
+    let open = world.replace("access = \"session\"", "access = \"open\"");
+    std::fs::write(dir.path().join(file), open).unwrap();
+    let server = up(dir.path(), file, &provider, &["--no-start", "--pace=0"]).await;
+    let api = server.api().await;
+    let cast = api.get("/api/worlds/copy/characters").await.expect(200);
+    let [first, second, third] = [0, 1, 2].map(|n| cast["items"][n]["slug"].clone());
+
+    let told = json!({ "from": first, "to": second, "message": SPILL });
+    api.closed(&api.start("copy", &told).await).await;
+    api.quiet("copy").await;
+    let before = provider.requests().len();
+    let next = json!({ "from": second, "to": third });
+    api.closed(&api.start("copy", &next).await).await;
+
+    let prompts = String::from_iter(provider.requests()[before..].iter().map(sent));
+    assert!(!prompts.is_empty() && !prompts.contains(SPILL));
 }
 
 #[tokio::test]
@@ -94,12 +154,13 @@ async fn a_gossip_keeps_the_news_for_the_whole_thread() {
     assert_eq!(api.closed(&id).await["topic"], Value::Null);
     api.quiet(&scratch.world.name).await;
 
-    let reminder = "You began it to pass on the last of these lines, which Ross said to you.";
-    let reminded = prompts_of(&provider, "Rachel");
-    let reminded = Vec::from_iter(reminded.iter().filter(|prompt| prompt.contains(reminder)));
+    let in_threads: Vec<_> = prompts_of(&provider, "Rachel")
+        .into_iter()
+        .filter(|prompt| !prompt.contains("You talk to Ross"))
+        .collect();
     assert!(
-        matches!(&reminded[..], [only] if only.contains(SPILL)),
-        "{reminded:#?}"
+        in_threads.len() > 1 && in_threads.iter().all(|prompt| prompt.contains(SPILL)),
+        "{in_threads:#?}"
     );
     for confidant in ["Joey", "Chandler"] {
         let gossip = prompts_of(&provider, confidant)
@@ -145,7 +206,7 @@ async fn a_friends_prompt_has_five_real_lines_and_their_life_within_its_size() {
     let real_lines =
         |turns: &&str| turns.matches("Remark").count() - turns.matches("(aside)").count();
     assert!(
-        !turns.is_empty() && turns.iter().map(real_lines).all(|lines| lines == 5),
+        !turns.is_empty() && turns.iter().map(real_lines).all(|lines| lines >= 5),
         "{turns:#?}"
     );
 
@@ -208,7 +269,7 @@ async fn what_comes_of_a_scene_reaches_the_next_place_and_the_owl_post() {
 }
 
 #[tokio::test]
-async fn a_chat_prompt_includes_only_the_characters_own_latest_conversation() {
+async fn a_chat_prompt_includes_only_the_conversations_that_the_character_has_witnessed() {
     let provider = FakeProvider::start().await;
     provider.reply_counting("That is remark {} of mine.");
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
@@ -229,6 +290,53 @@ async fn a_chat_prompt_includes_only_the_characters_own_latest_conversation() {
         let prompts = String::from_iter(provider.requests()[before..].iter().map(sent));
         assert!(prompts.contains("What was all that about?"));
         assert_eq!(prompts.contains(SPILL), knows, "{prompts}");
+    }
+}
+
+#[tokio::test]
+async fn a_traveller_can_tell_a_visitor_the_scenes_that_it_has_seen_and_where_it_is() {
+    const VILLAGE: &str = r#"
+        world = { name = "village" }
+        routing = { inbox = "place" }
+        mechanics.travel = { max_moves = 2, groups = 1, mind = "teller" }
+        mechanics.rooms = {}
+        dialects.teller = { kind = "llm", fallback = "mumble" }
+        dialects.mumble = { kind = "gibberish" }
+        places = [{ name = "Mill" }, { name = "Harbour" }, { name = "Inn" }]
+        characters = [
+            { name = "Ada", place = "mill", dialect = "teller" },
+            { name = "Bo", place = "mill", dialect = "teller" },
+        ]
+    "#;
+    const DRAGON: &str = "Ada hatches a dragon.";
+    const BOAT: &str = "Ada sinks a boat.";
+    let provider = FakeProvider::start().await;
+    let count = AtomicUsize::new(0);
+    provider.reply_with(move |_| {
+        let (to, scene) = match count.fetch_add(1, Ordering::Relaxed) {
+            0 => ("Harbour", DRAGON),
+            1 => ("Inn", BOAT),
+            _ => return "Well.".to_owned(),
+        };
+        json!({ "go": ["Ada"], "to": to, "scene": scene, "consequence": "Off she goes." })
+            .to_string()
+    });
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("village.toml"), VILLAGE).unwrap();
+    let server = up(dir.path(), "village.toml", &provider, &["--pace=10ms"]).await;
+    server.log_with(BOAT).await;
+
+    let api = server.api().await;
+    let ann = Guest::up(&api, "Ann").await;
+    for (character, place, has_seen_boat) in [("ada", "Inn", true), ("bo", "Mill", false)] {
+        let before = provider.requests().len();
+        let chat = OwnTalk::begin(&api, &ann, "session", character, json!({})).await;
+        chat.say("What just happened?").await;
+
+        let prompts = String::from_iter(provider.requests()[before..].iter().map(sent));
+        assert!(prompts.contains(DRAGON), "{prompts}");
+        assert_eq!(prompts.contains(BOAT), has_seen_boat, "{prompts}");
+        assert!(prompts.contains(&format!("You are at {place} now.")));
     }
 }
 

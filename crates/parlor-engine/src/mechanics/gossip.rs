@@ -11,8 +11,8 @@ use crate::scene::Scene;
 use crate::settings::MechanicSettings;
 use crate::treatment;
 use parlor_model::{
-    Conversation, ConversationId, ConversationKind, ConversationStatus, Dice, EventBody, EventId,
-    Message, MessageKind, Name,
+    Conversation, ConversationId, ConversationKind, ConversationStatus, Dice, EventBody, Message,
+    MessageKind, Name,
 };
 use parlor_world::{Prompt, Purpose, Quote, World};
 use schemars::JsonSchema;
@@ -97,15 +97,11 @@ impl Mechanic for Gossip {
     }
 }
 
-/// The id of the side thread that begins when a character hears a line of `parent` through this event.
-pub(crate) fn thread_id(heard: EventId, parent: ConversationId) -> ConversationId {
-    ConversationId::derive(heard.0, "gossip").scripted_if(parent.is_scripted())
-}
-
 fn side_thread(world: &World, scene: &Scene, heard: &Message, to: &str, dice: Dice) -> PlannedLine {
     let parent = &scene.conversation;
     let conversation = Conversation {
-        id: thread_id(scene.envelope.id, parent.id),
+        id: ConversationId::derive(scene.envelope.id.0, "gossip")
+            .scripted_if(parent.id.is_scripted()),
         world: parent.world.clone(),
         kind: ConversationKind::Side,
         parent_id: Some(parent.id),

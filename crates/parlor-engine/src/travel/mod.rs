@@ -22,7 +22,7 @@ mod written;
 
 pub use begin::{at_home, begin};
 pub use incident::{incident_of, prompt_of};
-pub use past::{has_watched, past};
+pub use past::{has_watched, past, scene_experience};
 pub use question::{TravelChoice, TravelQuestion, question_of};
 pub use relief::relief;
 

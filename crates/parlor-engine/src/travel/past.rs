@@ -2,6 +2,7 @@
 
 use super::incident::list;
 use parlor_model::{Move, Name, Slug};
+use parlor_world::prompt::{ExperienceKind, PromptExperience};
 use std::fmt::Write;
 
 /// Maximum scenes from elsewhere, per scene in the place's own window.
@@ -54,6 +55,32 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
         let _ = writeln!(text, "* {who} at {place}: {}", told(made));
     }
     text
+}
+
+/// The scene of a move as the character called `me` has witnessed it. `None` if the move has none.
+pub fn scene_experience(made: &Move, me: &Name) -> Option<PromptExperience> {
+    let from = made
+        .from
+        .as_ref()
+        .filter(|_| !made.incident.text.is_empty())?;
+    let who_left = made.characters.iter().map(|who| who.name.as_str().into());
+    Some(PromptExperience {
+        occasion: made.id.0,
+        others: who_left
+            .chain(made.incident.took_part.iter().cloned())
+            .filter(|name| name != me)
+            .collect(),
+        kind: ExperienceKind::Scene {
+            place: from.name.clone(),
+        },
+        text: format!(
+            "{} Then {} left for {}.",
+            told(made),
+            travellers(made),
+            made.to.name
+        ),
+        at: made.sent_at,
+    })
 }
 
 fn told(made: &Move) -> String {

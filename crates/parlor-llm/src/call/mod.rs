@@ -203,6 +203,7 @@ impl<'a> Call<'a> {
         let mut limits = self.limits;
         let habits = self.model.habits();
         limits.caches_one_prompt = habits.caches_one_prompt;
+        limits.is_local = habits.is_local;
         if let Some(tokens) = self.sampling.reply_tokens_max {
             limits.reply_tokens_max = tokens;
         }

@@ -2,8 +2,8 @@
 //!
 //! The system text says who speaks, where, and by which rules; the turns are the conversation as the speaker
 //! remembers it. A card's lore gets about a quarter of the budget. If the total is too long, the card's example
-//! dialogues are dropped first, then the oldest recalled lines, then the background, and then the oldest lines of the
-//! conversation. The line to answer and the start of the persona are always kept. The speaker's life gets what is left.
+//! dialogues are dropped first, then the oldest recalled lines, and then the oldest lines of the conversation. The line to
+//! answer and the start of the persona are always kept. The speaker's life, and what it has witnessed, get what is left.
 //!
 //! This applies between characters. Prompts for talking to a person have a different layout (`chat`).
 //!
@@ -28,6 +28,7 @@ mod summary;
 pub(super) mod summary_frame;
 mod system;
 mod tags;
+mod witnessed;
 mod words;
 
 pub(super) use summary::{SUMMARY_TOKENS_MAX, SUMMARY_TOKENS_USUAL, summary_request, summary_rows};
@@ -41,6 +42,7 @@ use parlor_model::MessageKind;
 use parlor_world::{Llm, Prompt, PromptLine, Purpose, Recollection};
 use serde::Serialize;
 use system::SystemText;
+use witnessed::WitnessedFormat;
 
 /// Tokens that providers add around each turn and around the system text.
 const TURN_TOKENS: usize = 4;
@@ -53,11 +55,18 @@ const PERSONA_TOKENS_MIN: usize = 64;
 /// The line to answer is never cut below this many tokens.
 const HEARD_TOKENS_MIN: usize = 128;
 
-/// The speaker's life fills a prompt up to this size, because a world pays for it with every line.
-const FILLED_TOKENS_MAX: usize = 1_400;
-/// Token limit for the lines of the background together. The latest are kept.
-const LAST_CONVERSATION_TOKENS_MAX: usize = 350;
-const NEWS_TOKENS_MAX: usize = 300;
+/// The speaker's life and what it has witnessed fill a prompt up to this size, because a world pays for it with every line.
+const FILLED_TOKENS_MAX: usize = 2_500;
+/// A local model is slow to read, so its prompts are filled only up to this size. The life alone never fills one further.
+const LOCAL_FILLED_TOKENS_MAX: usize = 1_400;
+/// Beside a long persona, a prompt is still filled until its lines have this many tokens.
+const FILLED_LINE_TOKENS_MIN: usize = 600;
+/// What was witnessed takes at most 1/n of the context.
+const WITNESSED_SHARE: usize = 3;
+/// It leaves 1/n of the free tokens to the speaker's life, if that needs them.
+const LIFE_SHARE: usize = 3;
+
+const WITNESSED_TITLE: &str = "What you have witnessed lately, oldest first. Whoever wasn't there knows it only if somebody tells them:";
 
 /// How long a request and its reply may be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -71,6 +80,8 @@ pub struct PromptLimits {
     pub has_modest_memory: bool,
     /// See [`crate::model::ModelHabits::caches_one_prompt`].
     pub caches_one_prompt: bool,
+    /// See [`crate::model::ModelHabits::is_local`].
+    pub is_local: bool,
 }
 
 impl From<&Llm> for PromptLimits {
@@ -81,6 +92,7 @@ impl From<&Llm> for PromptLimits {
             line_chars_max: llm.line_chars_max,
             has_modest_memory: false,
             caches_one_prompt: false,
+            is_local: false,
         }
     }
 }
@@ -138,10 +150,11 @@ struct PromptDraft<'a> {
     deep: Vec<(usize, Lore)>,
     /// Best first, as in the prompt.
     recalled: Vec<&'a Recollection>,
-    /// Oldest first, as are the two below.
+    /// Oldest first.
     memory: Vec<&'a PromptLine>,
-    last_conversation: &'a [Recollection],
-    news: &'a [PromptLine],
+    /// The lines before those that have not been added to them, newest first.
+    earlier: &'a [PromptLine],
+    witnessed: String,
     life: String,
     /// The line to answer, when it had to be cut.
     heard: Option<String>,
@@ -153,9 +166,14 @@ impl<'a> PromptDraft<'a> {
         let names = SpeakerNames::of(prompt);
         let (lore, report) = fitting(prompt, limits);
         let background = prompt.background.as_deref();
-        let displaced = background.iter().flat_map(|known| &known.displaced);
-        let last_conversation = background.map_or(&[][..], |known| &known.last_conversation);
-        let news = background.map_or(&[][..], |known| &known.news);
+        let earlier = background.map_or(&[][..], |known| &known.earlier);
+        // Asides count among the lines that a speaker remembers, but a model doesn't lose a real line for them.
+        let asides = prompt
+            .memory
+            .iter()
+            .filter(|line| line.kind == MessageKind::Aside)
+            .count();
+        let (displaced, earlier) = earlier.split_at(asides.min(earlier.len()));
 
         Self {
             prompt,
@@ -164,13 +182,9 @@ impl<'a> PromptDraft<'a> {
             deep: lore.into_iter().filter_map(deep).collect(),
             names,
             recalled: prompt.recalled.iter().collect(),
-            memory: displaced.chain(&prompt.memory).collect(),
-            last_conversation: latest_within(
-                last_conversation,
-                LAST_CONVERSATION_TOKENS_MAX,
-                |one| cost(&one.line),
-            ),
-            news: latest_within(news, NEWS_TOKENS_MAX, cost),
+            memory: displaced.iter().rev().chain(&prompt.memory).collect(),
+            earlier,
+            witnessed: String::new(),
             life: String::new(),
             heard: None,
             report,
@@ -184,19 +198,50 @@ impl<'a> PromptDraft<'a> {
         let memory: usize = self.memory.iter().map(|line| cost(line)).sum();
         let examples = self.texts.examples.iter();
         let examples: usize = examples.map(|text| example_cost(text)).sum();
-        let total = self.base() + examples + recalled + self.background_cost() + memory;
-        self.life = life::text(
-            self.prompt,
-            max.min(FILLED_TOKENS_MAX).saturating_sub(total),
-        );
+        let fixed = self.base() + examples + recalled;
+        let total = fixed + memory;
+        self.fill(fixed, total);
 
         let mut over = total.saturating_sub(max);
         over = self.drop_examples(over);
         over = self.drop_recalled(over);
-        over = self.drop_background(over);
         over = self.drop_memory(over);
         over = self.cut_persona(over);
         self.cut_heard(over);
+    }
+
+    /// Adds what the speaker has witnessed, and its life, to a prompt that has `total` tokens so far, of which
+    /// `fixed` are not for the conversation's lines.
+    fn fill(&mut self, fixed: usize, total: usize) {
+        let max = self.limits.context_tokens_max as usize;
+        let filled = filled_tokens_max(self.limits).max(fixed + FILLED_LINE_TOKENS_MIN);
+        let free = filled.min(max).saturating_sub(total);
+        let life_max = max.min(LOCAL_FILLED_TOKENS_MAX).saturating_sub(total);
+        let for_life = estimate(&life::text(self.prompt, life_max)).min(free / LIFE_SHARE);
+        let room = (free - for_life).min(max / WITNESSED_SHARE);
+
+        // The present conversation leaves half of the room to the others, where what it began with may have been said.
+        let background = self.prompt.background.as_deref();
+        let witnessed = background.map_or(&[][..], |known| &known.witnessed);
+        let earlier_max = if witnessed.is_empty() { room } else { room / 2 };
+        let mut used = 0;
+        for line in self.earlier {
+            if used + cost(line) > earlier_max {
+                break;
+            }
+            used += cost(line);
+            self.memory.insert(0, line);
+        }
+
+        let format = WitnessedFormat {
+            prompt: self.prompt,
+            names: &self.names,
+            title: WITNESSED_TITLE,
+            now: self.prompt.at,
+        };
+        self.witnessed = format.fit(witnessed, room - used).text;
+        used += estimate(&self.witnessed);
+        self.life = life::text(self.prompt, life_max.min(free.saturating_sub(used)));
     }
 
     /// The tokens of everything except spoken lines.
@@ -205,32 +250,11 @@ impl<'a> PromptDraft<'a> {
             examples: &[],
             recalled: &[],
             lead_up: &[],
-            last_conversation: &[],
-            news: &[],
             ..self.parts()
         };
         let deep = self.deep.iter();
         let deep = deep.map(|(_, lore)| TURN_TOKENS + LABEL_TOKENS + estimate(&lore.text));
         NOTES_TOKENS + TURN_TOKENS + estimate(&bare.text()) + deep.sum::<usize>()
-    }
-
-    fn background_cost(&self) -> usize {
-        let last = self.last_conversation.iter().map(|one| &one.line);
-        let parts: [usize; 2] = [last.map(cost).sum(), self.news.iter().map(cost).sum()];
-        parts
-            .into_iter()
-            .filter(|tokens| *tokens > 0)
-            .map(|tokens| NOTES_TOKENS + tokens)
-            .sum()
-    }
-
-    fn drop_background(&mut self, over: usize) -> usize {
-        if over == 0 {
-            return 0;
-        }
-        let freed = self.background_cost();
-        (self.last_conversation, self.news) = (&[], &[]);
-        over.saturating_sub(freed)
     }
 
     fn drop_examples(&mut self, mut over: usize) -> usize {
@@ -307,8 +331,7 @@ impl<'a> PromptDraft<'a> {
             examples: &self.texts.examples,
             recalled: &self.recalled,
             lead_up,
-            last_conversation: self.last_conversation,
-            news: self.news,
+            witnessed: &self.witnessed,
             life: &self.life,
             line_chars_max: self.limits.line_chars_max,
         }
@@ -483,14 +506,11 @@ fn labelled(line: &PromptLine, words: &str) -> String {
     }
 }
 
-/// The last of the lines, and as many before it as fit into `tokens_max` with it.
-fn latest_within<T>(lines: &[T], tokens_max: usize, cost: impl Fn(&T) -> usize) -> &[T] {
-    let mut tokens = 0;
-    let fitting = lines.iter().rev().take_while(|line| {
-        tokens += cost(line);
-        tokens <= tokens_max
-    });
-    &lines[lines.len().saturating_sub(fitting.count().max(1))..]
+fn filled_tokens_max(limits: &PromptLimits) -> usize {
+    match limits.is_local {
+        true => LOCAL_FILLED_TOKENS_MAX,
+        false => FILLED_TOKENS_MAX,
+    }
 }
 
 /// An upper bound on the tokens that a line adds to a prompt.

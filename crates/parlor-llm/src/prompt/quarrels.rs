@@ -45,8 +45,8 @@ fn is_with_addressee(grudge: &Grudge, prompt: &Prompt) -> bool {
     prompt.chat.is_none() && prompt.to.iter().any(|name| grudge.involves(name))
 }
 
-/// Among characters, the cause is quoted only to the other party. Passing it on to a third is the business of gossip,
-/// which records where a line came from.
+/// Among characters, the cause is quoted only to the other party. A third may hear of it for as long as it is among the
+/// speaker's latest lines.
 fn describe(
     grudge: &Grudge,
     prompt: &Prompt,
@@ -58,13 +58,7 @@ fn describe(
     let holder = data::name(&grudge.holder);
     if prompt.chat.is_none() && !is_with_addressee(grudge, prompt) {
         let other = if is_own { offender } else { holder };
-        if prompt
-            .source_of_gossip()
-            .is_some_and(|source| grudge.involves(source))
-        {
-            return format!("You are not on good terms with {other}.");
-        }
-        return format!("You are not on good terms with {other}, and keep the reason to yourself.");
+        return format!("You are not on good terms with {other}.");
     }
 
     let said_at = grudge.cause.created_at;

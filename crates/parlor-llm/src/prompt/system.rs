@@ -30,9 +30,8 @@ pub(super) struct SystemText<'a> {
     pub(super) recalled: &'a [&'a Recollection],
     /// Lines of another conversation that led to this one, oldest first.
     pub(super) lead_up: &'a [&'a PromptLine],
-    /// See [`parlor_world::prompt::PromptBackground`].
-    pub(super) last_conversation: &'a [Recollection],
-    pub(super) news: &'a [PromptLine],
+    /// What the speaker has witnessed in other conversations, as far as it fits.
+    pub(super) witnessed: &'a str,
     /// What the speaker's scripted answers say about its life, as far as it fits.
     pub(super) life: &'a str,
     pub(super) line_chars_max: u32,
@@ -47,7 +46,11 @@ impl SystemText<'_> {
         let parts = [
             description,
             self.scene(),
-            [self.last_conversation(), self.memories()].concat(),
+            self.witnessed
+                .lines()
+                .map(str::to_owned)
+                .chain(self.memories())
+                .collect(),
             headed(heading, Vec::from_iter(examples)),
             self.texts.author.clone(),
             self.rules(),
@@ -81,9 +84,7 @@ impl SystemText<'_> {
             lines.push(format!("Place: {}", fact(place)));
         }
         lines.extend(self.company());
-        if let Some(topic) = &prompt.topic {
-            lines.push(format!("What it is about: {}", fact(topic)));
-        }
+        lines.extend(self.topic());
         lines.extend(self.texts.scenario.iter().cloned());
         lines.extend(facts::rows(
             prompt,
@@ -95,7 +96,6 @@ impl SystemText<'_> {
         if let Purpose::Gossip(quote) = &prompt.purpose {
             lines.extend(self.gossip(quote));
         }
-        lines.extend(self.news());
         let mood = prompt.mood.and_then(words::mood);
         lines.extend(mood.map(str::to_owned));
         if let Some(bond) = prompt.bond
@@ -153,45 +153,14 @@ impl SystemText<'_> {
         lines
     }
 
-    /// Reminds the teller of gossip what the conversation is about.
-    fn news(&self) -> Vec<String> {
-        let Some(passed_on) = self.news.last() else {
-            return Vec::new();
-        };
-        let who = data::name(&passed_on.from);
-        let heading = format!(
-            "This is gossip, behind {who}'s back. You began it to pass on the last of these lines, which {who} said to you. \
-             Keep to what was really said:"
-        );
-        headed(
-            &heading,
-            self.news.iter().map(|line| self.quoted(line)).collect(),
-        )
-    }
-
-    fn last_conversation(&self) -> Vec<String> {
-        let Some(last) = self.last_conversation.last() else {
-            return Vec::new();
-        };
-        let whom = list_or(&self.names(&self.prompt.to), "them");
-        let when = words::ago(last.at, self.prompt.at.unwrap_or(last.at));
-        let heading =
-            format!("How your last conversation with {whom} ended, {when}. You both remember it:");
-        headed(
-            &heading,
-            self.last_conversation
-                .iter()
-                .map(|one| self.quoted(&one.line))
-                .collect(),
-        )
-    }
-
-    /// A line of another conversation, which may be very long.
-    fn quoted(&self, line: &PromptLine) -> String {
-        format!(
-            "- {}",
-            labelled(line, &self.said(head(&line.text, QUOTE_TOKENS_MAX)))
-        )
+    fn topic(&self) -> Option<String> {
+        let topic = fact(self.prompt.topic.as_ref()?);
+        Some(match &self.prompt.background {
+            Some(known) if known.is_topic_drawn => format!(
+                "First bring up anything that you have promised to tell or ask. If nothing is pending, you might talk about: {topic}"
+            ),
+            _ => format!("What it is about: {topic}"),
+        })
     }
 
     fn memories(&self) -> Vec<String> {

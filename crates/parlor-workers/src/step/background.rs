@@ -3,7 +3,7 @@
 use super::{DecidedStep, StepRunner, speak};
 use parlor_engine::WordSource;
 use parlor_engine::background::{WITNESSED_LINES_MAX, background_of};
-use std::sync::Arc;
+use parlor_runtime::witnessed;
 
 impl StepRunner {
     pub(super) async fn add_background(&self, step: &mut DecidedStep) {
@@ -15,17 +15,14 @@ impl StepRunner {
         }
 
         let world = runtime.engine.world();
-        let read = || {
-            self.store()
-                .witnessed(&world.name, &scene.me.name, WITNESSED_LINES_MAX)
-        };
+        let store = &**self.store();
+        let current = Some(scene.conversation.id);
+        let read = || witnessed::lines(store, world, &scene.me, current, WITNESSED_LINES_MAX);
         let witnessed = self.retry_forever("witnessed", read).await;
-        let witnessed = Vec::from_iter(witnessed.into_iter().map(Arc::new));
 
         for line in &mut step.plan.lines {
             if let WordSource::Prompt(prompt) = &mut line.words {
-                let background =
-                    background_of(world, scene, &line.conversation, prompt, &witnessed);
+                let background = background_of(world, scene, prompt, &witnessed);
                 prompt.background = Some(Box::new(background));
             }
         }

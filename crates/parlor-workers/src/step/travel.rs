@@ -13,16 +13,14 @@ use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, ArrivalOutcome, Departure, Stop, TravelChoice, TravelQuestion};
 use parlor_model::conversations::pace::Pace;
 use parlor_model::conversations::travel::PlaceRecord;
-use parlor_model::{Dice, Effects, Envelope, EventId, Incident, Move, MovedBy};
-use parlor_ports::PortResult;
+use parlor_model::{Dice, Effects, Envelope, EventId, Incident, MovedBy};
 use parlor_ports::store::CommitOutcome;
 use parlor_ports::stored_enum::StoredEnum;
 use parlor_ports::travel::{PastRequest, PlaceRequest};
-use parlor_runtime::RunningWorld;
+use parlor_runtime::{RunningWorld, witnessed};
 use parlor_services::decision::{DecisionModel, DecisionRequest};
 use parlor_telemetry::metric;
 use parlor_world::{Place, World};
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -423,40 +421,13 @@ impl StepRunner {
         let Some(made) = arrival.event.arriving().filter(|_| past.limit > 0) else {
             return String::new();
         };
-        let recent = self.witnessed_moves(past).await.unwrap_or_else(|error| {
-            tracing::debug!(%error, "a place decides without what happened before");
-            Vec::new()
-        });
-        travel::past(made, &recent, past.limit)
-    }
-
-    /// The latest moves from a place, and those whose scenes the people there took part in or watched, oldest first.
-    async fn witnessed_moves(&self, past: &PastRequest) -> PortResult<Vec<Move>> {
-        let own = self.store().recent_moves(past).await?;
-        let visited = own
-            .iter()
-            .filter_map(|made| Some(&made.from.as_ref()?.slug));
-        let visited: BTreeSet<_> = visited.filter(|place| **place != past.place).collect();
-
-        let mut moves = own.clone();
-        for place in visited {
-            let there = PastRequest {
-                place: place.clone(),
-                people: Vec::new(),
-                ..past.clone()
-            };
-            let mut scenes = self.store().recent_moves(&there).await?;
-            scenes.retain(|scene| {
-                own.iter().all(|known| known.id != scene.id)
-                    && past
-                        .people
-                        .iter()
-                        .any(|who| travel::has_watched(who, scene, &own, past.limit))
+        let recent = witnessed::moves(&**self.store(), past)
+            .await
+            .unwrap_or_else(|error| {
+                tracing::debug!(%error, "a place decides without what happened before");
+                Vec::new()
             });
-            moves.extend(scenes);
-        }
-        moves.sort_by_key(|made| made.sent_at);
-        Ok(moves)
+        travel::past(made, &recent, past.limit)
     }
 
     /// Writes moves. Returns `None` for those whose guard did not hold, which must be retried. On the last attempt

@@ -81,26 +81,43 @@ pub struct Recollection {
     pub at: DateTime<Utc>,
 }
 
-/// What a language model is told among characters, besides [`Prompt::memory`]. All lines are oldest first.
+/// What a language model is told among characters, besides [`Prompt::memory`].
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct PromptBackground {
     /// The addressees, each with what everybody knows of them.
     pub company: Vec<PromptPersona>,
-    /// The lines before [`Prompt::memory`] whose places there are taken by asides.
-    pub displaced: Vec<PromptLine>,
-    /// The end of the speaker's last conversation with the addressee.
-    pub last_conversation: Vec<Recollection>,
-    /// For the teller in a thread of gossip: the lines that led to it. The last is the one that is passed on.
-    pub news: Vec<PromptLine>,
+    /// The lines of the same conversation that came before [`Prompt::memory`], newest first.
+    pub earlier: Vec<PromptLine>,
+    /// What the speaker has witnessed in other conversations, newest first.
+    pub witnessed: Vec<PromptExperience>,
+    /// True if nobody has asked for [`Prompt::topic`], which is then only a suggestion.
+    pub is_topic_drawn: bool,
 }
 
-/// The end of a conversation between two characters, as far as the speaker has witnessed it.
+/// A line or a scene of its world's own life that a character has witnessed.
 #[derive(Debug, Clone, PartialEq)]
-pub struct PromptConversation {
-    /// Who took part besides the speaker (display names). There are two if the speaker only overheard it.
+pub struct PromptExperience {
+    /// The id of the conversation, or of the scene's move.
+    pub occasion: Uuid,
+    /// Who took part besides the character (display names).
     pub others: Vec<Name>,
-    /// Oldest first.
-    pub lines: Vec<Recollection>,
+    pub kind: ExperienceKind,
+    pub text: String,
+    pub at: DateTime<Utc>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ExperienceKind {
+    /// A line of a conversation in which the character took part.
+    Exchanged {
+        from: Name,
+    },
+    Overheard {
+        from: Name,
+    },
+    Scene {
+        place: String,
+    },
 }
 
 /// Who has heard a line. It is kept apart from the text, in which anybody could type it.
@@ -174,10 +191,12 @@ pub struct ChatPrompt {
     pub memories: PromptMemories,
     /// When the talk began, or went on after its latest pause.
     pub resumed_at: Option<DateTime<Utc>>,
-    /// What the speaker had last said and heard among the characters of its world by then, the most important first.
-    pub latest_conversations: Vec<PromptConversation>,
-    /// Its latest conversations, up to now, with those whom the line to answer names.
-    pub named_conversations: Vec<PromptConversation>,
+    /// What the speaker has witnessed of its world's own life, before that time and since, newest first.
+    pub witnessed: Vec<PromptExperience>,
+    /// The characters of [`Self::witnessed`] whom the line to answer names.
+    pub named: Vec<Name>,
+    /// The place where a traveller is now, unless the talk has a place of its own.
+    pub whereabouts: Option<String>,
     /// True if a game has set [`Prompt::bond`].
     pub has_standing: bool,
     pub calendar: StoryCalendar,
@@ -284,14 +303,6 @@ impl Prompt {
             last: false,
             dice,
             chat: None,
-        }
-    }
-
-    /// Who is gossiped about, if the speaker is the one who passes on what they said.
-    pub fn source_of_gossip(&self) -> Option<&Name> {
-        match &self.purpose {
-            Purpose::Gossip(quote) => Some(&quote.who),
-            _ => Some(&self.background.as_ref()?.news.last()?.from),
         }
     }
 

@@ -39,7 +39,7 @@ const HELLO_MEMORY_TOKENS_MIN: usize = 300;
 const HEADINGS_TOKENS: usize = 40;
 
 pub(crate) struct FittedMemories {
-    /// The character's latest conversations, for the system text.
+    /// What the character has witnessed of its world's own life, for the system text.
     pub(super) conversations: String,
     /// The remembered lines, which follow them.
     pub(super) standing: String,
@@ -181,12 +181,8 @@ impl ChatLayout<'_> {
         let standing = estimate(&self.summary()) + tokens_of(&memories.standing);
         let matches = if self.is_asked() { BEST_MATCHES } else { 0 };
         let evidence = tokens_of(memories.relevant.iter().take(matches));
-        let own_life = [
-            self.recollections(),
-            self.named_conversations(),
-            vec![self.latest_conversations()],
-        ]
-        .concat();
+        let (earlier, meanwhile) = self.witnessed();
+        let own_life = [self.recollections(), meanwhile, vec![earlier]].concat();
 
         match standing.min(half) + evidence.min(half) + estimate(&own_life.concat()) {
             0 => 0,
@@ -252,7 +248,7 @@ impl ChatLayout<'_> {
         heard.nth(1).is_none()
     }
 
-    fn is_asked(&self) -> bool {
+    pub(super) fn is_asked(&self) -> bool {
         let heard = self.prompt.heard();
         heard.is_some_and(|line| asks_something(&line.text))
     }
@@ -310,8 +306,8 @@ impl ChatLayout<'_> {
         let summary = self.summary();
         let recalled = self.recollections();
         let mut dropped = self.prompt.recalled.len() - recalled.len();
-        let conversations = self.latest_conversations();
-        let recollections = [recalled, self.named_conversations()].concat();
+        let (conversations, meanwhile) = self.witnessed();
+        let recollections = [recalled, meanwhile].concat();
         let taken = estimate(&summary)
             + estimate(&conversations)
             + recollections

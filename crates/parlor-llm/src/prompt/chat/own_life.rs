@@ -1,21 +1,30 @@
-//! What a character remembers of its world's own conversations in a talk with people.
+//! What a character remembers of its world's own life in a talk with people.
 
 use super::ChatLayout;
-use crate::prompt::{data, quarrels, words};
+use crate::prompt::witnessed::{WitnessedFormat, WitnessedText};
+use crate::prompt::{data, filled_tokens_max, quarrels, words};
 use crate::tokens::{estimate, head};
 use chrono::{DateTime, Utc};
 use parlor_model::conversations::quarrel::Grudge;
 use parlor_model::talks::story_date::StoryDate;
 use parlor_world::PromptLine;
-use parlor_world::prompt::PromptConversation;
+use parlor_world::prompt::PromptExperience;
 use std::cmp::Reverse;
 
 /// Token limit for one remembered line.
 const LINE_TOKENS_MAX: usize = 80;
 
-/// The latest conversations fill the system text up to this size, but get at least the second number of tokens.
-const FILLED_SYSTEM_TOKENS: usize = 960;
-const CONVERSATIONS_TOKENS_MIN: usize = 200;
+/// With a local model, what was witnessed fills the system text only up to this size. It gets at least the second number
+/// of tokens.
+const LOCAL_FILLED_SYSTEM_TOKENS: usize = 960;
+const WITNESSED_TOKENS_MIN: usize = 200;
+/// Token limit for what was witnessed in the note, which is never cached.
+const MEANWHILE_TOKENS_MAX: usize = 500;
+
+const WITNESSED_TITLE: &str =
+    "What you have witnessed outside this chat, oldest first. Bring it up only where it fits:";
+const MEANWHILE_TITLE: &str =
+    "You have witnessed this too, outside this chat. Bring it up only where it fits:";
 
 impl ChatLayout<'_> {
     /// Formats the lines that the person's words have reminded the character of.
@@ -44,12 +53,10 @@ impl ChatLayout<'_> {
 
     /// The quarrels that have begun since, with somebody who is present or whom the line names.
     pub(super) fn later_quarrels(&self) -> Vec<String> {
-        let named = self
+        let others: Vec<_> = self
             .chat
-            .named_conversations
+            .named
             .iter()
-            .flat_map(|one| &one.others);
-        let others: Vec<_> = named
             .chain(&self.prompt.present)
             .filter(|name| **name != self.prompt.speaker.name)
             .collect();
@@ -65,85 +72,81 @@ impl ChatLayout<'_> {
             .is_none_or(|at| grudge.cause.created_at <= at)
     }
 
-    /// The end of the system text before the memories, with the character's latest conversations. Empty if there are none.
-    pub(super) fn latest_conversations(&self) -> String {
+    /// What the character has witnessed: the text that ends the system text before the memories, and the parts for the note.
+    /// The former has only what came before the talk was resumed, so that it stays the same while the world goes on.
+    pub(super) fn witnessed(&self) -> (String, Vec<String>) {
+        let all = &self.chat.witnessed;
+        let (since, before) =
+            all.split_at(all.partition_point(|one| Some(one.at) > self.chat.resumed_at));
+        let share = self.memory_share() / 4;
+
         let system = self.context() - self.budget.beside_card;
-        let room = FILLED_SYSTEM_TOKENS
-            .saturating_sub(system)
-            .max(CONVERSATIONS_TOKENS_MIN);
-        self.conversations_within(&self.chat.latest_conversations, room)
-            .iter()
-            .flat_map(|text| ["\n\n", text])
-            .collect()
-    }
-
-    /// Formats the conversations with those whom the line names, unless the system text has them whole.
-    pub(super) fn named_conversations(&self) -> Vec<String> {
-        let standing = self.latest_conversations();
-        let mut named = self.conversations_within(&self.chat.named_conversations, usize::MAX);
-        named.retain(|text| !standing.contains(text));
-        named
-    }
-
-    /// The conversations share `room`, and at most two thirds of the room for memories. Each leaves a third of what it finds
-    /// to those after it, and loses its oldest lines first.
-    fn conversations_within(
-        &self,
-        conversations: &[PromptConversation],
-        room: usize,
-    ) -> Vec<String> {
-        let mut room = room.min(self.memory_share() * 2 / 3);
-        let fitting = (1..)
-            .zip(conversations)
-            .filter_map(|(number, conversation)| {
-                let share = if number < conversations.len() {
-                    room * 2 / 3
-                } else {
-                    room
-                };
-                let text = self.conversation_within(conversation, share)?;
-                room = room.saturating_sub(estimate(&text));
-                Some(text)
-            });
-        fitting.collect()
-    }
-
-    fn conversation_within(
-        &self,
-        conversation: &PromptConversation,
-        room: usize,
-    ) -> Option<String> {
-        let others: Vec<_> = conversation
-            .others
-            .iter()
-            .map(|name| data::name(name))
-            .collect();
-        let verb = if others.len() > 1 {
-            "overheard"
-        } else {
-            "talked with"
+        let filled = match self.limits.is_local {
+            true => LOCAL_FILLED_SYSTEM_TOKENS,
+            false => filled_tokens_max(self.limits),
         };
-        let heading = format!(
-            "You {verb} {} {}, outside this chat. Bring it up only where it fits. The last that you heard:",
-            words::list(&others),
-            self.when(conversation.lines.last()?.at, self.chat.resumed_at)
-        );
-        let mut left = room.checked_sub(estimate(&heading) + 1)?;
+        let room = filled
+            .saturating_sub(system)
+            .max(WITNESSED_TOKENS_MIN)
+            .min(2 * share);
+        let standing = self.fit_witnessed(WITNESSED_TITLE, self.chat.resumed_at, before, room);
 
-        let latest = conversation.lines.iter().rev().map_while(|said| {
-            let (who, words) = self.speaker_and_words(&said.line);
-            let row = format!("- {who} said \"{words}\"");
-            left = left.checked_sub(estimate(&row) + 1)?;
-            Some(row)
-        });
-        let mut rows: Vec<_> = latest.collect();
-        if rows.is_empty() {
-            return None;
+        let note = self.witnessed_note(since, &before[standing.count..], share);
+        match standing.text.is_empty() {
+            true => (standing.text, note),
+            false => (format!("\n\n{}", standing.text), note),
+        }
+    }
+
+    /// What has happened with those whom the line names, what else has happened since the talk was resumed, and where the
+    /// character is. A model that caches only one prompt would read it for every line, so it gets none for a mere remark.
+    fn witnessed_note(
+        &self,
+        since: &[PromptExperience],
+        older: &[PromptExperience],
+        share: usize,
+    ) -> Vec<String> {
+        let named = &self.chat.named;
+        let is_remark = named.is_empty() && !self.is_asked();
+        if self.prompt.is_gentle() || is_remark && self.limits.caches_one_prompt {
+            return Vec::new();
         }
 
-        rows.push(heading);
-        rows.reverse();
-        Some(rows.join("\n"))
+        let is_with_named =
+            |one: &&PromptExperience| one.others.iter().any(|name| named.contains(name));
+        let wanted = since
+            .iter()
+            .chain(older)
+            .filter(is_with_named)
+            .chain(since.iter().filter(|one| !is_with_named(one)));
+        let room = share.min(MEANWHILE_TOKENS_MAX);
+        let meanwhile = self.fit_witnessed(MEANWHILE_TITLE, self.prompt.at, wanted, room);
+
+        let place = self.chat.whereabouts.iter();
+        let mut parts: Vec<_> = place
+            .map(|place| format!("You are at {} now.", data::line(place)))
+            .collect();
+        if meanwhile.count > 0 {
+            parts.insert(0, meanwhile.text);
+        }
+        parts
+    }
+
+    fn fit_witnessed<'e>(
+        &self,
+        title: &str,
+        now: Option<DateTime<Utc>>,
+        experiences: impl IntoIterator<Item = &'e PromptExperience>,
+        tokens_max: usize,
+    ) -> WitnessedText {
+        let format = WitnessedFormat {
+            prompt: self.prompt,
+            names: &self.names,
+            title,
+            // A story with its own date gets no figure.
+            now: now.filter(|_| *self.chat.calendar.today() == StoryDate::Real),
+        };
+        format.fit(experiences, tokens_max)
     }
 
     fn speaker_and_words(&self, line: &PromptLine) -> (String, String) {

@@ -1,0 +1,137 @@
+//! Reads what a character has witnessed of its world's own life, for its prompts among characters and with people.
+
+use foldhash::HashMap;
+use parlor_engine::travel::has_watched;
+use parlor_model::{ConversationId, ConversationKind, Message, MessageKind, Move, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::store::Store;
+use parlor_ports::travel::PastRequest;
+use parlor_world::{Character, World};
+use std::collections::BTreeSet;
+
+/// How far gossip is followed back to where it began.
+const GOSSIP_DEPTH_MAX: usize = 8;
+/// How many of a traveller's own moves are read, and how many scenes of each place that they have been at.
+const MOVES_READ: u32 = 12;
+
+/// The kind and the parent of each conversation that is known so far.
+type Ancestry = HashMap<ConversationId, (ConversationKind, Option<ConversationId>)>;
+
+/// Those of the character's latest `limit` lines that it may draw on in the conversation `current`, or in a talk with people,
+/// newest first. A mystery's suspects bring none from other conversations, because that would pass the case around.
+pub async fn lines(
+    store: &dyn Store,
+    world: &World,
+    me: &Character,
+    current: Option<ConversationId>,
+    limit: u32,
+) -> PortResult<Vec<Message>> {
+    let witnessed = store.witnessed(&world.name, &me.name, limit).await?;
+    let mut ancestry: Ancestry = witnessed
+        .iter()
+        .map(|line| {
+            (
+                line.conversation_id,
+                (line.conversation_kind, line.parent_id),
+            )
+        })
+        .collect();
+
+    let mut lines = Vec::new();
+    for line in witnessed {
+        if line.kind != MessageKind::Line || !world.may_remember(me, &line) {
+            continue;
+        }
+        if Some(line.conversation_id) == current
+            || world.plot.mystery.is_none()
+                && began_among_characters(store, &mut ancestry, line.conversation_id).await?
+        {
+            lines.push(line);
+        }
+    }
+    Ok(lines)
+}
+
+/// False for gossip that goes back to a person's line, which other people must not hear of in this way.
+async fn began_among_characters(
+    store: &dyn Store,
+    ancestry: &mut Ancestry,
+    mut id: ConversationId,
+) -> PortResult<bool> {
+    for _ in 0..=GOSSIP_DEPTH_MAX {
+        let (kind, parent) = match ancestry.get(&id) {
+            Some(known) => *known,
+            None => {
+                // A conversation that is gone counts as gossip of unknown origin.
+                let found = store.conversation(id).await?;
+                let found = found.map_or((ConversationKind::Side, None), |conversation| {
+                    (conversation.kind, conversation.parent_id)
+                });
+                ancestry.insert(id, found);
+                found
+            }
+        };
+        match parent {
+            Some(parent) => id = parent,
+            None => return Ok(kind == ConversationKind::Duet),
+        }
+    }
+    Ok(false)
+}
+
+/// The latest moves whose scenes a traveller, who is now at `place`, took part in or watched, oldest first.
+pub async fn scenes(
+    store: &dyn Store,
+    world: &World,
+    me: &Character,
+    place: &Slug,
+) -> PortResult<Vec<Move>> {
+    let request = PastRequest {
+        world: world.name.clone(),
+        place: place.clone(),
+        people: vec![me.slug.clone()],
+        limit: MOVES_READ,
+    };
+    let known = moves(store, &request).await?;
+
+    let is_own = |made: &Move| made.characters.iter().any(|who| who.slug == me.slug);
+    // Whoever has never left has seen all that happened at their place.
+    let has_stayed = !known.iter().any(is_own);
+    Ok(known
+        .iter()
+        .filter(|made| me.since.is_none_or(|since| since <= made.sent_at))
+        .filter(|made| {
+            has_stayed || is_own(made) || has_watched(&me.slug, made, &known, MOVES_READ)
+        })
+        .cloned()
+        .collect())
+}
+
+/// The latest moves from a place, and those whose scenes the people there took part in or watched, oldest first.
+pub async fn moves(store: &dyn Store, past: &PastRequest) -> PortResult<Vec<Move>> {
+    let own = store.recent_moves(past).await?;
+    let visited = own
+        .iter()
+        .filter_map(|made| Some(&made.from.as_ref()?.slug));
+    let visited: BTreeSet<_> = visited.filter(|place| **place != past.place).collect();
+
+    let mut moves = own.clone();
+    for place in visited {
+        let there = PastRequest {
+            place: place.clone(),
+            people: Vec::new(),
+            ..past.clone()
+        };
+        let mut scenes = store.recent_moves(&there).await?;
+        scenes.retain(|scene| {
+            own.iter().all(|known| known.id != scene.id)
+                && past
+                    .people
+                    .iter()
+                    .any(|who| has_watched(who, scene, &own, past.limit))
+        });
+        moves.extend(scenes);
+    }
+    moves.sort_by_key(|made| made.sent_at);
+    Ok(moves)
+}
