@@ -211,6 +211,12 @@ impl AppState {
             let running: Vec<_> = records.into_iter().map(|record| record.report).collect();
             standing.follow_roles(world, &running);
         }
+        if let Some(life) = standing.own_life.as_mut().filter(|life| life.uses_model) {
+            let limits = self.models.daily_limits();
+            life.spent_until =
+                crate::usage::own_life_spent_until(&*self.store, world, limits, self.clock.now())
+                    .await?;
+        }
         Ok(standing)
     }
 

@@ -218,6 +218,33 @@ pub(crate) fn money(micros: u64) -> f64 {
     micros as f64 / 1e6
 }
 
+/// When a world's own life may call its model again, if one of its daily limits on calls is reached at the time `now`.
+pub async fn own_life_spent_until(
+    store: &(dyn UsageStore + '_),
+    world: &World,
+    server_limits: DailyLimits,
+    now: DateTime<Utc>,
+) -> PortResult<Option<DateTime<Utc>>> {
+    let today = now.date_naive();
+    let name = Some(&world.name);
+    for (of, part, limits) in [
+        (name, BudgetPart::OwnLife, own_life_limits_of(world)),
+        (name, BudgetPart::Lines, limits_of(world).for_own_life()),
+        (None, BudgetPart::Lines, server_limits.for_own_life()),
+    ] {
+        // With a limit of zero, no calls will return.
+        if limits.calls_max > Some(0) {
+            let (calls, _) = read_budget(store, of, part, today, limits).await?;
+            if calls.left == Some(0) {
+                return Ok(today
+                    .succ_opt()
+                    .map(|day| day.and_time(NaiveTime::MIN).and_utc()));
+            }
+        }
+    }
+    Ok(None)
+}
+
 /// Reads the calls and the tokens of a day's budget: a world's, or else the server's.
 async fn read_budget(
     store: &(dyn UsageStore + '_),

@@ -85,8 +85,22 @@ async fn the_own_life_limit_counts_conversations_but_not_answers_to_people() {
     for line in ["Good evening.", "A room, please.", "And a candle."] {
         chat.say(line).await;
     }
+    let spent_until = async || {
+        let mut world = api.get("/api/worlds/inn").await.expect(200);
+        world["ownLife"]["spentUntil"].take()
+    };
+    assert!(spent_until().await.is_null());
     assert_eq!(lines_by_model().await, 10);
     assert_eq!(lines_by_model().await, 2);
+    assert!(
+        spent_until()
+            .await
+            .as_str()
+            .unwrap()
+            .ends_with("T00:00:00Z")
+    );
+    server.log_with("They return at midnight UTC").await;
+
     let usage = api.get("/api/usage").await.expect(200);
     assert_eq!(usage["budgets"][0]["ownLifeCalls"]["left"], 0);
     assert!(

@@ -1,6 +1,7 @@
 //! A world's own life, as the API shows it.
 
 use crate::described::ToSchema;
+use chrono::{DateTime, Utc};
 use parlor_ports::presence::RoleReport;
 use parlor_services::model_connector::{OwnLife, OwnLifeMode};
 use parlor_world::{DialectKind, WhenWatched, World};
@@ -11,7 +12,7 @@ use serde::Serialize;
 #[serde(rename_all = "camelCase")]
 pub struct OwnLifeState {
     /// It uses the model.
-    uses_model: bool,
+    pub(crate) uses_model: bool,
     /// The models that it uses. Where roles run apart, they may differ from the model that answers people.
     #[schema(required = true)]
     model: Option<String>,
@@ -27,6 +28,10 @@ pub struct OwnLifeState {
     /// Its share of the world's calls; null for no limit.
     #[schema(required = true)]
     calls_per_day_max: Option<u64>,
+    /// The day's calls are spent, and return at this time. Left out while there are some.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub(crate) spent_until: Option<DateTime<Utc>>,
 }
 
 impl OwnLifeState {
@@ -49,6 +54,7 @@ impl OwnLifeState {
             can_switch: life.can_switch,
             calls_per_hour: life.calls_per_hour,
             calls_per_day_max: life.calls_per_day_max,
+            spent_until: None,
         }
     }
 }

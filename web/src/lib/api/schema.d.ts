@@ -8046,6 +8046,11 @@ export interface components {
             partlyScripted: boolean;
             /** @description Conversations that begin because somebody watches are scripted all the same. */
             scriptedWhenWatched: boolean;
+            /**
+             * Format: date-time
+             * @description The day's calls are spent, and return at this time. Left out while there are some.
+             */
+            spentUntil?: string;
             /** @description It uses the model. */
             usesModel: boolean;
         };

@@ -1,6 +1,7 @@
 //! `parlor up`: runs all roles in one process.
 
 mod banner;
+mod spent_calls;
 pub(crate) mod split;
 mod supervisor;
 mod transcript;
@@ -55,6 +56,8 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     }
 
     banner::print(&server.parts, address, starts).await?;
+    let announcing = spent_calls::announce(&server.parts, server.shutdown());
+    server.lifecycle.helper(announcing);
     if !args.quiet {
         // Worlds that are opened on the page are watched there.
         let named = server.parts.started.to_vec();

@@ -2,6 +2,7 @@
 //! A role that exits is restarted.
 
 use super::banner::Banner;
+use super::spent_calls;
 use super::supervisor::{self, RoleChange, RoleProcess};
 use crate::args::UpArgs;
 use crate::commands::up::transcript::transcript;
@@ -104,6 +105,7 @@ pub(crate) async fn run(
 
     let lifecycle = Lifecycle::new()?;
     print_banner(&parts, &args, roles.len(), listen).await?;
+    lifecycle.helper(spent_calls::announce(&parts, lifecycle.shutdown.clone()));
     if !args.quiet {
         let from = parts.store.latest_change().await?;
         lifecycle.helper(transcript(

@@ -1,1 +1,0 @@
-import{ht as e}from"./index-CRBoYyL6.js";var t=e(()=>({left:null}));export{t};

@@ -1,0 +1,1 @@
+import{ht as e}from"./index-CygWj6eU.js";var t=e(()=>({left:null}));export{t};
