@@ -195,6 +195,8 @@ test('a chat with Rachel becomes a room through an invitation, and the newcomer 
   await ann.getByRole('group', { name: /share the story so far/ }).waitFor();
   assert.equal(await ann.getByLabel('Invitation link').count(), 0);
   assert.deepEqual(await faultsOf(ann, 'talk-sharing-question'), []);
+  const button = await ann.getByRole('button', { name: 'Don’t share' }).boundingBox();
+  assert.ok(button.y + button.height <= ann.viewportSize().height, 'the answers are in sight');
   await press(ann, 'Don’t share');
   const link = await ann.getByLabel('Invitation link').inputValue();
   assert.equal(ann.url(), `${server.url}/rooms/${id}`);
@@ -240,6 +242,11 @@ test('an invitation asks once whether to share the story, and the guest then has
   const bob = await newcomer(browser, server, DESK);
   await bob.goto(link);
   await log(bob).getByText('I keep a newt.').waitFor();
+
+  await press(ann, 'Make a new link');
+  await press(ann, 'Don’t share');
+  await ann.getByLabel('Invitation link').waitFor();
+  assert.equal(await ann.getByRole('switch', { name: 'Share the earlier lines' }).isChecked(), false);
   await Promise.all([ann, bob].map((page) => page.context().close()));
 });
 

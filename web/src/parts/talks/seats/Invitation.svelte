@@ -11,8 +11,8 @@
     room: string;
     /** The room has a valid invitation link. */
     isOut: boolean;
-    /** Shares the story so far. It is null if a guest would change nothing for the characters. */
-    share: (() => Promise<void>) | null;
+    /** Sets whether the story so far is shared. It is null if a guest would change nothing for the characters. */
+    share: ((isShared: boolean) => Promise<void>) | null;
     onchange: (isOut: boolean) => void;
   }
   let { room, isOut, share, onchange }: Props = $props();

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { Acquaintance } from '../../../lib/talks/acquaintance.svelte';
   import { talkList } from '../../../lib/talks/list.svelte';
   import { rooms, type Member, type Room } from '../../../lib/talks/rooms';
@@ -32,8 +33,13 @@
   // A script never brings up what a guest has missed, so without a model only a former chat has something to share.
   const hasStory = $derived(talk.lines.some(({ role }) => role === 'user') && (room.share_story === false || Boolean(worlds.hosting(room.world)?.model)));
 
-  function shareStory(): Promise<void> {
-    return talk.change({ share_story: true, share_answers: true });
+  function shareStory(isShared: boolean): Promise<void> {
+    return talk.change({ share_story: isShared, share_answers: isShared });
+  }
+
+  /** A chat that has just become a room opens this panel for its invitation. */
+  function showIfNew(section: HTMLElement): void {
+    if (untrack(() => talk.wasChat)) section.scrollIntoView({ block: 'end' });
   }
 
   function openNotebook({ character, name }: Member): void {
@@ -81,7 +87,7 @@
         meaning={room.share_story
           ? 'Everybody who has a seat, or gets one, can read what was said before others joined, and your note shapes the answers to them.'
           : 'Lets the others read what was said before others joined, and lets the characters talk about it, about your note and about their answers so far. What you share can’t be taken back.'}
-        save={(isShared: boolean) => (isShared ? shareStory() : talk.change({ share_story: false }))}
+        save={(isShared: boolean) => (isShared ? shareStory(true) : talk.change({ share_story: false }))}
       />
     </section>
   {/if}
@@ -92,7 +98,7 @@
     </section>
   {/if}
   {#if room.is_owner}
-    <section>
+    <section {@attach showIfNew}>
       <h3>Invite people</h3>
       <Invitation room={room.id} isOut={room.has_invitation} share={hasStory ? shareStory : null} onchange={(isOut) => (talk.room = { ...room, has_invitation: isOut })} />
     </section>

@@ -2,17 +2,17 @@
   import { describeError } from '../../../lib/api/plain';
 
   /** Asks the owner of a talk what a guest may learn of its past. */
-  let { share, onanswered }: { share: () => Promise<void>; onanswered: () => void } = $props();
+  let { share, onanswered }: { share: (isShared: boolean) => Promise<void>; onanswered: () => void } = $props();
 
   const id = $props.id();
   let isBusy = $state(false);
   let failure = $state<string | null>(null);
 
-  async function shareStory(): Promise<void> {
+  async function answer(isShared: boolean): Promise<void> {
     isBusy = true;
     failure = null;
     try {
-      await share();
+      await share(isShared);
       onanswered();
     } catch (error) {
       failure = describeError(error);
@@ -25,14 +25,14 @@
 <div class="question" role="group" aria-labelledby={id}>
   <p {id}><strong>Before you invite somebody: share the story so far?</strong></p>
   <p class="soft">
-    If you share it, the characters can tell everybody here what was said aloud, including what they brought up from your other talks, and
-    everybody can read any lines from when this was a chat. That can’t be taken back.
+    If you share it, the characters keep their earlier answers and your author’s note, and may repeat what those say about your other talks. If this began
+    as a chat, everybody here can read that too, and that can’t be taken back.
   </p>
-  <p class="soft">If you don’t, the characters go without those lines, and without most of their own answers, while your guest listens.</p>
+  <p class="soft">If you don’t, they go without these while your guest listens. <strong>Either way, they may repeat what you have said aloud at the table.</strong></p>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <div class="row">
-    <button type="button" class="button small" disabled={isBusy} onclick={shareStory}>Share the story</button>
-    <button type="button" class="button small" disabled={isBusy} onclick={onanswered}>Don’t share</button>
+    <button type="button" class="button small" disabled={isBusy} onclick={() => answer(true)}>Share the story</button>
+    <button type="button" class="button small" disabled={isBusy} onclick={() => answer(false)}>Don’t share</button>
   </div>
 </div>
 

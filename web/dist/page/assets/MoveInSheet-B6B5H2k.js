@@ -1,1 +1,0 @@
-import"./index-CygWj6eU.js";import{t as e}from"./Sheet-B8hxy3R.js";import{t}from"./AccountForm-CBWSThN.js";function n(n,r){e(n,{title:`A nest of your own`,about:`An account keeps your companions for you`,get onclose(){return r.onclose},children:(e,n)=>{t(e,{get beginsNew(){return r.isNew},get forNest(){return r.world},level:3})},$$slots:{default:!0}})}export{n as default};

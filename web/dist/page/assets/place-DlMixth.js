@@ -1,1 +1,0 @@
-import{ht as e}from"./index-CygWj6eU.js";var t=e(()=>({left:null}));export{t};
