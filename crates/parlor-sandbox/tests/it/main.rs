@@ -17,3 +17,4 @@ mod slow;
 mod storylines;
 mod topics;
 mod voices;
+mod witnessed;
