@@ -35,8 +35,23 @@ test('everybody sets out when a visitor looks, who sees them walk, what happens,
   assert.equal(await sheet.locator('.stop').first().locator('.place').count(), 1);
   await page.keyboard.press('Escape');
   await sheet.waitFor({ state: 'detached' });
-  await page.getByRole('link', { name: 'Past', exact: true }).click();
+  await page.getByRole('navigation', { name: 'This world' }).getByRole('link', { name: 'Past' }).click();
   await page.locator('.scenes .scene').first().waitFor();
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
+test('Past goes on to earlier scenes', async () => {
+  const page = await visit(browser, server.url + path);
+  await until('more than a page of scenes', async () => (await server.get('/api/worlds/hogwarts/moves?limit=45')).nextCursor !== null);
+  await page.goto(`${server.url}/worlds/hogwarts/past`);
+  const earlier = page.getByRole('button', { name: 'Earlier scenes' });
+  await earlier.waitFor();
+  const scenes = page.locator('.scenes .scene');
+  assert.equal(await scenes.count(), 40);
+
+  await earlier.click();
+  await until('the next page', async () => (await scenes.count()) > 45);
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });
