@@ -215,7 +215,10 @@ impl<'a> Table<'a> {
             for kind in [TalkKind::Chat, TalkKind::Room] {
                 let mut export = talks.export(seat.who.account, kind).await.unwrap();
                 while let Some(mut talk) = export.next_talk().await.unwrap() {
-                    exported += &format!("{:?}", talk.known);
+                    // The gateway writes the options as this person may read them.
+                    let mut known = Talk::clone(&talk.known);
+                    known.state.options = known.options_for(seat.who.account);
+                    exported += &format!("{known:?}");
                     while let lines @ [_, ..] = &talk.next_lines().await.unwrap()[..] {
                         exported += &format!("{lines:?}");
                     }
