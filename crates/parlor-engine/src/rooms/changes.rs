@@ -71,12 +71,18 @@ impl RoomRules {
         }
 
         let author = line.account.and_then(|account| room.seat_of(account));
+        // A speaker who missed the line may have heard another character repeat it.
+        let is_character =
+            |seat: &SeatNumber| room.member(*seat).is_some_and(|one| !one.is_person());
+        let concerns_all = edit.takes_back() && line.audience.iter().any(is_character);
+
         let state = &mut room.state;
         state.stopped = None;
         for turn in &mut state.turns {
             // Nobody else can put off the answer to somebody in pain.
             let may_restart = turn.care.is_none() || author == Some(turn.asker);
-            turn.restarts += u32::from(may_restart && line.audience.contains(&turn.speaker));
+            let is_concerned = concerns_all || line.audience.contains(&turn.speaker);
+            turn.restarts += u32::from(may_restart && is_concerned);
         }
 
         state.changes += 1;

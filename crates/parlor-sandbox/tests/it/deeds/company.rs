@@ -1,6 +1,6 @@
 //! What a character keeps of a person when other characters listen.
 
-use super::parrot::markers;
+use super::parrot::{AnswerStage, markers};
 use super::{Seat, TalkHouse, character};
 use crate::chat::{ann, bob};
 use parlor_model::talks::talk::TalkChange;
@@ -155,4 +155,24 @@ async fn a_deleted_talk_is_not_recalled_by_a_character_who_heard_it_repeated() {
 
     let mut next = table_of_two(&house).await;
     assert_eq!(known_to(INES, &mut next).await, markers(""));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn deleting_a_whisper_restarts_the_answer_of_a_character_who_heard_it_repeated() {
+    let house = TalkHouse::open(true).await;
+    let mut seat = table_of_two(&house).await;
+    let told = seat.send_to(TONY, "My town is zqlyon.", true).await;
+    seat.answer().await;
+    assert_eq!(known_to(TONY, &mut seat).await, markers("zqlyon"));
+    seat.command(TalkCommand::Stop).await.unwrap();
+
+    house.let_answers_get(AnswerStage::Halfway);
+    let asked = seat.send_to(INES, "Well?", false).await;
+    seat.until(|update| matches!(update, TalkUpdate::Piece(piece) if piece.answers == asked))
+        .await;
+    let delete = TalkCommand::Edit(told, LineEdit::Delete);
+    seat.command(delete).await.unwrap();
+    house.let_answers_get(AnswerStage::End);
+
+    assert_eq!(markers(&seat.answer().await.text), markers(""));
 }
