@@ -3,7 +3,10 @@
 
 use crate::scene::{Scene, prompt_line};
 use parlor_model::{Message, MessageKind, Name};
-use parlor_world::prompt::{ExperienceKind, PromptBackground, PromptExperience, PromptPersona};
+use parlor_ranking::RecallCue;
+use parlor_world::prompt::{
+    ExperienceKind, PromptBackground, PromptExperience, PromptPersona, PromptWitnessed,
+};
 use parlor_world::{Prompt, World};
 
 /// How many of a character's latest lines are read.
@@ -34,6 +37,20 @@ pub fn background_of(
         .find(|line| line.kind != MessageKind::Aside)
         .map_or(0, |line| line.order);
 
+    let is_topic_drawn = world
+        .topics
+        .iter()
+        .any(|topic| prompt.topic.as_ref() == Some(&topic.text));
+    let subject = prompt
+        .heard()
+        .map(|line| line.text.as_str())
+        .or(prompt.topic.as_deref().filter(|_| !is_topic_drawn));
+    let cue = RecallCue::new(subject.unwrap_or_default(), &prompt.present);
+    let experiences = elsewhere
+        .into_iter()
+        .map(|line| experience_of(line, &scene.me.name))
+        .collect();
+
     PromptBackground {
         company: company
             .filter(|other| !other.description.is_empty())
@@ -43,14 +60,8 @@ pub fn background_of(
             .filter(|line| line.order < first_remembered)
             .map(prompt_line)
             .collect(),
-        witnessed: elsewhere
-            .into_iter()
-            .map(|line| experience_of(line, &scene.me.name))
-            .collect(),
-        is_topic_drawn: world
-            .topics
-            .iter()
-            .any(|topic| prompt.topic.as_ref() == Some(&topic.text)),
+        witnessed: PromptWitnessed::new(experiences, &cue),
+        is_topic_drawn,
     }
 }
 

@@ -1,7 +1,7 @@
 //! The cue for recall: the words and the meaning of what was just said.
 
 use super::passages::passages;
-use super::terms::{Term, distinct_terms};
+use super::terms::{Term, TermCache, distinct_terms, rarity};
 use super::vector::Embedding;
 use parlor_model::text::name::Name;
 use parlor_model::text::words::{self, is_filler};
@@ -46,6 +46,36 @@ impl RecallCue {
     pub fn is_in(&self, text: &str) -> bool {
         let is_asked = |term: &Term| self.terms.iter().any(|asked| asked.root == term.root);
         distinct_terms(text).iter().any(is_asked)
+    }
+
+    /// Returns the positions of the texts that have one of the cue's words, best first. A rare word counts for more, and the
+    /// earlier text wins a tie. This is for texts that are read anew each time, and so have no index.
+    pub fn rank<'a>(&self, texts: impl IntoIterator<Item = &'a str>) -> Vec<usize> {
+        if self.terms.is_empty() {
+            return Vec::new();
+        }
+
+        let mut cache = TermCache::default();
+        let texts: Vec<_> = texts
+            .into_iter()
+            .map(|text| cache.distinct_terms(text))
+            .collect();
+        let mut scores = vec![0.0; texts.len()];
+        for term in &self.terms {
+            let with: Vec<_> = (0..texts.len())
+                .filter(|place| texts[*place].binary_search(term).is_ok())
+                .collect();
+            let weight = rarity(with.len(), texts.len());
+            for place in with {
+                scores[place] += weight;
+            }
+        }
+
+        let mut places: Vec<_> = (0..texts.len())
+            .filter(|place| scores[*place] > 0.0)
+            .collect();
+        places.sort_by(|one, other| scores[*other].total_cmp(&scores[*one]));
+        places
     }
 
     /// Returns true if the cue contains any part of `name`.

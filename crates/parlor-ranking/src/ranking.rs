@@ -6,7 +6,7 @@ use super::cue::RecallCue;
 use super::index::Slot;
 use super::passages::{PASSAGE_BYTES_MAX, excerpt};
 use super::past::{FoundLine, Past};
-use super::terms::Term;
+use super::terms::{Term, rarity};
 use super::vector::Embedding;
 use foldhash::{HashMap, HashSet};
 use std::collections::BinaryHeap;
@@ -66,8 +66,7 @@ impl<'a> Past<'a> {
 
     /// Returns the inverse document frequency of a word that occurs in `with` lines.
     pub(super) fn rarity(&self, with: usize) -> f32 {
-        let others = self.line_count().saturating_sub(with);
-        libm::logf(1.0 + (others as f32 + 0.5) / (with as f32 + 0.5))
+        rarity(with, self.line_count())
     }
 
     pub(super) fn line_count(&self) -> usize {

@@ -479,3 +479,15 @@ fn polishing_a_line_withholds_no_later_answer_that_shares_an_everyday_word() {
         ["Two it is."]
     );
 }
+
+#[test]
+fn texts_without_an_index_are_ranked_by_their_rarest_shared_words() {
+    let texts = [
+        "The coffee is cold.",
+        "Ross is late.",
+        "Who wants coffee?",
+        "A dragon has hatched.",
+    ];
+    let cue = RecallCue::new("Ross, do dragons drink coffee?", &["Ross".into()]);
+    assert_eq!(cue.rank(texts), [3, 0, 2]);
+}

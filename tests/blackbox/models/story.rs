@@ -3,7 +3,7 @@
 use super::prompt::{sent, voiced};
 use crate::talks::options::OwnTalk;
 use crate::talks::rooms::Guest;
-use parlor_blackbox::{Scratch, Server, Setting, command, ended, until};
+use parlor_blackbox::{SOON, Scratch, Server, Setting, command, ended, until, within};
 use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
 use serde_json::{Value, json};
@@ -85,6 +85,52 @@ async fn an_errand_passes_through_three_friends_and_reaches_nobody_else() {
     for (from, to) in [("rachel", "joey"), ("joey", "chandler")] {
         let lines = talk(json!({ "from": from, "to": to })).await;
         assert_eq!(lines[0]["text"], ERRAND, "{from}");
+    }
+}
+
+#[tokio::test]
+async fn an_old_line_comes_back_with_its_answer_when_somebody_uses_its_words() {
+    const ANSWER: &str = "Then you owe me forty dollars.";
+    let provider = FakeProvider::start().await;
+    let count = AtomicUsize::new(0);
+    let padding = " and then there was the matter of the coffee".repeat(4);
+    provider.reply_with(move |_| match count.fetch_add(1, Ordering::Relaxed) {
+        0 => ANSWER.to_owned(),
+        number => format!("Remark {number}{padding}."),
+    });
+    let dir = tempfile::tempdir().unwrap();
+    let file = copy_of("friends", dir.path()).await;
+    let world = std::fs::read_to_string(dir.path().join(file)).unwrap();
+    let world = world
+        .replace("probability = 0.10", "probability = 0")
+        .replace("probability = 0.25", "probability = 0")
+        .replace("flare_up = 0.04", "flare_up = 0");
+    std::fs::write(dir.path().join(file), world).unwrap();
+    let server = up(dir.path(), file, &provider, &["--no-start", "--pace=0"]).await;
+    let api = server.api().await;
+    for message in [SPILL, "Hi.", "Hi.", "Hi.", "Hi.", "Hi.", "Hi."] {
+        let request = json!({ "from": "ross", "to": "rachel", "message": message });
+        api.closed(&api.start("copy", &request).await).await;
+    }
+
+    let ann = Guest::up(&api, "Ann").await;
+    let cases = [("Where is the bus?", false), ("Where are the lamps?", true)];
+    for (question, comes_back) in cases {
+        let before = provider.requests().len();
+        let chat = OwnTalk::begin(&api, &ann, "session", "rachel", json!({})).await;
+        chat.say(question).await;
+        let in_chat = String::from_iter(provider.requests()[before..].iter().map(sent));
+
+        let before = provider.requests().len();
+        let request = json!({ "from": "joey", "to": "rachel", "message": question });
+        api.closed(&api.start("copy", &request).await).await;
+        let among_characters = String::from_iter(provider.requests()[before..].iter().map(sent));
+
+        for prompt in [in_chat, among_characters] {
+            assert!(prompt.contains(question), "{prompt}");
+            assert_eq!(prompt.contains(SPILL), comes_back, "{prompt}");
+            assert_eq!(prompt.contains(ANSWER), comes_back, "{prompt}");
+        }
     }
 }
 

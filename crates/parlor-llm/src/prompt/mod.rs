@@ -39,6 +39,7 @@ use card::SpeakerTexts;
 use data::SpeakerNames;
 use parlor_cards::lore::{Lore, LoreBudget, LorePlace, LoreRole, TokenRequest, share};
 use parlor_model::MessageKind;
+use parlor_world::prompt::PromptWitnessed;
 use parlor_world::{Llm, Prompt, PromptLine, Purpose, Recollection};
 use serde::Serialize;
 use system::SystemText;
@@ -65,6 +66,8 @@ const FILLED_LINE_TOKENS_MIN: usize = 600;
 const WITNESSED_SHARE: usize = 3;
 /// It leaves 1/n of the free tokens to the speaker's life, if that needs them.
 const LIFE_SHARE: usize = 3;
+/// Older lines that are relevant get at most 1/n of the tokens for what was witnessed.
+const RELEVANT_SHARE: usize = 3;
 
 const WITNESSED_TITLE: &str = "What you have witnessed lately, oldest first. Whoever wasn't there knows it only if somebody tells them:";
 
@@ -222,8 +225,10 @@ impl<'a> PromptDraft<'a> {
 
         // The present conversation leaves half of the room to the others, where what it began with may have been said.
         let background = self.prompt.background.as_deref();
-        let witnessed = background.map_or(&[][..], |known| &known.witnessed);
-        let earlier_max = if witnessed.is_empty() { room } else { room / 2 };
+        let witnessed = background
+            .map(|known| &known.witnessed)
+            .filter(|witnessed| !witnessed.experiences.is_empty());
+        let earlier_max = if witnessed.is_none() { room } else { room / 2 };
         let mut used = 0;
         for line in self.earlier {
             if used + cost(line) > earlier_max {
@@ -233,15 +238,29 @@ impl<'a> PromptDraft<'a> {
             self.memory.insert(0, line);
         }
 
+        if let Some(witnessed) = witnessed {
+            self.witnessed = self.witnessed_text(witnessed, room - used);
+        }
+        used += estimate(&self.witnessed);
+        self.life = life::text(self.prompt, life_max.min(free.saturating_sub(used)));
+    }
+
+    /// The latest lines that the speaker has witnessed elsewhere, of which the oldest give way to relevant ones.
+    fn witnessed_text(&self, witnessed: &PromptWitnessed, tokens_max: usize) -> String {
         let format = WitnessedFormat {
             prompt: self.prompt,
             names: &self.names,
+            witnessed,
             title: WITNESSED_TITLE,
             now: self.prompt.at,
         };
-        self.witnessed = format.fit(witnessed, room - used).text;
-        used += estimate(&self.witnessed);
-        self.life = life::text(self.prompt, life_max.min(free.saturating_sub(used)));
+        let all = 0..witnessed.experiences.len();
+        let for_latest = tokens_max - tokens_max / RELEVANT_SHARE;
+        let latest = 0..format.fit(all.clone(), for_latest).count;
+        let relevant = witnessed::relevant(witnessed, latest.clone());
+        format
+            .fit(latest.chain(relevant).chain(all), tokens_max)
+            .text
     }
 
     /// The tokens of everything except spoken lines.

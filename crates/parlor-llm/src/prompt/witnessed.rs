@@ -6,10 +6,15 @@ use crate::tokens::{estimate, head};
 use chrono::{DateTime, Utc};
 use parlor_model::Name;
 use parlor_world::Prompt;
-use parlor_world::prompt::{ExperienceKind, PromptExperience};
+use parlor_world::prompt::{ExperienceKind, PromptExperience, PromptWitnessed};
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 /// Token limit for one line or scene.
 const ROW_TOKENS_MAX: usize = 160;
+/// How many lines and scenes are brought back by their words.
+const MATCHES_MAX: usize = 3;
 
 /// Lines and scenes under a title, grouped by their conversations.
 #[derive(Default)]
@@ -20,67 +25,72 @@ pub(super) struct WitnessedText {
     pub(super) count: usize,
 }
 
-/// One conversation or scene.
-struct WitnessedGroup<'a> {
-    latest: &'a PromptExperience,
-    heading: String,
-    /// Newest first.
-    rows: Vec<String>,
-}
-
 pub(super) struct WitnessedFormat<'a> {
     pub(super) prompt: &'a Prompt,
     pub(super) names: &'a SpeakerNames,
+    pub(super) witnessed: &'a PromptWitnessed,
     pub(super) title: &'a str,
     /// The time from which ages are counted. Without it, the text gives none.
     pub(super) now: Option<DateTime<Utc>>,
 }
 
 impl WitnessedFormat<'_> {
-    /// Takes `experiences` for as long as they fit, and lists them oldest first.
-    pub(super) fn fit<'e>(
+    /// Takes the experiences with these indexes for as long as they fit, and lists them oldest first. An index may be repeated.
+    pub(super) fn fit(
         &self,
-        experiences: impl IntoIterator<Item = &'e PromptExperience>,
+        wanted: impl IntoIterator<Item = usize>,
         tokens_max: usize,
     ) -> WitnessedText {
-        let mut groups: Vec<WitnessedGroup<'_>> = Vec::new();
+        let all = &self.witnessed.experiences;
+        let mut taken = BTreeMap::new();
+        let mut occasions = BTreeSet::new();
         let mut tokens = estimate(self.title) + 1;
-        for one in experiences {
-            let row = self.row(one);
-            let known = groups
-                .iter()
-                .position(|group| group.latest.occasion == one.occasion);
-            let heading = known.map_or_else(|| self.heading(one), |_| String::new());
-            tokens += estimate(&heading) + estimate(&row) + 1;
+        for index in wanted {
+            let Entry::Vacant(slot) = taken.entry(index) else {
+                continue;
+            };
+            let row = self.row(&all[index]);
+            tokens += estimate(&row) + 1;
+            if occasions.insert(all[index].occasion) {
+                tokens += estimate(&self.heading(&all[index]));
+            }
             if tokens > tokens_max {
                 break;
             }
+            slot.insert(row);
+        }
 
-            match known {
-                Some(index) => groups[index].rows.push(row),
-                None => groups.push(WitnessedGroup {
-                    latest: one,
-                    heading,
-                    rows: vec![row],
-                }),
+        WitnessedText {
+            count: taken.len(),
+            text: self.list(taken),
+        }
+    }
+
+    /// Lists rows, given by their indexes, under the headings of their conversations.
+    fn list(&self, rows: BTreeMap<usize, String>) -> String {
+        if rows.is_empty() {
+            return String::new();
+        }
+
+        // Both the groups and their rows are newest first.
+        let mut groups: Vec<(&PromptExperience, Vec<String>)> = Vec::new();
+        for (index, row) in rows {
+            let one = &self.witnessed.experiences[index];
+            match groups
+                .iter_mut()
+                .find(|(latest, _)| latest.occasion == one.occasion)
+            {
+                Some((_, rows)) => rows.push(row),
+                None => groups.push((one, vec![row])),
             }
         }
-        if groups.is_empty() {
-            return WitnessedText::default();
-        }
 
-        // Reversing first keeps the order of those that have the same time.
-        groups.reverse();
-        groups.sort_by_key(|group| group.latest.at);
-        let mut lines = vec![self.title];
-        for group in &groups {
-            lines.push(&group.heading);
-            lines.extend(group.rows.iter().rev().map(String::as_str));
+        let mut lines = vec![self.title.to_owned()];
+        for (latest, rows) in groups.into_iter().rev() {
+            lines.push(self.heading(latest));
+            lines.extend(rows.into_iter().rev());
         }
-        WitnessedText {
-            text: lines.join("\n"),
-            count: groups.iter().map(|group| group.rows.len()).sum(),
-        }
+        lines.join("\n")
     }
 
     fn heading(&self, latest: &PromptExperience) -> String {
@@ -112,4 +122,23 @@ impl WitnessedFormat<'_> {
             false => data::name(name),
         }
     }
+}
+
+/// The indexes of the best matches that are not `shown` already. Each is followed by the next line of its conversation, because
+/// an answer seldom repeats the words of its question.
+pub(super) fn relevant(witnessed: &PromptWitnessed, shown: Range<usize>) -> Vec<usize> {
+    let all = &witnessed.experiences;
+    witnessed
+        .relevant
+        .iter()
+        .filter(|index| !shown.contains(index))
+        .take(MATCHES_MAX)
+        .flat_map(|&index| {
+            let answer = all[..index]
+                .iter()
+                .rposition(|later| later.occasion == all[index].occasion);
+            std::iter::once(index).chain(answer)
+        })
+        .filter(|index| !shown.contains(index))
+        .collect()
 }

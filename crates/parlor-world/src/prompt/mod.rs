@@ -24,6 +24,7 @@ use parlor_model::talks::story_date::StoryCalendar;
 use parlor_model::talks::talk_options::ReplyLength;
 use parlor_model::text::name::Name;
 use parlor_model::{ChatTask, Sampling};
+use parlor_ranking::RecallCue;
 use parlor_ranking::recallable::is_recallable;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -88,10 +89,29 @@ pub struct PromptBackground {
     pub company: Vec<PromptPersona>,
     /// The lines of the same conversation that came before [`Prompt::memory`], newest first.
     pub earlier: Vec<PromptLine>,
-    /// What the speaker has witnessed in other conversations, newest first.
-    pub witnessed: Vec<PromptExperience>,
+    /// What the speaker has witnessed in other conversations.
+    pub witnessed: PromptWitnessed,
     /// True if nobody has asked for [`Prompt::topic`], which is then only a suggestion.
     pub is_topic_drawn: bool,
+}
+
+/// What a character has witnessed of its world's own life.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct PromptWitnessed {
+    /// Newest first.
+    pub experiences: Vec<PromptExperience>,
+    /// The indexes of those that share words with what was just said, best first.
+    pub relevant: Vec<usize>,
+}
+
+impl PromptWitnessed {
+    /// Ranks `experiences`, which are newest first, by their relevance to `cue`.
+    pub fn new(experiences: Vec<PromptExperience>, cue: &RecallCue) -> Self {
+        Self {
+            relevant: cue.rank(experiences.iter().map(|one| one.text.as_str())),
+            experiences,
+        }
+    }
 }
 
 /// A line or a scene of its world's own life that a character has witnessed.
@@ -191,8 +211,8 @@ pub struct ChatPrompt {
     pub memories: PromptMemories,
     /// When the talk began, or went on after its latest pause.
     pub resumed_at: Option<DateTime<Utc>>,
-    /// What the speaker has witnessed of its world's own life, before that time and since, newest first.
-    pub witnessed: Vec<PromptExperience>,
+    /// What the speaker has witnessed of its world's own life, before that time and since.
+    pub witnessed: PromptWitnessed,
     /// The characters of [`Self::witnessed`] whom the line to answer names.
     pub named: Vec<Name>,
     /// The place where a traveller is now, unless the talk has a place of its own.

@@ -1,15 +1,15 @@
 //! What a character remembers of its world's own life in a talk with people.
 
 use super::ChatLayout;
-use crate::prompt::witnessed::{WitnessedFormat, WitnessedText};
+use crate::prompt::witnessed::{WitnessedFormat, relevant};
 use crate::prompt::{data, filled_tokens_max, quarrels, words};
 use crate::tokens::{estimate, head};
 use chrono::{DateTime, Utc};
 use parlor_model::conversations::quarrel::Grudge;
 use parlor_model::talks::story_date::StoryDate;
 use parlor_world::PromptLine;
-use parlor_world::prompt::PromptExperience;
 use std::cmp::Reverse;
+use std::ops::Range;
 
 /// Token limit for one remembered line.
 const LINE_TOKENS_MAX: usize = 80;
@@ -75,9 +75,8 @@ impl ChatLayout<'_> {
     /// What the character has witnessed: the text that ends the system text before the memories, and the parts for the note.
     /// The former has only what came before the talk was resumed, so that it stays the same while the world goes on.
     pub(super) fn witnessed(&self) -> (String, Vec<String>) {
-        let all = &self.chat.witnessed;
-        let (since, before) =
-            all.split_at(all.partition_point(|one| Some(one.at) > self.chat.resumed_at));
+        let all = &self.chat.witnessed.experiences;
+        let since = all.partition_point(|one| Some(one.at) > self.chat.resumed_at);
         let share = self.memory_share() / 4;
 
         let system = self.context() - self.budget.beside_card;
@@ -89,38 +88,40 @@ impl ChatLayout<'_> {
             .saturating_sub(system)
             .max(WITNESSED_TOKENS_MIN)
             .min(2 * share);
-        let standing = self.fit_witnessed(WITNESSED_TITLE, self.chat.resumed_at, before, room);
+        let standing = self
+            .witnessed_format(WITNESSED_TITLE, self.chat.resumed_at)
+            .fit(since..all.len(), room);
 
-        let note = self.witnessed_note(since, &before[standing.count..], share);
+        let note = self.witnessed_note(since..since + standing.count, share);
         match standing.text.is_empty() {
             true => (standing.text, note),
             false => (format!("\n\n{}", standing.text), note),
         }
     }
 
-    /// What has happened with those whom the line names, what else has happened since the talk was resumed, and where the
-    /// character is. A model that caches only one prompt would read it for every line, so it gets none for a mere remark.
-    fn witnessed_note(
-        &self,
-        since: &[PromptExperience],
-        older: &[PromptExperience],
-        share: usize,
-    ) -> Vec<String> {
+    /// What the line's words and names bring back, what else has happened since the talk was resumed, and where the character
+    /// is. `standing` are the experiences in the system text. A model that caches only one prompt would read the note for every
+    /// line, so it gets none for a mere remark.
+    fn witnessed_note(&self, standing: Range<usize>, share: usize) -> Vec<String> {
         let named = &self.chat.named;
         let is_remark = named.is_empty() && !self.is_asked();
         if self.prompt.is_gentle() || is_remark && self.limits.caches_one_prompt {
             return Vec::new();
         }
 
-        let is_with_named =
-            |one: &&PromptExperience| one.others.iter().any(|name| named.contains(name));
-        let wanted = since
-            .iter()
-            .chain(older)
-            .filter(is_with_named)
-            .chain(since.iter().filter(|one| !is_with_named(one)));
-        let room = share.min(MEANWHILE_TOKENS_MAX);
-        let meanwhile = self.fit_witnessed(MEANWHILE_TITLE, self.prompt.at, wanted, room);
+        let all = &self.chat.witnessed.experiences;
+        let since = 0..standing.start;
+        let with_named = since
+            .clone()
+            .chain(standing.end..all.len())
+            .filter(|index| all[*index].others.iter().any(|name| named.contains(name)));
+        let wanted = relevant(&self.chat.witnessed, standing)
+            .into_iter()
+            .chain(with_named)
+            .chain(since);
+        let meanwhile = self
+            .witnessed_format(MEANWHILE_TITLE, self.prompt.at)
+            .fit(wanted, share.min(MEANWHILE_TOKENS_MAX));
 
         let place = self.chat.whereabouts.iter();
         let mut parts: Vec<_> = place
@@ -132,21 +133,19 @@ impl ChatLayout<'_> {
         parts
     }
 
-    fn fit_witnessed<'e>(
+    fn witnessed_format(
         &self,
-        title: &str,
+        title: &'static str,
         now: Option<DateTime<Utc>>,
-        experiences: impl IntoIterator<Item = &'e PromptExperience>,
-        tokens_max: usize,
-    ) -> WitnessedText {
-        let format = WitnessedFormat {
+    ) -> WitnessedFormat<'_> {
+        WitnessedFormat {
             prompt: self.prompt,
             names: &self.names,
+            witnessed: &self.chat.witnessed,
             title,
             // A story with its own date gets no figure.
             now: now.filter(|_| *self.chat.calendar.today() == StoryDate::Real),
-        };
-        format.fit(experiences, tokens_max)
+        }
     }
 
     fn speaker_and_words(&self, line: &PromptLine) -> (String, String) {

@@ -9,6 +9,7 @@ use parlor_model::talks::talk::TalkLine;
 use parlor_ports::PortResult;
 use parlor_ranking::RecallCue;
 use parlor_runtime::witnessed;
+use parlor_world::prompt::PromptWitnessed;
 use parlor_world::{Prompt, World};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -56,22 +57,19 @@ impl Answerer {
             whereabouts = world.place(&found.place).map(|place| place.name.clone());
         }
 
-        let mut named = Vec::new();
-        if let Some(heard) = prompt.heard().filter(|_| !prompt.is_gentle()) {
-            let cue = RecallCue::new(&heard.text, &[]);
-            let others: BTreeSet<_> = experiences.iter().flat_map(|one| &one.others).collect();
-            named.extend(
-                others
-                    .into_iter()
-                    .filter(|name| cue.mentions(name))
-                    .cloned(),
-            );
-        }
+        let heard = prompt.heard().filter(|_| !prompt.is_gentle());
+        let cue = RecallCue::new(heard.map_or("", |line| &line.text), &prompt.present);
+        let others: BTreeSet<_> = experiences.iter().flat_map(|one| &one.others).collect();
+        let named = others
+            .into_iter()
+            .filter(|name| cue.mentions(name))
+            .cloned()
+            .collect();
 
         let has_own_place = prompt.place.is_some();
         let chat = prompt.chat.get_or_insert_default();
         chat.resumed_at = Some(resumed_at(history).unwrap_or_else(|| self.parts.clock().now()));
-        chat.witnessed = experiences;
+        chat.witnessed = PromptWitnessed::new(experiences, &cue);
         chat.named = named;
         chat.whereabouts = whereabouts.filter(|_| !has_own_place);
         Ok(())
