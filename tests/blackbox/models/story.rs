@@ -373,6 +373,11 @@ async fn a_traveller_can_tell_a_visitor_the_scenes_that_it_has_seen_and_where_it
     server.log_with(BOAT).await;
 
     let api = server.api().await;
+    until("Ada has arrived", async || {
+        let moves = api.get("/api/worlds/village/moves").await.expect(200);
+        moves["items"][0]["arrivedAt"].is_string()
+    })
+    .await;
     let ann = Guest::up(&api, "Ann").await;
     for (character, place, has_seen_boat) in [("ada", "Inn", true), ("bo", "Mill", false)] {
         let before = provider.requests().len();
@@ -384,6 +389,42 @@ async fn a_traveller_can_tell_a_visitor_the_scenes_that_it_has_seen_and_where_it
         assert_eq!(prompts.contains(BOAT), has_seen_boat, "{prompts}");
         assert!(prompts.contains(&format!("You are at {place} now.")));
     }
+}
+
+#[tokio::test]
+async fn a_traveller_who_has_not_arrived_yet_is_on_the_way() {
+    const VILLAGE: &str = r#"
+        world = { name = "village" }
+        routing = { inbox = "place" }
+        mechanics = { travel = { groups = 1 }, rooms = {} }
+        dialects.teller = { kind = "llm", fallback = "mumble" }
+        dialects.mumble = { kind = "gibberish" }
+        places = [{ name = "Mill" }, { name = "Harbour" }]
+        characters = [
+            { name = "Ada", place = "mill", dialect = "teller" },
+            { name = "Bo", place = "mill", dialect = "teller" },
+        ]
+    "#;
+    let provider = FakeProvider::start().await;
+    provider.reply_counting("That is remark {} of mine.");
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("village.toml"), VILLAGE).unwrap();
+    let server = up(dir.path(), "village.toml", &provider, &["--pace=10m"]).await;
+    let api = server.api().await;
+    let slug = within(SOON, "somebody has left", || async {
+        let moves = api.get("/api/worlds/village/moves").await.expect(200);
+        moves["items"][0]["slugs"][0].as_str().map(str::to_owned)
+    })
+    .await;
+
+    let ann = Guest::up(&api, "Ann").await;
+    let chat = OwnTalk::begin(&api, &ann, "session", slug.leak(), json!({})).await;
+    chat.say("Where are you?").await;
+    let prompts = String::from_iter(provider.requests().iter().map(sent));
+    assert!(
+        prompts.contains("You are on your way to Harbour now."),
+        "{prompts}"
+    );
 }
 
 #[tokio::test]

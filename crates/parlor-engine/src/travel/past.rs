@@ -1,7 +1,7 @@
 //! Describes to a language model what happened before an arrival, so that a plot can continue.
 
 use super::incident::list;
-use parlor_model::{Move, Name, Slug};
+use parlor_model::{Move, MovedBy, Name, Slug};
 use parlor_world::prompt::{ExperienceKind, PromptExperience};
 use std::fmt::Write;
 
@@ -73,12 +73,16 @@ pub fn scene_experience(made: &Move, me: &Name) -> Option<PromptExperience> {
         kind: ExperienceKind::Scene {
             place: from.name.clone(),
         },
-        text: format!(
-            "{} Then {} left for {}.",
-            told(made),
-            travellers(made),
-            made.to.name
-        ),
+        text: match made.by {
+            // The scene of a move by hand says only who leaves, and for where.
+            MovedBy::Hand => told(made),
+            _ => format!(
+                "{} Then {} left for {}.",
+                told(made),
+                travellers(made),
+                made.to.name
+            ),
+        },
         at: made.sent_at,
     })
 }

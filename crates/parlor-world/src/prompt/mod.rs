@@ -140,6 +140,13 @@ pub enum ExperienceKind {
     },
 }
 
+/// Where a traveller is, with the name of the place.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum PromptWhereabouts {
+    At(String),
+    OnTheWayTo(String),
+}
+
 /// Who has heard a line. It is kept apart from the text, in which anybody could type it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct HearingMark {
@@ -215,8 +222,8 @@ pub struct ChatPrompt {
     pub witnessed: PromptWitnessed,
     /// The characters of [`Self::witnessed`] whom the line to answer names.
     pub named: Vec<Name>,
-    /// The place where a traveller is now, unless the talk has a place of its own.
-    pub whereabouts: Option<String>,
+    /// Where a traveller is now, unless the talk has a place of its own.
+    pub whereabouts: Option<PromptWhereabouts>,
     /// True if a game has set [`Prompt::bond`].
     pub has_standing: bool,
     pub calendar: StoryCalendar,

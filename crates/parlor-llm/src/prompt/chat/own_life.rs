@@ -8,6 +8,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::conversations::quarrel::Grudge;
 use parlor_model::talks::story_date::StoryDate;
 use parlor_world::PromptLine;
+use parlor_world::prompt::PromptWhereabouts;
 use std::cmp::Reverse;
 use std::ops::Range;
 
@@ -123,10 +124,7 @@ impl ChatLayout<'_> {
             .witnessed_format(MEANWHILE_TITLE, self.prompt.at)
             .fit(wanted, share.min(MEANWHILE_TOKENS_MAX));
 
-        let place = self.chat.whereabouts.iter();
-        let mut parts: Vec<_> = place
-            .map(|place| format!("You are at {} now.", data::line(place)))
-            .collect();
+        let mut parts = Vec::from_iter(self.chat.whereabouts.as_ref().map(whereabouts));
         if meanwhile.count > 0 {
             parts.insert(0, meanwhile.text);
         }
@@ -163,5 +161,14 @@ impl ChatLayout<'_> {
         let ago = now.map(|now| words::ago(at, now));
         let ago = ago.filter(|ago| ago != words::JUST_NOW);
         ago.unwrap_or_else(|| "earlier".to_owned())
+    }
+}
+
+fn whereabouts(known: &PromptWhereabouts) -> String {
+    match known {
+        PromptWhereabouts::At(place) => format!("You are at {} now.", data::line(place)),
+        PromptWhereabouts::OnTheWayTo(place) => {
+            format!("You are on your way to {} now.", data::line(place))
+        }
     }
 }

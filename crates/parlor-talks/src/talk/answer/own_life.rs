@@ -5,11 +5,12 @@ use super::heard::HeardTalk;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::background::{WITNESSED_LINES_MAX, experience_of};
 use parlor_engine::travel::scene_experience;
+use parlor_model::MoveState;
 use parlor_model::talks::talk::TalkLine;
 use parlor_ports::PortResult;
 use parlor_ranking::RecallCue;
 use parlor_runtime::witnessed;
-use parlor_world::prompt::PromptWitnessed;
+use parlor_world::prompt::{PromptWhereabouts, PromptWitnessed};
 use parlor_world::{Prompt, World};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -54,7 +55,10 @@ impl Answerer {
                     .filter_map(|made| scene_experience(made, &me.name)),
             );
             experiences.sort_by_key(|one| Reverse(one.at));
-            whereabouts = world.place(&found.place).map(|place| place.name.clone());
+            whereabouts = world.place(&found.place).map(|place| match found.state {
+                MoveState::Arrived => PromptWhereabouts::At(place.name.clone()),
+                MoveState::Sent => PromptWhereabouts::OnTheWayTo(place.name.clone()),
+            });
         }
 
         let heard = prompt.heard().filter(|_| !prompt.is_gentle());
