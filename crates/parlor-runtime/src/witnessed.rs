@@ -2,17 +2,24 @@
 
 use foldhash::HashMap;
 use parlor_engine::travel::has_watched;
-use parlor_model::{ConversationId, ConversationKind, Message, MessageKind, Move, Slug};
+use parlor_model::{
+    AccountId, ConversationId, ConversationKind, Message, MessageKind, Mood, Move, Name, Slug,
+};
 use parlor_ports::PortResult;
+use parlor_ports::companions::ConversationRecord;
 use parlor_ports::store::Store;
 use parlor_ports::travel::PastRequest;
+use parlor_world::prompt::{ExperienceKind, PromptExperience};
 use parlor_world::{Character, World};
 use std::collections::BTreeSet;
+use uuid::Uuid;
 
 /// How far gossip is followed back to where it began.
 const GOSSIP_DEPTH_MAX: usize = 8;
 /// How many of a traveller's own moves are read, and how many scenes of each place that they have been at.
 const MOVES_READ: u32 = 12;
+/// How many of the latest conversations among a person's companions are read. With two a day, that is a fortnight.
+const COMPANION_CONVERSATIONS_READ: u32 = 28;
 
 /// The kind and the parent of each conversation that is known so far.
 type Ancestry = HashMap<ConversationId, (ConversationKind, Option<ConversationId>)>;
@@ -77,6 +84,81 @@ async fn began_among_characters(
         }
     }
     Ok(false)
+}
+
+/// What one of a person's companions has been through.
+pub struct CompanionLife {
+    /// `None` once it has run away.
+    pub mood: Option<Mood>,
+    /// The lines of its latest conversations, newest first.
+    pub experiences: Vec<PromptExperience>,
+}
+
+/// The life of the companion of `owner` who speaks as `me`. A talk that names only the kind of character, as a chat does, is with
+/// the first companion of that kind. Another person's companion has no life here.
+pub async fn companion_life(
+    store: &dyn Store,
+    world: &World,
+    owner: AccountId,
+    me: &Character,
+    companion: Option<Uuid>,
+) -> PortResult<Option<CompanionLife>> {
+    let Some(household) = store.household(&world.name, owner).await? else {
+        return Ok(None);
+    };
+    let at_home = household.companions.iter().find(|one| match companion {
+        Some(id) => one.id == id,
+        None => one.character == me.slug,
+    });
+    let Some(id) = companion.or(at_home.map(|one| one.id)) else {
+        return Ok(None);
+    };
+
+    let records = store
+        .owned_conversations(&world.name, owner, None, COMPANION_CONVERSATIONS_READ)
+        .await?;
+    Ok(Some(CompanionLife {
+        mood: at_home.map(|one| one.mood),
+        experiences: records
+            .items
+            .iter()
+            .flat_map(|record| companion_experiences(record, id, &me.name))
+            .collect(),
+    }))
+}
+
+/// The lines of a conversation, newest first, if the companion `id` took part. It is now called `name`.
+fn companion_experiences(
+    record: &ConversationRecord,
+    id: Uuid,
+    name: &Name,
+) -> Vec<PromptExperience> {
+    let (own, others): (Vec<_>, Vec<_>) = record
+        .participants
+        .iter()
+        .partition(|one| one.companion == id);
+    let Some(own) = own.first() else {
+        return Vec::new();
+    };
+
+    let others: Vec<Name> = others.iter().map(|one| one.name.as_str().into()).collect();
+    record
+        .messages
+        .iter()
+        .rev()
+        .map(|line| PromptExperience {
+            occasion: record.conversation.id.0,
+            others: others.clone(),
+            kind: ExperienceKind::Exchanged {
+                from: match line.from == own.name.as_str() {
+                    true => name.clone(),
+                    false => line.from.clone(),
+                },
+            },
+            text: line.text.clone(),
+            at: line.created_at,
+        })
+        .collect()
 }
 
 /// The latest moves whose scenes a traveller, who is now at `place`, took part in or watched, oldest first.

@@ -3,6 +3,7 @@
 mod accounting;
 mod budgets;
 mod caches;
+mod companions;
 pub(crate) mod connecting;
 mod costs;
 mod failures;

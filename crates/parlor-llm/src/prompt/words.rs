@@ -1,6 +1,7 @@
 //! Describes numbers in words, because a model understands "you are furious" better than -0.8.
 
 use chrono::{DateTime, NaiveDate, NaiveTime, Utc};
+use parlor_model::Mood;
 
 /// Describes a mood from -1 to 1. `None` for a neutral one, which might contradict the persona.
 pub(super) fn mood(mood: f64) -> Option<&'static str> {
@@ -10,6 +11,15 @@ pub(super) fn mood(mood: f64) -> Option<&'static str> {
         m if m < 0.25 => None,
         m if m < 0.6 => Some("You are in a good mood."),
         _ => Some("You are delighted."),
+    }
+}
+
+/// Describes a companion's mood, which lasts from one of its conversations to the next. `None` for a neutral one.
+pub(super) fn companion_mood(mood: Mood) -> Option<&'static str> {
+    match mood {
+        Mood::Happy => Some("You are happy these days."),
+        Mood::Neutral => None,
+        Mood::Unhappy => Some("You are unhappy these days, and it shows."),
     }
 }
 

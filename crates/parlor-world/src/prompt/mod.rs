@@ -23,7 +23,7 @@ use parlor_model::process::dice::Dice;
 use parlor_model::talks::story_date::StoryCalendar;
 use parlor_model::talks::talk_options::ReplyLength;
 use parlor_model::text::name::Name;
-use parlor_model::{ChatTask, Sampling};
+use parlor_model::{ChatTask, Mood, Sampling};
 use parlor_ranking::RecallCue;
 use parlor_ranking::recallable::is_recallable;
 use std::collections::BTreeMap;
@@ -224,6 +224,8 @@ pub struct ChatPrompt {
     pub named: Vec<Name>,
     /// Where a traveller is now, unless the talk has a place of its own.
     pub whereabouts: Option<PromptWhereabouts>,
+    /// The mood of a companion who talks with its owner.
+    pub companion_mood: Option<Mood>,
     /// True if a game has set [`Prompt::bond`].
     pub has_standing: bool,
     pub calendar: StoryCalendar,

@@ -73,7 +73,7 @@ impl ChatLayout<'_> {
             .is_none_or(|at| grudge.cause.created_at <= at)
     }
 
-    /// What the character has witnessed: the text that ends the system text before the memories, and the parts for the note.
+    /// What the character has witnessed, and its mood: the text that ends the system text before the memories, and the parts for the note.
     /// The former has only what came before the talk was resumed, so that it stays the same while the world goes on.
     pub(super) fn witnessed(&self) -> (String, Vec<String>) {
         let all = &self.chat.witnessed.experiences;
@@ -94,10 +94,13 @@ impl ChatLayout<'_> {
             .fit(since..all.len(), room);
 
         let note = self.witnessed_note(since..since + standing.count, share);
-        match standing.text.is_empty() {
-            true => (standing.text, note),
-            false => (format!("\n\n{}", standing.text), note),
-        }
+        let mood = self.chat.companion_mood.and_then(words::companion_mood);
+        let text = [standing.text.as_str(), mood.unwrap_or_default()]
+            .into_iter()
+            .filter(|part| !part.is_empty())
+            .flat_map(|part| ["\n\n", part])
+            .collect();
+        (text, note)
     }
 
     /// What the line's words and names bring back, what else has happened since the talk was resumed, and where the character

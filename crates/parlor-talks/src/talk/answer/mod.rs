@@ -167,7 +167,8 @@ impl Answerer {
 
         let prompt = &mut prepared.prompt;
         if !prompt.crisis.is_mentioned() {
-            self.add_own_life(&world, &talk, &history.lines, prompt)
+            prepared.own_life_privacy = self
+                .add_own_life(&world, context, &history.lines, prompt)
                 .await?;
         }
         turn::restore_order(context, prompt, &mut history.lines);

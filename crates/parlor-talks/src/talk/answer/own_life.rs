@@ -1,17 +1,19 @@
 //! What a character brings along from its world's own life into a talk with people.
 
 use super::Answerer;
-use super::heard::HeardTalk;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::background::{WITNESSED_LINES_MAX, experience_of};
+use parlor_engine::companions::CompanionRules;
 use parlor_engine::travel::scene_experience;
-use parlor_model::MoveState;
-use parlor_model::talks::talk::TalkLine;
+use parlor_memory::turn::TurnContext;
+use parlor_model::talks::talk::{Privacy, TalkLine};
+use parlor_model::{AccountId, Mood, MoveState};
 use parlor_ports::PortResult;
+use parlor_ports::store::Store;
 use parlor_ranking::RecallCue;
 use parlor_runtime::witnessed;
-use parlor_world::prompt::{PromptWhereabouts, PromptWitnessed};
-use parlor_world::{Prompt, World};
+use parlor_world::prompt::{PromptExperience, PromptWhereabouts, PromptWitnessed};
+use parlor_world::{Character, Prompt, World};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -20,50 +22,48 @@ const LINES_READ: u32 = 5 * WITNESSED_LINES_MAX;
 /// After this long without a line, models have usually dropped the talk from their cache.
 const PAUSE: TimeDelta = TimeDelta::minutes(5);
 
+/// What a character brings along.
+#[derive(Default)]
+struct WitnessedLife {
+    /// Newest first.
+    experiences: Vec<PromptExperience>,
+    whereabouts: Option<PromptWhereabouts>,
+    mood: Option<Mood>,
+    /// `Some` if not everybody may watch this life.
+    privacy: Option<Privacy>,
+}
+
 impl Answerer {
-    /// Adds the lines and scenes that the character has lately witnessed, and where it is.
+    /// Adds the lines and scenes that the character has lately witnessed, where it is, and a companion's mood. Returns their
+    /// privacy, unless they are public.
     pub(super) async fn add_own_life(
         &self,
         world: &World,
-        talk: &HeardTalk<'_>,
+        context: &TurnContext<'_>,
         history: &[TalkLine],
         prompt: &mut Prompt,
-    ) -> PortResult<()> {
+    ) -> PortResult<Option<Privacy>> {
         if world.has_chat() || world.plot.mystery.is_some() {
-            return Ok(());
+            return Ok(None);
         }
 
         let store = &**self.parts.process.store();
-        let me = talk.me;
-        let mut experiences: Vec<_> = witnessed::lines(store, world, me, None, LINES_READ)
-            .await?
-            .iter()
-            // A person who has joined in has these lines in the talk itself.
-            .filter(|line| talk.lines.iter().all(|heard| heard.text != line.text))
-            .map(|line| experience_of(line, &me.name))
-            .collect();
+        let mut life = match CompanionRules::of(world) {
+            Ok(None) => public_life(store, world, &context.me).await?,
+            _ => companion_life(store, world, context).await?,
+        };
+        // A person who has joined in has these lines in the talk itself.
+        life.experiences
+            .retain(|one| history.iter().all(|line| line.text != one.text));
 
-        let mut whereabouts = None;
-        if world.travels()
-            && let Some(found) = store.where_is(&world.name, &me.slug).await?
-        {
-            let scenes = witnessed::scenes(store, world, me, &found.place).await?;
-            experiences.extend(
-                scenes
-                    .iter()
-                    .rev()
-                    .filter_map(|made| scene_experience(made, &me.name)),
-            );
-            experiences.sort_by_key(|one| Reverse(one.at));
-            whereabouts = world.place(&found.place).map(|place| match found.state {
-                MoveState::Arrived => PromptWhereabouts::At(place.name.clone()),
-                MoveState::Sent => PromptWhereabouts::OnTheWayTo(place.name.clone()),
-            });
-        }
-
-        let heard = prompt.heard().filter(|_| !prompt.is_gentle());
+        let is_gentle = prompt.is_gentle();
+        let heard = prompt.heard().filter(|_| !is_gentle);
         let cue = RecallCue::new(heard.map_or("", |line| &line.text), &prompt.present);
-        let others: BTreeSet<_> = experiences.iter().flat_map(|one| &one.others).collect();
+        let others: BTreeSet<_> = life
+            .experiences
+            .iter()
+            .flat_map(|one| &one.others)
+            .collect();
         let named = others
             .into_iter()
             .filter(|name| cue.mentions(name))
@@ -73,11 +73,72 @@ impl Answerer {
         let has_own_place = prompt.place.is_some();
         let chat = prompt.chat.get_or_insert_default();
         chat.resumed_at = Some(resumed_at(history).unwrap_or_else(|| self.parts.clock().now()));
-        chat.witnessed = PromptWitnessed::new(experiences, &cue);
+        chat.witnessed = PromptWitnessed::new(life.experiences, &cue);
         chat.named = named;
-        chat.whereabouts = whereabouts.filter(|_| !has_own_place);
-        Ok(())
+        chat.whereabouts = life.whereabouts.filter(|_| !has_own_place);
+        // A person in pain is not answered with a mood.
+        chat.companion_mood = life.mood.filter(|_| !is_gentle);
+        Ok(life.privacy)
     }
+}
+
+/// The conversations and scenes of a character whom everybody may watch.
+async fn public_life(
+    store: &dyn Store,
+    world: &World,
+    me: &Character,
+) -> PortResult<WitnessedLife> {
+    let lines = witnessed::lines(store, world, me, None, LINES_READ).await?;
+    let mut life = WitnessedLife {
+        experiences: lines
+            .iter()
+            .map(|line| experience_of(line, &me.name))
+            .collect(),
+        ..WitnessedLife::default()
+    };
+
+    if world.travels()
+        && let Some(found) = store.where_is(&world.name, &me.slug).await?
+    {
+        let scenes = witnessed::scenes(store, world, me, &found.place).await?;
+        life.experiences.extend(
+            scenes
+                .iter()
+                .rev()
+                .filter_map(|made| scene_experience(made, &me.name)),
+        );
+        life.experiences.sort_by_key(|one| Reverse(one.at));
+        life.whereabouts = world.place(&found.place).map(|place| match found.state {
+            MoveState::Arrived => PromptWhereabouts::At(place.name.clone()),
+            MoveState::Sent => PromptWhereabouts::OnTheWayTo(place.name.clone()),
+        });
+    }
+    Ok(life)
+}
+
+/// Only its owner may watch a companion, so it brings nothing along while anybody else listens.
+async fn companion_life(
+    store: &dyn Store,
+    world: &World,
+    context: &TurnContext<'_>,
+) -> PortResult<WitnessedLife> {
+    let [listener] = context.listeners()[..] else {
+        return Ok(WitnessedLife::default());
+    };
+    let seat = context.speaker.character.as_ref();
+    let companion = seat.and_then(|me| me.companion);
+    let found =
+        witnessed::companion_life(store, world, AccountId(listener), &context.me, companion)
+            .await?;
+
+    Ok(
+        found.map_or_else(WitnessedLife::default, |life| WitnessedLife {
+            experiences: life.experiences,
+            whereabouts: None,
+            mood: life.mood,
+            privacy: Some(Privacy::Confided),
+        }),
+    )
 }
 
 /// The time of the first line after the talk's latest pause.

@@ -26,6 +26,8 @@ pub(crate) struct PreparedAnswer {
     pub(crate) prompt: Prompt,
     pub(crate) trace: Option<AnswerTrace>,
     pub(super) plot: Option<Box<AnswerPlot>>,
+    /// `Some` if the prompt holds what only a companion's owner may know.
+    pub(super) own_life_privacy: Option<Privacy>,
     pub(crate) danger: DangerFinding,
     /// `None` unless a model answers in a stored talk.
     pub(super) suspects: Option<SuspectLines>,
@@ -40,6 +42,7 @@ impl PreparedAnswer {
             prompt,
             trace: None,
             plot: None,
+            own_life_privacy: None,
             danger: DangerFinding::default(),
             suspects: None,
             continued_by_script: None,
@@ -75,7 +78,9 @@ impl PreparedAnswer {
             .chat
             .as_ref()
             .and_then(|chat| chat.memories.privacy);
-        of_memories.max(self.plot.as_ref().map(|plot| plot.outlook.privacy()))
+        of_memories
+            .max(self.own_life_privacy)
+            .max(self.plot.as_ref().map(|plot| plot.outlook.privacy()))
     }
 
     /// Writes the answer. A model's answer is streamed to `show`, while a scripted one is only returned. Dropping the
