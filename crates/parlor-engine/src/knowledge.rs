@@ -16,6 +16,8 @@ pub enum LineVenue {
     Room,
     /// Not said anywhere: the line stands for a fact, and its audience is the fact's first witnesses.
     Fact,
+    /// Not said either: the line stands for the scene of a move, and comes from its place.
+    Scene,
 }
 
 /// A line that carries the queried information: it contains the words, or gossip links it to one that does.
@@ -24,7 +26,7 @@ pub struct WitnessedLine {
     pub id: MessageId,
     /// Its conversation, session or room.
     pub conversation: ConversationId,
-    /// Which of the three it is.
+    /// Which kind of talk that is.
     pub talk: LineVenue,
     /// Its order within that conversation.
     pub order: u32,
@@ -39,7 +41,8 @@ pub struct WitnessedLine {
 
 impl WitnessedLine {
     fn speaker(&self) -> Option<&Name> {
-        (self.talk != LineVenue::Fact && self.from != NARRATOR).then_some(&self.from)
+        let is_spoken = !matches!(self.talk, LineVenue::Fact | LineVenue::Scene);
+        (is_spoken && self.from != NARRATOR).then_some(&self.from)
     }
 }
 

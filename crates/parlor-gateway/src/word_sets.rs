@@ -50,7 +50,7 @@ word_sets! {
     WantedStateName: "running", "stopped";
     ReachName: "public", "network", "machine", "unknown";
     TopicSourceName: "topic", "absence", "rare_event";
-    WitnessedTalkName: "world", "session", "room", "fact";
+    WitnessedTalkName: "world", "session", "room", "fact", "scene";
     IfTakenName: "replace", "beside", "ask";
     AttachmentName: "card", "lorebook", "picture";
     CastOrderName: "recent", "name";

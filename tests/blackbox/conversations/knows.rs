@@ -1,6 +1,6 @@
 //! `parlor knows` and `parlor bonds`, against what the export says.
 
-use parlor_blackbox::{SOON, Scratch, Setting, within};
+use parlor_blackbox::{SOON, Scratch, Server, Setting, command, ended, within};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -200,4 +200,65 @@ async fn bonds_differ_after_a_few_conversations() {
         .map(|bond| format!("{:.2}", bond["affinity"].as_f64().unwrap()))
         .collect();
     assert!(hundredths.len() > 2, "{graph}");
+}
+
+#[tokio::test]
+async fn a_scene_is_known_to_those_who_were_at_its_place() {
+    const VILLAGE: &str = r#"
+        world = { name = "village", dialect = "teller" }
+        routing = { inbox = "place" }
+        mechanics.travel = { max_moves = 8, groups = 1, scenes = "teller" }
+        dialects.teller = { kind = "grammar", rules = { open = ["A dragon sneezes."], reply = ["Hm."] } }
+        places = [{ name = "Mill" }, { name = "Inn" }]
+        characters = [
+            { name = "Ada", place = "mill" }, { name = "Bo", place = "mill" }, { name = "Cy", place = "mill" },
+            { name = "Di", place = "inn" }, { name = "Eve", place = "inn" }, { name = "Flo", place = "inn" },
+        ]
+    "#;
+    let dir = tempfile::tempdir().unwrap();
+    std::fs::write(dir.path().join("village.toml"), VILLAGE).unwrap();
+    let parlor = |args: &str| {
+        let mut parlor = command(dir.path());
+        parlor.args(args.split(' ')).arg("--data-dir=data");
+        parlor
+    };
+    let up = parlor("up village.toml --pace=5ms --listen=127.0.0.1:0");
+    let mut server = Server::start("parlor up", up);
+    let api = server.ready().await.api().await;
+    let moves = within(SOON, "all moves are made", || async {
+        let page = api.get("/api/worlds/village/moves").await.expect(200);
+        let moves = page["items"].as_array()?;
+        (moves.len() == 8).then(|| moves.clone())
+    })
+    .await;
+
+    let known = api.get("/api/worlds/village/knows?q=dragon").await;
+    let known = known.expect(200);
+    let lines = known["lines"].as_array().unwrap();
+    assert_eq!(lines.len(), moves.len());
+    let mut crowds = BTreeMap::from([
+        ("Mill", BTreeSet::from(["Ada", "Bo", "Cy"])),
+        ("Inn", BTreeSet::from(["Di", "Eve", "Flo"])),
+    ]);
+    for (made, line) in moves.iter().rev().zip(lines) {
+        let [from, to] = ["from", "to"].map(|key| made[key].as_str().unwrap());
+        assert_eq!(line["talk"], "scene");
+        assert_eq!((&line["id"], &line["from"]), (&made["id"], &made["from"]));
+        assert_eq!(BTreeSet::from_iter(names(&line["audience"])), crowds[from]);
+
+        for traveller in names(&made["characters"]) {
+            crowds.get_mut(from).unwrap().remove(traveller);
+            crowds.get_mut(to).unwrap().insert(traveller);
+        }
+    }
+
+    let printed = ended(parlor("knows dragon --world=village.toml"))
+        .await
+        .well();
+    let first = known["witnesses"][0]["name"].as_str().unwrap();
+    assert!(
+        printed.contains(&format!("{first}: witnessed it")),
+        "{printed}"
+    );
+    assert!(printed.contains("A dragon sneezes."), "{printed}");
 }

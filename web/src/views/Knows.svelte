@@ -25,9 +25,9 @@
   const outcome = $derived.by(() => {
     if (!hasWords) return 'Type a word or two of something that was said. Gossip is traced even if it was retold in other words.';
     if (knowledge === null) return 'Asking around …';
-    if (knowledge.lines.length === 0) return 'Nobody knows it: no line has all of these words. Try fewer, or others.';
+    if (knowledge.lines.length === 0) return 'Nobody knows it: no line or scene has all of these words. Try fewer, or others.';
     const found = `${plural(knowledge.lines.length, 'line')}, known to ${knowledge.witnesses.length}.`;
-    return knowledge.complete ? found : `${found} There are more than can be shown: add more words.`;
+    return knowledge.complete ? found : `${found} Not everything was read, so some may have known it earlier.`;
   });
 
   // Don't search on every keystroke: an administrator's searches are logged.

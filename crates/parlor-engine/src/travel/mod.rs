@@ -18,13 +18,15 @@ mod past;
 mod question;
 mod relief;
 mod storyline;
+mod watching;
 mod written;
 
 pub use begin::{at_home, begin};
 pub use incident::{incident_of, prompt_of};
-pub use past::{has_watched, past, scene_experience};
+pub use past::{past, scene_experience};
 pub use question::{TravelChoice, TravelQuestion, question_of};
 pub use relief::relief;
+pub use watching::{RunJourneys, has_watched};
 
 use crate::settings::travel::Travel;
 use chrono::{DateTime, Utc};

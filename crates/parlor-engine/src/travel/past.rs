@@ -1,7 +1,7 @@
 //! Describes to a language model what happened before an arrival, so that a plot can continue.
 
 use super::incident::list;
-use parlor_model::{Move, MovedBy, Name, Slug};
+use parlor_model::{Move, MovedBy, Name};
 use parlor_world::prompt::{ExperienceKind, PromptExperience};
 use std::fmt::Write;
 
@@ -87,36 +87,13 @@ pub fn scene_experience(made: &Move, me: &Name) -> Option<PromptExperience> {
     })
 }
 
-fn told(made: &Move) -> String {
+/// The scene of a move, and what came of it.
+pub(super) fn told(made: &Move) -> String {
     let scene = &made.incident.text;
     made.outcome().map_or_else(
         || scene.clone(),
         |outcome| format!("{scene} What came of it: {outcome}"),
     )
-}
-
-/// True if `who` was at the place of another group's scene when it happened. `own` holds moves, oldest first, among them the
-/// latest `limit` of that character.
-pub fn has_watched(who: &Slug, scene: &Move, own: &[Move], limit: u32) -> bool {
-    let is_theirs = |made: &&Move| {
-        made.characters
-            .iter()
-            .any(|traveller| traveller.slug == *who)
-    };
-    let journey: Vec<_> = own.iter().filter(is_theirs).collect();
-    match journey.iter().rfind(|made| made.sent_at <= scene.sent_at) {
-        Some(came) => {
-            Some(&came.to) == scene.from.as_ref()
-                && came.arrived_at.is_some_and(|at| at <= scene.sent_at)
-        }
-        // They were where their journey began, if all of it is known.
-        None => {
-            journey.len() < limit as usize
-                && journey
-                    .first()
-                    .is_some_and(|first| first.from == scene.from)
-        }
-    }
 }
 
 /// The last `count` of them.

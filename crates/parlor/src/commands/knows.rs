@@ -161,7 +161,7 @@ fn print_line(line: &WitnessedLineShape, depth: usize, out: &mut impl Write) -> 
     let indent = "   ".repeat(depth.saturating_sub(1));
     let branch = if depth > 0 { "└─ " } else { "" };
     let place = match line.talk {
-        "fact" => format!("fact {}", line.id),
+        "fact" | "scene" => format!("{} {}", line.talk, line.id),
         "world" => format!("conversation {}, line {}", line.conversation_id, line.order),
         talk => format!("{talk} {}, line {}", line.conversation_id, line.order),
     };

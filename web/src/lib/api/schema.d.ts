@@ -10013,7 +10013,7 @@ export interface components {
              * @description Its conversation, session or room.
              */
             conversationId: string;
-            /** @description Who said it. */
+            /** @description Who said it, or the place of a scene. */
             from: string;
             /**
              * Format: uuid
@@ -10032,14 +10032,15 @@ export interface components {
             passesOn: string | null;
             /**
              * @description Which of these it is: `world`, `session` or `room`. Or `fact`: then its audience are the first witnesses, and one
-             *     from the world file has the time 1970-01-01.
+             *     from the world file has the time 1970-01-01. Or `scene`: then its id is that of the move, and its audience are those who
+             *     were at the place.
              */
             talk: components["schemas"]["WitnessedTalkName"];
             /** @description The words. */
             text: string;
         };
         /** @enum {string} */
-        WitnessedTalkName: "world" | "session" | "room" | "fact";
+        WitnessedTalkName: "world" | "session" | "room" | "fact" | "scene";
         /**
          * @description A world.
          * @example {

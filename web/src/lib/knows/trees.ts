@@ -42,5 +42,5 @@ export function wayTo(id: string, lines: readonly KnownLine[]): KnownLine[] {
 /** False for a fact from the world file, whose time is the Unix epoch. */
 export const hasTime = ({ at }: { at: string }): boolean => Date.parse(at) > 0;
 
-/** True for a witness of a fact, which has the nil UUID as its conversation. */
+/** True for a witness of a fact or a scene, which has the nil UUID as its conversation. */
 export const isFirstWitness = ({ conversationId }: Witness): boolean => /^[0-]+$/.test(conversationId);

@@ -17,24 +17,25 @@
   const NAMES_MAX = 8;
 
   const { line, newTo, branches } = $derived(branch);
-  const isFact = $derived(line.talk === 'fact');
+  const isWitnessed = $derived(line.talk === 'fact' || line.talk === 'scene');
+  const source = $derived(line.talk === 'fact' ? 'A fact' : line.talk === 'scene' ? `A scene at ${line.from}` : line.from);
   const hearers = $derived(line.audience.filter((name) => name !== line.from));
   const some = (names: readonly string[]): readonly string[] =>
     names.length <= NAMES_MAX ? names : [...names.slice(0, NAMES_MAX - 1), plural(names.length - NAMES_MAX + 1, 'other')];
 </script>
 
 <li class="step" class:first={depth === 0} class:below={depth > INDENT_DEPTH_MAX}>
-  <Face name={isFact ? '!' : line.from} plain={isFact} size="2.25rem" />
+  <Face name={isWitnessed ? '!' : line.from} plain={isWitnessed} size="2.25rem" />
   <div class="told">
     <p>
-      <b class="from">{isFact ? 'A fact' : line.from}</b>
-      {isFact ? 'witnessed by' : depth === 0 ? 'said it to' : 'told'}
+      <b class="from">{source}</b>
+      {isWitnessed ? 'witnessed by' : depth === 0 ? 'said it to' : 'told'}
       <Names names={some(hearers)} />
       {#if hasTime(line)}<time class="soft small figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, clock.now)}</time>{/if}
     </p>
     {#if line.talk === 'world'}
       <a class="speech words" dir="auto" href={to.message(line.conversationId, line.id)} title="Open the line in its conversation"><Emphasised text={line.text} /></a>
-    {:else if isFact}
+    {:else if isWitnessed}
       <p class="speech words" dir="auto"><Emphasised text={line.text} /></p>
     {:else}
       <details>
@@ -42,10 +43,10 @@
         <p class="speech words" dir="auto"><Emphasised text={line.text} /></p>
       </details>
     {/if}
-    {#if newTo.length > 0 && !isFact}<p class="small news">News to <Names names={some(newTo)} /></p>{/if}
+    {#if newTo.length > 0 && !isWitnessed}<p class="small news">News to <Names names={some(newTo)} /></p>{/if}
   </div>
   {#if branches.length > 0}
-    <ol class="branches" class:flat={depth >= INDENT_DEPTH_MAX} aria-label="Passed on from what {line.from} said">
+    <ol class="branches" class:flat={depth >= INDENT_DEPTH_MAX} aria-label={isWitnessed ? 'Passed on by its witnesses' : `Passed on from what ${line.from} said`}>
       {#each branches as next (next.line.id)}<Step branch={next} depth={depth + 1} />{/each}
     </ol>
   {/if}

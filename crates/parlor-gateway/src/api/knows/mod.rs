@@ -1,6 +1,7 @@
 //! Who knows something, since when and from whom. The route and `parlor knows` return the same data.
 
 mod facts;
+mod scenes;
 mod search;
 
 use super::search::words_of;
@@ -66,10 +67,11 @@ pub struct WitnessedLineShape {
     /// Its order there.
     pub order: u32,
     /// Which of these it is: `world`, `session` or `room`. Or `fact`: then its audience are the first witnesses, and one
-    /// from the world file has the time 1970-01-01.
+    /// from the world file has the time 1970-01-01. Or `scene`: then its id is that of the move, and its audience are those who
+    /// were at the place.
     #[schema(value_type = crate::word_sets::WitnessedTalkName)]
     pub talk: &'static str,
-    /// Who said it.
+    /// Who said it, or the place of a scene.
     pub from: String,
     /// Everybody who said, heard or overheard it.
     pub audience: Vec<String>,
@@ -93,6 +95,7 @@ impl From<WitnessedLine> for WitnessedLineShape {
                 LineVenue::Session => "session",
                 LineVenue::Room => "room",
                 LineVenue::Fact => "fact",
+                LineVenue::Scene => "scene",
             },
             from: line.from.into(),
             audience: crate::json::strings(line.audience),
@@ -128,6 +131,9 @@ impl Knowledge {
 
         let mut search = LineSearch::new(store, world, &words);
         search.in_world(request.now).await?;
+        if request.file.is_none_or(World::travels) {
+            search.among_scenes(request.file).await?;
+        }
         search
             .among_facts(request.file, request.administrator.is_some())
             .await?;

@@ -2,6 +2,7 @@
 //! in both directions.
 
 use super::facts::TracedFacts;
+use super::scenes::TracedScenes;
 use chrono::{DateTime, Utc};
 use parlor_engine::knowledge::{LineVenue, WitnessedLine, link_to_sources, put_in_order};
 use parlor_model::talks::talk::TalkLine;
@@ -40,6 +41,7 @@ pub(super) struct LineSearch<'a> {
     unfollowed: Vec<Message>,
     talks: HashMap<ConversationId, KnownConversation>,
     facts: TracedFacts<'a>,
+    scenes: TracedScenes,
     private_lines: u32,
     is_complete: bool,
 }
@@ -61,6 +63,7 @@ impl<'a> LineSearch<'a> {
             unfollowed: Vec::new(),
             talks: HashMap::new(),
             facts: TracedFacts::default(),
+            scenes: TracedScenes::default(),
             private_lines: 0,
             is_complete: true,
         }
@@ -68,13 +71,23 @@ impl<'a> LineSearch<'a> {
 
     /// Returns the lines in the order they were said, and whether the result is complete.
     pub(super) fn finish(self) -> (Vec<WitnessedLine>, bool) {
-        let has_facts = !self.facts.lines.is_empty();
-        let mut lines: Vec<_> = self.found.into_values().chain(self.facts.lines).collect();
+        let unspoken = [self.facts.lines, self.scenes.lines].concat();
+        let has_unspoken_sources = !unspoken.is_empty();
+        let mut lines: Vec<_> = self.found.into_values().chain(unspoken).collect();
         put_in_order(&mut lines);
-        if has_facts {
+        if has_unspoken_sources {
             link_to_sources(&mut lines);
         }
-        (lines, self.is_complete && !self.facts.is_cut)
+
+        let is_cut = self.facts.is_cut || self.scenes.is_cut;
+        (lines, self.is_complete && !is_cut)
+    }
+
+    /// Searches the scenes of the world's travels.
+    pub(super) async fn among_scenes(&mut self, file: Option<&World>) -> PortResult<()> {
+        self.scenes =
+            TracedScenes::find(self.store, self.world, file, |text| self.has_words(text)).await?;
+        Ok(())
     }
 
     /// Searches the world's facts. Call this before searching people's talks, so that the lines

@@ -1,0 +1,98 @@
+//! Who has seen a scene. That is not stored, but follows from everybody's moves.
+
+use super::past::told;
+use crate::knowledge::{LineVenue, WitnessedLine};
+use parlor_model::{ConversationId, MessageId, Move, Name, NameAndSlug, Slug};
+use parlor_world::World;
+use std::collections::{BTreeMap, BTreeSet};
+use uuid::Uuid;
+
+/// True if `who` was at the place of another group's scene when it happened. `own` holds moves, oldest first, among them the
+/// latest `limit` of that character.
+pub fn has_watched(who: &Slug, scene: &Move, own: &[Move], limit: u32) -> bool {
+    let journey: Vec<_> = own
+        .iter()
+        .filter(|made| made.characters.iter().any(|one| one.slug == *who))
+        .collect();
+    // A journey that was cut doesn't tell where they were before it.
+    let is_known =
+        journey.len() < limit as usize || journey.iter().any(|made| made.sent_at <= scene.sent_at);
+    is_known && was_present(&journey, scene)
+}
+
+/// True if somebody was at the place of a scene. `journey` holds their moves, oldest first, and lacks none since that scene.
+fn was_present(journey: &[&Move], scene: &Move) -> bool {
+    let begun = journey.partition_point(|made| made.sent_at <= scene.sent_at);
+    match journey[..begun].last() {
+        Some(came) => {
+            Some(&came.to) == scene.from.as_ref()
+                && came.arrived_at.is_some_and(|at| at <= scene.sent_at)
+        }
+        None => journey
+            .first()
+            .is_some_and(|first| first.from == scene.from),
+    }
+}
+
+/// The journeys of one run.
+pub struct RunJourneys<'a> {
+    /// Without it, those who have never travelled are unknown.
+    world: Option<&'a World>,
+    journeys: BTreeMap<&'a Slug, (&'a NameAndSlug, Vec<&'a Move>)>,
+}
+
+impl<'a> RunJourneys<'a> {
+    /// `moves` are the latest of one run, oldest first.
+    pub fn new(world: Option<&'a World>, moves: impl IntoIterator<Item = &'a Move>) -> Self {
+        let mut journeys = BTreeMap::new();
+        for made in moves {
+            for who in &made.characters {
+                let (_, journey) = journeys.entry(&who.slug).or_insert((who, Vec::new()));
+                journey.push(made);
+            }
+        }
+        Self { world, journeys }
+    }
+
+    /// The scene of one of the moves as a line, which comes from its place and is heard by everybody who was there.
+    pub fn line_of(&self, scene: &Move) -> Option<WitnessedLine> {
+        let place = scene.from.as_ref()?;
+        let leaving = scene.characters.iter();
+        let travelled = self
+            .journeys
+            .values()
+            .filter(|(_, journey)| was_present(journey, scene))
+            .map(|(who, _)| *who);
+        let audience: BTreeSet<Name> = leaving
+            .chain(travelled)
+            .map(|who| who.name.as_str().into())
+            .chain(self.residents(&place.slug, scene))
+            .collect();
+
+        Some(WitnessedLine {
+            id: MessageId(scene.id.0),
+            conversation: ConversationId(Uuid::nil()),
+            talk: LineVenue::Scene,
+            order: 0,
+            from: place.name.as_str().into(),
+            audience: audience.into_iter().collect(),
+            text: told(scene),
+            at: scene.sent_at,
+            passes_on: None,
+        })
+    }
+
+    /// Those who were at home in a place at the time of a scene, and have never left it.
+    fn residents(&self, place: &Slug, scene: &Move) -> Vec<Name> {
+        let Some(world) = self.world else {
+            return Vec::new();
+        };
+        world
+            .public_cast()
+            .filter(|me| !self.journeys.contains_key(&me.slug))
+            .filter(|me| world.home_of(me).is_some_and(|home| home.slug == *place))
+            .filter(|me| me.since.is_none_or(|since| since <= scene.sent_at))
+            .map(|me| me.name.clone())
+            .collect()
+    }
+}

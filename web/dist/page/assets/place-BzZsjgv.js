@@ -1,0 +1,1 @@
+import{ht as e}from"./index-C0s8BVQ-.js";var t=e(()=>({left:null}));export{t};

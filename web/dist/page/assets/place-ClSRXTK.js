@@ -1,1 +1,0 @@
-import{ht as e}from"./index-DFOQ7rQ_.js";var t=e(()=>({left:null}));export{t};
