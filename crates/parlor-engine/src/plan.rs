@@ -29,6 +29,13 @@ pub struct Plan {
     pub lines: Vec<PlannedLine>,
 }
 
+impl Plan {
+    /// The character with whom the plan opens a side thread.
+    pub fn confidant(&self) -> Option<&Name> {
+        self.lines.iter().find(|line| line.opens)?.to.first()
+    }
+}
+
 #[derive(Debug)]
 pub struct PlannedLine {
     /// The line's label within its event (`reply`, `gossip`), from which ids are derived.

@@ -24,6 +24,9 @@ pub struct Scene {
     pub recalled: Vec<Message>,
     /// Empty in a world without `[mechanics.grudges]`.
     pub quarrels: SceneQuarrels,
+    /// Those with whom `me` is already talking elsewhere (display names). It may be left empty unless the plan has a
+    /// [confidant](crate::Plan::confidant).
+    pub partners: Vec<Name>,
     /// An override for the pause between lines. `None` uses the engine's.
     pub pace: Option<Duration>,
     /// True if an external program speaks for `me`. It decides for itself when it has had enough.

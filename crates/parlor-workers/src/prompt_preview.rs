@@ -190,6 +190,7 @@ async fn scene(
         memory: if is_first { Vec::new() } else { record.memory },
         recalled: record.recalled,
         quarrels: SceneQuarrels::default(),
+        partners: Vec::new(),
         pace: record.pace.map(Pace::duration),
         speaks_itself: false,
         shows_feelings: true,

@@ -1,9 +1,11 @@
 //! **Gossip** (`[mechanics.gossip]`): a character who is told something may pass it on. For every message that a
 //! character handles, there is a chance that it opens a side thread with a random cast member outside the
-//! conversation. It quotes what was just said and by whom, and the line records where it came from. The others in
-//! the first conversation never hear of it. Anger loosens tongues: the chance grows linearly, up to `anger_boost`
-//! times at full anger. Anger is measured by how a line treats its addressee ([`crate::treatment`]): an insult, a
-//! threat or contempt, most of all when shouted. Sadness does not count as anger.
+//! conversation, with whom it isn't talking already ([`Scene::partners`]). It quotes what was just said and by whom, and the
+//! line records where it came from. The others in the first conversation never hear of it.
+//!
+//! Anger loosens tongues: the chance grows linearly, up to `anger_boost` times at full anger. Anger is measured by how a
+//! line treats its addressee ([`crate::treatment`]): an insult, a threat or contempt, most of all when shouted. Sadness
+//! does not count as anger.
 
 use super::Mechanic;
 use crate::plan::{Plan, PlannedLine, WordSource};
@@ -88,8 +90,10 @@ impl Mechanic for Gossip {
             return;
         }
 
-        let cast = world.public_cast();
-        let strangers: Vec<_> = cast.filter(|c| !scene.conversation.has(&c.name)).collect();
+        let strangers: Vec<_> = world
+            .public_cast()
+            .filter(|one| !scene.conversation.has(&one.name) && !scene.partners.contains(&one.name))
+            .collect();
         if let Some(confidant) = roll.pick(&strangers) {
             let line = side_thread(world, scene, heard, &confidant.name, plan.dice);
             plan.lines.push(line);

@@ -221,6 +221,7 @@ impl Stage {
             memory,
             recalled: Vec::new(),
             quarrels: parlor_engine::quarrels::SceneQuarrels::default(),
+            partners: Vec::new(),
             pace: None,
             speaks_itself: false,
             shows_feelings: true,

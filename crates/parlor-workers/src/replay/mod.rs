@@ -1,8 +1,8 @@
 //! Records a run and replays it without any model.
 //!
 //! A recording is the store's log of changes, in commit order, with the digest of each prompt next to the words
-//! generated for it. That is enough: everything except the words follows from the world, the seed and the commit
-//! order, and a replay takes the words from the file. The log survives a crash, so the recording does too: a
+//! generated for it. That is enough: a replay takes the words, and whom gossip went to, from the file, and everything
+//! else follows from the world, the seed and the commit order. The log survives a crash, so the recording does too: a
 //! restarted recorder continues after the last change in its file.
 //!
 //! - [`file`](mod@file): the file format;

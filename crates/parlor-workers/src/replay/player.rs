@@ -5,7 +5,7 @@ use super::digest::digest;
 use super::file::{ChangeKind, RecordedLine, Recording};
 use super::prompt_notes::message_of;
 use crate::play::{DueQueue, PlayError, go_on, show_changes};
-use crate::step::{StepResult, StepRunner};
+use crate::step::{RecordedConfidants, StepResult, StepRunner};
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_model::{
@@ -154,6 +154,8 @@ impl<'a> Player<'a> {
         playback: &Playback,
         mut show: impl FnMut(&Change),
     ) -> Result<(), ReplayError> {
+        runner.recorded_confidants.get_or_init(|| self.confidants());
+
         for (n, entry) in self.recording.entries.iter().enumerate() {
             match &entry.what {
                 ChangeKind::Opened(conversation) => self.open(runner, clock, conversation).await?,
@@ -191,6 +193,23 @@ impl<'a> Player<'a> {
         show: impl FnMut(&Change),
     ) -> Result<(), ReplayError> {
         Ok(go_on(runner, clock, &mut self.queue, self.cursor, show).await?)
+    }
+
+    fn confidants(&self) -> RecordedConfidants {
+        let messages = self
+            .recording
+            .entries
+            .iter()
+            .filter_map(|entry| entry.what.said())
+            .map(|said| &said.message);
+        RecordedConfidants {
+            by_line: messages
+                .clone()
+                .filter(|message| !message.heard_from.is_empty())
+                .filter_map(|message| Some((message.id, message.to.first()?.clone())))
+                .collect(),
+            last: messages.map(|message| message.id).next_back(),
+        }
     }
 
     /// Reopens a conversation that was started by request; one that a step opened already exists.

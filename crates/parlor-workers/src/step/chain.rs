@@ -201,6 +201,7 @@ impl StepRunner {
             heard: Some(heard.clone()),
             recalled: Vec::new(),
             quarrels: SceneQuarrels::default(),
+            partners: Vec::new(),
             pace: draft.pace,
             speaks_itself: false,
         };

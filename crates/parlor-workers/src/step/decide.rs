@@ -52,6 +52,7 @@ impl StepRunner {
             memory: record.memory,
             recalled,
             quarrels: SceneQuarrels::default(),
+            partners: Vec::new(),
             pace: record.pace.map(Pace::duration),
             speaks_itself: given.is_some(),
             shows_feelings: runtime.shows_feelings(me),
@@ -65,7 +66,7 @@ impl StepRunner {
             quarrels.add_to(world, &mut scene);
         }
 
-        let mut decision = runtime.engine.decide(&scene);
+        let mut decision = self.decide_with_partners(&running, &mut scene).await;
         if matches!(decision, Decision::Refuse(_))
             && self.has_lost_participant(&scene.conversation, world)
         {

@@ -11,6 +11,7 @@ mod cover;
 mod decide;
 mod load;
 mod local_cast;
+mod partners;
 mod payer;
 mod place_cache;
 mod requeue;
@@ -26,6 +27,7 @@ pub(crate) use self::batch::StepBatch;
 pub use self::casting::Casting;
 use self::commit::DecidedBatch;
 pub use self::local_cast::LocalCast;
+pub(crate) use self::partners::RecordedConfidants;
 use self::spans::StepSpans;
 use self::timing::EventTimer;
 use self::travel::{ArrivalStep, PendingDecision};
@@ -166,6 +168,8 @@ pub struct StepRunner {
     down: RwLock<HashMap<Slug, Arc<[Slug]>>>,
     /// Finds characters that have joined a cast.
     casting: OnceLock<Arc<dyn Casting>>,
+    /// Set if this runner replays a recording.
+    pub(crate) recorded_confidants: OnceLock<RecordedConfidants>,
     /// What each world's file has lost while this process ran.
     departed: RwLock<HashMap<Slug, casting::FormerCast>>,
     /// True if the bus is not durable, so an event's outbox row is deleted when its step commits.
@@ -234,6 +238,7 @@ impl StepRunner {
             place_cache: place_cache::PlaceCache::default(),
             down: RwLock::default(),
             casting: OnceLock::new(),
+            recorded_confidants: OnceLock::new(),
             departed: RwLock::default(),
             clears_own_row: !bus_is_durable,
             sent: Mutex::new(Vec::new()),

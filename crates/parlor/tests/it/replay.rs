@@ -2,6 +2,7 @@
 
 use crate::cli::{dir, parlor, text};
 use crate::server::{DEADLINE, Server};
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 use std::time::Instant;
@@ -225,4 +226,53 @@ fn a_recording_with_a_byte_order_mark_is_replayed_like_the_original() {
         let replayed = parlor(dir.path(), &["replay", "run.jsonl"]);
         assert_eq!(text(&replayed.stdout), text(&played.stdout));
     }
+}
+
+/// Plays a conversation of the Friends in which every line is passed on if it can be. Returns its messages, and how many of its
+/// threads are between two who have one already.
+fn played_with_much_gossip(dir: &Path, pace: &str) -> (Vec<String>, usize) {
+    lines(dir, &["new", "copy", "--copy", "friends"]);
+    let file = dir.join("copy/copy.toml");
+    let world = fs::read_to_string(&file)
+        .unwrap()
+        .replace("probability = 0.10", "probability = 1")
+        .replace("max = 10", "max = 6");
+    fs::write(file, world).unwrap();
+
+    let play = ["play", "copy/copy.toml", "--seed=7", "--format=jsonl"];
+    let run = lines(dir, &[&play[..], &[pace, "--record=run.jsonl"]].concat());
+    let pairs: Vec<BTreeSet<String>> = run
+        .iter()
+        .filter(is_line)
+        .map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap())
+        .filter(|line| line["order"] == 1)
+        .map(|line| BTreeSet::from([line["from"].to_string(), line["to"][0].to_string()]))
+        .collect();
+    assert!(pairs.len() >= 6, "four Friends are six pairs");
+    (run, pairs.len() - BTreeSet::from_iter(&pairs).len())
+}
+
+#[test]
+fn nobody_confides_in_somebody_with_whom_they_are_talking_and_that_is_replayed() {
+    let dir = dir();
+    let (run, repeated) = played_with_much_gossip(dir.path(), "--pace=1s");
+    assert_eq!(repeated, 0);
+    let replay = ["replay", "run.jsonl", "--format", "jsonl"];
+    assert_eq!(lines(dir.path(), &replay), run);
+}
+
+#[test]
+fn a_replay_has_the_recorded_confidants_even_if_they_were_talking_already() {
+    let dir = dir();
+    let (run, repeated) = played_with_much_gossip(dir.path(), "--pace=0");
+    assert!(repeated > 0);
+
+    // With a pause in its header, it is like a recording from before the rule. All of its times are in its entries.
+    let file = dir.path().join("run.jsonl");
+    let recording = fs::read_to_string(&file).unwrap();
+    let paced = recording.replacen("\"paceMicros\":0", "\"paceMicros\":1", 1);
+    assert_ne!(paced, recording);
+    fs::write(file, paced).unwrap();
+    let replay = ["replay", "run.jsonl", "--format", "jsonl"];
+    assert_eq!(lines(dir.path(), &replay), run);
 }
