@@ -190,7 +190,7 @@ fn story_steps<'a>(
         .search
         .world
         .greeting_in(room)
-        .filter(|_| was_there)
+        .filter(|_| was_there && room.greeting_privacy(&current.audience).is_some())
     {
         let options = &room.state.options;
         digest.add_greeting(options.greeting, options.edited_greeting.as_deref());

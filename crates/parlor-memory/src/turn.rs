@@ -2,7 +2,7 @@
 
 use parlor_engine::rooms::Hearers;
 use parlor_model::talks::plot::Playthrough;
-use parlor_model::talks::talk::{RoomTurn, SeatNumber, Talk, TalkLine, TalkMember};
+use parlor_model::talks::talk::{Privacy, RoomTurn, SeatNumber, Talk, TalkLine, TalkMember};
 use parlor_model::text::likeness::look_alike;
 use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{LineCare, MessageId, Name};
@@ -47,6 +47,14 @@ pub struct TalkHistory {
     pub care: Option<LineCare>,
     /// That of the person who asks.
     pub playthrough: Arc<Playthrough>,
+}
+
+impl TalkHistory {
+    /// How private the greeting makes the answer, or `None` if no greeting comes before these lines.
+    pub fn greeting_privacy(&self, context: &TurnContext<'_>) -> Option<Privacy> {
+        let privacy = context.room.greeting_privacy(&context.audience);
+        privacy.filter(|_| self.is_whole)
+    }
 }
 
 impl TurnContext<'_> {

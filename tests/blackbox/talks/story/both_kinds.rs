@@ -188,6 +188,41 @@ async fn the_owner_edits_the_greeting_without_changing_the_card() {
 }
 
 #[tokio::test]
+async fn an_edited_greeting_is_in_a_guests_prompt_only_if_it_is_on_their_screen() {
+    const SECRET: &str = "Tony knows of your affair.";
+    let chat = start(Setting::Embedded, "").await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let ben = Guest::up(&chat.api, "Ben").await;
+
+    for (kind, shares_story, is_heard) in [
+        ("sessions", false, false),
+        ("sessions", true, true),
+        ("rooms", false, true),
+    ] {
+        let options = json!({ "separate": true, "greeting": SECRET });
+        let anns = Screen::begin(&chat, &ann, kind, &["tony-stark"], options).await;
+        anns.say("Good evening.").await;
+        let bens = Screen {
+            kind: "rooms",
+            ..anns.invite(&ben).await
+        };
+        if shares_story {
+            let anns = Screen {
+                kind: "rooms",
+                ..anns
+            };
+            anns.change(json!({ "share_story": true })).await;
+        }
+
+        let case = format!("{kind}, shared: {shares_story}");
+        let room = bens.request(Method::GET, "", Value::Null, 200).await;
+        assert_eq!(room["greeting"] == SECRET, is_heard, "{case}");
+        let prompt = bens.prompt_for("Tony, what do you know?").await;
+        assert_eq!(prompt.contains(SECRET), is_heard, "{case}: {prompt}");
+    }
+}
+
+#[tokio::test]
 async fn a_branch_serves_as_a_save_only_in_a_story_that_one_person_plays_alone() {
     let chat = start(Setting::Embedded, "").await;
     let ann = Guest::up(&chat.api, "Ann").await;

@@ -46,6 +46,19 @@ impl Talk {
         account == self.owner || self.state.confided_through == 0 || is_told
     }
 
+    /// How private the greeting makes an answer, or `None` if a prompt for these listeners must not have it. A card's greeting
+    /// is no secret, but the owner's own text is as private as the chat that it opened.
+    pub fn greeting_privacy(&self, listeners: &[SeatNumber]) -> Option<Privacy> {
+        if self.state.options.edited_greeting.is_none() || self.state.confided_through == 0 {
+            return Some(Privacy::Open);
+        }
+        listeners
+            .iter()
+            .filter_map(|seat| self.member(*seat)?.account)
+            .all(|account| self.has_heard_greeting(account))
+            .then_some(Privacy::Confided)
+    }
+
     /// True if the owner has shared this answer with those who missed it.
     pub fn has_shared(&self, answer: &TalkLine) -> bool {
         Some(answer.order) <= self.state.answers_shared_through

@@ -95,8 +95,9 @@ impl Answerer {
         }
 
         let world = runtime.engine.world().clone();
-        let greeting = history.is_whole.then(|| world.greeting_in(context.room));
-        let greeting = greeting.flatten();
+        let greeting = history
+            .greeting_privacy(context)
+            .and_then(|_| world.greeting_in(context.room));
         let talk = turn::heard_talk(context, &world, greeting.as_ref(), &history);
         let dice = Dice::new(runtime.engine.seed(), context.turn.id.0);
         let mut prompt = self.prompt(&world, &talk, dice).await?;

@@ -62,13 +62,8 @@ impl PromptSight<'_> {
     }
 
     fn conversation(&self) -> Permission {
-        // The greeting of a former chat belongs to its story.
-        let state = &self.room.state;
-        let knows_greeting = state.confided_through == 0
-            || self.room.owner == self.account
-            || state.story_told_to.contains(&self.seat);
         only_if(
-            self.has_heard_all && knows_greeting,
+            self.has_heard_all && self.room.has_heard_greeting(self.account),
             "This may draw on lines that you didn't hear.",
         )
     }

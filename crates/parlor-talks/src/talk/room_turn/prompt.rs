@@ -75,6 +75,7 @@ impl TurnWriter<'_> {
             .lines
             .iter()
             .map(|line| context.hearers().privacy(line))
+            .chain(history.greeting_privacy(&context))
             .max();
         let prepared = self.answerer.prepare(runtime, &context, history).await?;
         let of_note = room.note_for(&context.audience).map(|(_, privacy)| privacy);
