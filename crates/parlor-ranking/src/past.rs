@@ -67,11 +67,21 @@ impl FoundLine<'_> {
 pub struct Past<'a> {
     pub(super) indexes: &'a [&'a LineIndex],
     pub(super) scope: &'a dyn RecallScope,
+    /// Without branches, no line has copies.
+    has_branches: bool,
 }
 
 impl<'a> Past<'a> {
     pub fn new(indexes: &'a [&'a LineIndex], scope: &'a dyn RecallScope) -> Self {
-        Self { indexes, scope }
+        let has_branches = indexes
+            .iter()
+            .flat_map(|index| index.talks())
+            .any(|talk| !talk.branched_from.is_empty());
+        Self {
+            indexes,
+            scope,
+            has_branches,
+        }
     }
 
     /// The line, whether or not it may be recalled.
@@ -89,6 +99,37 @@ impl<'a> Past<'a> {
     /// Returns the line if it may be recalled. Every line that this module returns goes through
     /// this check.
     pub(super) fn recallable(&self, source: usize, slot: Slot) -> Option<FoundLine<'a>> {
+        self.allowed(source, slot)
+            .filter(|found| !self.is_outdated(*found))
+    }
+
+    /// True if a copy of the line has been given other words since. Copies differ if an edit has spared a branch or its source.
+    fn is_outdated(&self, found: FoundLine<'a>) -> bool {
+        let IndexedLine { key, line, .. } = found.indexed;
+        self.has_branches
+            && self.copies(*key, line.at).any(|copy| {
+                let copy = &copy.indexed.line;
+                copy.changes.revision > line.changes.revision && copy.text != line.text
+            })
+    }
+
+    /// The allowed lines with this key, found by a binary search for their time.
+    fn copies(&self, key: LineKey, at: DateTime<Utc>) -> impl Iterator<Item = FoundLine<'a>> {
+        self.indexes
+            .iter()
+            .enumerate()
+            .flat_map(move |(source, index)| {
+                let first = index.by_time.partition_point(|(time, _)| *time < at);
+                index.by_time[first..]
+                    .iter()
+                    .take_while(move |(time, _)| *time == at)
+                    .filter_map(move |(_, slot)| self.allowed(source, *slot))
+            })
+            .filter(move |found| found.indexed.key == key)
+    }
+
+    /// Returns the line unless the scope or a crisis rules it out.
+    fn allowed(&self, source: usize, slot: Slot) -> Option<FoundLine<'a>> {
         let found = self.line(source, slot)?;
         let line = &found.indexed.line;
         let quotes_pain = || {
@@ -122,16 +163,9 @@ impl<'a> Past<'a> {
         found.filter(move |found| seen.insert(found.indexed.key))
     }
 
-    /// Finds the line with this key, using its time for a binary search.
+    /// Finds the line with this key, which was said at this time.
     pub fn find_at(&self, key: LineKey, at: DateTime<Utc>) -> Option<FoundLine<'a>> {
-        self.indexes.iter().enumerate().find_map(|(source, index)| {
-            let first = index.by_time.partition_point(|(time, _)| *time < at);
-            let same = index.by_time[first..]
-                .iter()
-                .take_while(|(time, _)| *time == at);
-            let mut found = same.filter_map(|(_, slot)| self.recallable(source, *slot));
-            found.find(|found| found.indexed.key == key)
-        })
+        self.copies(key, at).find(|found| !self.is_outdated(*found))
     }
 
     /// The lines with these keys, in that order.

@@ -289,3 +289,36 @@ async fn a_branch_serves_as_a_save_only_in_a_story_that_one_person_plays_alone()
         }
     }
 }
+
+#[tokio::test]
+async fn other_talks_recall_an_edited_line_while_a_save_keeps_the_old_words() {
+    let chat = start(Setting::Embedded, "").await;
+
+    for (kind, name) in KINDS.into_iter().zip(["Ann", "Ben"]) {
+        let who = Guest::up(&chat.api, name).await;
+        let begin = || Screen::begin(&chat, &who, kind, &["tony-stark"], json!({ "story": true }));
+        let source = begin().await;
+        let said = source.say("My boat is called the Heron.").await;
+        let branch = format!("{}/branch", path_of(&said["answer"]));
+        let made = source.request(Method::POST, &branch, json!({}), 201).await;
+        let save = Screen {
+            id: text(&made["id"]),
+            ..source.clone()
+        };
+
+        let line = format!("{}{KEEP}", path_of(&said["line"]));
+        let edit = json!({ "content": "My boat is called the Osprey." });
+        source.request(Method::PATCH, &line, edit, 200).await;
+
+        for (talk, known, unknown) in [
+            (save, "Heron", "Osprey"),
+            (begin().await, "Osprey", "Heron"),
+        ] {
+            let prompt = talk.prompt_for("What is my boat called?").await;
+            assert!(
+                prompt.contains(known) && !prompt.contains(unknown),
+                "{kind}, {known}: {prompt}"
+            );
+        }
+    }
+}
