@@ -150,7 +150,7 @@
   {#if id && isDeleting}
     <Confirm
       title="Delete {label}?"
-      text="Nobody can talk with them any more, and their earlier versions are deleted too. People keep their past talks with them."
+      text="Nobody can talk with them any more, and their earlier versions are deleted too. People keep their past talks with them, without the greeting."
       drop={() => gallery().delete([id]).then(() => finish(`${edit.base.name} is deleted.`))}
       onclose={() => (isDeleting = false)}
     />

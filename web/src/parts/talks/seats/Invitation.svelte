@@ -32,7 +32,7 @@
 
   const standing = $derived.by(() => {
     if (link) return 'Whoever opens it can take a seat, and hears what is said from then on.';
-    return isOut ? 'An invitation link is active. It can’t be shown again, but you can replace it.' : 'There is no invitation link, so nobody new can join.';
+    return isOut ? 'If you have given somebody this table’s link, it still works. To invite somebody now, make a new one.' : 'There is no invitation link, so nobody new can join.';
   });
 
   async function showLink(): Promise<void> {

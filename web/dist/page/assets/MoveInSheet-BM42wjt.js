@@ -1,1 +1,0 @@
-import"./index-C0s8BVQ-.js";import{t as e}from"./Sheet-D7Nq-eZ.js";import{t}from"./AccountForm-zvWtmto.js";function n(n,r){e(n,{title:`A nest of your own`,about:`An account keeps your companions for you`,get onclose(){return r.onclose},children:(e,n)=>{t(e,{get beginsNew(){return r.isNew},get forNest(){return r.world},level:3})},$$slots:{default:!0}})}export{n as default};

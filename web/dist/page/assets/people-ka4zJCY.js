@@ -1,1 +1,0 @@
-import{nt as e}from"./index-C0s8BVQ-.js";function t({about:t,likes:n}){return t?.trim()||(n.length>0?`Likes ${e(n.slice(0,3))}.`:``)}export{t};

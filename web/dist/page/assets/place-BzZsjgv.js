@@ -1,1 +1,0 @@
-import{ht as e}from"./index-C0s8BVQ-.js";var t=e(()=>({left:null}));export{t};

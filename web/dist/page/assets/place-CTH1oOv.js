@@ -1,0 +1,1 @@
+import{ht as e}from"./index-CWvelIgc.js";var t=e(()=>({left:null}));export{t};
