@@ -347,6 +347,9 @@ async fn a_small_model_chooses_its_action_first_and_is_told_whether_it_is_done()
         Some(_) if asked.user.starts_with("Ann: A bed") => {
             json!({ "kind": "order", "action": "rent_bed" }).to_string()
         }
+        Some(_) if asked.user.contains("is \"No more ale.\"") => {
+            json!({ "kind": "refusal", "action": "serve_bram" }).to_string()
+        }
         Some(_) => json!({ "kind": "order", "action": "serve_bram" }).to_string(),
         None if asked.user.contains("Does the reply confirm") => "no".to_owned(),
         None if asked.user.contains("You refuse") => {
@@ -377,6 +380,14 @@ async fn a_small_model_chooses_its_action_first_and_is_told_whether_it_is_done()
         (&json!("Not for six coins."), &json!(5))
     );
     assert!(calls.iter().all(|call| call.body["tools"].is_null()));
+
+    let (said, _) = local
+        .send(&talk, json!({ "content": "No more ale.", "to": "maud" }))
+        .await;
+    assert_eq!(
+        (&said["answer"]["content"], &said["values"]["coins"]),
+        (&json!("Here it is."), &json!(5))
+    );
 }
 
 #[tokio::test]

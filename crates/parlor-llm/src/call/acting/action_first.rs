@@ -16,6 +16,11 @@ use serde_json::{Value, json};
 
 const NO_ACTION: &str = "none";
 const PLAIN_REFUSAL: &str = "No, I can't do that now.";
+/// Only this kind of line leads to an action.
+const ORDER: &str = "order";
+/// Without examples, the model takes a line that declines something for an order of it.
+const KINDS_OF_LINE: &str = "A line is a question (\"How much is it?\"), a remark (\"It was a long day.\"), \
+     a refusal (\"I won't have it.\", \"Don't do that.\") or an order (\"I'll have it.\", \"Could you do that?\"). ";
 /// How much of the line to answer is repeated in the question.
 const QUOTE_TOKENS_MAX: usize = 100;
 
@@ -67,6 +72,9 @@ impl Call<'_> {
         let answer = self
             .json(prompt, &question(of_line, &listed), &schema_of(&listed))
             .await?;
+        if of_line.event().is_none() && answer["kind"] != ORDER {
+            return Ok(None);
+        }
         let Some(action) = listed
             .into_iter()
             .find(|action| action.name != NO_ACTION && answer["action"] == action.name)
@@ -166,9 +174,13 @@ fn with_question(mut request: ModelRequest, question: &str) -> ModelRequest {
 
 fn question(prompt: &Prompt, actions: &[&WorldAction]) -> String {
     // Asked what a line calls for, the model takes a question about a price for a purchase.
-    let (line, verb) = match prompt.event() {
-        Some(event) => (event, "call for"),
-        None => (prompt.heard().map_or("", |line| &*line.text), "order"),
+    let (kinds, line, verb) = match prompt.event() {
+        Some(event) => ("", event, "call for"),
+        None => (
+            KINDS_OF_LINE,
+            prompt.heard().map_or("", |line| &*line.text),
+            "order",
+        ),
     };
     let quote = data::line(head(line, QUOTE_TOKENS_MAX)).replace('"', "'");
     let list: String = actions
@@ -176,12 +188,12 @@ fn question(prompt: &Prompt, actions: &[&WorldAction]) -> String {
         .map(|action| format!("- {}: {}\n", action.name, action.description))
         .collect();
     format!(
-        "Don't reply yet. What kind of line is \"{quote}\"? And which action does it {verb}, if any?\n\
+        "Don't reply yet. {kinds}What kind of line is \"{quote}\"? And which action does it {verb}, if any?\n\
          - {NO_ACTION}\n{list}Answer in JSON."
     )
 }
 
-/// Nothing reads the kind of line. But a model that names it first doesn't take a question about ale for an order.
+/// The kind of line comes first, because the model names an action for nearly any line that mentions its subject.
 fn schema_of(actions: &[&WorldAction]) -> Value {
     let names: Vec<_> = std::iter::once(NO_ACTION)
         .chain(actions.iter().map(|action| &*action.name))
@@ -189,7 +201,7 @@ fn schema_of(actions: &[&WorldAction]) -> Value {
     json!({
         "type": "object",
         "properties": {
-            "kind": { "type": "string", "enum": ["question", "remark", "order"] },
+            "kind": { "type": "string", "enum": ["question", "remark", "refusal", ORDER] },
             "action": { "type": "string", "enum": names },
         },
         "required": ["kind", "action"], "additionalProperties": false,
