@@ -127,7 +127,7 @@ pub async fn companion_life(
     }))
 }
 
-/// The lines of a conversation, newest first, if the companion `id` took part. It is now called `name`.
+/// The outcome and the lines of a conversation, newest first, if the companion `id` took part. It is now called `name`.
 fn companion_experiences(
     record: &ConversationRecord,
     id: Uuid,
@@ -142,23 +142,42 @@ fn companion_experiences(
     };
 
     let others: Vec<Name> = others.iter().map(|one| one.name.as_str().into()).collect();
-    record
+    let experience = |kind, text, at| PromptExperience {
+        occasion: record.conversation.id.0,
+        others: others.clone(),
+        kind,
+        text,
+        at,
+    };
+
+    let outcome = record
         .messages
-        .iter()
-        .rev()
-        .map(|line| PromptExperience {
-            occasion: record.conversation.id.0,
-            others: others.clone(),
-            kind: ExperienceKind::Exchanged {
-                from: match line.from == own.name.as_str() {
-                    true => name.clone(),
-                    false => line.from.clone(),
-                },
-            },
-            text: line.text.clone(),
-            at: line.created_at,
-        })
-        .collect()
+        .last()
+        .map(|last| experience(ExperienceKind::Outcome, outcome_of(record), last.created_at));
+    let lines = record.messages.iter().rev().map(|line| {
+        let from = match line.from == own.name.as_str() {
+            true => name.clone(),
+            false => line.from.clone(),
+        };
+        experience(
+            ExperienceKind::Exchanged { from },
+            line.text.clone(),
+            line.created_at,
+        )
+    });
+    outcome.into_iter().chain(lines).collect()
+}
+
+/// What the owner's screen says of a conversation, as its participants are told it.
+fn outcome_of(record: &ConversationRecord) -> String {
+    let ending = match record.details.conflict {
+        true => "You quarrelled, and fell out.",
+        false => "You got on well.",
+    };
+    match &record.conversation.topic {
+        Some(topic) => format!("The topic was: {topic}. {ending}"),
+        None => ending.to_owned(),
+    }
 }
 
 /// The latest moves whose scenes a traveller, who is now at `place`, took part in or watched, oldest first.

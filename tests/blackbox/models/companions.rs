@@ -89,14 +89,19 @@ async fn a_companion_brings_its_mood_and_its_own_conversations_to_its_owner_alon
         "You are {} these days",
         moody["moodAfter"].as_str().unwrap()
     );
+    let outcome = match conversation["conflict"].as_bool().unwrap() {
+        true => "You quarrelled, and fell out.",
+        false => "You got on well.",
+    };
     let slug: &'static str = moody["character"].as_str().unwrap().to_owned().leak();
 
     for kind in ["session", "room"] {
         for (person, is_owner) in [(&ann, true), (&bob, false)] {
             let talk = OwnTalk::begin(&api, person, kind, slug, json!({})).await;
             let prompts = prompts_during(&provider, talk.say(QUESTION)).await;
-            assert_eq!(prompts.contains(line), is_owner, "{kind}: {prompts}");
-            assert_eq!(prompts.contains(&mood), is_owner, "{kind}: {prompts}");
+            for own in [line, &mood, outcome] {
+                assert_eq!(prompts.contains(own), is_owner, "{kind}, {own}: {prompts}");
+            }
         }
     }
 

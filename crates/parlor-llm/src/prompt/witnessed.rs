@@ -100,7 +100,9 @@ impl WitnessedFormat<'_> {
         let others: Vec<_> = latest.others.iter().map(|name| data::name(name)).collect();
         let others = words::list(&others);
         match &latest.kind {
-            ExperienceKind::Exchanged { .. } => format!("You talked with {others} {when}:"),
+            ExperienceKind::Exchanged { .. } | ExperienceKind::Outcome => {
+                format!("You talked with {others} {when}:")
+            }
             ExperienceKind::Overheard { .. } => format!("You overheard {others} {when}:"),
             ExperienceKind::Scene { place } => format!("You were at {} {when}:", data::line(place)),
         }
@@ -112,6 +114,7 @@ impl WitnessedFormat<'_> {
             ExperienceKind::Exchanged { from } | ExperienceKind::Overheard { from } => {
                 format!("- {} said \"{words}\"", self.speaker(from))
             }
+            ExperienceKind::Outcome => format!("- {words}"),
             ExperienceKind::Scene { .. } => format!("- This happened: \"{words}\""),
         }
     }

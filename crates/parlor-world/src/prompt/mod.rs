@@ -135,6 +135,8 @@ pub enum ExperienceKind {
     Overheard {
         from: Name,
     },
+    /// How a conversation among companions has ended, which its lines don't always show.
+    Outcome,
     Scene {
         place: String,
     },
