@@ -28,6 +28,22 @@ async function conversation() {
   return { id, first };
 }
 
+test('a talk says that its world is paused, and is answered once an operator resumes it there', async (t) => {
+  await server.post('/api/worlds/friends/pause');
+  t.after(() => server.post('/api/worlds/friends/resume'));
+  const page = await newcomer(browser, server, { reducedMotion: 'reduce' });
+  await setTable(page, 'Ross', 'Rachel');
+  const note = page.getByText('The world is paused, so nobody answers');
+  await note.waitFor();
+  await say(page, 'Good evening, Ross.');
+
+  await press(page, 'Resume');
+  await note.waitFor({ state: 'detached' });
+  await answered(page, 1);
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
 test('two people share a room, and each gets only what they were there to hear', async () => {
   const ann = await newcomer(browser, server, { reducedMotion: 'reduce' });
   await setTable(ann, 'Ross', 'Rachel');

@@ -1,12 +1,11 @@
 <script lang="ts">
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
-  import { tick } from 'svelte';
+  import { tick, untrack } from 'svelte';
   import { clock } from '../../lib/clock.svelte';
   import { moment } from '../../lib/figures';
   import { fullTime } from '../../lib/format';
   import { quotaInWords } from '../../lib/model/quota';
   import { router } from '../../lib/router.svelte';
-  import { casts } from '../../lib/casts.svelte';
   import { type AnyTalk, type Company, isSoloStory, isStory, isUnattended } from '../../lib/talks/company';
   import { anchorOf, audienceInShort, lineOfHash, type TalkLine } from '../../lib/talks/lines';
   import { helpNotes } from '../../lib/talks/notes';
@@ -28,6 +27,7 @@
   import Log from './Log.svelte';
   import MemberFace from './MemberFace.svelte';
   import RecalledSheet from './notebook/RecalledSheet.svelte';
+  import PausedNote from './PausedNote.svelte';
   import PinnedHelp from './PinnedHelp.svelte';
   import TalkFace from './TalkFace.svelte';
   import WithheldMark from './WithheldMark.svelte';
@@ -70,9 +70,10 @@
     : last?.isTruncated && !talk.isBusy && talk.unsent.length === 0 ? { words: 'The answer was cut off at its length limit, or by the provider.', state: 'cut_off' }
     : null,
   );
-  // The cast says whether a slow answer is being written at all.
+  // The world and its cast say whether a slow answer is being written at all.
+  const isSlow = $derived(trouble?.state === 'slow');
   $effect(() => {
-    if (trouble?.state === 'slow' && company.world) casts.renew(company.world.name);
+    if (isSlow) untrack(() => void worlds.refresh());
   });
   const lacksModel = $derived(company.world?.model === null && company.world.takesModel);
   const remedy = $derived(trouble?.state === 'cut_off' ? 'continue' : 'regenerate');
@@ -188,7 +189,9 @@
       {#each talk.unsent as { id, content, whisper, to } (id)}
         <Line by="own" name="You" {isMixed} to={namesAt(whisper ?? to)} isWhisper={whisper !== undefined} text={content} stage="unsent">on its way</Line>
       {/each}
-      {#if trouble}
+      {#if company.world?.paused}
+        <li class="trouble calm"><PausedNote world={company.world} /></li>
+      {:else if trouble}
         <li class="trouble" class:calm={trouble.state === 'slow' || trouble.state === 'cut_off'}>
           <p role="status">{isUnattended(talk, company) ? UNATTENDED : trouble.words}</p>
           {#if last && !talk.isBusy && talk.allows(remedy, last)}

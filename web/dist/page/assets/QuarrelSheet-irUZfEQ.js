@@ -1,1 +1,0 @@
-import"./index-CWvelIgc.js";import{t as e}from"./Sheet-DfgVkVV.js";import{t}from"./QuarrelList-uUJxx_T.js";function n(n,r){e(n,{title:`Who is cross with whom`,about:`Whoever is wronged stays cross until there is an apology.`,get onclose(){return r.onclose},children:(e,n)=>{t(e,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};

@@ -1,1 +1,0 @@
-import{$n as e,Mn as t,ar as n,or as r}from"./index-CWvelIgc.js";import{t as i}from"./Wall-BVnX6Va.js";function a(a,o){r(o,!0);{let n=e(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return t(n)}})}n()}export{a as default};

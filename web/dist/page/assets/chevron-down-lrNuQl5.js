@@ -1,1 +1,0 @@
-import{Bt as e,ct as t,zt as n}from"./index-CWvelIgc.js";var r=new Set([`$$slots`,`$$events`,`$$legacy`]);function i(i,a){let o=n(a,r),s={name:`chevron-down`,size:24,node:[[`path`,{d:`m6 9 6 6 6-6`}]]};t(i,e(()=>o,{get icon(){return s}}))}export{i as t};

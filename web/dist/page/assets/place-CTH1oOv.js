@@ -1,1 +1,0 @@
-import{ht as e}from"./index-CWvelIgc.js";var t=e(()=>({left:null}));export{t};

@@ -1,0 +1,1 @@
+import{gt as e}from"./index-CNFG5CtZ.js";var t=e(()=>({left:null}));export{t};

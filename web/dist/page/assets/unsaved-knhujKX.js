@@ -1,1 +1,0 @@
-import{_t as e,gt as t}from"./index-CWvelIgc.js";var n=`operator`,r=new Map;addEventListener(`beforeunload`,e=>{r.size>0&&e.preventDefault()});var i=e=>r.get(e)??t(n,`world.${e}`);function a(t,i){i===null?r.delete(t):r.set(t,i),e(n,`world.${t}`,i)}export{i as n,a as t};
