@@ -29,7 +29,7 @@ const OPENINGS: [&str; 16] = [
 /// known about the model.
 const UNKNOWN_BYTES: usize = 480;
 const HARDLY_BYTES: usize = 160;
-/// For a reply that arrives slowly.
+/// For a reply that arrives slowly, until the model has given one without reasoning. After that, its opening is enough.
 const HURRIED_BYTES: usize = 24;
 /// For a model that does not think aloud, and only after one of [`OPENINGS`].
 const OPENING_BYTES: usize = 64;
@@ -83,6 +83,7 @@ impl Doubt {
         let looks_spoken =
             || Self::by_opening(said.trim_start()) == Self::Over && !may_be_thought(said);
         match self {
+            Self::ByHints(HARDLY_BYTES) if looks_spoken() => Self::Over,
             Self::ByHints(_) if said.len() >= HURRIED_BYTES && looks_spoken() => Self::Over,
             _ => self,
         }
@@ -103,6 +104,11 @@ impl Doubt {
 /// Reasoning names its task early, while a long answer may well mention "the user" further on.
 pub(super) fn begins_with_task(said: &str) -> bool {
     speaks_of_task(prefix(said, UNKNOWN_BYTES))
+}
+
+/// True if `said` is long enough to be judged, and doesn't speak of the model's task.
+pub(super) fn is_plain_speech(said: &str) -> bool {
+    said.len() >= HURRIED_BYTES && !speaks_of_task(said)
 }
 
 /// True if the model talks about its task, which indicates reasoning opened by the chat template.

@@ -1,7 +1,7 @@
 //! Cleans a reply as it streams in, and decides how much of it can be shown.
 
 use super::answer::AnswerText;
-use super::doubt::{Doubt, speaks_of_task};
+use super::doubt::{Doubt, is_plain_speech};
 use super::shape::CUT;
 use super::spoken::SpokenLine;
 use super::thoughts::Splitter;
@@ -147,7 +147,8 @@ impl<'s> Stream<'s> {
         let said = self.splitter.said();
         !self.splitter.has_markers()
             && said.len() < DOUBT_BYTES
-            && (self.doubt != Doubt::Over || self.thinks != ThinksAloud::No && speaks_of_task(said))
+            && (self.doubt != Doubt::Over
+                || self.thinks != ThinksAloud::No && !is_plain_speech(said))
     }
 
     /// Returns the text of the complete `reply`. The stream must have been fed either all of it or none of it. With

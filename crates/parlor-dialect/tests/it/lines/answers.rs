@@ -193,6 +193,9 @@ fn a_slow_answer_is_not_held_back_unless_it_looks_like_reasoning() {
             false,
         ),
         ("The oven ", ThinksAloud::Unknown, false),
+        ("The oven ", ThinksAloud::Hardly, true),
+        ("The user ", ThinksAloud::Hardly, false),
+        ("Okay", ThinksAloud::Hardly, false),
     ] {
         let mut stream = Stream::new(&speakers, MAX, thinks);
         assert_eq!(stream.feed(begun), None, "{begun}");
