@@ -80,8 +80,11 @@ test('a program from outside is marked, and seen off when it leaves', async () =
   await page.clock.setFixedTime(Date.now());
   const { key } = await server.post('/api/bots', { type: 'register', name: 'aaa-parrot' });
   const row = rows(page).filter({ hasText: 'aaa-parrot' });
-  await row.getByText('its own words').waitFor();
-  await row.getByText('just came').waitFor();
+  // A bot that falls silent is removed after ten seconds, and on a busy machine the page may not have asked by then.
+  await until('the newcomer, marked as a program from outside', async () => {
+    await server.post('/api/bots', { type: 'renew', key });
+    return (await row.getByText('its own words').isVisible()) && row.getByText('just came').isVisible();
+  });
   await server.post('/api/bots', { type: 'leave', key });
   await row.getByText('gone').waitFor();
   await picture(page, 'bots-gone');
