@@ -67,7 +67,7 @@ const WITNESSED_SHARE: usize = 3;
 /// It leaves 1/n of the free tokens to the speaker's life, if that needs them.
 const LIFE_SHARE: usize = 3;
 /// Older lines that are relevant get at most 1/n of the tokens for what was witnessed.
-const RELEVANT_SHARE: usize = 3;
+const OLDER_LINES_SHARE: usize = 3;
 
 const WITNESSED_TITLE: &str = "What you have witnessed lately, oldest first. Whoever wasn't there knows it only if somebody tells them:";
 
@@ -255,7 +255,7 @@ impl<'a> PromptDraft<'a> {
             now: self.prompt.at,
         };
         let all = 0..witnessed.experiences.len();
-        let for_latest = tokens_max - tokens_max / RELEVANT_SHARE;
+        let for_latest = tokens_max - tokens_max / OLDER_LINES_SHARE;
         let latest = 0..format.fit(all.clone(), for_latest).count;
         let relevant = witnessed::relevant(witnessed, latest.clone());
         format
