@@ -16,10 +16,9 @@ static LIST_TURNS: TurnQueue = TurnQueue::new(2);
 /// The turns that a request to this route takes. Those for a talk's lines depend on their size, so its handler takes them.
 fn turns_of(method: &Method, route: &str) -> Option<&'static TurnQueue> {
     match route {
-        "/me/sessions/{id}/messages/{line}/branch"
-        | "/me/rooms/{id}/messages/{line}/branch"
-        | "/me/sessions/{id}/messages/{line}/summary"
-        | "/me/rooms/{id}/messages/{line}/summary" => Some(&HISTORY_TURNS),
+        "/me/sessions/{id}/messages/{line}/summary" | "/me/rooms/{id}/messages/{line}/summary" => {
+            Some(&HISTORY_TURNS)
+        }
         _ if !matches!(*method, Method::GET | Method::HEAD) => None,
 
         "/api/characters/id/{id}/card"

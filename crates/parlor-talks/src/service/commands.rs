@@ -39,8 +39,23 @@ impl Talks {
         talk: TalkRef,
         command: TalkCommand,
     ) -> TalkResult<TalkOutcome> {
-        let port = self.port(self.kind_of(talk).await?)?;
-        port.command(visitor, talk.id, (self.ids)(), command).await
+        let kind = self.kind_of(talk).await?;
+        let id = (self.ids)();
+        if !matches!(command, TalkCommand::Branch(_)) {
+            return self
+                .port(kind)?
+                .command(visitor, talk.id, id, command)
+                .await;
+        }
+
+        let visitor = visitor.clone();
+        self.run_bulk(visitor.account, move |talks| async move {
+            talks
+                .port(kind)?
+                .command(&visitor, talk.id, id, command)
+                .await
+        })
+        .await
     }
 
     /// Changes the title or the options of a talk that this person owns, or their persona in any of their talks. Returns
@@ -140,8 +155,11 @@ impl Talks {
             self.withhold_answers_to_talk(&found).await?;
         }
 
-        let port = self.port(self.kind_of(talk).await?)?;
-        match port.delete(account, talk.id).await {
+        let kind = self.kind_of(talk).await?;
+        let deleting = self.run_bulk(account, move |talks| async move {
+            talks.port(kind)?.delete(account, talk.id).await
+        });
+        match deleting.await {
             Err(TalkError::UnknownSession(_)) => Err(talk.unknown()),
             deleted => deleted,
         }

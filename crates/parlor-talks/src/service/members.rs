@@ -100,11 +100,13 @@ impl Talks {
         newcomer: Option<(RoomCharacter, Name)>,
     ) -> TalkResult<Option<Arc<Talk>>> {
         let visitor = self.visitor(owner).await?;
-        let room = match self
-            .rooms()?
-            .make_of_chat(&visitor, chat.id, newcomer)
-            .await
-        {
+        let moving_lines = self.run_bulk(owner, move |talks| async move {
+            talks
+                .rooms()?
+                .make_of_chat(&visitor, chat.id, newcomer)
+                .await
+        });
+        let room = match moving_lines.await {
             Ok(room) => Some(room),
             Err(_) if self.world_if_still_a_chat(owner, chat).await?.is_none() => None,
             Err(error) => return Err(error),

@@ -146,6 +146,18 @@ impl Talks {
         }
     }
 
+    /// Runs work that grows with an account's data as a [bulk job](crate::talk::bulk).
+    async fn run_bulk<T: Send + 'static, Job>(
+        &self,
+        account: Uuid,
+        job: impl FnOnce(Self) -> Job,
+    ) -> TalkResult<T>
+    where
+        Job: Future<Output = TalkResult<T>> + Send + 'static,
+    {
+        self.parts.bulk.run(account, job(self.clone())).await
+    }
+
     /// The one place that chooses who carries out a change to a talk.
     fn port(&self, kind: TalkKind) -> TalkResult<&dyn TalkPort> {
         Ok(match kind {

@@ -13,6 +13,7 @@ use parlor_ports::playthroughs::{
 };
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_world::World;
+use uuid::Uuid;
 
 /// A fact that a game gives to a player. It needs an id, a text, or both.
 #[derive(Debug, Clone, Copy)]
@@ -101,8 +102,14 @@ impl Talks {
             return Err(TalkError::SaveDataTooLarge);
         }
 
-        self.count_as_line(player.owner).await?;
-        Ok(self.store.save_playthrough(player, &save).await??)
+        let player = player.clone();
+        self.run_bulk(player.owner, move |talks| async move {
+            talks.admit_saving_or_loading(player.owner).await?;
+            let saved = talks.store.save_playthrough(&player, &save).await??;
+            talks.charge_for_save(player.owner, saved.bytes).await;
+            Ok(saved)
+        })
+        .await
     }
 
     /// Replaces a playthrough with the save of this name, or starts over if there is no name. It ends the subscriptions
@@ -116,14 +123,27 @@ impl Talks {
         if name.is_some_and(|name| name.contains('\0')) {
             return Err(PlaythroughRefusal::UnknownSave.into());
         }
-        self.count_as_line(player.owner).await?;
 
         let choice = SaveChoice {
             name: name.map(str::to_owned),
             seed: (self.ids)(),
             now,
         };
-        let loaded = self.store.load_playthrough(player, &choice).await??;
+        let player = player.clone();
+        let loaded = self
+            .run_bulk(player.owner, move |talks| async move {
+                talks.admit_saving_or_loading(player.owner).await?;
+                let saves = talks.store.saves(player.owner, Some(&player.world)).await?;
+                let loaded = talks.store.load_playthrough(&player, &choice).await??;
+                if let Some(save) = saves
+                    .iter()
+                    .find(|save| choice.name.as_ref() == Some(&save.name))
+                {
+                    talks.charge_for_save(player.owner, save.bytes).await;
+                }
+                Ok(loaded)
+            })
+            .await?;
 
         let disconnecting = async {
             if let Some(chats) = &self.chats {
@@ -143,11 +163,33 @@ impl Talks {
         Ok(())
     }
 
+    /// Counts a save or a load as one line, and checks that earlier ones have left something of the allowance for saves.
+    async fn admit_saving_or_loading(&self, account: Uuid) -> TalkResult<()> {
+        self.count_as_line(allowance_for_saves(account)).await?;
+        self.count_as_line(account).await
+    }
+
+    /// Charges for the size of a save that has been written or loaded.
+    async fn charge_for_save(&self, account: Uuid, bytes: u32) {
+        if let Some(chats) = &self.chats {
+            // The work is done. If it has used up the allowance, it is the next save or load that is refused.
+            let _ = chats
+                .count_import(allowance_for_saves(account), bytes.into())
+                .await;
+        }
+    }
+
     /// Counts a request against the person's limit of lines.
-    pub(crate) async fn count_as_line(&self, account: uuid::Uuid) -> TalkResult<()> {
+    pub(crate) async fn count_as_line(&self, account: Uuid) -> TalkResult<()> {
         match &self.chats {
             Some(chats) => Ok(chats.count_line(account).await?),
             None => Ok(()),
         }
     }
+}
+
+/// The key under which the sizes of a player's saves are counted. It is not that of their lines, so a game that saves
+/// often doesn't keep its player from talking.
+fn allowance_for_saves(account: Uuid) -> Uuid {
+    Uuid::new_v5(&account, b"saves")
 }

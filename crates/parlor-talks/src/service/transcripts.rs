@@ -89,25 +89,30 @@ impl Talks {
         );
 
         let _admitted = admission.await;
-        let world = &partner.world.name;
-        if let Some(characters) = characters {
-            let new = NewRoom {
-                world: world.clone(),
+        let owner = owner.clone();
+        self.run_bulk(owner.account, move |talks| async move {
+            let world = &partner.world.name;
+            if let Some(characters) = characters {
+                let new = NewRoom {
+                    world: world.clone(),
+                    setup,
+                    characters,
+                    joined: None,
+                };
+                return talks.rooms()?.import(&owner, new, lines).await;
+            }
+
+            let chat = ImportedChat {
+                id,
+                owner: &owner,
+                world,
+                character: &partner.character,
                 setup,
-                characters,
-                joined: None,
+                now,
             };
-            return self.rooms()?.import(owner, new, lines).await;
-        }
-        let chat = ImportedChat {
-            id,
-            owner,
-            world,
-            character: &partner.character,
-            setup,
-            now,
-        };
-        Ok(self.with_current_cast(chat.store(&*self.store, lines).await?))
+            Ok(talks.with_current_cast(chat.store(&*talks.store, lines).await?))
+        })
+        .await
     }
 
     /// If the owner has a persona with the name of the transcript's person, the talk gets that persona.

@@ -2,6 +2,7 @@
 
 pub(crate) mod accept;
 pub(crate) mod answer;
+mod bulk;
 mod care_reader;
 pub(crate) mod commands;
 pub(crate) mod guests;

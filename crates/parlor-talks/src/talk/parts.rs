@@ -1,5 +1,6 @@
 //! What all talks of a process share.
 
+use crate::talk::bulk::BulkJobs;
 use crate::talk::care_reader::CareReader;
 use parlor_memory::MemoryParts;
 use parlor_model::{Clock, Slug};
@@ -14,6 +15,7 @@ pub struct TalkParts {
     store: Arc<dyn TalkStore>,
     pub memory: Arc<MemoryParts>,
     pub(crate) care: CareReader,
+    pub(crate) bulk: BulkJobs,
 }
 
 impl TalkParts {
@@ -22,6 +24,7 @@ impl TalkParts {
             store: process.store().clone(),
             memory: Arc::new(MemoryParts::new(process.clone())),
             care: CareReader::default(),
+            bulk: BulkJobs::default(),
             process,
         })
     }
