@@ -147,7 +147,7 @@ pub trait Sessions: Send + Sync {
     /// Deletes a session with all its lines. Returns false if the owner has no session with this id.
     async fn delete_session(&self, id: ConversationId, owner: Uuid) -> PortResult<bool>;
 
-    /// Deletes all of a person's sessions with their lines. Returns their ids.
+    /// Deletes all of a person's sessions with their lines, in several transactions if they are large. Returns their ids.
     async fn delete_sessions_of(&self, owner: Uuid) -> PortResult<Vec<ConversationId>>;
 }
 

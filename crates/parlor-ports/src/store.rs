@@ -50,7 +50,7 @@ use crate::room_store::RoomStore;
 use crate::server::{ServerReport, ServerWarning};
 use crate::session_edits::SessionEdits;
 use crate::sessions::{SessionAppends, Sessions};
-use crate::store_size::{SizeSamples, StoreSize};
+use crate::store_size::{AccountSizes, SizeSamples, StoreSize};
 use crate::stories::StoryStore;
 use crate::talks::TalkReader;
 use crate::travel::{TravelReports, TravelStore};
@@ -400,6 +400,7 @@ pub trait Store:
     + Archive
     + RetentionStore
     + SizeSamples
+    + AccountSizes
     + IssuerStore
     + PersonExportStore
     + RoomStore

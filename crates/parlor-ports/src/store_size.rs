@@ -1,9 +1,10 @@
-//! How large a store is, and how fast it grows.
+//! How large a store is, how fast it grows, and how much of it each account takes.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_macros::delegable;
+use uuid::Uuid;
 
 /// How long samples of the size are kept.
 pub const SIZE_SAMPLES_FOR: TimeDelta = TimeDelta::hours(25);
@@ -71,6 +72,14 @@ pub trait SizeSamples: Send + Sync {
 
     /// Adds a sample, and deletes those that are not within [`SIZE_SAMPLES_FOR`] before it.
     async fn add_size_sample(&self, sample: SizeSample) -> PortResult<()>;
+}
+
+#[async_trait]
+#[delegable]
+pub trait AccountSizes: Send + Sync {
+    /// The bytes of an account's talks, saves, characters, personas and notes, without indexes and embeddings. In a
+    /// room, a person's line counts for that person, and all others for the room's owner. It reads all of these rows.
+    async fn stored_bytes(&self, account: Uuid) -> PortResult<u64>;
 }
 
 #[cfg(test)]

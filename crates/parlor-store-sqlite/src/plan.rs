@@ -319,6 +319,14 @@ fn every_shared_statement_is_valid_and_scans_no_table_of_lines() {
 }
 
 #[test]
+fn an_account_is_measured_without_reading_anybody_elses_rows() {
+    let plan = plan(shared("account_size::STORED_BYTES")).replace("SCAN sizes", "");
+    assert!(!plan.contains("SCAN"), "{plan}");
+    // The lines of all characters have the same account, which is none.
+    assert_eq!(plan.matches("(account=?)").count(), 1, "{plan}");
+}
+
+#[test]
 fn the_lines_of_a_talk_are_read_by_index_from_an_order() {
     for name in ["session_lines::LINES", "past_lines::CHAT_LINES"] {
         assert_indexed(shared(name), "(session=? AND ord>?");

@@ -1,10 +1,13 @@
 //! Deletes an account with everything that doesn't cascade from its row.
 
 use super::{catalogue, rooms, session_deletion};
+use crate::database::Database;
 use crate::error::SqlResult;
 use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
+use parlor_ports::PortResult;
+use parlor_ports::room_store::RoomStore;
 use uuid::Uuid;
 
 const IN_THEIR_CONVERSATIONS: &str =
@@ -28,8 +31,23 @@ statements! {
     DELETE_CONVERSATIONS = "DELETE FROM conversations WHERE owner = $1";
 }
 
+/// Like [`delete`], but each room has a transaction of its own first, so that a large account can be removed from a
+/// nearly full disk. After a crash the account is still there, and deleting it again finishes the work.
+pub(super) async fn delete_in_steps(
+    database: &(dyn Database + 'static),
+    account: Uuid,
+) -> PortResult<bool> {
+    const DOING: &str = "delete an account";
+    for room in database.rows(DOING, query!(rooms::OWNED, account)).await? {
+        database.delete_room(room).await?;
+    }
+    database
+        .transaction(DOING, move |tx| async move { delete(&tx, account).await })
+        .await
+}
+
 /// Returns whether the account existed.
-pub(super) async fn delete(tx: &SqlTransaction, account: Uuid) -> SqlResult<bool> {
+async fn delete(tx: &SqlTransaction, account: Uuid) -> SqlResult<bool> {
     tx.run(query!(LOCK, account)).await;
     rooms::forget_account(tx, account).await?;
     // Whoever begins a session or creates a character meanwhile waits for this row, and then finds no account.

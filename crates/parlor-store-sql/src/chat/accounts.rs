@@ -206,10 +206,7 @@ impl AccountStore for dyn Database {
     }
 
     async fn delete_account(&self, id: AccountId) -> PortResult<bool> {
-        self.transaction("delete an account", move |tx| async move {
-            account_deletion::delete(&tx, id.0).await
-        })
-        .await
+        account_deletion::delete_in_steps(self, id.0).await
     }
 
     async fn pay(

@@ -13,3 +13,6 @@ pub(super) const ROOMS_WITH_SEAT: &str = "r.{id|seq} IN (SELECT {room_id|room} F
     WHERE account = $1 AND member ->> 'standing' IN ('seated', 'away'))";
 /// The columns of a session's line `l`.
 pub(super) const LINE_COLUMNS: &str = "l.id, l.{line_order|ord}, l.role, l.{content|text}, l.fallback, l.{created_at|at}, l.changes, l.care";
+/// The size of the texts of a session's line `l`, with its other versions.
+pub(super) const LINE_BYTES: &str =
+    "octet_length(l.{content|text}) + coalesce(octet_length(l.changes::text), 0)";

@@ -1,6 +1,7 @@
 //! People: their accounts, characters, chats and rooms, and the keys of programs.
 
 pub(crate) mod account_deletion;
+pub(crate) mod account_size;
 pub(crate) mod accounts;
 pub(crate) mod belongings;
 pub(crate) mod care;

@@ -57,7 +57,7 @@ statements! {
     OF_OTHERS = "SELECT", COLUMNS, "FROM rooms r WHERE", ROOMS_OF_PERSON, "AND r.owner <> $1";
     OF_BOTH = "SELECT", COLUMNS, "FROM rooms r WHERE", ROOMS_OF_PERSON,
         "AND r.{id|seq} IN (SELECT {room_id|room} FROM room_members WHERE account = $2)";
-    OWNED = "SELECT id FROM rooms WHERE owner = $1 ORDER BY id";
+    pub(super) OWNED = "SELECT id FROM rooms WHERE owner = $1 ORDER BY id";
     REVISIONS = "SELECT id, revision FROM rooms WHERE id = ANY ($1)";
     LINE = "SELECT line FROM room_lines WHERE", IN_ROOM, "AND id = $2";
 

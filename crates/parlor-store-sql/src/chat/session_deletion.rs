@@ -1,15 +1,20 @@
 //! Deletes sessions with everything said there.
 
 use super::deliveries;
-use super::fragments::IN_SESSION;
+use super::fragments::{IN_SESSION, LINE_BYTES};
 use super::summaries::VOID_OF_CHATS;
+use crate::database::Database;
 use crate::error::SqlResult;
 use crate::parameter::{AsJson, each};
 use crate::query::query;
 use crate::statement::{SKIP, statements};
 use crate::transaction::SqlTransaction;
 use parlor_model::ConversationId;
+use parlor_ports::PortResult;
 use uuid::Uuid;
+
+/// A transaction deletes sessions until they have this many bytes.
+const BATCH_BYTES: u64 = 2 << 20;
 
 /// The ids in the JSON array $1. Events have no index by session, so SQLite must not look for each by itself.
 const IDS: &str =
@@ -17,6 +22,9 @@ const IDS: &str =
 
 statements! {
     LOCK = "SELECT id FROM sessions WHERE owner = $1 AND ($2 IS NULL OR id = $2) ORDER BY {id|seq} FOR UPDATE";
+    LOCK_SOME = "SELECT id FROM sessions WHERE owner = $1 AND id = ANY ($2) ORDER BY {id|seq} FOR UPDATE";
+    SIZES = "SELECT s.id, (SELECT coalesce(sum(", LINE_BYTES, "), 0)::bigint FROM session_lines l
+        WHERE l.{session_id = s.id|session = s.seq}) FROM sessions s WHERE s.owner = $1";
     DELETE_EVENTS = "DELETE FROM outbox WHERE {conversation_id::text|conversation} IN", IDS;
     DELETE_DEAD_LETTERS = "DELETE FROM dead_letters WHERE {sendable #>> '{attributes,subject}'|conversation} IN", IDS;
     /// In PostgreSQL they cascade.
@@ -30,13 +38,63 @@ pub(super) async fn delete(
     owner: Uuid,
     only: Option<ConversationId>,
 ) -> SqlResult<Vec<ConversationId>> {
-    let sessions: Vec<ConversationId> = tx.rows(query!(LOCK, owner, only)).await?;
+    let sessions = tx.rows(query!(LOCK, owner, only)).await?;
+    Ok(delete_locked(tx, sessions).await)
+}
+
+/// Deletes all of somebody's sessions, and returns their ids. A transaction's log needs as much disk space as it
+/// deletes, and it holds SQLite's only writer, so much data takes several. Each session goes whole or not at all.
+pub(super) async fn delete_in_batches(
+    database: &(dyn Database + 'static),
+    owner: Uuid,
+) -> PortResult<Vec<ConversationId>> {
+    const DOING: &str = "delete sessions";
+    let sizes: Vec<(ConversationId, u64)> =
+        database.rows(DOING, query!(SIZES, owner).slow()).await?;
+
+    let mut deleted = Vec::new();
+    let mut batch = Vec::new();
+    let mut batch_bytes = 0;
+    for (session, bytes) in sizes {
+        batch.push(session);
+        batch_bytes += bytes;
+        if batch_bytes >= BATCH_BYTES {
+            deleted.extend(delete_batch(database, owner, std::mem::take(&mut batch)).await?);
+            batch_bytes = 0;
+        }
+    }
+
+    // The last transaction also takes the sessions that have been begun meanwhile.
+    let rest = database
+        .transaction(
+            DOING,
+            move |tx| async move { delete(&tx, owner, None).await },
+        )
+        .await?;
+    deleted.extend(rest);
+    Ok(deleted)
+}
+
+async fn delete_batch(
+    database: &(dyn Database + 'static),
+    owner: Uuid,
+    batch: Vec<ConversationId>,
+) -> PortResult<Vec<ConversationId>> {
+    database
+        .transaction("delete some sessions", move |tx| {
+            let lock = query!(LOCK_SOME, owner, each(&batch));
+            async move { Ok(delete_locked(&tx, tx.rows(lock).await?).await) }
+        })
+        .await
+}
+
+async fn delete_locked(tx: &SqlTransaction, sessions: Vec<ConversationId>) -> Vec<ConversationId> {
     if !sessions.is_empty() {
         tx.run(query!(VOID_OF_CHATS, each(&sessions))).await;
         deliveries::announce_deletion(tx, &sessions).await;
         remove(tx, &sessions).await;
     }
-    Ok(sessions)
+    sessions
 }
 
 /// Removes sessions without telling anybody. Their events go too, since those contain what was said: even the ones that

@@ -193,10 +193,7 @@ impl Sessions for dyn Database {
     }
 
     async fn delete_sessions_of(&self, owner: Uuid) -> PortResult<Vec<ConversationId>> {
-        self.transaction("delete sessions", move |tx| async move {
-            session_deletion::delete(&tx, owner, None).await
-        })
-        .await
+        session_deletion::delete_in_batches(self, owner).await
     }
 }
 

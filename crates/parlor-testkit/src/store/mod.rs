@@ -11,6 +11,7 @@
 //! The store made must use the machine's clock. The suite migrates it, closes it at the end, and
 //! gives each rule [`DEADLINE`].
 
+mod account_size;
 mod accounts;
 mod acquaintances;
 mod admin;
@@ -51,6 +52,7 @@ mod usage;
 mod values;
 mod world_records;
 
+pub use account_size::*;
 pub use accounts::*;
 pub use acquaintances::*;
 pub use admin::*;
@@ -287,6 +289,8 @@ macro_rules! store_conformance {
             a_pool_keeps_its_topics_until_they_expire
             a_lease_has_one_holder
             what_somebody_has_is_listed
+            all_that_an_account_stores_counts_towards_its_size
+            many_large_sessions_are_all_deleted
             events_of_a_session_go_with_it
             a_batch_goes_on_without_who_is_gone
             no_conversation_expires_while_it_is_under_way
