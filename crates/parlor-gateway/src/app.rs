@@ -1,5 +1,6 @@
 //! The gateway: options in, router out.
 
+use crate::admission::{Admission, limit_requests, require_storage};
 use crate::api::accounts::me::sign_ins;
 use crate::api::chat::elsewhere;
 use crate::api::chat::endpoint::{self, ChatEndpoint};
@@ -15,6 +16,7 @@ use crate::middleware::deadline::deadline;
 use crate::middleware::drain_body::drain_body;
 use crate::middleware::guard::{HostGuard, guard};
 use crate::middleware::observe::{measure, panicked};
+use crate::operator::Ops;
 use crate::options::{AuthMode, GatewayOptions};
 use crate::problem::Problem;
 use crate::responses::send_in_pieces;
@@ -151,12 +153,14 @@ pub fn characters_router(options: GatewayOptions) -> Router {
     layered(router, guard, app.limits)
 }
 
-/// Serves these routes, the costly ones under each person's quota.
+/// Serves these routes under the limits of each account, and the costly ones under its rate limit too.
 fn counted(routes: OpenApiRouter<AppState>, app: &AppState) -> Router {
     let router = Router::from(routes.with_state(app.clone()));
     router
         .route_layer(from_fn(send_in_pieces))
         .route_layer(from_fn_with_state(app.clone(), quota::count))
+        .route_layer(from_fn_with_state(app.admission.clone(), require_storage))
+        .route_layer(from_fn_with_state(app.admission.clone(), limit_requests))
 }
 
 fn health(role: &str, options: &GatewayOptions) -> Router {
@@ -207,9 +211,17 @@ fn talk_routes(app: &AppState) -> Router {
         text_bytes_max: app.limits.text_bytes_max,
         shutdown: app.shutdown.clone(),
     };
-    let of_sessions = recorded(routes::chat_talk().with_state(endpoint.clone()), &app.auth);
-    let of_rooms = recorded(routes::room_talk().with_state(app.clone()), &app.auth)
-        .merge(rooms::connection::router(endpoint.clone()));
+    let of_sessions = recorded(
+        routes::chat_talk().with_state(endpoint.clone()),
+        &app.auth,
+        &app.admission,
+    );
+    let of_rooms = recorded(
+        routes::room_talk().with_state(app.clone()),
+        &app.auth,
+        &app.admission,
+    )
+    .merge(rooms::connection::router(endpoint.clone()));
 
     let has_chats = app.chat_endpoint
         && app.chat.is_some()
@@ -245,16 +257,23 @@ fn diverting_chats(routes: Router, app: &AppState, family: RouteFamily) -> Route
 
 /// The routes of the role `chat-ws`, over WebSocket and HTTP.
 pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
-    recorded(routes::chat_role().with_state(chat.clone()), &chat.auth)
-        .merge(rooms::connection::router(chat.clone()))
-        .merge(endpoint::router(chat))
+    // Behind a gateway it can't tell who is on the server's own machine, so only administrators count as operators.
+    let admission = Admission::new(chat.auth.clone(), chat.talks.clone(), Ops::Off, &[]);
+    recorded(
+        routes::chat_role().with_state(chat.clone()),
+        &chat.auth,
+        &admission,
+    )
+    .merge(rooms::connection::router(chat.clone()))
+    .merge(endpoint::router(chat))
 }
 
-/// Serves these routes, and records that their callers are active.
-fn recorded(routes: OpenApiRouter, auth: &Auth) -> Router {
+/// Serves these routes of talks, a few requests of each account at a time, and records that their callers are active.
+fn recorded(routes: OpenApiRouter, auth: &Auth, admission: &Admission) -> Router {
     Router::from(routes)
         .route_layer(from_fn(send_in_pieces))
         .route_layer(from_fn_with_state(auth.clone(), last_use::record_request))
+        .route_layer(from_fn_with_state(admission.clone(), limit_requests))
 }
 
 /// A warning for each of a world's aliases that lies among the server's own routes, which take precedence.

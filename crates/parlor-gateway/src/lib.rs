@@ -2,7 +2,7 @@
 //!
 //! A request passes through `middleware`, from the outside in: `observe` (records metrics, turns every error into a
 //! problem), `guard` (checks host and origin), a deadline, `drain_body` (so that no client is cut off while
-//! sending), a panic catcher, then its handler in `api`. A handler receives what `extract` has validated, calls a
+//! sending), a panic catcher, `admission` (the limits of an account), then its handler in `api`. A handler receives what `extract` has validated, calls a
 //! service, and returns a [`json`] type or a [`Problem`]. `responses` bounds the memory that large ones take.
 //!
 //! Live events take another path: `live` reads the store's log of changes once, renders each change as a frame once,
@@ -13,7 +13,8 @@
 //!    or in [`json`] if several features share it.
 //! 2. Add one line to the table in `api::routes`, and run `make openapi`.
 //! 3. Ask `access` who may see and do what, and add a rule to `tests/blackbox/accounts/access/rules.rs`.
-//! 4. If it loads much of a person's data, give it a turn in `responses::turns`.
+//! 4. If it loads much of a person's data, give it a turn in `responses::turns`. If it waits for a model, call
+//!    `admission::release_slot` first.
 //! 5. Add a test. The walk over all documented operations finds the route automatically and checks its
 //!    responses against the schemas.
 //!
@@ -31,6 +32,7 @@
 
 mod access;
 mod access_log;
+mod admission;
 mod api;
 mod app;
 pub mod auth;

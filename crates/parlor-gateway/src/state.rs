@@ -1,6 +1,7 @@
 //! What the handlers share: the worlds and the ports.
 
 use crate::access::Viewer;
+use crate::admission::Admission;
 use crate::inboxes::{self, InboxAddress};
 use crate::json;
 use crate::limits::RequestLimits;
@@ -35,6 +36,7 @@ pub(crate) struct AppState {
     pub(crate) options: Arc<GatewayOptions>,
     pub(crate) live: Arc<LiveView>,
     pub(crate) auth: Auth,
+    pub(crate) admission: Admission,
     pub(crate) talks: Talks,
     pub(crate) characters: Characters,
     inboxes: Arc<Mutex<InboxCache>>,
@@ -88,9 +90,16 @@ impl AppState {
                 Auth::new(options.store.clone(), clock).with_issuer(options.issuer.clone())
             }
         };
+        let talks = options.talks();
         Self {
+            admission: Admission::new(
+                auth.clone(),
+                talks.clone(),
+                options.ops,
+                &options.allowed_hosts,
+            ),
             auth,
-            talks: options.talks(),
+            talks,
             characters: options.characters(),
             live: Arc::new(LiveView::new(&options)),
             options: Arc::new(options),

@@ -3,6 +3,7 @@
 //! An upload first arrives, within its sender's share. Only then does it wait for a turn to be parsed, so a slow
 //! connection keeps no turn from anybody. Small and large files have separate memory.
 
+use crate::admission::release_slot;
 use crate::auth::Person;
 use crate::bodies::{BLOCK_BYTES, BodyLimit, BodyMemory};
 use crate::extract::{is_json, json_of_body, media_type, parse_object};
@@ -126,6 +127,8 @@ pub(crate) async fn receive_upload(
     if let Some(progress) = request.extensions().get::<RequestProgress>() {
         progress.treat_as_upload();
     }
+    // A slow connection must not keep its account from talking. The sender's share bounds uploads instead.
+    release_slot();
 
     let is_small = declared.upper().unwrap_or(limit.bytes_max as u64) <= SMALL_BYTES_MAX as u64;
     let (memory, part) = if is_small {

@@ -8,5 +8,7 @@ mod impostors;
 mod leaked_key;
 mod limits;
 mod own_users;
+mod requests_at_once;
 mod signing_in;
 mod signing_out;
+mod storage;

@@ -68,19 +68,25 @@ pub(super) fn add_shared(operation: &mut Operation, method: &Method, path: &str)
     let responses = &mut operation.responses.responses;
     let mut errors: BTreeSet<String> = responses.keys().cloned().collect();
     errors.extend(implied.into_iter().map(str::to_owned));
-    if is_counted(method, path) {
+    let is_for_people = errors.contains("401 sign_in_required");
+    if is_for_people || is_counted(method, path) {
         errors.insert("429 too_fast".to_owned());
+    }
+    if is_for_people && matches!(*method, Method::POST | Method::PUT | Method::PATCH) {
+        errors.insert("409 storage_full".to_owned());
     }
     if method != Method::GET {
         errors.insert("403 cross_site".to_owned());
-        if errors.contains("401 sign_in_required") {
+        if is_for_people {
             errors.insert("403 csrf".to_owned());
         }
     }
     responses.retain(|key, _| !key.contains(' '));
     for (status, code) in errors.iter().filter_map(|error| error.split_once(' ')) {
         let response = responses.entry(status.to_owned());
-        if let RefOr::T(response) = response.or_insert_with(|| Response::new("").into()) {
+        if let RefOr::T(response) = response.or_insert_with(|| Response::new("").into())
+            && !response.description.contains(&format!("`{code}`"))
+        {
             if !response.description.is_empty() {
                 response.description.push_str(", ");
             }

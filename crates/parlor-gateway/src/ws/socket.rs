@@ -76,6 +76,7 @@ impl CloseReason {
     pub(crate) const SLOW: Self = Self(4409, "frames were read too slowly: reconnect with 'after'");
     pub(crate) const GONE: Self = Self(4410, "the session was deleted, or has become a room");
     pub(crate) const FULL: Self = Self(4429, "too many connections");
+    pub(crate) const NO_STORAGE: Self = Self(4429, "no room to store a new chat");
 
     /// The close reason for a port error that kept somebody from connecting.
     pub(crate) fn of(error: &PortError) -> Self {

@@ -277,6 +277,9 @@ pub struct Limits {
     pub tokens_per_person_day: Option<u64>,
     /// The maximum cost of one person's tokens per day, according to `prices`.
     pub cost_per_person_day: Option<f64>,
+    /// The maximum size of all that one account stores, in MiB: its talks, saves, characters, personas and notes. Unless it is
+    /// set, it is 1,024, or twice the quotas for cards and pictures if that is more. Operators have no quota.
+    pub storage_mib_per_person: Option<u32>,
     /// The maximum number of characters that one account has in all worlds together. Operators have no quota.
     pub characters_per_person: u32,
     /// The maximum size of those characters' cards, without pictures, in MiB.
@@ -677,6 +680,7 @@ impl Settings {
                 connections_per_person: 50,
                 tokens_per_person_day: None,
                 cost_per_person_day: None,
+                storage_mib_per_person: None,
                 characters_per_person: DEFAULT_ACCOUNT_QUOTA.characters as u32,
                 card_mib_per_person: (DEFAULT_ACCOUNT_QUOTA.card_bytes >> 20) as u32,
                 picture_mib_per_person: (DEFAULT_ACCOUNT_QUOTA.picture_bytes >> 20) as u32,
@@ -768,6 +772,7 @@ impl Layer {
             | "limits.lines_per_minute"
             | "limits.connections_per_person"
             | "limits.tokens_per_person_day"
+            | "limits.storage_mib_per_person"
             | "limits.characters_per_person"
             | "limits.card_mib_per_person"
             | "limits.picture_mib_per_person"

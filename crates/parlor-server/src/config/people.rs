@@ -110,6 +110,18 @@ impl Settings {
         quota
     }
 
+    /// The bytes that one account may store in all.
+    pub fn storage_quota_bytes(&self) -> u64 {
+        const DEFAULT_MIB: u64 = 1_024;
+        let limits = &self.limits;
+        let characters_mib =
+            u64::from(limits.card_mib_per_person) + u64::from(limits.picture_mib_per_person);
+        let mib = limits
+            .storage_mib_per_person
+            .map_or(DEFAULT_MIB.max(2 * characters_mib), u64::from);
+        mib << 20
+    }
+
     /// Prices, and what one person may spend in a day.
     pub fn spending_rules(&self) -> anyhow::Result<SpendingRules> {
         let prices = &self.prices;

@@ -137,7 +137,7 @@ impl ParlorError {
             TalkError::NoAccount | TalkError::GuestLinesSpent | TalkError::AccountRequired => {
                 Self::NotAllowed(text)
             }
-            TalkError::Full(_) => Self::LimitReached(text),
+            TalkError::Full(_) | TalkError::StorageFull { .. } => Self::LimitReached(text),
             TalkError::TooFast(retry_after) => Self::TooFast { retry_after },
             TalkError::Port(error) if PortError::is_retryable(&error) => Self::Unavailable(text),
             TalkError::Port(_) => Self::Failed(text),

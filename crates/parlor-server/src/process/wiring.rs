@@ -223,6 +223,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         model_obstacle = Some(ConnectObstacle::Recording);
     }
 
+    let quota_bytes = Some(settings.storage_quota_bytes());
     Ok(ServerParts {
         connections: ConnectionCounter::default(),
         settings,
@@ -232,7 +233,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         store,
         bus,
         cache,
-        talks: TalkParts::new(steps.runner.process.clone()),
+        talks: TalkParts::with_quota(steps.runner.process.clone(), quota_bytes),
         runner: steps.runner,
         relay: Some(steps.relay),
         relay_handle: steps.relay_handle,

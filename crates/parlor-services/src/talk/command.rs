@@ -42,6 +42,18 @@ impl TalkCommand {
             EditScope::ThisTalk => Self::EditKeepingBranches(line, edit),
         }
     }
+
+    /// False for the commands that a person whose account is full can still give.
+    pub fn stores_text(&self) -> bool {
+        match self {
+            Self::Stop | Self::FalseAlarm => false,
+            Self::Edit(_, edit) | Self::EditKeepingBranches(_, edit) => !matches!(
+                edit,
+                LineEdit::Delete | LineEdit::Choose(_) | LineEdit::Restore
+            ),
+            _ => true,
+        }
+    }
 }
 
 /// The result of a [`TalkCommand`].

@@ -162,6 +162,13 @@ pub enum TalkError {
     GuestLinesSpent,
     #[error("this is not for guests: make an account, and your talks come along")]
     AccountRequired,
+    /// Nothing more can be stored. If a line was refused that speaks of a danger, the message begins with where to get
+    /// help, so that every client shows it.
+    #[error("{}{cause}", help.as_ref().map(|help| format!("{help}\n\n")).unwrap_or_default())]
+    StorageFull {
+        cause: StorageShortage,
+        help: Option<String>,
+    },
     /// A concurrency limit was reached; the sentence says which.
     #[error("{0}")]
     Full(&'static str),
@@ -170,6 +177,26 @@ pub enum TalkError {
     TooFast(Duration),
     #[error(transparent)]
     Port(#[from] PortError),
+}
+
+/// Why a person can store nothing more.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum StorageShortage {
+    #[error(
+        "your account has no room for this, because it can store {} MiB: delete talks, saves or characters, or ask whoever runs the server for more",
+        .quota_bytes >> 20
+    )]
+    Account { quota_bytes: u64 },
+    #[error(
+        "the server's disk is nearly full, so it has no room for this: ask whoever runs it to free some space"
+    )]
+    Disk,
+}
+
+impl From<StorageShortage> for TalkError {
+    fn from(cause: StorageShortage) -> Self {
+        Self::StorageFull { cause, help: None }
+    }
 }
 
 impl From<BrokenBound> for TalkError {

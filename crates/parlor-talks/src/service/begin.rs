@@ -74,6 +74,7 @@ impl Talks {
         pieces: bool,
     ) -> TalkResult<(Arc<Talk>, TalkSubscription)> {
         if let SessionChoice::New(_, setup) = &mut choice {
+            self.storage().admit(visitor.account, 0).await?;
             self.apply_default_persona(&visitor, setup).await?;
             if partner.character.card.is_some() {
                 setup.options.greeting_zone = self.store.zone(visitor.account).await?;
@@ -99,6 +100,7 @@ impl Talks {
         mut choices: TalkChoices,
     ) -> TalkResult<(Arc<Talk>, String)> {
         let rooms = self.rooms()?;
+        self.storage().admit(owner.account, 0).await?;
         let planner = RoomPlanner::new(self, owner.account);
         let mut room = planner.plan(world, cast).await?;
 

@@ -48,6 +48,7 @@ pub use transcripts::ImportSummaries;
 use crate::error;
 use crate::rooms::RoomService;
 use crate::talk::parts::TalkParts;
+use crate::talk::storage::StorageQuota;
 use parlor_model::id::Ids;
 use parlor_model::{AccountId, Slug, TalkKind};
 use parlor_ports::store::TalkStore;
@@ -144,6 +145,11 @@ impl Talks {
                 running,
             },
         }
+    }
+
+    /// What decides whether people may store more.
+    pub fn storage(&self) -> &StorageQuota {
+        &self.parts.storage
     }
 
     /// Runs work that grows with an account's data as a [bulk job](crate::talk::bulk).

@@ -105,7 +105,11 @@ impl Talks {
         let player = player.clone();
         self.run_bulk(player.owner, move |talks| async move {
             talks.admit_saving_or_loading(player.owner).await?;
+            talks.storage().admit(player.owner, 0).await?;
             let saved = talks.store.save_playthrough(&player, &save).await??;
+            talks
+                .storage()
+                .note_stored(player.owner, saved.bytes.into());
             talks.charge_for_save(player.owner, saved.bytes).await;
             Ok(saved)
         })

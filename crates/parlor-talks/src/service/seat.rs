@@ -91,6 +91,8 @@ impl TalkSeat {
         line.changes.add_plot(allowed);
 
         self.talks.count_as_line(self.slot.account).await?;
+        let bytes = line.text.len() as u64;
+        self.talks.storage().admit(self.slot.account, bytes).await?;
         self.port()?
             .narrate(talk.id, line, &CastCircle::everybody())
             .await?;

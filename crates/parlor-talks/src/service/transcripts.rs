@@ -74,9 +74,14 @@ impl Talks {
             );
         }
 
-        let lines = self
-            .admit_lines(owner, &partner, transcript.lines, summaries, id, now)
-            .await?;
+        let bytes = transcript
+            .lines
+            .iter()
+            .map(|line| line.bytes() as u64 + u64::from(BRANCH_BYTES_PER_LINE))
+            .sum();
+        self.chats()?.count_import(owner.account, bytes).await?;
+
+        let lines = Self::prepare_lines(&partner, transcript.lines, summaries, id, now).await?;
         let persona = setup.options.persona.as_ref();
         let own_name = persona
             .map(|persona| persona.name.as_str())
@@ -91,6 +96,9 @@ impl Talks {
         let _admitted = admission.await;
         let owner = owner.clone();
         self.run_bulk(owner.account, move |talks| async move {
+            // Inside the job, so that two imports can't both be given the same free room.
+            talks.storage().admit(owner.account, bytes).await?;
+
             let world = &partner.world.name;
             if let Some(characters) = characters {
                 let new = NewRoom {
@@ -141,22 +149,14 @@ impl Talks {
         Ok(setup)
     }
 
-    /// Counts the lines against the owner's limit, and prepares them for the store. Their ids derive from `id`.
-    async fn admit_lines(
-        &self,
-        owner: &Visitor,
+    /// Prepares the lines for the store. Their ids derive from `id`.
+    async fn prepare_lines(
         partner: &ChatPartner,
         lines: Vec<TranscriptLine>,
         summaries: ImportSummaries,
         id: ConversationId,
         now: DateTime<Utc>,
     ) -> TalkResult<Vec<ImportedLine>> {
-        let bytes = lines
-            .iter()
-            .map(|line| line.bytes() as u64 + u64::from(BRANCH_BYTES_PER_LINE))
-            .sum();
-        self.chats()?.count_import(owner.account, bytes).await?;
-
         // Checking thousands of lines for a crisis takes a while.
         let world = &partner.world;
         let phrases = world.crisis_phrases.clone();

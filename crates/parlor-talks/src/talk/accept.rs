@@ -85,7 +85,7 @@ pub(crate) async fn accept_line<D: LineDestination>(
         text = destination.with_names(text)?;
     }
 
-    // Care comes before a guest's allowance, so that it also follows a line that is refused for that.
+    // Care comes before the storage quota and a guest's allowance, so that it also follows a line that they refuse.
     let incoming = IncomingLine {
         account: slot.account,
         talk: slot.talk,
@@ -99,6 +99,10 @@ pub(crate) async fn accept_line<D: LineDestination>(
         destination.drop_title_from(&marked.earlier_parts).await?;
     }
 
+    if let Err(cause) = parts.storage.admit(slot.account, text.len() as u64).await {
+        let help = help::for_refused_line(parts, world, &text, &marked).await;
+        return Err(TalkError::StorageFull { cause, help });
+    }
     if slot.is_guest {
         let spending = guests::line(slot.talk, id);
         guests::admit(parts, slot.account, &world.name, Some(spending)).await?;

@@ -14,6 +14,7 @@ pub mod parts;
 pub(crate) mod prompt_view;
 pub mod quota;
 pub(crate) mod room_turn;
+pub mod storage;
 pub(crate) mod stretch;
 pub(crate) mod title;
 pub(crate) mod typed;

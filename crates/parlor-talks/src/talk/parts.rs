@@ -2,6 +2,7 @@
 
 use crate::talk::bulk::BulkJobs;
 use crate::talk::care_reader::CareReader;
+use crate::talk::storage::StorageQuota;
 use parlor_memory::MemoryParts;
 use parlor_model::{Clock, Slug};
 use parlor_ports::store::TalkStore;
@@ -16,15 +17,23 @@ pub struct TalkParts {
     pub memory: Arc<MemoryParts>,
     pub(crate) care: CareReader,
     pub(crate) bulk: BulkJobs,
+    pub storage: StorageQuota,
 }
 
 impl TalkParts {
+    /// The parts of a process in which accounts have no quota.
     pub fn new(process: Arc<ProcessRuntime>) -> Arc<Self> {
+        Self::with_quota(process, None)
+    }
+
+    /// `quota_bytes` is what one account may store.
+    pub fn with_quota(process: Arc<ProcessRuntime>, quota_bytes: Option<u64>) -> Arc<Self> {
         Arc::new(Self {
             store: process.store().clone(),
             memory: Arc::new(MemoryParts::new(process.clone())),
             care: CareReader::default(),
             bulk: BulkJobs::default(),
+            storage: StorageQuota::new(process.store().clone(), quota_bytes),
             process,
         })
     }

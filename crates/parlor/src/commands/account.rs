@@ -12,6 +12,7 @@ use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::{Terminal, minute, plain, timestamp};
 use parlor_model::people::account::{Account, AccountRole, NAME_RULE, Username, is_person_name};
+use parlor_model::text::byte_size;
 use parlor_model::text::name::is_hidden;
 use parlor_model::{AccountId, Clock, ConversationId, SystemClock};
 use parlor_os::terminal::HiddenInput;
@@ -32,7 +33,7 @@ const PASSWORD_READ_MAX: u64 = 4 * PASSWORD_CHARS_MAX as u64 + 2;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum AccountCommand {
-    /// List the accounts by username
+    /// List the accounts by username, with what each stores
     List {
         /// Print as JSON Lines
         #[arg(long)]
@@ -162,8 +163,8 @@ async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()
     };
 
     match store.create_account(&account, &hash).await? {
-        CreateResult::Created if args.json => say(&json_line(&account)),
-        CreateResult::Created => say(&line(&account, Terminal::stdout())),
+        CreateResult::Created if args.json => say(&json_line(&to_json(&account))),
+        CreateResult::Created => say(&line(&account, None, Terminal::stdout())),
         CreateResult::Taken => bail!(
             "somebody took the username '{}' just now: choose another one",
             account.username
@@ -236,10 +237,13 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
             break;
         }
         for account in &page {
+            let stored_bytes = store.stored_bytes(account.id.0).await?;
             if as_json {
-                say(&json_line(account))?;
+                let mut json = to_json(account);
+                json["storedBytes"] = stored_bytes.into();
+                say(&json_line(&json))?;
             } else {
-                say(&line(account, terminal))?;
+                say(&line(account, Some(stored_bytes), terminal))?;
             }
         }
         after = page.last().map(|account| account.username.clone());
@@ -274,7 +278,11 @@ async fn promote(store: &dyn Store, username: &str, undo: bool) -> anyhow::Resul
     let account = find(store, username).await?;
     let role = role_of(!undo);
     store.set_role(account.id, role).await?;
-    say(&line(&Account { role, ..account }, Terminal::stdout()))
+    say(&line(
+        &Account { role, ..account },
+        None,
+        Terminal::stdout(),
+    ))
 }
 
 async fn password(store: &dyn Store, username: &str) -> anyhow::Result<()> {
@@ -343,7 +351,7 @@ async fn find(store: &dyn Store, username: &str) -> anyhow::Result<Account> {
     Ok(account)
 }
 
-fn line(account: &Account, terminal: Terminal) -> String {
+fn line(account: &Account, stored_bytes: Option<u64>, terminal: Terminal) -> String {
     let last_login = account.last_login_at.map_or_else(
         || "never came".to_owned(),
         |at| format!("came {}", minute(at)),
@@ -352,9 +360,17 @@ fn line(account: &Account, terminal: Terminal) -> String {
         .suspended_at
         .map(|at| format!("suspended {}  ", minute(at)))
         .unwrap_or_default();
+    let stored = stored_bytes
+        .map(|bytes| {
+            format!(
+                "stores {}  ",
+                byte_size(bytes.try_into().unwrap_or(usize::MAX))
+            )
+        })
+        .unwrap_or_default();
 
     format!(
-        "{}  {}  {suspension}{} coins  made {}  {last_login}  {}",
+        "{}  {}  {suspension}{} coins  made {}  {last_login}  {stored}{}",
         terminal.bold(account.username.as_str()),
         account.role.as_str(),
         account.coins,
@@ -370,10 +386,10 @@ fn shown(name: &str) -> String {
     plain(&visible)
 }
 
-/// The account as JSON, with hidden characters escaped.
-fn json_line(account: &Account) -> String {
+/// JSON on one line, with hidden characters escaped.
+fn json_line(json: &Value) -> String {
     let mut line = String::new();
-    for c in to_json(account).to_string().chars() {
+    for c in json.to_string().chars() {
         if is_hidden(c) {
             let mut units = [0; 2];
             for unit in c.encode_utf16(&mut units) {
@@ -417,7 +433,7 @@ mod tests {
             suspended_at: None,
             gossip: true,
         };
-        let shown = line(&account, Terminal { colours: false });
+        let shown = line(&account, None, Terminal { colours: false });
         let facts = "marla  admin  3 coins  made 1970-01-01 00:00  never came  Marla Quince";
         assert_eq!(shown, facts);
         assert_eq!(to_json(&account)["lastLoginAt"], Value::Null);
@@ -436,9 +452,9 @@ mod tests {
             suspended_at: None,
             gossip: true,
         };
-        let shown = line(&account, Terminal { colours: false });
+        let shown = line(&account, None, Terminal { colours: false });
         assert!(shown.ends_with("  Marla nimda"), "{shown:?}");
-        let json = json_line(&account);
+        let json = json_line(&to_json(&account));
         assert!(json.contains(r"Marla\u202e nimda\udb40\udc41"), "{json}");
         let read: Value = serde_json::from_str(&json).unwrap();
         assert_eq!(read["name"], account.name);

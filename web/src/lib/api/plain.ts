@@ -17,5 +17,10 @@ export function describeError(error: unknown): string {
   if (!(error instanceof Refusal)) return 'Something went wrong.';
   const { status, message } = error;
   if (status >= 500 || FOR_OPERATORS.test(message)) return byStatus(status);
-  return message.charAt(0).toUpperCase() + message.slice(1) + (/[.?!]$/.test(message) ? '' : '.');
+  return asSentences(message);
+}
+
+/** A message of the server, with a capital at the start of each paragraph and a full stop at its end. */
+export function asSentences(message: string): string {
+  return message.replace(/(?<=^|\n\n)./g, (first) => first.toUpperCase()) + (/[.?!]$/.test(message) ? '' : '.');
 }

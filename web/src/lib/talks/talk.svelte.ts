@@ -2,7 +2,7 @@
 // a chat for two and a room is in `chat.svelte.ts` and `room.svelte.ts`.
 
 import { isPassing, Refusal } from '../api/client';
-import { describeError } from '../api/plain';
+import { asSentences, describeError } from '../api/plain';
 import { withoutHidden } from '../markdown/tags';
 import { uuid } from '../uuid';
 import type { Speak } from '../voice/source';
@@ -429,7 +429,9 @@ export abstract class Talk {
   }
 
   #refused({ code, message, retry_after }: Extract<Frame, { type: 'error' }>): void {
-    this.failure = REFUSALS[code] ?? describeError(new Refusal(code, 400, message));
+    // That message may begin with where to get help, which must be shown whatever signs it contains.
+    const words = code === 'storage_full' ? asSentences(message) : describeError(new Refusal(code, 400, message));
+    this.failure = REFUSALS[code] ?? words;
     const [line, ...others] = this.unsent;
     if (!line || COMMAND_ERRORS.includes(code)) return;
     if (typeof retry_after === 'number') {

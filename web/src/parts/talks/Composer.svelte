@@ -82,7 +82,7 @@
 </script>
 
 <form class="compose" onsubmit={say} {@attach (form) => on(form, 'keydown', ({ key }) => key === 'Escape' && (showsMenu = false))}>
-  {#if talk.failure}<p class="failure" role="alert">{talk.failure}</p>{/if}
+  {#if talk.failure}<p class="failure paragraphs" role="alert">{talk.failure}</p>{/if}
   {@render children()}
   <div id="talk-menu" class="menu" hidden={!showsMenu} bind:this={panel}>{@render menu()}</div>
   {#if excess > 0}<p class="failure" role="alert">This is too long by {plural(excess, 'letter')}. Nothing was cut: shorten it, or send it in parts.</p>{/if}
@@ -109,6 +109,9 @@
 </form>
 
 <style>
+  .paragraphs {
+    white-space: pre-line;
+  }
   .compose {
     grid-row: 3;
     display: grid;

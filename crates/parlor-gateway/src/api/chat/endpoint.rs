@@ -208,6 +208,7 @@ fn refusal(error: TalkError) -> CloseReason {
             CloseReason::NOBODY
         }
         TalkError::Full(_) | TalkError::TooFast(_) => CloseReason::FULL,
+        TalkError::StorageFull { .. } => CloseReason::NO_STORAGE,
         TalkError::Port(error) => CloseReason::of(&error),
         _ => CloseReason::UNKNOWN,
     }

@@ -3,6 +3,7 @@
 use super::door::RouteFamily;
 use super::request::{RequestConnection, RequestEvent};
 use super::stream;
+use crate::admission::release_slot;
 use crate::described::ToSchema;
 use crate::problem::Problem;
 use crate::ws::frame::state_in_words;
@@ -98,6 +99,7 @@ pub(crate) async fn respond(
         return Ok(stream::respond(connection, Some(awaited)));
     }
 
+    release_slot();
     let waiting = async {
         while !awaited.is_over {
             if let RequestEvent::End = connection.follow(&mut awaited).await {

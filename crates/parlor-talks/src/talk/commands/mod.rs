@@ -55,6 +55,9 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         if command != TalkCommand::Stop {
             self.quota.take(self.visitor.account).await?;
         }
+        if command.stores_text() {
+            self.parts.storage.admit(self.visitor.account, 0).await?;
+        }
 
         match command {
             TalkCommand::Regenerate(line) => self.regenerate(line, None).await,
@@ -276,6 +279,10 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             let (copies, bytes) = self.tables.copies(&talk, &last).await?;
             if attempt == 0 {
                 self.quota.admit_branch(self.visitor.account, bytes).await?;
+                self.parts
+                    .storage
+                    .admit(self.visitor.account, bytes)
+                    .await?;
                 self.spend_as_guest(&talk).await?;
             }
 

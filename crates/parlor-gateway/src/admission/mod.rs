@@ -1,0 +1,173 @@
+//! The limits of an account that every route gets without asking: few requests in progress, and no more data than
+//! there is room for.
+
+mod slots;
+
+pub(crate) use slots::release_slot;
+
+use self::slots::{IN_PROGRESS_MAX, RequestSlots, WAITING_MAX};
+use crate::auth::{Person, bearer};
+use crate::operator::{self, Ops};
+use crate::problem::Problem;
+use axum::body::HttpBody;
+use axum::extract::{FromRequestParts, MatchedPath, RawPathParams, Request, State};
+use axum::http::request::Parts;
+use axum::http::{HeaderValue, Method, StatusCode, header};
+use axum::middleware::Next;
+use axum::response::Response;
+use parlor_accounts::Auth;
+use parlor_model::people::account::AccountRole;
+use parlor_ports::keys::KEY_SIGN;
+use parlor_services::talk::error::TalkError;
+use parlor_talks::Talks;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// Stopping an answer and getting help never wait for a caller's other requests.
+const URGENT_ROUTES: [&str; 3] = [
+    "/me/sessions/{id}/stop",
+    "/me/rooms/{id}/stop",
+    "/api/worlds/{world}/help",
+];
+/// A body up to this size changes a setting, such as who may see a character, rather than bringing data.
+const SETTING_BYTES_MAX: u64 = 1 << 10;
+
+/// What the routes of one process share to admit requests. Cheap to clone.
+#[derive(Clone)]
+pub(crate) struct Admission {
+    auth: Auth,
+    talks: Talks,
+    ops: Ops,
+    allowed_hosts: Arc<[String]>,
+    slots: Arc<RequestSlots>,
+}
+
+/// The person who has sent a request. [`limit_requests`] adds it to the request's extensions.
+#[derive(Clone, Copy)]
+struct AdmittedPerson {
+    account: Uuid,
+    is_operator: bool,
+}
+
+impl Admission {
+    pub(crate) fn new(auth: Auth, talks: Talks, ops: Ops, allowed_hosts: &[String]) -> Self {
+        Self {
+            auth,
+            talks,
+            ops,
+            allowed_hosts: allowed_hosts.into(),
+            slots: Arc::default(),
+        }
+    }
+
+    /// Whose slots a request takes. An operator's takes none, so that they can act while their other requests hang.
+    async fn caller(&self, parts: &mut Parts) -> Option<Uuid> {
+        // A credential that is wrong is refused by the route, if that needs one.
+        let Ok(Some(person)) = Person::of_request(&self.auth, &parts.method, &parts.headers).await
+        else {
+            return player_of_backend(parts).await;
+        };
+
+        let account = person.account.0;
+        let is_admin = person.role == AccountRole::Admin;
+        let is_operator = is_admin
+            || operator::check(parts, self.ops, &self.allowed_hosts, is_admin)
+                .await
+                .is_ok();
+        self.talks.storage().note_caller(account, is_operator);
+        parts.extensions.insert(AdmittedPerson {
+            account,
+            is_operator,
+        });
+        (!is_operator).then_some(account)
+    }
+}
+
+/// A game's key acts for many players, so each has slots of their own. The key is part of the result, because it has not
+/// been checked yet, and nobody else may fill a player's queue.
+async fn player_of_backend(parts: &mut Parts) -> Option<Uuid> {
+    let key = bearer(&parts.headers).filter(|secret| secret.starts_with(KEY_SIGN))?;
+    let of_key = Uuid::new_v5(&Uuid::nil(), key.as_bytes());
+    let parameters = RawPathParams::from_request_parts(parts, &()).await.ok()?;
+    let (_, player) = parameters.iter().find(|(name, _)| *name == "player")?;
+    Some(Uuid::new_v5(&of_key, player.as_bytes()))
+}
+
+/// Middleware that makes a request wait while its caller has too many others in progress. Its body stays unread
+/// meanwhile. A streamed response takes no slot once it has begun.
+pub(crate) async fn limit_requests(
+    State(admission): State<Admission>,
+    route: MatchedPath,
+    request: Request,
+    next: Next,
+) -> Result<Response, Problem> {
+    if URGENT_ROUTES.contains(&route.as_str()) {
+        return Ok(next.run(request).await);
+    }
+
+    let (mut parts, body) = request.into_parts();
+    let caller = admission.caller(&mut parts).await;
+    let handling = next.run(Request::from_parts(parts, body));
+    match caller {
+        Some(caller) => admission
+            .slots
+            .run(caller, handling)
+            .await
+            .ok_or_else(too_many_requests),
+        None => Ok(handling.await),
+    }
+}
+
+fn too_many_requests() -> Problem {
+    let detail = format!(
+        "you have {IN_PROGRESS_MAX} requests in progress and {WAITING_MAX} waiting: send fewer at once"
+    );
+    Problem::new(StatusCode::TOO_MANY_REQUESTS, "too_fast", detail)
+        .with_header(header::RETRY_AFTER, HeaderValue::from_static("1"))
+}
+
+/// Middleware that refuses a person's request if it brings data for which there is no room. The routes of lines don't
+/// have it, because [`Talks`] checks those itself, and adds help to a refusal.
+pub(crate) async fn require_storage(
+    State(admission): State<Admission>,
+    request: Request,
+    next: Next,
+) -> Result<Response, Problem> {
+    if let Some(&person) = request.extensions().get::<AdmittedPerson>()
+        && brings_data(&request, person)
+    {
+        // Only a part of a large body may be stored, and its own limit may refuse it, so its size is counted later.
+        let admitted = admission.talks.storage().admit(person.account, 0).await;
+        admitted.map_err(TalkError::from)?;
+
+        let body_bytes = request.body().size_hint().exact().unwrap_or(u64::MAX);
+        let response = next.run(request).await;
+        admission
+            .talks
+            .storage()
+            .note_stored(person.account, body_bytes);
+        return Ok(response);
+    }
+    Ok(next.run(request).await)
+}
+
+fn brings_data(request: &Request, person: AdmittedPerson) -> bool {
+    let body_bytes = request.body().size_hint().exact().unwrap_or(u64::MAX);
+    match *request.method() {
+        // An operator's small requests are commands, which must work on a disk that is nearly full.
+        Method::POST if !person.is_operator => body_bytes > 0,
+        Method::POST | Method::PUT | Method::PATCH => body_bytes > SETTING_BYTES_MAX,
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_urgent_routes_exist() {
+        let paths = crate::api::routes::described().paths.paths;
+        assert!(URGENT_ROUTES.iter().all(|route| paths.contains_key(*route)));
+    }
+}

@@ -1,0 +1,142 @@
+//! Gives each caller a few slots for requests in progress, and a bounded queue for the rest.
+
+use parking_lot::Mutex;
+use std::cell::Cell;
+use std::collections::HashMap;
+use std::sync::Arc;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use uuid::Uuid;
+
+pub(super) const IN_PROGRESS_MAX: usize = 4;
+/// More than a page asks for at once, even over HTTP/2.
+pub(super) const WAITING_MAX: usize = 256;
+
+tokio::task_local! {
+    /// The slot of the request that this task is handling.
+    static CURRENT_SLOT: Cell<Option<RequestSlot>>;
+}
+
+/// Frees the slot of the current request, which is about to wait for a model or for its client.
+pub(crate) fn release_slot() {
+    // A request of an operator has no slot.
+    let _ = CURRENT_SLOT.try_with(Cell::take);
+}
+
+#[derive(Default)]
+pub(super) struct RequestSlots(Mutex<HashMap<Uuid, CallerQueue>>);
+
+struct CallerQueue {
+    slots: Arc<Semaphore>,
+    /// How many requests are in progress or waiting.
+    requests: usize,
+}
+
+/// A request's place in its caller's queue, and then its slot.
+struct RequestSlot {
+    all: Arc<RequestSlots>,
+    caller: Uuid,
+    permit: Option<OwnedSemaphorePermit>,
+}
+
+impl RequestSlots {
+    /// Handles a request as soon as its caller has a free slot. Returns `None` if too many are waiting.
+    pub(super) async fn run<T>(
+        self: &Arc<Self>,
+        caller: Uuid,
+        handling: impl Future<Output = T>,
+    ) -> Option<T> {
+        let (mut slot, semaphore) = self.join_queue(caller)?;
+        slot.permit = semaphore.acquire_owned().await.ok();
+        Some(CURRENT_SLOT.scope(Cell::new(Some(slot)), handling).await)
+    }
+
+    fn join_queue(self: &Arc<Self>, caller: Uuid) -> Option<(RequestSlot, Arc<Semaphore>)> {
+        let mut queues = self.0.lock();
+        let queue = queues.entry(caller).or_insert_with(|| CallerQueue {
+            slots: Arc::new(Semaphore::new(IN_PROGRESS_MAX)),
+            requests: 0,
+        });
+        if queue.requests == IN_PROGRESS_MAX + WAITING_MAX {
+            return None;
+        }
+
+        queue.requests += 1;
+        let slot = RequestSlot {
+            all: self.clone(),
+            caller,
+            permit: None,
+        };
+        Some((slot, queue.slots.clone()))
+    }
+}
+
+impl Drop for RequestSlot {
+    fn drop(&mut self) {
+        let mut queues = self.all.0.lock();
+        if let Some(queue) = queues.get_mut(&self.caller) {
+            queue.requests -= 1;
+            if queue.requests == 0 {
+                queues.remove(&self.caller);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures::future::join_all;
+    use std::time::Duration;
+    use tokio::time::{Instant, sleep, timeout};
+
+    const ANN: Uuid = Uuid::from_u128(1);
+    const BEN: Uuid = Uuid::from_u128(2);
+
+    /// Sends a request for each caller at once. Each does `first`, and then takes a second. Returns the second in which
+    /// each began, or `None` if it was refused.
+    async fn start_times(callers: &[Uuid], first: fn()) -> Vec<Option<u64>> {
+        let slots = Arc::new(RequestSlots::default());
+        let sent = Instant::now();
+        let began = join_all(callers.iter().map(|&caller| {
+            slots.run(caller, async move {
+                let began = sent.elapsed().as_secs();
+                first();
+                sleep(Duration::from_secs(1)).await;
+                began
+            })
+        }))
+        .await;
+
+        assert!(slots.0.lock().is_empty());
+        began
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn further_requests_of_a_caller_wait_and_those_of_others_do_not() {
+        let began = start_times(&[ANN, ANN, ANN, ANN, ANN, BEN], || ()).await;
+        assert_eq!(began, [0, 0, 0, 0, 1, 0].map(Some));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn requests_beyond_the_queue_are_refused() {
+        let began = start_times(&[ANN; 300], || ()).await;
+        assert_eq!(
+            began.iter().flatten().count(),
+            IN_PROGRESS_MAX + WAITING_MAX
+        );
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_request_that_has_released_its_slot_does_not_count() {
+        let began = start_times(&[ANN; 20], release_slot).await;
+        assert_eq!(began, [Some(0); 20]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn requests_that_are_given_up_leave_nothing_behind() {
+        let slots = Arc::new(RequestSlots::default());
+        let hanging = join_all((0..10).map(|_| slots.run(ANN, std::future::pending::<()>())));
+        assert!(timeout(Duration::from_secs(1), hanging).await.is_err());
+        assert!(slots.0.lock().is_empty());
+    }
+}

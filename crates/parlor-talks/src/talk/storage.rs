@@ -1,0 +1,193 @@
+//! Decides whether a person may store more: their account has a quota, and the disk keeps a reserve.
+
+use parking_lot::Mutex;
+use parlor_model::AccountId;
+use parlor_model::people::account::AccountRole;
+use parlor_ports::PortResult;
+use parlor_ports::store::Store;
+use parlor_ports::store_size::StoreSize;
+use parlor_services::talk::error::StorageShortage;
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::Instant;
+use uuid::Uuid;
+
+/// What a write may add besides its own bytes, such as a greeting or an answer.
+const BYTES_PER_WRITE: u64 = 32 << 10;
+/// A process lets an account use 1/n of its free room before measuring it again, because other processes do so too.
+const ALLOWANCE_SHARE: u64 = 8;
+/// The allowances are dropped once this many accounts have one.
+const ALLOWANCES_MAX: usize = 100_000;
+
+/// Deleting needs room for a log as large as what is deleted. So the reserve is the store's size, within these bounds.
+const RESERVE_BYTES_MIN: u64 = 8 << 20;
+const RESERVE_BYTES_MAX: u64 = 256 << 20;
+/// A text can take five times its size in SQLite's pages, and as much again in the log until that is emptied.
+const DISK_BYTES_PER_BYTE: u64 = 10;
+/// For how long small writes rely on a look at the disk that found room.
+const DISK_FRESH_FOR: Duration = Duration::from_secs(1);
+
+pub struct StorageQuota {
+    store: Arc<dyn Store>,
+    /// `None` if accounts have no quota.
+    quota_bytes: Option<u64>,
+    /// What each account may add before it is measured again.
+    allowances: Mutex<HashMap<Uuid, u64>>,
+    /// The accounts whose latest request came from somebody who may operate the server.
+    operators: Mutex<HashSet<Uuid>>,
+    disk: Mutex<DiskState>,
+}
+
+#[derive(Clone, Copy)]
+enum DiskState {
+    Unknown,
+    HadRoomAt(Instant),
+    /// The store is on another machine, or in memory.
+    Invisible,
+}
+
+impl StorageQuota {
+    pub(crate) fn new(store: Arc<dyn Store>, quota_bytes: Option<u64>) -> Self {
+        Self {
+            store,
+            quota_bytes,
+            allowances: Mutex::default(),
+            operators: Mutex::default(),
+            disk: Mutex::new(DiskState::Unknown),
+        }
+    }
+
+    /// Records whether an account is being used by an operator, who has no quota. Only a gateway can tell that, because
+    /// it depends on where a request comes from. Administrators need no such note.
+    pub fn note_caller(&self, account: Uuid, is_operator: bool) {
+        let mut operators = self.operators.lock();
+        if is_operator {
+            operators.insert(account);
+        } else {
+            operators.remove(&account);
+        }
+    }
+
+    /// Checks that an account may store this many more bytes. If the store can't tell, the write is admitted, and meets
+    /// the same outage with its own retries and message.
+    pub async fn admit(&self, account: Uuid, bytes: u64) -> Result<(), StorageShortage> {
+        if self.disk_has_room(bytes).await == Ok(false) {
+            return Err(StorageShortage::Disk);
+        }
+
+        match self.quota_bytes {
+            Some(quota_bytes)
+                if self.account_has_room(account, bytes, quota_bytes).await == Ok(false) =>
+            {
+                Err(StorageShortage::Account { quota_bytes })
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Counts bytes whose number was not known when their write was admitted.
+    pub fn note_stored(&self, account: Uuid, bytes: u64) {
+        if let Some(allowance) = self.allowances.lock().get_mut(&account) {
+            *allowance = allowance.saturating_sub(bytes);
+        }
+    }
+
+    async fn disk_has_room(&self, bytes: u64) -> PortResult<bool> {
+        match *self.disk.lock() {
+            DiskState::Invisible => return Ok(true),
+            DiskState::HadRoomAt(at)
+                if bytes <= BYTES_PER_WRITE && at.elapsed() < DISK_FRESH_FOR =>
+            {
+                return Ok(true);
+            }
+            _ => {}
+        }
+
+        let size = self.store.size().await?;
+        let has_room = leaves_reserve(size, bytes);
+        *self.disk.lock() = match size.free_bytes {
+            None => DiskState::Invisible,
+            Some(_) if has_room => DiskState::HadRoomAt(Instant::now()),
+            Some(_) => DiskState::Unknown,
+        };
+        Ok(has_room)
+    }
+
+    async fn account_has_room(
+        &self,
+        account: Uuid,
+        bytes: u64,
+        quota_bytes: u64,
+    ) -> PortResult<bool> {
+        if self.operators.lock().contains(&account) || self.spend(account, bytes + BYTES_PER_WRITE)
+        {
+            return Ok(true);
+        }
+
+        let stored = self.store.stored_bytes(account).await?;
+        let free_bytes = match quota_bytes.checked_sub(stored + bytes) {
+            Some(free_bytes) => free_bytes,
+            // The allowance spares an administrator a measurement for each line, and ends soon after their role does.
+            None if self.is_admin(account).await? => quota_bytes,
+            None => {
+                self.allowances.lock().remove(&account);
+                return Ok(false);
+            }
+        };
+
+        let mut allowances = self.allowances.lock();
+        if allowances.len() >= ALLOWANCES_MAX {
+            allowances.clear();
+        }
+        allowances.insert(account, free_bytes / ALLOWANCE_SHARE);
+        Ok(true)
+    }
+
+    /// Takes bytes from an account's allowance, if it has that many.
+    fn spend(&self, account: Uuid, bytes: u64) -> bool {
+        match self.allowances.lock().get_mut(&account) {
+            Some(allowance) if *allowance >= bytes => {
+                *allowance -= bytes;
+                true
+            }
+            _ => false,
+        }
+    }
+
+    async fn is_admin(&self, account: Uuid) -> PortResult<bool> {
+        let found = self.store.account(AccountId(account)).await?;
+        Ok(found.is_some_and(|account| account.role == AccountRole::Admin))
+    }
+}
+
+fn leaves_reserve(size: StoreSize, new_bytes: u64) -> bool {
+    let reserve = size.bytes.clamp(RESERVE_BYTES_MIN, RESERVE_BYTES_MAX);
+    let needed = reserve.saturating_add(new_bytes.saturating_mul(DISK_BYTES_PER_BYTE));
+    size.free_bytes.is_none_or(|free| free >= needed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_disk_keeps_enough_room_to_delete_what_is_stored() {
+        for (store_mib, free_mib, new_mib, has_room) in [
+            (1, Some(9), 0, true),
+            (1, Some(7), 0, false),
+            (100, Some(101), 0, true),
+            (100, Some(99), 0, false),
+            (100, Some(150), 16, false),
+            (9_000, Some(257), 0, true),
+            (9_000, Some(255), 0, false),
+            (9_000, None, 16, true),
+        ] {
+            let size = StoreSize {
+                bytes: store_mib << 20,
+                free_bytes: free_mib.map(|mib: u64| mib << 20),
+            };
+            assert_eq!(leaves_reserve(size, new_mib << 20), has_room, "{size:?}");
+        }
+    }
+}

@@ -1,1 +1,0 @@
-import{Nn as e,er as t,or as n,sr as r}from"./index-CNFG5CtZ.js";import{t as i}from"./Wall-CGW2RP6.js";function a(a,o){r(o,!0);{let n=t(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return e(n)}})}n()}export{a as default};

@@ -1,1 +1,0 @@
-import{gt as e}from"./index-CNFG5CtZ.js";var t=e(()=>({left:null}));export{t};
