@@ -23,7 +23,7 @@ statements! {
             WHERE talk IN (SELECT id FROM sessions WHERE owner = $1 UNION ALL SELECT id FROM rooms WHERE owner = $1)
         UNION ALL SELECT bytes FROM saves WHERE owner = $1
         UNION ALL SELECT octet_length(state::text) FROM playthroughs WHERE owner = $1
-        UNION ALL SELECT card_bytes + picture_bytes FROM catalogue WHERE owner = $1
+        UNION ALL SELECT card_bytes + coalesce(picture_bytes, 0) FROM catalogue WHERE owner = $1
         UNION ALL SELECT octet_length(e.card) + coalesce(octet_length(e.picture), 0)
             FROM catalogue c CROSS JOIN earlier_cards e WHERE c.owner = $1 AND e.world = c.world AND e.slug = c.slug
         UNION ALL SELECT octet_length(description) + coalesce(octet_length(picture), 0) FROM personas WHERE owner = $1
