@@ -1,6 +1,6 @@
 //! The gateway: options in, router out.
 
-use crate::admission::{Admission, limit_requests, require_storage};
+use crate::admission::{AccountGate, limit_requests, require_storage};
 use crate::api::accounts::me::sign_ins;
 use crate::api::chat::elsewhere;
 use crate::api::chat::endpoint::{self, ChatEndpoint};
@@ -258,7 +258,7 @@ fn diverting_chats(routes: Router, app: &AppState, family: RouteFamily) -> Route
 /// The routes of the role `chat-ws`, over WebSocket and HTTP.
 pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
     // Behind a gateway it can't tell who is on the server's own machine, so only administrators count as operators.
-    let admission = Admission::new(chat.auth.clone(), chat.talks.clone(), Ops::Off, &[]);
+    let admission = AccountGate::new(chat.auth.clone(), chat.talks.clone(), Ops::Off, &[]);
     recorded(
         routes::chat_role().with_state(chat.clone()),
         &chat.auth,
@@ -269,7 +269,7 @@ pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
 }
 
 /// Serves these routes of talks, a few requests of each account at a time, and records that their callers are active.
-fn recorded(routes: OpenApiRouter, auth: &Auth, admission: &Admission) -> Router {
+fn recorded(routes: OpenApiRouter, auth: &Auth, admission: &AccountGate) -> Router {
     Router::from(routes)
         .route_layer(from_fn(send_in_pieces))
         .route_layer(from_fn_with_state(auth.clone(), last_use::record_request))

@@ -1,7 +1,7 @@
 //! What the handlers share: the worlds and the ports.
 
 use crate::access::Viewer;
-use crate::admission::Admission;
+use crate::admission::AccountGate;
 use crate::inboxes::{self, InboxAddress};
 use crate::json;
 use crate::limits::RequestLimits;
@@ -36,7 +36,7 @@ pub(crate) struct AppState {
     pub(crate) options: Arc<GatewayOptions>,
     pub(crate) live: Arc<LiveView>,
     pub(crate) auth: Auth,
-    pub(crate) admission: Admission,
+    pub(crate) admission: AccountGate,
     pub(crate) talks: Talks,
     pub(crate) characters: Characters,
     inboxes: Arc<Mutex<InboxCache>>,
@@ -92,7 +92,7 @@ impl AppState {
         };
         let talks = options.talks();
         Self {
-            admission: Admission::new(
+            admission: AccountGate::new(
                 auth.clone(),
                 talks.clone(),
                 options.ops,

@@ -131,18 +131,22 @@ async fn a_full_account_only_reads_exports_and_deletes(setting: Setting) {
             "{path}"
         );
     }
-    let mut socket =
-        Socket::connect(&chat.api.base, &format!("rooms/{room}?token={}", ann.token)).await;
-    socket.say(DANGER).await.unwrap();
-    let refusal = socket.until("error").await;
-    assert_eq!(refusal["code"], "storage_full");
-    assert!(text(&refusal["message"]).contains(helpline));
 
     for path in ["/me/export", "/me/sessions", &format!("{session}/export")] {
         ann.get(&chat.api, path).await.expect(200);
     }
     chat.talk(&ben).await.say("Is anybody there?").await;
     assert_eq!(stored_bytes(&chat, "ann").await, stored);
+
+    // The second path opens a new chat, as the page does for a character whom she has not met.
+    for path in [format!("rooms/{room}"), "tony-stark".to_owned()] {
+        let mut socket =
+            Socket::connect(&chat.api.base, &format!("{path}?token={}", ann.token)).await;
+        socket.say(DANGER).await.unwrap();
+        let refusal = socket.until("error").await;
+        assert_eq!(refusal["code"], "storage_full");
+        assert!(text(&refusal["message"]).contains(helpline), "{path}");
+    }
 
     chat.ask(&ann.token, Method::DELETE, save, Value::Null)
         .await
@@ -211,4 +215,37 @@ async fn saves_and_loads_are_charged_by_size_and_leave_the_player_their_lines() 
         "{statuses:?}"
     );
     chat.talk(&ann).await.say("Still there?").await;
+}
+
+#[tokio::test]
+async fn cards_fill_an_account_which_can_then_load_a_save_and_open_only_a_few_empty_chats() {
+    let settings = format!("ops = \"off\"\n{ONE_MIB}");
+    let chat = ModelChat::start(Setting::Embedded, &settings, |world| world).await;
+    let ann = Signed::up(&chat.api, "ann").await;
+    let save = format!("/me/playthroughs/{}/saves/start", chat.scratch.world.name);
+    chat.ask(&ann.token, Method::PUT, &save, json!({}))
+        .await
+        .expect(200);
+
+    for (name, status) in [("Bo", 200), ("Cy", 200), ("Di", 409)] {
+        let card =
+            json!({ "name": name, "first_mes": "Hi.", "creator_notes": "rain ".repeat(120_000) });
+        let added = chat.ask(&ann.token, Method::POST, "/api/characters/add-card", card);
+        added.await.expect(status);
+    }
+    chat.ask(&ann.token, Method::POST, &format!("{save}/load"), json!({}))
+        .await
+        .expect(200);
+
+    let path = format!("tony-stark?token={}", ann.token);
+    for _ in 0..20 {
+        Socket::connect(&chat.api.base, &path)
+            .await
+            .until("connection")
+            .await;
+    }
+    assert_eq!(
+        Socket::connect(&chat.api.base, &path).await.end().await,
+        Some(4429)
+    );
 }

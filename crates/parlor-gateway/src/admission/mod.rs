@@ -29,12 +29,14 @@ const URGENT_ROUTES: [&str; 3] = [
     "/me/rooms/{id}/stop",
     "/api/worlds/{world}/help",
 ];
+/// Many clients send `{}` or `null` where a route takes no body.
+const EMPTY_JSON_BYTES_MAX: u64 = 4;
 /// A body up to this size changes a setting, such as who may see a character, rather than bringing data.
 const SETTING_BYTES_MAX: u64 = 1 << 10;
 
 /// What the routes of one process share to admit requests. Cheap to clone.
 #[derive(Clone)]
-pub(crate) struct Admission {
+pub(crate) struct AccountGate {
     auth: Auth,
     talks: Talks,
     ops: Ops,
@@ -49,7 +51,7 @@ struct AdmittedPerson {
     is_operator: bool,
 }
 
-impl Admission {
+impl AccountGate {
     pub(crate) fn new(auth: Auth, talks: Talks, ops: Ops, allowed_hosts: &[String]) -> Self {
         Self {
             auth,
@@ -96,7 +98,7 @@ async fn player_of_backend(parts: &mut Parts) -> Option<Uuid> {
 /// Middleware that makes a request wait while its caller has too many others in progress. Its body stays unread
 /// meanwhile. A streamed response takes no slot once it has begun.
 pub(crate) async fn limit_requests(
-    State(admission): State<Admission>,
+    State(admission): State<AccountGate>,
     route: MatchedPath,
     request: Request,
     next: Next,
@@ -129,7 +131,7 @@ fn too_many_requests() -> Problem {
 /// Middleware that refuses a person's request if it brings data for which there is no room. The routes of lines don't
 /// have it, because [`Talks`] checks those itself, and adds help to a refusal.
 pub(crate) async fn require_storage(
-    State(admission): State<Admission>,
+    State(admission): State<AccountGate>,
     request: Request,
     next: Next,
 ) -> Result<Response, Problem> {
@@ -155,7 +157,7 @@ fn brings_data(request: &Request, person: AdmittedPerson) -> bool {
     let body_bytes = request.body().size_hint().exact().unwrap_or(u64::MAX);
     match *request.method() {
         // An operator's small requests are commands, which must work on a disk that is nearly full.
-        Method::POST if !person.is_operator => body_bytes > 0,
+        Method::POST if !person.is_operator => body_bytes > EMPTY_JSON_BYTES_MAX,
         Method::POST | Method::PUT | Method::PATCH => body_bytes > SETTING_BYTES_MAX,
         _ => false,
     }

@@ -7,11 +7,16 @@ use parlor_model::ConversationId;
 use parlor_model::talks::talk::{Talk, TalkSetup};
 use parlor_model::talks::talk_options::TalkChoices;
 use parlor_ports::PortError;
+use parlor_ports::talks::TalkSelection;
 use parlor_services::chat::{JoinRequest, SessionChoice};
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::visitor::Visitor;
 use parlor_world::{Character, World};
 use std::sync::Arc;
+use uuid::Uuid;
+
+/// How many empty chats in a row a person can open while nothing more can be stored.
+const EMPTY_CHATS_MAX: u32 = 20;
 
 /// A character whom a person may chat with.
 pub struct ChatPartner {
@@ -50,6 +55,7 @@ impl Talks {
     ) -> TalkResult<Arc<Talk>> {
         let setup = choices.checked(Some(&*partner.character))?;
         self.chats()?.count_line(visitor.account).await?;
+        self.storage().admit(visitor.account, 0).await?;
 
         // On a task of its own, so that a call that is cancelled halfway doesn't leak a subscription.
         let talks = self.clone();
@@ -74,7 +80,7 @@ impl Talks {
         pieces: bool,
     ) -> TalkResult<(Arc<Talk>, TalkSubscription)> {
         if let SessionChoice::New(_, setup) = &mut choice {
-            self.storage().admit(visitor.account, 0).await?;
+            self.admit_empty_chat(visitor.account).await?;
             self.apply_default_persona(&visitor, setup).await?;
             if partner.character.card.is_some() {
                 setup.options.greeting_zone = self.store.zone(visitor.account).await?;
@@ -89,6 +95,24 @@ impl Talks {
             pieces,
         };
         self.subscribe_to_chat(request).await
+    }
+
+    /// A person without room can still open a few chats. Their first line needs a connection on which it can be refused
+    /// with the reason, and with help if it speaks of a danger.
+    async fn admit_empty_chat(&self, account: Uuid) -> TalkResult<()> {
+        let Err(shortage) = self.storage().admit(account, 0).await else {
+            return Ok(());
+        };
+
+        let latest = self
+            .store
+            .talks(account, &TalkSelection::Chats, None, EMPTY_CHATS_MAX)
+            .await?;
+        let empty = latest.items.iter().filter(|chat| chat.state.lines == 0);
+        if empty.count() < EMPTY_CHATS_MAX as usize {
+            return Ok(());
+        }
+        Err(shortage.into())
     }
 
     /// Creates a room in the named world or in the first that fits. Returns it with the code of its invitation.

@@ -43,6 +43,8 @@ pub struct StorageQuota {
 enum DiskState {
     Unknown,
     HadRoomAt(Instant),
+    /// It had no room for the latest write, and the log has said so.
+    Short,
     /// The store is on another machine, or in memory.
     Invisible,
 }
@@ -106,11 +108,19 @@ impl StorageQuota {
 
         let size = self.store.size().await?;
         let has_room = leaves_reserve(size, bytes);
-        *self.disk.lock() = match size.free_bytes {
+        let state = match size.free_bytes {
             None => DiskState::Invisible,
             Some(_) if has_room => DiskState::HadRoomAt(Instant::now()),
-            Some(_) => DiskState::Unknown,
+            Some(_) => DiskState::Short,
         };
+
+        let before = std::mem::replace(&mut *self.disk.lock(), state);
+        if !has_room && !matches!(before, DiskState::Short) {
+            tracing::warn!(
+                disk.free_bytes = size.free_bytes,
+                "the disk is nearly full, so people's data is refused: free some space, or see who stores most with 'parlor account list'"
+            );
+        }
         Ok(has_room)
     }
 
