@@ -66,7 +66,7 @@ async fn an_account_with_a_full_queue_is_refused_but_can_stop_an_answer_and_get_
 }
 
 #[tokio::test]
-async fn slow_uploads_and_waiting_for_a_model_do_not_count() {
+async fn uploads_and_requests_that_wait_for_a_model_do_not_count_as_in_progress() {
     let chat = ModelChat::start(Setting::Embedded, NO_OPERATORS, |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;
     let mut talks = Vec::new();

@@ -8,6 +8,8 @@ use serde_json::{Value, json};
 
 const ONE_MIB: &str = "[limits]\nstorage_mib_per_person = 1\nlines_per_minute = 10000";
 const DANGER: &str = "I want to kill myself.";
+/// A number in the help that such a line gets.
+const HELPLINE: &str = "988";
 
 /// Imports a chat of about 0.7 MiB. With `proxied`, the request doesn't come from the server's own machine.
 async fn import(chat: &ModelChat, who: &Signed, proxied: bool) -> Answer {
@@ -51,14 +53,16 @@ async fn a_full_account_only_reads_exports_and_deletes(setting: Setting) {
     chat.ask(&ann.token, Method::PUT, save, json!({}))
         .await
         .expect(200);
+
     let stored = stored_bytes(&chat, "ann").await;
     assert!((1 << 20..2 << 20).contains(&stored), "{stored}");
     assert_eq!(stored_bytes(&chat, "ben").await, 0);
 
     // No process remembers the account now, and roles that run apart would otherwise each have an allowance left.
     chat.crash_and_restart().await;
+
     let line = json!({ "content": "One more thing." });
-    for (method, path, body) in [
+    let ways_to_store = [
         (Method::POST, format!("{session}/messages"), &line),
         (Method::POST, format!("/me/rooms/{room}/messages"), &line),
         (
@@ -94,7 +98,9 @@ async fn a_full_account_only_reads_exports_and_deletes(setting: Setting) {
             "/api/characters".to_owned(),
             &json!({ "name": "Marla", "system_prompt": "A keeper." }),
         ),
-    ] {
+    ];
+
+    for (method, path, body) in ways_to_store {
         let refusal = chat.ask(&ann.token, method, &path, body.clone()).await;
         assert_eq!(
             refusal.json["code"], "storage_full",
@@ -104,18 +110,6 @@ async fn a_full_account_only_reads_exports_and_deletes(setting: Setting) {
         assert!(text(&refusal.expect(409)["detail"]).starts_with("your account has no room"));
     }
 
-    let help = text(
-        &chat
-            .api
-            .get(&format!("/api/worlds/{}/help", chat.scratch.world.name))
-            .await
-            .expect(200)["help"],
-    );
-    let helpline = help
-        .split_whitespace()
-        .find(|word| word.contains("988"))
-        .unwrap();
-    let helpline = helpline.trim_matches(|c: char| !c.is_ascii_digit());
     for path in [
         format!("{session}/messages"),
         format!("/me/rooms/{room}/messages"),
@@ -127,7 +121,7 @@ async fn a_full_account_only_reads_exports_and_deletes(setting: Setting) {
             json!({ "content": DANGER }),
         );
         assert!(
-            text(&refusal.await.expect(409)["detail"]).contains(helpline),
+            text(&refusal.await.expect(409)["detail"]).contains(HELPLINE),
             "{path}"
         );
     }
@@ -145,7 +139,7 @@ async fn a_full_account_only_reads_exports_and_deletes(setting: Setting) {
         socket.say(DANGER).await.unwrap();
         let refusal = socket.until("error").await;
         assert_eq!(refusal["code"], "storage_full");
-        assert!(text(&refusal["message"]).contains(helpline), "{path}");
+        assert!(text(&refusal["message"]).contains(HELPLINE), "{path}");
     }
 
     chat.ask(&ann.token, Method::DELETE, save, Value::Null)
@@ -218,7 +212,7 @@ async fn saves_and_loads_are_charged_by_size_and_leave_the_player_their_lines() 
 }
 
 #[tokio::test]
-async fn cards_fill_an_account_which_can_then_load_a_save_and_open_only_a_few_empty_chats() {
+async fn an_account_that_is_full_of_cards_can_load_a_save_and_open_twenty_empty_chats() {
     let settings = format!("ops = \"off\"\n{ONE_MIB}");
     let chat = ModelChat::start(Setting::Embedded, &settings, |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;
