@@ -52,10 +52,10 @@ up: ## Build quickly and start: the Friends talk (ARGS="--listen ..")
 	@mkdir -p $(TARGET)/release && rm -f $(TARGET)/release/parlor && cp $(TARGET)/debug/parlor $(TARGET)/release/
 	$(TARGET)/release/parlor up $(ARGS)
 
-web: ## Build the web page again after a change in web/, to be committed with it (needs Node.js 20.19 or newer)
-	@if node -e 'const [a, b] = process.versions.node.split("."); process.exit(+a > 20 || (+a === 20 && +b >= 19) ? 0 : 1)' 2>/dev/null; \
+web: ## Build the web page again after a change in web/, to be committed with it (needs Node.js 26 or newer)
+	@if node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2>/dev/null; \
 		then $(MAKE) --no-print-directory $(WEB_PACKAGES) && cd web && npm run build; \
-		else echo "web: Node.js 20.19 or newer is missing: the page stays as it lies in web/dist" >&2; fi
+		else echo "web: Node.js 26 or newer is missing: the page stays as it lies in web/dist" >&2; fi
 
 openapi: $(WEB_PACKAGES) ## Write the OpenAPI document and the page's types again after a change to the API
 	PARLOR_WRITE_OPENAPI=1 $(TEST_CARGO) test --workspace $(FEATURES) --lib --quiet the_generated_openapi_document

@@ -7,7 +7,7 @@
 # Which role it plays is its argument: `parlor run gateway ..`; left out, everything in one process.
 
 # --- the binary -----------------------------------------------------------------------------------
-FROM rust:1.95-trixie AS build
+FROM rust:1.100-trixie AS build
 WORKDIR /src
 # The whole checkout, because the program embeds worlds, lessons, runbooks and the page.
 COPY . .

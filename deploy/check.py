@@ -219,8 +219,10 @@ def assemble(root):
     os.chmod(root, 0o755)
     put(BINARY, entry)
     put(loader, loader)
+    # The base image has its libraries beside libc, wherever this machine keeps them.
+    system = os.path.dirname(libraries["libc.so.6"])
     for name, source in libraries.items():
-        put(source, f"{variables['LD_LIBRARY_PATH']}/{name}" if name in brought else source)
+        put(source, f"{variables['LD_LIBRARY_PATH'] if name in brought else system}/{name}")
     # The base image provides the CA certificates; no client starts without them.
     put("/etc/ssl/certs/ca-certificates.crt", "/etc/ssl/certs/ca-certificates.crt")
     data = pathlib.Path(root, "data")

@@ -26,7 +26,7 @@ jobs:
         shard: ${{ fromJSON((github.event_name == 'pull_request' || github.event_name == 'push' && github.ref_type == 'branch') && '["1/3", "2/3", "3/3"]' || '["long"]') }}
     timeout-minutes: ${{ matrix.shard == 'long' && 360 || 90 }}
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # The long run makes clean systems and network namespaces.
       options: --init --shm-size 1g ${{ matrix.shard == 'long' && '--privileged' || '' }}
     env:
@@ -35,9 +35,12 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
           cache-dependency-path: web/package-lock.json
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       - uses: actions/setup-go@v6
         with:
           go-version: stable

@@ -36,9 +36,7 @@ mod crisis {
         }
         // If a phrase reads the same in two languages, the first wins: `zh` before `zh-Hant`.
         files.sort_by(|one, other| one.language.cmp(&other.language));
-        Ok(postcard::to_stdvec(&compiled::CompiledLanguages::new(
-            files,
-        ))?)
+        Ok(postcard::to_vec(&compiled::CompiledLanguages::new(files))?)
     }
 }
 

@@ -115,12 +115,15 @@ def file_system(program: Program) -> list[File]:
 
 
 def libraries(program: Path) -> list[File]:
-    """The libraries that the loader would load on this machine, each at its own path."""
+    """The libraries that the loader would load on this machine, and the loader itself."""
     said = subprocess.run(["ldd", program], check=True, capture_output=True, text=True).stdout
     loaded = {Path(path) for path in re.findall(r"(/\S+) \(0x", said)}
     libc = next(path for path in loaded if path.name == "libc.so.6")
     loaded |= {path for name in NAME_SERVICE if (path := libc.with_name(name)).exists()}
-    return [from_disk(str(path).lstrip("/"), path, 0o755) for path in loaded]
+
+    # The image has no cache of the loader, which would lead to a library elsewhere, such as that of a newer compiler.
+    places = {path: path if path.name.startswith("ld-") else libc.with_name(path.name) for path in loaded}
+    return [from_disk(str(place).lstrip("/"), path, 0o755) for path, place in places.items()]
 
 
 def authorities() -> bytes:

@@ -135,7 +135,8 @@ def wheel(package: Path, base: Path) -> None:
     (system.root / "tmp" / package.name).write_bytes(package.read_bytes())
     system.run("python3", "-m", "venv", "/opt/venv")
     pip = ("/opt/venv/bin/pip", "--disable-pip-version-check")
-    system.run(*pip, "install", "--no-index", f"/tmp/{package.name}")
+    # Debian's own Python is older than the wheel asks for, but suffices to try what the wheel installs.
+    system.run(*pip, "install", "--no-index", "--ignore-requires-python", f"/tmp/{package.name}")
     with system.serving("/opt/venv/bin/parlor", "up", login=Login(variables={"HOME": "/root"})):
         pass
     (system.root / "tmp/empty.toml").write_text('[experiment]\nname = "empty"\n')

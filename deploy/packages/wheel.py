@@ -14,7 +14,7 @@ Version: {version}
 Summary: A server for worlds of AI characters: the command parlor, and its experiments from Python
 License-Expression: MIT OR Apache-2.0
 {licences}
-Requires-Python: >=3.7
+Requires-Python: >=3.15
 Provides-Extra: experiments
 Requires-Dist: pandas; extra == "experiments"
 Requires-Dist: matplotlib; extra == "experiments"

@@ -1,8 +1,6 @@
 // A bot in JavaScript that says again what it hears, over a WebSocket.
 //
-//     node --experimental-websocket echo.mjs http://127.0.0.1:8000
-//
-// Node.js 22 needs no flag.
+//     node echo.mjs http://127.0.0.1:8000
 const server = process.argv[2] ?? "http://127.0.0.1:8000";
 const answer = await fetch(`${server}/api/bots`, {
   method: "POST",

@@ -3,8 +3,6 @@
 The work is done by the command `parlor`, which is installed with this package; `PARLOR_BINARY` names another.
 """
 
-from __future__ import annotations
-
 import importlib
 import json
 import os
@@ -32,7 +30,7 @@ class ExperimentError(RuntimeError):
     """The command refused or failed; the text is its message, with place and remedy."""
 
 
-class Results(Mapping):  # type: ignore[type-arg]  # Python 3.7 can't subscript it.
+class Results(Mapping[str, Any]):
     """The tables of an experiment, each a pandas DataFrame that is read when it is first asked for.
 
     `results.posts` and `results["posts"]` are the same; `list(results)` names them all.

@@ -3,8 +3,6 @@
 //!
 //! Each folder holds the tests of one feature. `with_model` is a fixture that many of them share.
 
-#![expect(clippy::unwrap_used, reason = "in a test a panic is the report")]
-
 mod accounts;
 mod api;
 mod bots;

@@ -13,7 +13,7 @@ use std::process::Command;
 const PACKAGES: [&str; 4] = [
     "openapi-python-client==0.29.1",
     "openapi-spec-validator==0.9.0",
-    "pyjwt[crypto]==2.15.1",
+    "pyjwt[crypto]==2.16.0",
     "standardwebhooks==1.4.2",
 ];
 const ROLES: [&str; 7] = [

@@ -40,11 +40,11 @@ class Api:
         except urllib.error.HTTPError as error:
             raise OSError(f"{path}: {error.code} {error.read().decode()}") from None
 
-    def sign_up(self, username: str) -> "Api":
+    def sign_up(self, username: str) -> Api:
         self.post("/register", {"username": username, "name": username.title(), "password": PASSWORD})
         return self.sign_in(username)
 
-    def sign_in(self, username: str) -> "Api":
+    def sign_in(self, username: str) -> Api:
         form = urllib.parse.urlencode({"username": username, "password": PASSWORD})
         tokens = self.send("POST", "/login", form.encode(), FORM)
         return replace(self, token=tokens["access_token"])

@@ -6,14 +6,11 @@ import subprocess
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 ROOT = Path(__file__).resolve().parents[2]
 BUILT_IMAGE = "parlor:test"
 # Variables of the caller that would change a deployment, or let it spend the caller's money.
 WITHHELD_PREFIXES = ("PARLOR_", "COMPOSE_", "OTEL_")
-
-T = TypeVar("T")
 
 
 def environment(image_name: str) -> dict[str, str]:
@@ -57,7 +54,7 @@ def image() -> str:
     return BUILT_IMAGE
 
 
-def until(what: str, probe: Callable[[], T | None], seconds: float = 180) -> T:
+def until[T](what: str, probe: Callable[[], T | None], seconds: float = 180) -> T:
     """Polls until `probe` returns a true value, and returns that value. A failed connection counts as false."""
     deadline = time.monotonic() + seconds
     failure = ""

@@ -54,6 +54,7 @@ impl Api {
     pub fn new(base: impl Into<String>) -> Self {
         // When it is built together with the binary, reqwest has TLS and needs a crypto provider. An error only means
         // that one is already installed.
+        #[expect(deprecated, reason = "ring is the only cryptography library here")]
         let _ = rustls::crypto::ring::default_provider().install_default();
         let client = Client::builder()
             .timeout(Duration::from_secs(40))

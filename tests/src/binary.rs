@@ -4,7 +4,17 @@ use crate::dice::printed_seed;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-/// The path of the binary: `PARLOR_TEST_BINARY` if it is set, or else the one beside this test's directory.
+/// Cargo's directory for this build, such as `target/debug`. Tests are somewhere in its folder `build`.
+pub(crate) fn profile_dir() -> PathBuf {
+    let test = std::env::current_exe().expect("a test knows where it is");
+    test.ancestors()
+        .find(|dir| dir.ends_with("build"))
+        .and_then(Path::parent)
+        .expect("Cargo has built this test")
+        .to_owned()
+}
+
+/// The path of the binary: `PARLOR_TEST_BINARY` if it is set, or else the one that was built with this test.
 fn program() -> PathBuf {
     if let Some(named) = std::env::var_os("PARLOR_TEST_BINARY") {
         let path = PathBuf::from(named);
@@ -15,12 +25,7 @@ fn program() -> PathBuf {
         );
         return path.canonicalize().unwrap_or(path);
     }
-    let test = std::env::current_exe().expect("a test knows where it is");
-    let path = test
-        .parent()
-        .and_then(Path::parent)
-        .map(|profile| profile.join("parlor"))
-        .unwrap_or_default();
+    let path = profile_dir().join("parlor");
     assert!(
         path.is_file(),
         "there is no binary at '{}': make build",

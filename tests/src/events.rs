@@ -33,6 +33,7 @@ impl Events {
     pub async fn open(base: &str, query: &str, last_id: Option<&str>) -> Self {
         // When it is built together with the binary, reqwest has TLS and needs a crypto provider. An error only means
         // that one is already installed.
+        #[expect(deprecated, reason = "ring is the only cryptography library here")]
         let _ = rustls::crypto::ring::default_provider().install_default();
         let client = reqwest::Client::builder()
             .no_proxy()

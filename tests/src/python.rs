@@ -1,5 +1,6 @@
 //! Python with packages, for tests that read Parlor's output with other people's programs.
 
+use crate::binary::profile_dir;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -15,10 +16,10 @@ pub fn python_with(packages: &[&str]) -> PathBuf {
         "`make test` installs nothing: list this test in tests/second-tier.txt"
     );
 
-    let test = std::env::current_exe().expect("a test knows where it is");
-    let target = test.ancestors().nth(3).expect("it is deep in target/");
     let wanted = packages.join(" ");
-    let dir = target.join("python-for-tests").join(packages[0]);
+    let dir = profile_dir()
+        .with_file_name("python-for-tests")
+        .join(packages[0]);
     std::fs::create_dir_all(&dir).expect("target/ can be written");
     // Other tests may be installing the same packages at the same time.
     let lock = File::create(dir.join("lock")).expect("target/ can be written");

@@ -21,6 +21,7 @@ const IDLE_CONNECTIONS_MAX: usize = 256;
 /// links this crate, each of its `reqwest` clients needs a provider.
 pub fn install_tls() {
     // An error means that another provider is already set, which works just as well.
+    #[expect(deprecated, reason = "ring is the only cryptography library here")]
     let _ = rustls::crypto::ring::default_provider().install_default();
 }
 
@@ -122,6 +123,7 @@ static ROOTS: LazyLock<Arc<rustls::RootCertStore>> = LazyLock::new(|| {
 
 /// Uses ring, like all of Parlor's connections, rather than the process's default TLS provider.
 fn tls() -> Result<rustls::ClientConfig, rustls::Error> {
+    #[expect(deprecated, reason = "ring is the only cryptography library here")]
     let provider = rustls::crypto::ring::default_provider();
     let config = rustls::ClientConfig::builder_with_provider(provider.into())
         .with_safe_default_protocol_versions()?

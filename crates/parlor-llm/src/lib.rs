@@ -16,6 +16,11 @@
 //! - No behavior depends on a model's name, because names change every month. Only `caches` and `listing` read it.
 //! - A model's reply is data. It decides nothing.
 
+#![expect(
+    clippy::result_large_err,
+    reason = "moving an error costs nothing beside the call of a model"
+)]
+
 mod breaker;
 mod budget;
 mod budget_shares;

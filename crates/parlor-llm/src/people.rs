@@ -15,7 +15,6 @@ use parlor_ports::person_usage::{
 };
 use parlor_ports::usage::UsageStore;
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::runtime::Handle;
@@ -208,9 +207,9 @@ impl PersonCall {
     }
 
     /// Renews the reservation for as long as this is polled.
-    pub(super) async fn keep_reserved(&self) -> Infallible {
+    pub(super) async fn keep_reserved(&self) -> ! {
         let Some(id) = self.reservation else {
-            return std::future::pending().await;
+            std::future::pending::<!>().await
         };
         loop {
             sleep(RENEW_EVERY).await;

@@ -1,10 +1,8 @@
 //! Makes the memory of the process follow what it uses. By default, the allocators trade memory for speed, and a process that
 //! reads large cards, pictures and chats then takes about twice as much.
 
-use libmimalloc_sys::{mi_option_set_default, mi_option_t};
+use libmimalloc_sys::{mi_option_purge_delay, mi_option_set_default};
 
-/// `mi_option_purge_delay`, for which the bindings have no constant.
-const PURGE_DELAY: mi_option_t = 15;
 /// How long freed memory is kept, in milliseconds. mimalloc's own default is a second.
 const PURGE_DELAY_MILLISECONDS: std::ffi::c_long = 10;
 
@@ -13,7 +11,7 @@ pub fn use_memory_sparingly() {
     #[expect(unsafe_code, reason = "mimalloc has no safe way to set its options")]
     // SAFETY: the function only writes to mimalloc's table of options, and no other thread runs yet.
     unsafe {
-        mi_option_set_default(PURGE_DELAY, PURGE_DELAY_MILLISECONDS);
+        mi_option_set_default(mi_option_purge_delay, PURGE_DELAY_MILLISECONDS);
     }
 
     #[cfg(target_os = "linux")]

@@ -61,7 +61,9 @@ impl<'a> Past<'a> {
                     .iter()
                     .map(|one| one.indexed.line.text.len())
                     .sum::<usize>();
-                group.extend(Some(found).filter(|_| seen.insert(found.indexed.key)));
+                if seen.insert(found.indexed.key) {
+                    group.push(found);
+                }
                 bytes += group
                     .iter()
                     .map(|one| one.indexed.line.text.len())

@@ -313,12 +313,11 @@ async fn the_bot_role_refuses_invalid_arguments() {
 struct Example(Child);
 
 impl Example {
-    fn start(program: &str, args: &[&str], file: &str, more: &[&str]) -> Self {
+    fn start(program: &str, file: &str, args: &[&str]) -> Self {
         let dir = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../examples/bots");
         let child = Command::new(program)
-            .args(args)
             .arg(file)
-            .args(more)
+            .args(args)
             .current_dir(dir)
             .stdout(Stdio::piped())
             .spawn()
@@ -354,9 +353,8 @@ async fn the_example_bots_talk_over_http_and_websocket() {
     let api = server.api().await;
     until_count(&api, 6).await;
     let base = server.address().await;
-    let flags = ["--no-warnings", "--experimental-websocket"];
-    let js = Example::start("node", &flags, "echo.mjs", &[&base]);
-    let py = Example::start("python3", &[], "echo_ws.py", &[&base]);
+    let js = Example::start("node", "echo.mjs", &[&base]);
+    let py = Example::start("python3", "echo_ws.py", &[&base]);
     until_count(&api, 8).await;
     let foreign = directory(&api)
         .await
@@ -376,7 +374,7 @@ async fn the_example_bots_talk_over_http_and_websocket() {
     drop((js, py));
     until_count(&api, 6).await;
 
-    let mut shell = Example::start("sh", &[], "once.sh", &[&base]);
+    let mut shell = Example::start("sh", "once.sh", &[&base]);
     let done = within(SOON, "the shell's bot is done", || {
         let done = shell.0.try_wait().unwrap();
         async move { done }

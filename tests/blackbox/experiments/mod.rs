@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// One package for graphs and one for tables; neither has dependencies.
-const PACKAGES: [&str; 2] = ["networkx==3.6.1", "duckdb==2.0.1"];
+const PACKAGES: [&str; 2] = ["networkx==3.7", "duckdb==2.0.1"];
 
 fn root() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("..")

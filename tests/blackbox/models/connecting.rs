@@ -476,7 +476,13 @@ fn list_with_private_authority(directory: &Path) -> u16 {
     let own = CertificateDer::from_pem_file(directory.join("own.pem")).unwrap();
     let key = PrivateKeyDer::from_pem_file(directory.join("own.key")).unwrap();
     parlor_llm::install_tls();
-    let config = rustls::ServerConfig::builder().with_no_client_auth();
+    let provider = rustls::crypto::CryptoProvider::get_default()
+        .unwrap()
+        .clone();
+    let config = rustls::ServerConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .unwrap()
+        .with_no_client_auth();
     let config = Arc::new(config.with_single_cert(vec![own], key).unwrap());
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();

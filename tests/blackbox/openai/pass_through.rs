@@ -59,7 +59,7 @@ impl RossByModel {
                 id: format!("call_{door}"),
                 name: "open_door".to_owned(),
                 arguments: json!({ "door": door }).to_string(),
-                signature: Some(SIGNATURE.to_owned()).filter(|_| door == "north"),
+                signature: (door == "north").then(|| SIGNATURE.to_owned()),
             };
             let calls = ["north", "south"].map(call).into_iter();
             calls.filter(|_| is_due).collect()
@@ -97,7 +97,7 @@ fn choice(answer: Answer) -> Value {
 
 #[tokio::test]
 async fn the_official_client_uses_tools_and_parses_answers_with_each_provider() {
-    let python = tokio::task::spawn_blocking(|| python_with(&["openai==3.76.1"]));
+    let python = tokio::task::spawn_blocking(|| python_with(&["openai==3.80.0"]));
     let python = python.await.unwrap();
     for of in Provider::ALL {
         let ross = RossByModel::start(of, "test", "").await;

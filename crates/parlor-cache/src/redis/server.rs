@@ -57,6 +57,7 @@ impl RedisAddress {
         let certificates = authorities.as_deref().map(certificates_in).transpose()?;
         if start.starts_with("rediss:") {
             // A provider that is already installed is kept.
+            #[expect(deprecated, reason = "ring is the only cryptography library here")]
             let _ = rustls::crypto::ring::default_provider().install_default();
         } else if certificates.is_some() {
             let remedy = "sslrootcert is for an address that begins with rediss://";

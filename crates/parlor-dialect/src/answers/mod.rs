@@ -183,7 +183,7 @@ impl AnswerBook {
         let mut present = prompt.present.iter();
         let here = || present.find(|it| it.eq_ignore_ascii_case(word) && !prompt.to.contains(it));
         let name = of_cast.map(|it| &it.name).or_else(here)?;
-        Some(name.to_string()).filter(|_| *name != prompt.speaker.name)
+        (*name != prompt.speaker.name).then(|| name.to_string())
     }
 
     fn slug_of(&self, name: &str) -> Option<&Slug> {

@@ -24,6 +24,7 @@ const PART: Bytes = Bytes::from_static(&[7; 1 << 20]);
 /// A gateway in front of a `characters` role that serves pictures with this handler.
 async fn gateway_before(picture: MethodRouter) -> Router {
     // Clients need a crypto provider if another crate of the workspace enables TLS for them.
+    #[expect(deprecated, reason = "ring is the only cryptography library here")]
     let _ = rustls::crypto::ring::default_provider().install_default();
     let role = Router::new().route("/api/characters/id/{id}/picture", picture);
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();

@@ -127,7 +127,7 @@ impl ReplyReader for SpeechReader<'_> {
         self.repeat = None;
         self.hint = Some(match said {
             Some(said) if self.before.has(&said.text) => {
-                self.repeat = Some(said).filter(|_| !self.before.is_among_characters());
+                self.repeat = (!self.before.is_among_characters()).then_some(said);
                 format!(
                     "\nYour last reply repeated a line of this conversation. Let {name} say something new.\n"
                 )

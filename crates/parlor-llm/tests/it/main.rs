@@ -1,5 +1,9 @@
 //! The model client against a real HTTP server that speaks the providers' APIs and fails.
 
+#![expect(
+    clippy::result_large_err,
+    reason = "moving an error costs nothing beside the call of a model"
+)]
 #![expect(clippy::unwrap_used, reason = "a test that can't go on fails")]
 
 mod clean;

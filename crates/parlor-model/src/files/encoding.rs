@@ -160,7 +160,8 @@ fn utf_16_without_bom(bytes: &[u8]) -> Option<&'static Encoding> {
     let mut little = 0;
     let mut big = 0;
     let mut others = 0;
-    for pair in bytes.chunks_exact(2).take(CHUNK_BYTES) {
+    let (pairs, _) = bytes.as_chunks::<2>();
+    for pair in pairs.iter().take(CHUNK_BYTES) {
         match pair {
             [b' ' | b'\n', 0] => little += 1,
             [0, b' ' | b'\n'] => big += 1,

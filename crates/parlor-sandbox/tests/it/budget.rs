@@ -122,6 +122,7 @@ fn request() -> ModelRequest {
     }
 }
 
+#[expect(clippy::result_large_err, reason = "it is the result of the model")]
 async fn ask(model: &Arc<dyn Model>) -> Result<Completion, ModelError> {
     model.complete(&request(), None).await
 }

@@ -58,7 +58,7 @@ impl SettingsFile {
 
 impl Provider for SettingsFile {
     fn metadata(&self) -> Metadata {
-        Toml::file_exact(&self.path).metadata()
+        Toml::file(&self.path).search(false).metadata()
     }
 
     fn data(&self) -> Result<Map<Profile, Dict>, figment::Error> {
@@ -121,7 +121,10 @@ fn mistake(
 
     let defaults = Serialized::defaults(Settings::defaults(&Environment::new()));
     let alone = Figment::from(defaults).merge(Serialized::default(&key, value));
-    match alone.extract::<Settings>().map_err(|error| error.kind) {
+    match alone
+        .extract::<Settings>()
+        .map_err(|error| error.kind.clone())
+    {
         Ok(settings) => Some((settings.check_sampling().err()?.to_string(), None)),
         Err(Kind::UnknownVariant(_, choices)) => against(&json!({ "enum": choices })),
         Err(kind) => Some((format!("'{name}': {}", redact(&kind.to_string())), None)),

@@ -744,10 +744,10 @@ fn flags(args: &SettingsArgs) -> anyhow::Result<Layer> {
     values.retain(|_, value| !matches!(value, Value::Empty(..)));
     if let Some(dir) = &args.data_dir {
         // Serializing would refuse a path that is not UTF-8.
-        values.insert("data_dir".into(), dir.display().to_string().into());
+        values.insert("data_dir", dir.display().to_string());
     }
     if args.no_web {
-        values.insert("web".into(), false.into());
+        values.insert("web", false);
     }
     let name = FLAG.into();
     Ok(Layer { name, values })
@@ -854,7 +854,13 @@ fn explain(error: figment::Error) -> anyhow::Error {
         .into_iter()
         .map(|e| {
             let key = e.path.join(".");
-            let origin = e.metadata.as_ref().map(layer_name);
+            // A table has several origins if several layers contribute to it.
+            let origins: Vec<_> = e
+                .origins()
+                .iter()
+                .map(|origin| layer_name(&origin.metadata))
+                .collect();
+            let origin = (!origins.is_empty()).then(|| origins.join(", "));
             let place = match (key.is_empty(), origin) {
                 (false, Some(origin)) => format!("setting '{key}' ({origin}): "),
                 (false, None) => format!("setting '{key}': "),

@@ -129,7 +129,7 @@ impl Config {
     /// The limits that a variable or the settings file sets, each with that source.
     pub(crate) fn fixed_limits(&self) -> BTreeMap<&'static str, String> {
         let sources = NAMES.into_iter().filter_map(|name| {
-            let metadata = self.figment.find_metadata(&format!("llm_{name}"));
+            let metadata = self.figment.find_metadata(format!("llm_{name}"));
             Some((
                 name,
                 layer_name(metadata.filter(|metadata| !is_default(metadata))?),

@@ -14,7 +14,9 @@ impl Config {
     pub(crate) async fn retention_policy(&self, store: &dyn Store) -> PortResult<RetentionPolicy> {
         let mut policy = RetentionPolicy {
             setting: self.settings.retention,
-            talks: Some(self.settings.talk_retention).filter(|_| self.is_set("talk_retention")),
+            talks: self
+                .is_set("talk_retention")
+                .then_some(self.settings.talk_retention),
             ..RetentionPolicy::default()
         };
         if store.predates_retention().await? {

@@ -103,6 +103,10 @@ impl EventBacklog {
     }
 }
 
+#[expect(
+    clippy::result_large_err,
+    reason = "it fails once, when the receiver is gone"
+)]
 async fn forward(
     subscription: &mut TalkSubscription,
     reader: &SeatView,

@@ -66,12 +66,13 @@ statements! {
     LOCK_OF_PERSON = "SELECT 1 FROM rooms r WHERE", ROOMS_OF_PERSON, "ORDER BY id FOR NO KEY UPDATE";
     DELETE = "DELETE FROM rooms WHERE id = $1";
     DROP_MEMBER = "DELETE FROM room_members WHERE", IN_ROOM, "AND seat = $2";
+    /// Without `json()`, SQLite would store the subquery's array as a string.
     ADD_TO_AUDIENCE = "UPDATE room_lines SET line = jsonb_set(line, '{audience}',
             (SELECT jsonb_agg(seat ORDER BY seat) FROM jsonb_array_elements((line -> 'audience') || to_jsonb($2)) seat))
         WHERE room_id = $1 AND line_order BETWEEN $3 AND $4 AND NOT (line -> 'audience') @> to_jsonb($2)"
         => sqlite: "UPDATE room_lines SET audience = audience || $2 || ' ',
-            line = json_set(line, '$.audience', (SELECT json_group_array(value ORDER BY value)
-                FROM json_each(json_insert(room_lines.line, '$.audience[#]', $2), '$.audience')))
+            line = json_set(line, '$.audience', json((SELECT json_group_array(value ORDER BY value)
+                FROM json_each(json_insert(room_lines.line, '$.audience[#]', $2), '$.audience'))))
         WHERE", IN_ROOM, "AND ord BETWEEN $3 AND $4 AND instr(audience, ' ' || $2 || ' ') = 0";
 
     RENEW_HOST = "INSERT INTO room_hosts (id, alive_until) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET alive_until = $2";

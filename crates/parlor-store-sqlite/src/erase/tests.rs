@@ -133,7 +133,7 @@ async fn only_the_deleted_peoples_data_is_erased_from_the_files() {
     book.fill(1).await;
     let others = book.store.clone();
     let writing = tokio::spawn(async move {
-        for n in 0.. {
+        for n in 0..usize::MAX {
             let key = format!("key {n} {}", "x".repeat(n % 900));
             let now = chrono::DateTime::UNIX_EPOCH;
             others.remember_key(&key, "digest", now).await.unwrap();

@@ -32,7 +32,7 @@ pub(super) fn export(conn: &Connection, shape: &ItemShape, seq: i64) -> Result<S
 
 fn json_row(row: &Row<'_>) -> rusqlite::Result<JsonRow> {
     let mut fields = Map::new();
-    for (at, name) in row.as_ref().column_names().into_iter().enumerate() {
+    for (at, name) in row.as_ref().column_names().enumerate() {
         let value = match row.get_ref(at)? {
             ValueRef::Null => continue,
             ValueRef::Integer(number) => number.into(),

@@ -159,7 +159,7 @@ impl RunWork {
         // Can't fail: the closure always returns `Some`.
         let _ = self
             .unclaimed
-            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
+            .try_update(Ordering::Relaxed, Ordering::Relaxed, less);
         Ok(batches)
     }
 

@@ -148,7 +148,7 @@ impl<'a> CaseNotes<'a> {
         self.notes.push(CaseNote {
             key: cast.key_of(&note.id),
             is_fallback,
-            teller: Some(teller).filter(|_| note.topic != Some(NoteTopic::When)),
+            teller: (note.topic != Some(NoteTopic::When)).then_some(teller),
             topic: note.topic.or_else(|| self.topic_of_aside(cast, note)),
             is_aside: !note.aside_on.is_empty(),
             device: Some(cast.name.clone()),

@@ -147,7 +147,11 @@ impl<'a> DatedLines<'a> {
     /// Formats the lines, oldest first. Returns `None` if there are none.
     fn text(mut self, title: &str) -> Option<String> {
         let days = std::mem::take(&mut self.days);
-        let mut text = Some(title.to_owned()).filter(|_| !days.is_empty())?;
+        if days.is_empty() {
+            return None;
+        }
+
+        let mut text = title.to_owned();
         for (day, mut rows) in days {
             rows.reverse();
             rows.sort_by_key(|(line, _)| line.at);
