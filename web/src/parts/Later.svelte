@@ -40,7 +40,7 @@
 {:else if loaded.Part}
   <loaded.Part {...props} />
 {:else}
-  <div class:over={as === 'sheet'}>
+  <div class={{ over: as === 'sheet' }}>
     <Notice
       urgent
       level={as === 'page' ? 1 : 2}

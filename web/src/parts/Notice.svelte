@@ -27,7 +27,7 @@
   });
 </script>
 
-<div class="notice" class:whole={level === 1} role={urgent ? 'alert' : undefined}>
+<div class={['notice', { whole: level === 1 }]} role={urgent ? 'alert' : undefined}>
   {#if level < 3}
     <!-- A table for two under a lamp, and nobody at it. -->
     <svg viewBox="0 0 240 150" aria-hidden="true">
@@ -39,7 +39,7 @@
       <path d="M114 86c5 0 5 5-1 5M107 79c-3-4 3-5 0-9" />
     </svg>
   {/if}
-  {#if level === 1}<h1 use:heading class="title">{title}</h1>{:else}<svelte:element this={`h${level}`} class="title">{title}</svelte:element>{/if}
+  {#if level === 1}<h1 {@attach heading()} class="title">{title}</h1>{:else}<svelte:element this={`h${level}`} class="title">{title}</svelte:element>{/if}
   <p class="soft">{text}</p>
   <div class="ways">
     {#if action && onaction}<button type="button" class="button primary" onclick={onaction}>{action}</button>{/if}

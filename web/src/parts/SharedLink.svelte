@@ -17,7 +17,7 @@
 </script>
 
 {#if address.value}
-  {@const { reach, origins } = address.value}
+  {const { reach, origins } = $derived(address.value)}
   <div class="link">
     <input class="field" readonly aria-label={label} value={link} onfocus={(event) => event.currentTarget.select()} />
     <button type="button" class="button primary" onclick={async () => (copied = (await copy(link)) ? link : null)}>Copy</button>

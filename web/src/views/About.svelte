@@ -37,7 +37,7 @@
 
 <div class="page">
   <div class="top">
-    <h1 use:heading>About {world.title}</h1>
+    <h1 {@attach heading()}>About {world.title}</h1>
     {#if world.mayOperateServer}
       <div class="controls">
         <EditLink world={world.name} />

@@ -12,7 +12,7 @@
 
 {#if worlds.all?.some(isWatched)}
   <div class="page">
-    <h1 class="page-title" use:heading>Conversations of all worlds</h1>
+    <h1 class="page-title" {@attach heading()}>Conversations of all worlds</h1>
     <ConversationList world={null} />
   </div>
 {:else}

@@ -45,7 +45,7 @@
     <div class="portrait">
       <span class="ring"><Face name={character.name} size="var(--face)" /></span>
       <div class="who">
-        <h1 class="page-title" use:heading={character.slug}>{character.name}</h1>
+        <h1 class="page-title" {@attach heading(character.slug)}>{character.name}</h1>
         <p class="soft mood">{MOODS[moodWord(profile.mood)]}{profile.place ? `, at ${profile.place.name}` : ''}{character.present ? '' : ', and away just now'}</p>
       </div>
       <p class="speech about">{character.about?.trim() || (character.origin === 'registered' ? `One of the bots of ${world.title}: it comes, talks and goes.` : '')}</p>

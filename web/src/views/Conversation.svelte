@@ -95,7 +95,7 @@
         {#each conversation.participants.slice(0, 4) as name (name)}<Face {name} size="4rem" />{/each}
       </div>
       <div class="titles">
-        <h1 use:heading={conversation.id}>{names(conversation.participants)}</h1>
+        <h1 {@attach heading(conversation.id)}>{names(conversation.participants)}</h1>
         {#if conversation.topic}<p class="speech topic">about {conversation.topic}</p>{/if}
         <p class="soft facts">
           {fullTime(conversation.createdAt)}, {plural(conversation.exchanges, 'line')}{#if conversation.parentId}, behind somebody’s back: <a href={to.conversation(conversation.parentId)}>what it came from</a>{/if}

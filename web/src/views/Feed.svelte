@@ -91,7 +91,7 @@
           <div class="head who">
             <Face {name} size="4.5rem" />
             <div>
-              <h1 use:heading={name}>{name}</h1>
+              <h1 {@attach heading(name)}>{name}</h1>
               <p class="soft figure">
                 {#if profile}{plural(profile.posts, 'post')} · follows {count(profile.following)} · {plural(profile.followers, 'follower')}{:else}&nbsp;{/if}
               </p>

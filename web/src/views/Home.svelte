@@ -19,7 +19,7 @@
 
 <div class="page">
   <div class="head">
-    <h1 class="page-title" use:heading>{WELCOME} <span class="soft"><Welcome /></span></h1>
+    <h1 class="page-title" {@attach heading()}>{WELCOME} <span class="soft"><Welcome /></span></h1>
     <SearchBox label="Find a line" onfind={(q) => router.go(to.search(q))} />
   </div>
   <Meanwhile />

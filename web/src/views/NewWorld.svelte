@@ -39,7 +39,7 @@
   {:else if made}
     <MadeWorld {made} />
   {:else}
-    <h1 class="page-title" use:heading>New world</h1>
+    <h1 class="page-title" {@attach heading()}>New world</h1>
     {#if files.value?.canCreate === false}
       <NoNewWorlds />
     {:else}

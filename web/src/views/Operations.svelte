@@ -41,7 +41,7 @@
 
 <div class="page">
   <div class="head">
-    <h1 use:heading>Operations</h1>
+    <h1 {@attach heading()}>Operations</h1>
     <p class="soft state" role="status">
       {#if desk.lost}Not updating: {desk.lost}{:else if desk.at}Updates every {plural(desk.everySeconds, 'second')}{/if}
     </p>

@@ -53,7 +53,7 @@
 </script>
 
 <div class="page search">
-  <h1 class="page-title" use:heading>Search</h1>
+  <h1 class="page-title" {@attach heading()}>Search</h1>
   <div class="box" bind:this={box}><SearchBox label="Talks and lines" bind:value={typed} asTyped onfind={(words) => router.ask({ q: words })} /></div>
   <p class="soft" role="status">{outcome}</p>
   {#if lines?.failure}<p role="alert">{lines.failure} <button type="button" class="button small" onclick={() => (round += 1)}>Try again</button></p>{/if}

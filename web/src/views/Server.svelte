@@ -31,7 +31,7 @@
     <Later load={editWorld} props={{ world: route.world }} as="page" />
   {:else}
     <div class="page">
-      <h1 class="page-title" use:heading>This server</h1>
+      <h1 class="page-title" {@attach heading()}>This server</h1>
       <div class="pair">
         <section aria-labelledby="model-title">
           <h2 id="model-title">Language model</h2>

@@ -64,12 +64,12 @@
   {:else if me.account === null}
     <Stranger {character} isTalk={current !== null} />
   {:else}
-    {@const account = me.account.id}
+    {const account = $derived(me.account.id)}
     {#key me.visitor}
-      <div class="talks-page" class:open={isOpen}>
+      <div class={['talks-page', { open: isOpen }]}>
         {#if !isOpen}
           <div class="greeting">
-            <h1 class="page-title" use:heading>Good to see you{me.address}</h1>
+            <h1 class="page-title" {@attach heading()}>Good to see you{me.address}</h1>
             {#if me.isGuest}<button type="button" class="button" onclick={() => (keeps = true)}>Keep your talks</button>{/if}
             <a class="button primary" href={to.cards()}>New talk</a>
           </div>

@@ -74,12 +74,12 @@
         {#if me.isGuest}{@render part('delete-title', 'Leave', leave)}{/if}
       </div>
     {:else}
-      {@const { account } = me}
+      {const account = $derived(me.account)}
       {#snippet password()}<PasswordForm username={account.username} ondone={() => (changes += 1)} />{/snippet}
       <div class="page you">
         <div class="head">
           <div>
-            <h1 class="page-title" use:heading>You{me.address}</h1>
+            <h1 class="page-title" {@attach heading()}>You{me.address}</h1>
             <p class="soft">You sign in as <bdi>{account.username}</bdi>. Nobody else sees your username.</p>
           </div>
           <button type="button" class="button" onclick={signOut}>Sign out</button>

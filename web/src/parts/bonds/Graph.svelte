@@ -43,7 +43,7 @@
     {#if places}
       <svg width={w} height={h} role="img" aria-label="A graph of who speaks to whom. The table contains the same data.">
         {#each drawn.edges.toReversed() as { from, to, lines, warmth, tone } (`${from}\n${to}`)}
-          {@const [start, end] = [places.get(from), places.get(to)]}
+          {const [start, end] = $derived([places.get(from), places.get(to)])}
           {#if start && end}
             <Thread
               {...bowOf(start, end)}
@@ -58,8 +58,7 @@
       {#each places as [name, { x, y }] (name)}
         <button
           type="button"
-          class="node"
-          class:silent={!drawn.names.includes(name)}
+          class={['node', { silent: !drawn.names.includes(name) }]}
           style:translate="{x}px {y}px"
           title={name}
           aria-pressed={name === chosen}

@@ -23,7 +23,7 @@
   </thead>
   <tbody>
     {#each guests as guest (guest.name)}
-      <tr class:gone={guest.goneAt !== null}>
+      <tr class={{ gone: guest.goneAt !== null }}>
         <th scope="row">
           <a class="who" href={casts.page(world, guest.name)}>
             <Face name={guest.name} size="1.75rem" />

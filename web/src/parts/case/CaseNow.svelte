@@ -81,7 +81,7 @@
 </StageAndColumn>
 
 {#if accused}
-  {@const { name, slug } = accused}
+  {const { name, slug } = $derived(accused)}
   <ConfirmAccusation {world} {name} {notes} onaccuse={(evidence) => close(slug, evidence)} onclose={() => (accused = null)} />
 {/if}
 

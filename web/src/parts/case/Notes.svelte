@@ -41,12 +41,12 @@
 </div>
 <ol class="notes">
   {#each shown as { id, text, from, talk, secret, exposed } (id)}
-    <li class:secret>
+    <li class={{ secret }}>
       <p class="speech" dir="auto">{#if exposed}<s>{text}</s>{:else}{text}{/if}</p>
       <p class="source">
         <span>{#if secret}<b>A secret</b> from{:else if exposed}<b>A lie</b> from{:else}From{/if} {from ?? (talk === null ? 'your own search' : 'another player')}</span>
         {#if onconfront && paired?.id !== id}
-          {@const verb = paired ? 'Confront with both' : 'Confront'}
+          {const verb = $derived(paired ? 'Confront with both' : 'Confront')}
           <button type="button" aria-label="{paired ? verb : 'Confront with'}: {text}" onclick={() => confront(text)}>{verb}</button>
         {/if}
         {#if onconfront && world.mystery?.has_contradictions && (!paired || paired.id === id)}

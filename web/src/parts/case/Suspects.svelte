@@ -26,9 +26,9 @@
   <NightRoom />
   <ul class="suspects">
     {#each cast as suspect (suspect.slug)}
-      {@const { name } = suspect}
+      {const { name } = $derived(suspect)}
       <li>
-        <button type="button" class:marked={verb === 'Accuse' || found?.verdict?.culprit === name} title={suspect.about} onclick={() => onchoose(suspect)}>
+        <button type="button" class={{ marked: verb === 'Accuse' || found?.verdict?.culprit === name }} title={suspect.about} onclick={() => onchoose(suspect)}>
           <Face {name} size="min(13cqw, 34cqh)" />
           <span class="name">{name}</span>
           <span class="standing">{standing(name)}</span>

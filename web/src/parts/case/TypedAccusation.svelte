@@ -26,7 +26,7 @@
 </script>
 
 {#if accusing}
-  {@const { line, character, name } = accusing}
+  {const { line, character, name } = $derived(accusing)}
   <div class="accusing">
     <p role="status">{lacking > 0 ? `You need ${plural(lacking, 'more note')} before you can accuse ${name}.` : 'Your case stays open until you make the accusation.'}</p>
     {#if lacking === 0}

@@ -8,8 +8,7 @@
 
 <span class="scale" role="img" aria-label={label}>
   <span
-    class="bar"
-    class:bad={value < 0}
+    class={['bar', { bad: value < 0 }]}
     style:left="{Math.min(part, zero) * 100}%"
     style:width="{Math.max(0.02, Math.abs(part - zero)) * 100}%"
   ></span>

@@ -18,7 +18,7 @@
 </script>
 
 {#if hasTalks(world)}
-  <button type="button" class="button primary" class:small={!isMain} class:main={isMain} aria-label={isMain ? undefined : `Talk with ${name}`} onclick={talk}>
+  <button type="button" class={['button primary', { small: !isMain, main: isMain }]} aria-label={isMain ? undefined : `Talk with ${name}`} onclick={talk}>
     <MessageCircle size={isMain ? 20 : 16} aria-hidden="true" />{isMain ? 'Talk with them' : 'Talk'}
   </button>
 {/if}

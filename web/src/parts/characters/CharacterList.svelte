@@ -42,7 +42,7 @@
 </div>
 
 {#if tags.length + otherTags.length > 0}
-  <div class="tags" class:all={showsAllTags} role="group" aria-label="Tags">
+  <div class={['tags', { all: showsAllTags }]} role="group" aria-label="Tags">
     {#each [...new Set(tags)].map((tag) => ({ tag, count: 0 })).concat(showsAllTags ? otherTags : otherTags.slice(0, TAGS_FIRST)) as one (one.tag)}
       <button type="button" class="tag" aria-pressed={tags.includes(one.tag)} onclick={() => toggleTag(one.tag)}>
         <bdi>{one.tag}</bdi>
@@ -57,7 +57,7 @@
 
 {#if search.failure}<p role="alert">{search.failure} <button type="button" class="button small" onclick={search.again}>Try again</button></p>{/if}
 {@render above()}
-<ul class="tiles" class:compact={isCompact} aria-label="Characters">
+<ul class={['tiles', { compact: isCompact }]} aria-label="Characters">
   {#each items as character, position (character.id)}{@render tile(character, position)}{/each}
 </ul>
 {#if search.hasMore}<button type="button" class="button more" onclick={search.more} {@attach loadWhenNear}>Show more</button>{/if}

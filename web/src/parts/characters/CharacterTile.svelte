@@ -43,7 +43,7 @@
   }
 </script>
 
-<li class:chosen={isChosen}>
+<li class={{ chosen: isChosen }}>
   <div class="picture" style:background="var(--tint-{tint(label, 6)})" aria-hidden="true">
     {#if companion}<Avatar {world} character={slug} creature={companion} mood="neutral" size="5rem" />{:else if thumbnail && thumbnail !== broken}<img src={thumbnail} alt="" loading="lazy" onerror={() => (broken = thumbnail)} />{:else}{initials(name)}{/if}
   </div>

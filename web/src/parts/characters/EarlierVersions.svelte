@@ -18,7 +18,7 @@
       {#await readEditable(id, version)}
         <p class="soft" role="status">One moment …</p>
       {:then earlier}
-        {@const fields = { ...fieldsOf(earlier), visibility: edit.base.visibility }}
+        {const fields = $derived({ ...fieldsOf(earlier), visibility: edit.base.visibility })}
         {#each differences(fields, edit.base) as field (field)}
           <Quoted label="{FIELD_LABELS[field]}, as it was" text={textOfField(field, fields, edit.base)} />
         {:else}

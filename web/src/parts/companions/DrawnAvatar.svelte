@@ -33,7 +33,7 @@
   ];
 </script>
 
-<span class="drawn shade{looks.shade}" class:talks style:--hue={HUES[looks.hue]} aria-hidden="true">
+<span class={[`drawn shade${looks.shade}`, { talks }]} style:--hue={HUES[looks.hue]} aria-hidden="true">
   <svg viewBox="0 0 100 100">
     <path class="ears" d={ears[looks.ears]} />
     <path class="body" d={bodies[looks.body]} />

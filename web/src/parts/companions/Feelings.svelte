@@ -70,10 +70,10 @@
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <ul class="all">
     {#each companions as creature (creature.creatureId)}
-      {@const days = week(creature.trend, today)}
-      {@const still = meditates(creature)}
-      {@const dots = days.map(({ mood }, i) => (mood === null ? null : { x: 8 + i * STEP_X, y: 30 - LEVEL[mood] * STEP_Y, mood }))}
-      <li class:still>
+      {const days = $derived(week(creature.trend, today))}
+      {const still = $derived(meditates(creature))}
+      {const dots = $derived(days.map(({ mood }, i) => (mood === null ? null : { x: 8 + i * STEP_X, y: 30 - LEVEL[mood] * STEP_Y, mood })))}
+      <li class={{ still }}>
         <Avatar world={owned.world} character={creature.character} creature={creature.creatureId} mood={creature.mood} {still} size="3.25rem" />
         <div class="words">
           <h3 class="name">{creature.name}</h3>
@@ -82,7 +82,7 @@
             {#if creature.unhappyCount > 0}<span class="strikes"><Zap size={14} aria-hidden="true" />{plural(creature.unhappyCount, 'strike')}</span>{/if}
           </p>
           {#each [true, false] as friends (friends)}
-            {@const others = bound(creature, friends)}
+            {const others = $derived(bound(creature, friends))}
             {#if others.length > 0}<p class="soft bond">{friends ? 'Friends with' : 'At odds with'} {names(others)}</p>{/if}
           {/each}
         </div>
@@ -102,11 +102,10 @@
             </button>
           {/if}
           {#if places > 0}
-            {@const member = creature.teamSlot !== null}
+            {const member = $derived(creature.teamSlot !== null)}
             <button
               type="button"
-              class="button small"
-              class:member
+              class={['button small', { member }]}
               disabled={busy !== null || (!member && owned.team.length >= places)}
               aria-pressed={member}
               aria-label="{creature.name} in the team"
@@ -122,7 +121,7 @@
 </section>
 
 {#if meditating}
-  {@const creature = meditating}
+  {const creature = $derived(meditating)}
   <Confirm
     title="Let {creature.name} meditate?"
     text="It lifts their mood and wipes out a strike. For some hours they take no part in any conversation, and can’t be called back sooner."

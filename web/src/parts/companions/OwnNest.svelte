@@ -104,7 +104,7 @@
 
 {#snippet latest()}
   {#if playback && !(isLonely && owned.settling)}
-    {@const { conversation } = playback}
+    {const { conversation } = $derived(playback)}
     {#key playback}
       <Player {playback}>
         {#snippet about()}
@@ -147,7 +147,7 @@
         {#if !isEmpty}
           <div class="parts" role="group" aria-label="Your nest">
             {#each Object.entries(PARTS) as [key, name] (key)}
-              {@const count = key === 'before' ? unheard : key === 'companions' ? owned.runaways.length : 0}
+              {const count = $derived(key === 'before' ? unheard : key === 'companions' ? owned.runaways.length : 0)}
               <button type="button" aria-pressed={part === key} onclick={() => show(key as Part)}>
                 {name}
                 {#if count > 0}<b class="figure">{count >= 99 ? '99+' : count}<span class="hidden-text"> {key === 'before' ? 'not heard' : 'ran away'}</span></b>{/if}

@@ -35,7 +35,7 @@
 <section class="runaways" aria-labelledby="runaways-title">
   <h2 id="runaways-title">Out in the woods</h2>
   <div role="status" class="said">
-    {#if owned.outcome}<p class="speech outcome" class:success={owned.outcome.success}>{owned.outcome.message}</p>{/if}
+    {#if owned.outcome}<p class={['speech outcome', { success: owned.outcome.success }]}>{owned.outcome.message}</p>{/if}
   </div>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   {#if owned.runaways.length === 0}

@@ -26,7 +26,7 @@
 </script>
 
 <!-- Their room: a round window, a lamp, a rug, and whoever talks. -->
-<div class="scene" class:night>
+<div class={['scene', { night }]}>
   <svg class="room" viewBox="110 0 680 340" preserveAspectRatio="xMidYMax meet" aria-hidden="true" focusable="false">
     <rect class="wall" x="-2000" y="-2000" width="4900" height="2230" />
     <rect class="floor" x="-2000" y="226" width="4900" height="120" />
@@ -54,8 +54,8 @@
   </svg>
   <ul class="people n{people.length}">
     {#each people as { creatureId, character, name, mood, isMoved } (creatureId)}
-      {@const talks = speaker === name}
-      <li class:talks class:moved={isMoved}>
+      {const talks = $derived(speaker === name)}
+      <li class={{ talks, moved: isMoved }}>
         <div class="over" aria-hidden="true">{#if typing === name}<TypingDots />{/if}</div>
         <Avatar {world} {character} creature={creatureId} {mood} {talks} size="var(--side)" />
         <span class="plate"><span class="name">{name}</span><MoodMark {mood} /></span>

@@ -16,7 +16,7 @@
 </script>
 
 {#snippet line(name: string, text: string, stage: 'said' | 'typing')}
-  {@const person = conversation.participants.find((one) => one.name === name)}
+  {const person = $derived(conversation.participants.find((one) => one.name === name))}
   <Line by="ai" {name} {text} {stage}>
     {#snippet face()}
       {#if person}<Avatar world={conversation.world} character={person.character} creature={person.creatureId} mood={over ? person.moodAfter : person.moodBefore} size="2.5rem" />{/if}

@@ -10,12 +10,12 @@
 </script>
 
 <!-- The outcome of a conversation. -->
-<div class="upshot" class:conflict={conversation.conflict}>
+<div class={['upshot', { conflict: conversation.conflict }]}>
   <svelte:element this={`h${level}`} class="title">{words}</svelte:element>
   <ul class="moods">
     {#each conversation.participants as person (person.creatureId)}
-      {@const step = LEVEL[person.moodAfter] - LEVEL[person.moodBefore]}
-      <li class:up={step > 0} class:down={step < 0}>
+      {const step = $derived(LEVEL[person.moodAfter] - LEVEL[person.moodBefore])}
+      <li class={{ up: step > 0, down: step < 0 }}>
         <Avatar world={conversation.world} character={person.character} creature={person.creatureId} mood={person.moodAfter} size="3rem" />
         <span class="who">{person.name}</span>
         <span class="step">

@@ -15,7 +15,7 @@
   const active = $derived(conversation.status === 'ACTIVE');
 </script>
 
-<li style:--depth={depth} class:side>
+<li style:--depth={depth} class={{ side }}>
   <a href={to.conversation(conversation.id)}>
     <span class="faces">
       {#each conversation.participants.slice(0, 3) as name (name)}<Face {name} size="2.25rem" />{/each}

@@ -20,7 +20,7 @@
   );
 </script>
 
-<li class="line {kind}" class:marked id="m-{message.id}">
+<li class={[`line ${kind}`, { marked }]} id="m-{message.id}">
   <Face name={message.from} size="2rem" />
   <div class="said">
     <p class="who">

@@ -9,7 +9,7 @@
 </script>
 
 <!-- The link into an ongoing conversation. -->
-<a href={to.conversation(conversation.id)} class:side={conversation.kind === 'side'} title="Eavesdrop on {who}">
+<a href={to.conversation(conversation.id)} class={{ side: conversation.kind === 'side' }} title="Eavesdrop on {who}">
   <Ear size={16} strokeWidth={1.75} aria-hidden="true" />
   <span class="text"><span class="who">{who}</span>{#if conversation.topic}<span class="soft">, {conversation.topic}</span>{/if}</span>
 </a>

@@ -63,7 +63,7 @@
     <dl>
       {#each facts as [name, value] (name)}
         <dt class="soft">{name}</dt>
-        <dd class:code={name === 'Trace' || name === 'Message' || name === 'Inbox'}>{value}</dd>
+        <dd class={{ code: name === 'Trace' || name === 'Message' || name === 'Inbox' }}>{value}</dd>
       {/each}
     </dl>
     {#if failure}

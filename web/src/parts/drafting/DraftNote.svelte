@@ -12,7 +12,7 @@
 </script>
 
 {#if draft}
-  {@const plain = plainOf(draft)}
+  {const plain = $derived(plainOf(draft))}
   <p class="soft">
     Drafted with {costOf(draft.spent)}{plain > 0 ? `, and plain fallbacks in ${plural(plain, 'part')}` : ''}.
     <a href={draftPath(world)}>Redo or lock its parts</a>

@@ -21,7 +21,7 @@
 </script>
 
 <li>
-  <h2 class:soft={!part.done && !isCurrent}>{title}</h2>
+  <h2 class={{ soft: !part.done && !isCurrent }}>{title}</h2>
   {#if part.done}
     <div class="editor-row">
       <button type="button" class="button small" aria-label="Redo {part.about}" disabled={isHeld || part.keptBy !== null} onclick={onredo}>Redo</button>

@@ -90,9 +90,9 @@
 {:else if draft === null}
   <p class="soft waiting" role="status">{polled.failure ?? 'One moment …'}</p>
 {:else}
-  {@const isRunning = draft.state === 'running'}
-  {@const plain = plainOf(draft)}
-  {@const current = isRunning ? draft.parts.find(({ done }) => !done) : undefined}
+  {const isRunning = $derived(draft.state === 'running')}
+  {const plain = $derived(plainOf(draft))}
+  {const current = $derived(isRunning ? draft.parts.find(({ done }) => !done) : undefined)}
   <h1 class="page-title" dir="auto" tabindex="-1" bind:this={title}>{draft.title ?? 'A new draft'}</h1>
 
   <div class="summary">
@@ -144,7 +144,7 @@
     onclose={() => (asked = null)}
   />
 {:else if replacing}
-  {@const redo = replacing}
+  {const redo = $derived(replacing)}
   <Confirm
     title="Replace your changes?"
     text="The world’s file has been edited since it was drafted, and the draft will write it anew. Your text is kept under Earlier versions in the editor."

@@ -34,7 +34,7 @@
 
 <div class="editor-stack" onfocusin={() => (held = shown)}>
   {#each shown as question (question)}
-    {@const label = hasHints ? question : (questions.find(({ value }) => value === question)?.label ?? question)}
+    {const label = $derived(hasHints ? question : (questions.find(({ value }) => value === question)?.label ?? question))}
     <Field pointer={below(pointer, question)} {label} kind="lines" {...hasHints ? {} : { hint: '' }} />
   {/each}
   <div>

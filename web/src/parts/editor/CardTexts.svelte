@@ -30,7 +30,7 @@
   <Field pointer="{at}/persona" label="Description" kind="text" />
   <Field pointer="{at}/greeting" label="Greeting" kind="text" hint="What they say first." />
 {:else if card.value}
-  {@const { description, personality, greeting } = card.value}
+  {const { description, personality, greeting } = $derived(card.value)}
   <div class="editor-row">
     <button type="button" class="button small primary" onclick={() => (isEditing = true)}>Edit the card</button>
     <p class="editor-lead">Their card says who they are.</p>

@@ -66,7 +66,7 @@
   <TextPane bind:this={pane} text={draft.text} label="The file’s text" {marks} ontype={(typed) => draft.type(typed)} />
 {/snippet}
 
-<div class="editor" class:folded={!showsText} data-stage="table">
+<div class={['editor', { folded: !showsText }]} data-stage="table">
   <Head {draft} />
   <div class="tabs">
     <Tabs hasText={narrow.current} panel="editor-panel" />
@@ -74,11 +74,11 @@
   </div>
 
   {#key forms.tab}
-    <div id="editor-panel" class="panel" class:text={forms.tab === 'Text'} role="tabpanel" aria-label={forms.tab} tabindex={draft.isReadable ? undefined : 0}>
+    <div id="editor-panel" class={['panel', { text: forms.tab === 'Text' }]} role="tabpanel" aria-label={forms.tab} tabindex={draft.isReadable ? undefined : 0}>
       {#if forms.tab === 'Text'}
         {@render text()}
       {:else if draft.isReady}
-        {@const Form = FORMS[forms.tab]}
+        {const Form = $derived(FORMS[forms.tab])}
         {#if !draft.isReadable}
           <p class="unreadable">
             The forms can’t be used while the text is not valid TOML.

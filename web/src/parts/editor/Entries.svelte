@@ -74,7 +74,7 @@
       {/if}
       {@render tools?.()}
       {#if all.length >= SEARCHED_FROM || words !== ''}
-        {@const label = `Find among ${plural(all.length, noun)}`}
+        {const label = $derived(`Find among ${plural(all.length, noun)}`)}
         <input type="search" class="field" dir="auto" autocomplete="off" aria-label={label} placeholder={label} bind:value={words} />
       {/if}
     </div>
@@ -83,8 +83,8 @@
   {#if shown.length > 0}
     <ul class="entries">
       {#each shown as { index, words: [given, aside] } (index)}
-        {@const pointer = `${list}/${index}`}
-        {@const title = given || `Unnamed ${noun}`}
+        {const pointer = $derived(`${list}/${index}`)}
+        {const title = $derived(given || `Unnamed ${noun}`)}
         <li>
           <button type="button" class="head" aria-expanded={index === open} onclick={(event) => toggle(index, event.currentTarget)}>
             {@render icon?.(index)}
@@ -109,7 +109,7 @@
 </div>
 
 {#if removing}
-  {@const { pointer, title } = removing}
+  {const { pointer, title } = $derived(removing)}
   <Confirm title="Remove this {noun}?" text="“{title}” is taken out of the text. The world changes when you save." verb="Remove" drop={() => remove(pointer)} onclose={() => (removing = null)} />
 {/if}
 

@@ -38,7 +38,7 @@
     {#if shown === null}
       <input {...control} class="field soft" readonly value="This value can only be changed in the text." />
     {:else if kind === 'number'}
-      {@const { minimum, maximum, isWhole, fallback } = forms.hint(pointer)}
+      {const { minimum, maximum, isWhole, fallback } = $derived(forms.hint(pointer))}
       <input {...control} class="field" type="number" min={minimum} max={maximum} step={isWhole ? 1 : 0.05} placeholder={fallback === undefined ? '' : String(fallback)} value={shown} oninput={type} />
     {:else if kind === 'line' && !shown.includes('\n')}
       <input {...control} class="field" dir="auto" autocomplete="off" aria-required={isRequired} value={shown} oninput={type} />

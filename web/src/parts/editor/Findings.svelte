@@ -25,7 +25,7 @@
   });
 </script>
 
-<section aria-label="Findings" aria-busy={draft.isPending && !draft.checkFailure} class:bad={draft.problems.length > 0 || draft.checkFailure !== null}>
+<section aria-label="Findings" aria-busy={draft.isPending && !draft.checkFailure} class={{ bad: draft.problems.length > 0 || draft.checkFailure !== null }}>
   <div class="head">
     <p class="summary" role="status">{summary}</p>
     {#if draft.solution.length > 0}<button type="button" class="solved" onclick={() => (showsSolution = true)}>The mystery can be solved: see how</button>{/if}
@@ -34,7 +34,7 @@
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <ul class="list" tabindex="0" aria-label="Problems and warnings">
       {#each draft.problems as problem}
-        {@const [message, help] = forms.describe(problem)}
+        {const [message, help] = $derived(forms.describe(problem))}
         <li>
           <button type="button" class="where figure" onclick={() => online(problem)}>Line {problem.line}</button>
           <button type="button" onclick={() => onfield(problem)}>{message} <span class="soft">{help}</span></button>

@@ -48,8 +48,8 @@
 
 <div class="top">
   <div class="titles">
-    <h1 class="two-lines" use:heading>Edit {world.title}</h1>
-    <p class="status" class:unsaved={draft.unsaved} role="status">{status}</p>
+    <h1 class="two-lines" {@attach heading()}>Edit {world.title}</h1>
+    <p class={['status', { unsaved: draft.unsaved }]} role="status">{status}</p>
   </div>
   <button type="button" class="button" disabled={!draft.isReady} onclick={() => (open = 'trial')}><Play size={16} aria-hidden="true" />Try it</button>
   <button type="button" class="button primary" aria-keyshortcuts="Control+S Meta+S" onclick={() => save()}>Save</button>

@@ -156,7 +156,7 @@
     <legend class="label">Start from</legend>
     <div class="starts">
       {#each STARTS as { value, label, about } (value)}
-        <div class="start" class:chosen={start === value}>
+        <div class={['start', { chosen: start === value }]}>
           <label class="editor-switch"><input type="radio" name="start" {value} aria-describedby="about-{value}" bind:group={start} />{label}</label>
           <p class="editor-hint" id="about-{value}">{about}</p>
           {#if start === value && value === 'cards'}
@@ -184,7 +184,7 @@
     </div>
   </fieldset>
 
-  <div class="end" class:sticks={problems.length === 0}>
+  <div class={['end', { sticks: problems.length === 0 }]}>
     {#if failure}
       <div class="editor-failure" role="alert">
         <p>{failure}</p>

@@ -26,7 +26,7 @@
   }
 </script>
 
-<div class="override" class:replaced={isReplaced}>
+<div class={['override', { replaced: isReplaced }]}>
   {#if isReplaced || isWriting}
     <div onfocusin={() => (isWriting = true)}>
       <Field {pointer} label="{label} in this world" kind="text" hint="What you write here replaces the card’s {part} completely. To add something, edit the card instead." />

@@ -9,7 +9,7 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ol tabindex="0" aria-label="Moves">
     {#each moves as move}
-      {@const [made, ...notes] = move.split('\n')}
+      {const [made, ...notes] = $derived(move.split('\n'))}
       <li>{made}{#each notes as note}<p class="soft" dir="auto">{note}</p>{/each}</li>
     {/each}
   </ol>

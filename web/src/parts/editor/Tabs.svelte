@@ -21,7 +21,7 @@
 
 <div role="tablist" aria-label="Parts of the world">
   {#each tabs as tab, index (tab)}
-    {@const isChosen = tab === forms.tab}
+    {const isChosen = $derived(tab === forms.tab)}
     <button type="button" role="tab" bind:this={buttons[index]} aria-selected={isChosen} aria-controls={panel} tabindex={isChosen ? 0 : -1} onclick={() => (forms.tab = tab)} onkeydown={(event) => move(event, index)}>
       {tab}<Count count={forms.draft.problems.filter(({ pointer }) => (sectionOf(pointer) ?? 'Text') === tab).length} />
     </button>

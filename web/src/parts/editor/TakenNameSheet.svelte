@@ -32,9 +32,9 @@
     {/if}
     <div class="editor-row">
       {#if !taken.obstacle}
-        <button type="button" class="button" class:primary={taken.same} onclick={() => onchoose('replace')}>{taken.present ? 'Replace it' : 'Take its place'}</button>
+        <button type="button" class={['button', { primary: taken.same }]} onclick={() => onchoose('replace')}>{taken.present ? 'Replace it' : 'Take its place'}</button>
       {/if}
-      <button type="button" class="button" class:primary={!taken.same} onclick={() => onchoose('beside')}>Add as a new world</button>
+      <button type="button" class={['button', { primary: !taken.same }]} onclick={() => onchoose('beside')}>Add as a new world</button>
     </div>
   </div>
 </Sheet>

@@ -51,9 +51,9 @@
   });
 </script>
 
-<div class="pane" class:compared={!ontype} style:--line-height="{LINE_PX}px" style:--digits={Math.max(3, String(count).length)} bind:clientHeight={height}>
+<div class={['pane', { compared: !ontype }]} style:--line-height="{LINE_PX}px" style:--digits={Math.max(3, String(count).length)} bind:clientHeight={height}>
   <div class="lines" aria-hidden="true" style:top="{(first - 1) * LINE_PX - scrolled}px">
-    {#each inView as line (line)}<div class:marked={marks.has(line)} title={marks.get(line)}><span>{line}</span></div>{/each}
+    {#each inView as line (line)}<div class={{ marked: marks.has(line) }} title={marks.get(line)}><span>{line}</span></div>{/each}
   </div>
   <textarea
     bind:this={area}

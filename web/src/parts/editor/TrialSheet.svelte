@@ -44,7 +44,7 @@
 
     <div role="log" aria-label="Lines" aria-busy={trial.isBusy}>
       {#each trial.lines as { from, text, fallback }}
-        <div class="line" class:own={from === null}>
+        <div class={['line', { own: from === null }]}>
           <p><b class="from">{from ?? 'You'}</b> {#if fallback}<span class="soft">scripted in place of the model</span>{/if}</p>
           <div class="speech"><Words {text} isAnswer={from !== null} /></div>
         </div>

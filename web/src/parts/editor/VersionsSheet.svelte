@@ -32,7 +32,7 @@
     {#if failure}<p class="editor-failure" role="alert">{failure}</p>{/if}
 
     {#if earlier.value}
-      {@const { text } = earlier.value}
+      {const { text } = $derived(earlier.value)}
       <Comparison {text} own={draft.text} label="The earlier text" />
       <div>
         <button type="button" class="button primary" onclick={() => onrestore(text)}>{draft.unsaved ? 'Discard my changes and bring it back' : 'Bring it back'}</button>

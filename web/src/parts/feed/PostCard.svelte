@@ -48,7 +48,7 @@
   }
 </script>
 
-<article class:inner={depth > 0} aria-label="{post.kind === 'repost' ? `${post.author} passes on ${author}` : author}">
+<article class={{ inner: depth > 0 }} aria-label="{post.kind === 'repost' ? `${post.author} passes on ${author}` : author}">
   {#if post.kind === 'repost'}
     <p class="soft passed"><Repeat2 size={16} aria-hidden="true" /><span><a class="from" href={to.feed(world, post.author)}>{post.author}</a> passed this on</span></p>
   {/if}

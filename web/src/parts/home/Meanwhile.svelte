@@ -9,7 +9,7 @@
 </script>
 
 <!-- A stranger has no talk to resume, so don't make them wait for that component to load. -->
-{#if me.account}<div class="meanwhile" class:strip={isStrip}><Later {load} props={{}} as="sheet" /></div>{/if}
+{#if me.account}<div class={['meanwhile', { strip: isStrip }]}><Later {load} props={{}} as="sheet" /></div>{/if}
 
 <style>
   .meanwhile:has(:global(*)) {

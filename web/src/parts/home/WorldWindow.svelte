@@ -45,12 +45,12 @@
     <div class="view">
       <Backdrop {stage} />
       {#each faces as name, place (place)}
-        <span class="seat" class:speaks={line?.who[0] === name}><Face {name} size="var(--face)" /></span>
+        <span class={['seat', { speaks: line?.who[0] === name }]}><Face {name} size="var(--face)" /></span>
       {/each}
     </div>
     <div class="said">
       {#if line}
-        <p class="by"><span class="name">{line.by}</span>{#if mark}<span class="mark" class:now={mark === 'Live'}>{mark}</span>{/if}</p>
+        <p class="by"><span class="name">{line.by}</span>{#if mark}<span class={['mark', { now: mark === 'Live' }]}>{mark}</span>{/if}</p>
         <p class="speech words"><Emphasised text={line.text} /></p>
       {:else}
         <p class="speech words">{quiet || (world.paused ? 'Paused: nobody says a word just now.' : '…')}</p>

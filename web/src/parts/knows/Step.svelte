@@ -24,7 +24,7 @@
     names.length <= NAMES_MAX ? names : [...names.slice(0, NAMES_MAX - 1), plural(names.length - NAMES_MAX + 1, 'other')];
 </script>
 
-<li class="step" class:first={depth === 0} class:below={depth > INDENT_DEPTH_MAX}>
+<li class={['step', { first: depth === 0, below: depth > INDENT_DEPTH_MAX }]}>
   <Face name={isWitnessed ? '!' : line.from} plain={isWitnessed} size="2.25rem" />
   <div class="told">
     <p>
@@ -46,7 +46,7 @@
     {#if newTo.length > 0 && !isWitnessed}<p class="small news">News to <Names names={some(newTo)} /></p>{/if}
   </div>
   {#if branches.length > 0}
-    <ol class="branches" class:flat={depth >= INDENT_DEPTH_MAX} aria-label={isWitnessed ? 'Passed on by its witnesses' : `Passed on from what ${line.from} said`}>
+    <ol class={['branches', { flat: depth >= INDENT_DEPTH_MAX }]} aria-label={isWitnessed ? 'Passed on by its witnesses' : `Passed on from what ${line.from} said`}>
       {#each branches as next (next.line.id)}<Step branch={next} depth={depth + 1} />{/each}
     </ol>
   {/if}

@@ -22,7 +22,7 @@
   <p class="soft small">The earliest first. Choose somebody to see how it reached them.</p>
   <ol class="witnesses">
     {#each witnesses.slice(0, shown) as witness (witness)}
-      {@const [teller] = witness.heardFrom}
+      {const [teller] = $derived(witness.heardFrom)}
       <li>
         <button type="button" aria-pressed={witness === followed} onclick={() => onfollow(witness === followed ? null : witness)}>
           <Face name={witness.name} size="2rem" />

@@ -42,7 +42,7 @@
   {:else}
     <ol class="line" aria-label="The journey, oldest first">
       {#each legs as leg, index (leg.id)}
-        <li class="stop" class:going={leg.state === 'sent'}>
+        <li class={['stop', { going: leg.state === 'sent' }]}>
           <p class="at">
             <span class="place">{leg.from}</span>
             <time class="soft figure" datetime={leg.at} title={fullTime(leg.at)}>{timeOfDay(leg.at)}</time>
@@ -51,7 +51,7 @@
           {#if leg.state === 'sent' && index === legs.length - 1}<p class="soft onway">on the way</p>{/if}
         </li>
         {#if index === legs.length - 1}
-          <li class="stop last" class:going={leg.state === 'sent'}><p class="at"><span class="place">{leg.to}</span></p></li>
+          <li class={['stop last', { going: leg.state === 'sent' }]}><p class="at"><span class="place">{leg.to}</span></p></li>
         {/if}
       {/each}
     </ol>

@@ -60,7 +60,7 @@
       {/snippet}
       {#snippet actions()}
         {#if nobody || world.mayOperate}
-          <button type="button" class="button" class:primary={nobody} onclick={begin}>{nobody ? 'Set out' : 'Start over'}</button>
+          <button type="button" class={['button', { primary: nobody }]} onclick={begin}>{nobody ? 'Set out' : 'Start over'}</button>
         {/if}
         {#if meeting}<JoinIn world={world.name} target={{ world: world.name, place: meeting.slug }} where="at {meeting.place}" look="primary" />{/if}
       {/snippet}

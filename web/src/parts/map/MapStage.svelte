@@ -40,12 +40,12 @@
   const facesMax = $derived(Math.max(2, Math.floor(width / (side + 2)) * (cell.h > 170 ? 2 : 1)));
 </script>
 
-<section class="chart" aria-label="The map" use:sized={(measured) => (size = measured)}>
+<section class="chart" aria-label="The map" {@attach sized((measured) => (size = measured))}>
   {#if geography}
     <Ground {geography} sheet={size} />
     <ul class="places">
       {#each places as place (place.slug)}
-        {@const site = sites.get(place.slug)}
+        {const site = $derived(sites.get(place.slug))}
         {#if site}
           <li style:left="{site.x - width / 2}px" style:top="{site.y - mark * 0.7}px">
             <PlaceMark {world} {place} here={(hasFaces && travels.at.get(place.slug)) || []} {side} {mark} {facesMax} {width} isTold={told === place.slug} />
@@ -54,7 +54,7 @@
       {/each}
     </ul>
     {#each travels.walks as walk (walk.id)}
-      {@const goal = places.find(({ slug }) => slug === walk.to)?.place ?? walk.to}
+      {const goal = $derived(places.find(({ slug }) => slug === walk.to)?.place ?? walk.to)}
       <Walk {walk} {goal} route={routeOf(geography, walk.from, walk.to)} {side} {paceMs} onend={() => travels.ended(walk.id)} />
     {/each}
   {/if}

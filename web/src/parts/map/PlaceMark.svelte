@@ -44,9 +44,9 @@
   }
 </script>
 
-<div class="place" class:down={!place.up} style:--width="{width}px" style:--mark="{mark}px">
+<div class={['place', { down: !place.up }]} style:--width="{width}px" style:--mark="{mark}px">
   <span class="drawing"><Landmark kind={landmarkOf(place.place, place.about)} />{#if isTold}<Speaks />{/if}</span>
-  <h2 class="two-lines" class:told={isTold} title={place.about}>{place.place}</h2>
+  <h2 class={['two-lines', { told: isTold }]} title={place.about}>{place.place}</h2>
   {#if width >= JOINED_FROM_PX && place.up && here.some(({ outside }) => !outside)}
     <JoinIn {world} target={{ world, place: place.slug }} where="at {place.place}" look="tiny" />
   {/if}
@@ -58,7 +58,7 @@
   {#if here.length > 0}
     <ul class="here" aria-label="At {place.place}">
       {#each shown as { name, outside }, index (name)}
-        <li class:outside>
+        <li class={{ outside }}>
           <a tabindex={index === 0 ? 0 : -1} href={casts.page(world, name)} aria-label="{name}, {outside ? 'before' : 'at'} {place.place}" onkeydown={step}>
             <NamedFace {name} {side} note={outside ? 'not let in yet' : undefined} />
           </a>

@@ -20,7 +20,7 @@
     <time class="soft figure" datetime={move.at} title={fullTime(move.at)}>{timeOfDay(move.at)}</time>
   </div>
   {#if move.storyline}
-    {@const { title, part, parts } = move.storyline}
+    {const { title, part, parts } = $derived(move.storyline)}
     <p class="storyline"><b>{title}</b> <span class="soft">· part {part} of {parts}</span></p>
   {/if}
   <p class="speech what">{move.scene}</p>

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { along, type Site } from '../../lib/map/geography';
   import type { Walk } from '../../lib/map/travels.svelte';
   import NamedFace from './NamedFace.svelte';
@@ -28,7 +29,7 @@
   const STEPS_EACH = 10;
 
   /** Animates the element along the road, easing in and out. */
-  function walks(element: HTMLElement): { destroy: () => void } {
+  function walks(element: HTMLElement): () => void {
     const points = route.slice(1).flatMap((goal, leg) => Array.from({ length: STEPS_EACH + 1 }, (_, step) => along(route[leg] ?? goal, goal, step / STEPS_EACH)));
     const far = points.reduce((sum, { x, y }, at) => sum + Math.hypot(x - (points[at - 1]?.x ?? x), y - (points[at - 1]?.y ?? y)), 0);
     const frames = points.map(({ x, y }, step) => {
@@ -42,11 +43,12 @@
       fill: 'both',
     });
     walking.onfinish = onend;
-    return { destroy: () => walking.cancel() };
+    return () => walking.cancel();
   }
 </script>
 
-<div class="party" use:walks class:nowhere={route.length < 2}>
+<!-- A walk that has begun doesn't start again when the map is resized or the pace changes. -->
+<div class={['party', { nowhere: route.length < 2 }]} {@attach (element) => untrack(() => walks(element))}>
   {#each walk.who.slice(0, SHOWN_MAX) as name (name)}
     <span class="walker" role="img" aria-label="{name}, on the way to {goal}"><NamedFace {name} {side} /></span>
   {/each}

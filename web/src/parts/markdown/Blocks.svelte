@@ -16,7 +16,7 @@
 </script>
 
 {#snippet list(items: readonly Item[], path: string)}
-  {@const first = items[0]?.number ?? null}
+  {const first = $derived(items[0]?.number ?? null)}
   <svelte:element this={first === null ? 'ul' : 'ol'} start={first} style:--digits={String(items.at(-1)?.number ?? 0).length}>
     {#each items as item, at}<li dir="auto" value={valueOf(item, first)}>{@render all(item.blocks, `${path}/${at}`)}</li>{/each}
   </svelte:element>
@@ -36,7 +36,7 @@
 -->
 {#snippet all(parts: readonly Block[], parent: string, dir?: 'auto')}
   {#each parts as block, at}
-    {@const path = `${parent}/${at}`}
+    {const path = $derived(`${parent}/${at}`)}
     {at > 0 ? '\n\n' : ''}{#if block.kind === 'paragraph'}
       <p {dir}><Spans spans={block.spans} {tabindex} /></p>
     {:else if block.kind === 'heading'}

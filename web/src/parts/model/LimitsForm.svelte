@@ -81,8 +81,8 @@
   {#if limits}
     <div class="fields">
       {#each FIELDS as { name, setting, label, usual, read } (name)}
-        {@const source = limits.fixed[setting]}
-        {@const isIgnored = name === 'temperature' && ignoresTemperature}
+        {const source = $derived(limits.fixed[setting])}
+        {const isIgnored = $derived(name === 'temperature' && ignoresTemperature)}
         <div>
           <label class="label" for="limit-{name}">{label}</label>
           <input id="limit-{name}" class="field" inputmode={read === wholeNumberOf ? 'numeric' : 'decimal'} autocomplete="off" placeholder={usual} disabled={source !== undefined || !limits.canChange} aria-describedby={source || isIgnored ? `limit-${name}-hint` : undefined} bind:value={texts[name]} />

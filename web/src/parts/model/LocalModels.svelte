@@ -70,7 +70,7 @@
   <h3 id="local-models">{isOwnComputer ? 'On this computer' : 'On the server’s computer'} <span class="soft">Private, but may be slow</span></h3>
   {#if ready.length === 0}
     <ol>
-      <li class:done={isOllamaEmpty}><a href="https://ollama.com/download" target="_blank" rel="noreferrer">Install Ollama</a>, and start it.</li>
+      <li class={{ done: isOllamaEmpty }}><a href="https://ollama.com/download" target="_blank" rel="noreferrer">Install Ollama</a>, and start it.</li>
       <li>Run {@render pull()}</li>
     </ol>
     <div class="entry">
@@ -79,7 +79,7 @@
     </div>
   {/if}
   {#each ready as program (program.address)}
-    {@const title = titleOf(program)}
+    {const title = $derived(titleOf(program))}
     <p role="status">{title} is running.</p>
     <div class="entry">
       <select class="field" aria-label="Models of {title}" bind:value={() => modelOf(program), (model) => (picked[program.address] = model)}>

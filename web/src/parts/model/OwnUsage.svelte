@@ -12,10 +12,10 @@
 {#await reports}
   <p class="soft">Asking …</p>
 {:then [{ items, tokensPerDayMax, costPerDayMax }, { budgets, serverBudget, currency }]}
-  {@const tokens = sum(items.map((item) => item.tokensIn + item.tokensOut))}
-  {@const cost = sum(items.map((item) => item.cost))}
-  {@const countedTokens = tokens - sum(items.map((item) => item.tokensForMemory))}
-  {@const countedCost = cost - sum(items.map((item) => item.costForMemory))}
+  {const tokens = $derived(sum(items.map((item) => item.tokensIn + item.tokensOut)))}
+  {const cost = $derived(sum(items.map((item) => item.cost)))}
+  {const countedTokens = $derived(tokens - sum(items.map((item) => item.tokensForMemory)))}
+  {const countedCost = $derived(cost - sum(items.map((item) => item.costForMemory)))}
   <p>
     Today you have used {plural(tokens, 'token')} in {plural(sum(items.map((item) => item.calls)), 'call')}.
     {#if cost > 0}That cost {money(cost, currency)}.{/if}
@@ -25,7 +25,7 @@
   </p>
   <p class="soft">
     {#each [...budgets, ...(serverBudget ? [{ ...serverBudget, world: '' }] : [])] as budget (budget.world)}
-      {@const title = budget.world === '' ? 'This server' : (worlds.named(budget.world)?.title ?? budget.world)}
+      {const title = $derived(budget.world === '' ? 'This server' : (worlds.named(budget.world)?.title ?? budget.world))}
       {#if budget.calls.left !== null}{`${title} has ${plural(budget.calls.left, 'call')} left for everybody. `}{/if}
       {#if budget.tokens.left !== null}{`${title} has ${plural(budget.tokens.left, 'token')} left for everybody. `}{/if}
     {/each}

@@ -52,7 +52,7 @@
     {/if}
     <ul>
       {#each faults.items as fault (fault.kind)}
-        <li class:on={fault.on}>
+        <li class={{ on: fault.on }}>
           <strong>{fault.kind}</strong>
           <span class="figure">{fault.on ? `on for ${fault.secondsLeft} s` : fault.secondsAhead ? `begins in ${fault.secondsAhead} s` : 'off'}</span>
           <span class="soft about">{fault.about}</span>

@@ -76,9 +76,9 @@
             <tr>
               <th scope="row"><button type="button" class="name" title="Its last five minutes" onclick={() => (opened = inbox.name)}>{inbox.name}</button></th>
               <td>{inbox.character ?? inbox.world}</td>
-              <td class="num" class:deep={inbox.ready > 0}>{count(inbox.ready)}</td>
+              <td class={['num', { deep: inbox.ready > 0 }]}>{count(inbox.ready)}</td>
               <td class="num">{count(inbox.unacked)}</td>
-              <td class="num" class:none={inbox.consumers === 0}>{inbox.consumers}</td>
+              <td class={['num', { none: inbox.consumers === 0 }]}>{inbox.consumers}</td>
               <td class="spark"><Spark values={(history.get(inbox.name) ?? STILL).depth} label="Depth of {inbox.name}, now {inbox.ready}" /></td>
               <td class="num">{perSecond(inbox.publishedPerSecond)}</td>
               <td class="num">{perSecond(inbox.deliveredPerSecond)}</td>
@@ -96,7 +96,7 @@
 </section>
 
 {#if inbox}
-  {@const course = history.get(inbox.name) ?? STILL}
+  {const course = $derived(history.get(inbox.name) ?? STILL)}
   {#await import('./InboxSheet.svelte') then { default: InboxSheet }}
     <InboxSheet {inbox} {course} onclose={() => (opened = null)} />
   {/await}

@@ -51,7 +51,7 @@
         </thead>
         <tbody>
           {#each list as role (role.id)}
-            {@const whom = names(role.names.length > 0 ? role.names : role.worlds, 4)}
+            {const whom = $derived(names(role.names.length > 0 ? role.names : role.worlds, 4))}
             <tr>
               <th scope="row" class="role">{role.role}</th>
               <td>{whom}</td>
@@ -63,7 +63,7 @@
                 {#if role.supervised && role.role === 'gateway'}
                   <span class="soft">serves this page</span>
                 {:else if role.supervised && role.host}
-                  {@const action = role.wanted === 'stopped' ? 'start' : 'stop'}
+                  {const action = $derived(role.wanted === 'stopped' ? 'start' : 'stop')}
                   <button type="button" class="button small" disabled={busy === role.id} onclick={() => set(role.id, action)} aria-label="{action} {role.role} {whom}">
                     {action === 'stop' ? 'Stop' : 'Start'}
                   </button>

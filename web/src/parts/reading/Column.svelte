@@ -77,7 +77,7 @@
       {#if !world.model && world.takesModel}<ConnectButton inline />{/if}
     </div>
     {@render head?.()}
-    <button type="button" class="skip" class:idle={reader.waiting < 2} onclick={() => { reader.catchUp(); follow(); }}>Skip ahead</button>
+    <button type="button" class={['skip', { idle: reader.waiting < 2 }]} onclick={() => { reader.catchUp(); follow(); }}>Skip ahead</button>
   </div>
   {#if world.mayOperate && world.ownLife?.canSwitch}
     <div class="own-life"><Later load={ownLifeSwitch} props={{ world: world.name, life: world.ownLife, label: 'Use the model between characters' }} as="sheet" /></div>
@@ -88,11 +88,11 @@
     {@render actions()}
     <PauseButton {world} bind:isHeld onfailure={(text) => (failure = text)} />
   </div>
-  <div class="body" use:sized={toEnd}>
+  <div class="body" {@attach sized(toEnd)}>
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="scroll" bind:this={list} onscroll={scrolled} role="log" aria-live="off" aria-label="Transcript" tabindex="0">
-      <div use:sized={toEnd}>
+      <div {@attach sized(toEnd)}>
         {#if reader.passages.length > 1}<p class="soft note">All that was said before is in <a href={to.past(world.name)}>Past</a>.</p>{/if}
         {#each reader.passages as one (one.key)}{@render passage(one)}{/each}
         {#if world.paused}

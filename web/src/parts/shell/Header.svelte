@@ -46,7 +46,7 @@
   <p class="wordmark">Parlor</p>
   <nav aria-label="Pages">
     {#each menu as entry (entry)}
-      {@const { name, path, Icon } = ENTRIES[entry]}
+      {const { name, path, Icon } = $derived(ENTRIES[entry])}
       <a href={path} aria-current={here === entry ? 'page' : undefined}>
         <Icon size={18} strokeWidth={1.75} aria-hidden="true" />
         <span>{name}</span>

@@ -66,7 +66,7 @@
 
 <section class="street" aria-label="The street">
   <a class="census" href={to.people(world.name)}>{street ? `${plural(cast.length, 'resident')}; a window is lit while they talk` : 'Who lives here'}</a>
-  <div class="houses" use:sized={(measured) => (size = measured)} style:--side="{street?.side ?? 0}px">
+  <div class="houses" {@attach sized((measured) => (size = measured))} style:--side="{street?.side ?? 0}px">
     {#if street}
       <svg aria-hidden="true">
         {#each street.houses as { x, y, w, h, roof }, at (at)}
@@ -78,9 +78,9 @@
       </svg>
       <ul class="residents">
         {#each hasFaces ? [...places.keys()] : read as name (name)}
-          {@const at = places.get(name)}
+          {const at = $derived(places.get(name))}
           {#if at}
-            <li class:read={read.includes(name)} class:close={!hasFaces} style:transform="translate({at.x}px, {at.y}px)">
+            <li class={{ read: read.includes(name), close: !hasFaces }} style:transform="translate({at.x}px, {at.y}px)">
               <!-- Keyboard users can reach these characters in the column and under Cast. -->
               <a class="person" tabindex="-1" href={casts.page(world.name, name)} title={name} aria-label={name}>
                 <Face {name} size={hasFaces ? 'calc(var(--side) * 0.86)' : '2.25rem'} />

@@ -31,7 +31,7 @@
   const Sign = $derived(signs[word]);
 </script>
 
-<a class="person" class:speaks class:away {href} title={name} aria-label="{name}, mood {word}{speaks ? ', speaks' : ''}{away ? ', away' : ''}">
+<a class={['person', { speaks, away }]} {href} title={name} aria-label="{name}, mood {word}{speaks ? ', speaks' : ''}{away ? ', away' : ''}">
   <span class="portrait">
     <Face {name} size="calc(var(--r) * 2)" />
     {#if Sign && radius >= MOODY_FROM}

@@ -142,9 +142,9 @@
     tell({ what: 'colours', colours });
   }
 
-  const face = (element: HTMLElement, name: string) => {
+  const face = (name: string) => (element: HTMLElement) => {
     faces.set(name, element);
-    return { destroy: () => faces.delete(name) };
+    return () => faces.delete(name);
   };
   // This must run before anything sends orders to the studio.
   $effect(() => {
@@ -200,7 +200,7 @@
   });
 </script>
 
-<section class="stage" bind:this={stage} use:sized={(measured) => (size = measured)} aria-label="The cast around the table" style:--r="{radius}px">
+<section class="stage" bind:this={stage} {@attach sized((measured) => (size = measured))} aria-label="The cast around the table" style:--r="{radius}px">
   <Table {table} {radius} {cups} />
   <canvas bind:this={below} class="threads" aria-hidden="true"></canvas>
   <canvas bind:this={above} class="notes" aria-hidden="true"></canvas>
@@ -209,14 +209,14 @@
     {#if world.paused}
       <p class="state">Paused</p>
     {:else if read && !isCrowd}
-      <p class="who" class:whisper={read.kind === 'side'}>{names(read.participants)}</p>
+      <p class={['who', { whisper: read.kind === 'side' }]}>{names(read.participants)}</p>
       <p class="speech what">{read.kind === 'side' ? 'behind somebody’s back' : (read.topic ?? '')}</p>
     {/if}
   </div>
 
-  <ul class="cast" class:few={!isCrowd}>
+  <ul class={['cast', { few: !isCrowd }]}>
     {#each seated as name (name)}
-      <li use:face={name} class="seat">
+      <li {@attach face(name)} class="seat">
         <Person
           {name}
           {radius}

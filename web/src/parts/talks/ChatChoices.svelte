@@ -63,7 +63,7 @@
 </section>
 
 {#if isConfirmingDelete && talk.session !== null}
-  {@const { session } = talk}
+  {const session = $derived(talk.session)}
   <Confirm title="Delete the talk with {name}?" text="Everything said in it is deleted permanently. Branches keep their copies." drop={() => drop(session)} onclose={() => (isConfirmingDelete = false)} />
 {/if}
 

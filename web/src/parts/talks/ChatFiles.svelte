@@ -77,7 +77,7 @@
       <p>Importing …</p>
     {:else if imported}
       {#if imported.session}
-        {@const { id, character_id, lines } = imported.session}
+        {const { id, character_id, lines } = $derived(imported.session)}
         <p>Imported {plural(lines, 'line')}. <a href={to.chatWith(character_id, id)}>Open the imported talk</a></p>
       {:else if imported.room}
         <p>Imported the group as a table. <a href={to.room(imported.room.id)}>Open the imported talk</a></p>

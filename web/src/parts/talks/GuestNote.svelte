@@ -26,9 +26,9 @@
   });
 </script>
 
-<div class="guest" class:spent={left === 0} hidden={isUnlimited && !isAsked}>
+<div class={['guest', { spent: left === 0 }]} hidden={isUnlimited && !isAsked}>
   <p role="status">{standing}</p>
-  <button type="button" class="button small" class:primary={!isUnlimited && left <= FEW} onclick={onkeep}>Keep this talk</button>
+  <button type="button" class={['button small', { primary: !isUnlimited && left <= FEW }]} onclick={onkeep}>Keep this talk</button>
 </div>
 
 <style>

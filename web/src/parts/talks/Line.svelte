@@ -35,10 +35,10 @@
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<li {id} class="line {stage} {by}" class:whisper={isWhisper} class:withheld class:marked={isMarked} tabindex={isMarked || withheld ? -1 : undefined} aria-hidden={stage === 'typing' ? true : undefined}>
+<li {id} class={[`line ${stage} ${by}`, { whisper: isWhisper, withheld, marked: isMarked }]} tabindex={isMarked || withheld ? -1 : undefined} aria-hidden={stage === 'typing' ? true : undefined}>
   {#if by !== 'own'}{@render face?.()}{/if}
   <div class="body">
-    <p class="by" class:hidden-text={by === 'own' && !isMixed && formerName === null}>
+    <p class={['by', { 'hidden-text': by === 'own' && !isMixed && formerName === null }]}>
       <span class="from">{by === 'own' ? 'You' : name}</span>
       {#if formerName !== null}<span class="soft">as <span class="name">{formerName}</span></span>{/if}
       {#if by === 'ai' && isMixed}<AiMark />{/if}
@@ -53,7 +53,7 @@
     {:else if stage === 'typing' && sourceOf(piecesOf(text, true)) === ''}
       <TypingDots />
     {:else}
-      <div class="words" class:speech={by === 'ai'} dir="auto" aria-busy={isGrowing}><Words {text} isAnswer={by === 'ai'} {isGrowing} /></div>
+      <div class={['words', { speech: by === 'ai' }]} dir="auto" aria-busy={isGrowing}><Words {text} isAnswer={by === 'ai'} {isGrowing} /></div>
     {/if}
     {@render withheld?.()}
     {#if children}<div class="under soft">{@render children()}</div>{/if}

@@ -18,7 +18,7 @@
   Uses aria-disabled, because a disabled button would lose the focus while the answer is written.
 -->
 <button type="button" title={isPlain ? label : undefined} aria-disabled={isOff} aria-expanded={isExpanded} onclick={({ currentTarget }) => isOff || onclick(currentTarget)}>
-  <Icon size={15} aria-hidden="true" /><span class:hidden-text={isPlain}>{label}</span>
+  <Icon size={15} aria-hidden="true" /><span class={{ 'hidden-text': isPlain }}>{label}</span>
 </button>
 
 <style>

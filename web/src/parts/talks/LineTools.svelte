@@ -54,7 +54,7 @@
   }
 </script>
 
-<div class="tools" class:open={isOpen} role="group" aria-label="Actions for this line">
+<div class={['tools', { open: isOpen }]} role="group" aria-label="Actions for this line">
   {#if line.versions && may('choose')}<Versions of="answer" {...line.versions} {isHeld} onchoose={choose} />{/if}
   {#if may('regenerate')}
     <LineTool Icon={RefreshCw} label="Another answer" onclick={send('regenerate')} isOff={isHeld} />

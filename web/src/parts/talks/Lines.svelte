@@ -118,11 +118,11 @@
 {/snippet}
 
 {#snippet said(line: TalkLine)}
-  {@const { seating } = line}
-  {@const name = seating?.from ?? company.name}
-  {@const anew = talk.rewriting?.line === line.id ? talk.rewriting.text : null}
-  {@const audience = seating && table && audienceInShort(seating, table.members)}
-  {@const isLastAnswer = line.id === last?.id && line.role === 'ai' && !isOverheard}
+  {const { seating } = $derived(line)}
+  {const name = $derived(seating?.from ?? company.name)}
+  {const anew = $derived(talk.rewriting?.line === line.id ? talk.rewriting.text : null)}
+  {const audience = $derived(seating && table && audienceInShort(seating, table.members))}
+  {const isLastAnswer = $derived(line.id === last?.id && line.role === 'ai' && !isOverheard)}
   {#snippet editor()}<LineEditor of={line.id} original={line.text} warning={editWarning} onsave={(text) => talk.edit(line, text, keepsBranches)} onclose={() => closeEditor(line)} />{/snippet}
   {#snippet withheld()}{@render markOf(line)}{/snippet}
   <Line
@@ -178,8 +178,8 @@
     {/snippet}
     {#snippet typing()}
       {#if talk.typing}
-        {@const { seat, text } = talk.typing}
-        {@const name = table?.memberAt(seat)?.name ?? company.name}
+        {const { seat, text } = $derived(talk.typing)}
+        {const name = $derived(table?.memberAt(seat)?.name ?? company.name)}
         <Line by="ai" {name} {isMixed} {text} stage="typing" isGrowing>
           {#snippet face()}{@render faceOf(seat, name, 'ai')}{/snippet}
         </Line>
@@ -192,7 +192,7 @@
       {#if company.world?.paused}
         <li class="trouble calm"><PausedNote world={company.world} /></li>
       {:else if trouble}
-        <li class="trouble" class:calm={trouble.state === 'slow' || trouble.state === 'cut_off'}>
+        <li class={['trouble', { calm: trouble.state === 'slow' || trouble.state === 'cut_off' }]}>
           <p role="status">{isUnattended(talk, company) ? UNATTENDED : trouble.words}</p>
           {#if last && !talk.isBusy && talk.allows(remedy, last)}
             <button type="button" class="button small" onclick={() => talk.command({ type: remedy, line: last.id })}>{remedy === 'continue' ? 'Continue' : 'Try again'}</button>
@@ -207,7 +207,7 @@
 </div>
 
 {#if wanted?.what === 'delete'}
-  {@const { id } = wanted.line}
+  {const { id } = $derived(wanted.line)}
   <Confirm
     title="Delete this line?"
     text={keepsBranches ? DELETED_HERE : DELETED_EVERYWHERE}

@@ -18,7 +18,7 @@
   }
 </script>
 
-<div class="pinned" class:shown={help !== null} aria-live="polite">
+<div class={['pinned', { shown: help !== null }]} aria-live="polite">
   {#if help}
     <aside aria-label="Where to get help now">
       <button type="button" class={isFolded ? 'bar' : 'icon-button fold'} aria-expanded={!isFolded} title={isFolded ? undefined : 'Fold the numbers away'} onclick={toggle}>

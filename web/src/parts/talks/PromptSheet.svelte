@@ -37,7 +37,7 @@
   {#if prompt.failure}
     <p role="alert">{prompt.failure}</p>
   {:else if prompt.value}
-    {@const { explanation, tokens, tokens_max, parts } = prompt.value}
+    {const { explanation, tokens, tokens_max, parts } = $derived(prompt.value)}
     <p>{explanation}</p>
     {#if tokens !== null && tokens_max !== null}
       <p class="size">It has about {count(tokens)} tokens, and room for {count(tokens_max)}. That includes a few tokens between the parts and turns.</p>

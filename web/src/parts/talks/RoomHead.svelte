@@ -35,7 +35,7 @@
     <TalkFace of={company.faces} size="2.75rem" />
   </svelte:element>
   <div class="titles">
-    <h1 id="talk-title" use:heading title={company.title}><bdi>{company.title}</bdi></h1>
+    <h1 id="talk-title" {@attach heading()} title={company.title}><bdi>{company.title}</bdi></h1>
     <div class="below">
       {#if isStory(talk, company)}<span class="story" title="What happens in this talk is fiction">Story</span>{/if}
       <p class="soft state {talk.state}" role="status">{standing(talk, company)}</p>

@@ -25,8 +25,8 @@
 
 <div role="group" aria-labelledby="story-choice">
   <p id="story-choice">Is this a new story, or does it go on?</p>
-  <button type="button" class="button small" class:primary={isApart === true} aria-pressed={isApart === true} onclick={() => choose(true)}>A new story</button>
-  <button type="button" class="button small" class:primary={isApart === false} aria-pressed={isApart === false} onclick={() => choose(false)}>It goes on</button>
+  <button type="button" class={['button small', { primary: isApart === true }]} aria-pressed={isApart === true} onclick={() => choose(true)}>A new story</button>
+  <button type="button" class={['button small', { primary: isApart === false }]} aria-pressed={isApart === false} onclick={() => choose(false)}>It goes on</button>
   <p class="soft">{isApart ? `${name} knows nothing of your other talks here, and won’t bring this one up in them.` : `${name} remembers your earlier talks.`} Your answer holds for later talks too.</p>
 </div>
 

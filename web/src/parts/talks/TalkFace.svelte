@@ -11,10 +11,10 @@
 </script>
 
 {#if 'thumbnail' in of}
-  {@const { name, thumbnail } = of}
+  {const { name, thumbnail } = $derived(of)}
   <Face {name} {size} picture={() => thumbnail} />
 {:else}
-  {@const shown = of.others.slice(0, FACES_MAX)}
+  {const shown = $derived(of.others.slice(0, FACES_MAX))}
   <span class="faces" style:--side={size}>
     {#each shown as who (who.seat)}<span class="one"><MemberFace world={of.world} {who} size={shown.length > 1 ? `calc(${size} * ${shown.length > 2 ? 0.56 : 0.66})` : size} /></span>{/each}
   </span>

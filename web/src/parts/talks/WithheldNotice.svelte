@@ -9,7 +9,7 @@
 
 <div class="place" aria-live="polite">
   {#if lines[0]}
-    {@const { id } = lines[0]}
+    {const { id } = $derived(lines[0])}
     <div class="withheld-notice">
       <p>Characters no longer see {plural(lines.length, 'answer')} elsewhere in this talk.</p>
       <button type="button" class="button small" onclick={() => onshow(id)}>{lines.length === 1 ? 'Show it' : 'Show next'}</button>

@@ -46,8 +46,8 @@
       <p class="soft small">{lead}</p>
       <ul class="list">
         {#each introduced as character (character.slug)}
-          {@const { slug, name, catchphrases } = character}
-          <li class:speaks={name === speaker} onpointerenter={() => (pointed = name)} onpointerleave={() => (pointed = null)}>
+          {const { slug, name, catchphrases } = $derived(character)}
+          <li class={{ speaks: name === speaker }} onpointerenter={() => (pointed = name)} onpointerleave={() => (pointed = null)}>
             <Face {name} size="2.5rem" />
             <h3><a href={to.character(world.name, slug)}>{name}</a></h3>
             <TalkButton {world} {slug} {name} />

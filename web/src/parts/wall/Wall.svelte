@@ -32,12 +32,12 @@
 </script>
 
 <section class="wall" aria-label="Portraits">
-  <div class="room" use:sized={(measured) => (size = measured)}>
+  <div class="room" {@attach sized((measured) => (size = measured))}>
     <ul class="cast" style:--width="{Math.floor(width)}px" style:--columns={columns}>
       {#each shown as { slug, name } (slug)}
         <li>
           <a class="person" href={to.character(world, slug)}>
-            <span class="frame" class:speaks={name === speaker}>
+            <span class={['frame', { speaks: name === speaker }]}>
               <Face {name} size="calc(var(--width) * 0.62)" />
               {#if name === speaker}<Speaks />{/if}
             </span>

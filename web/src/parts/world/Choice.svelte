@@ -34,7 +34,7 @@
       <span>Anybody</span>
     </label>
     {#each shown as character (character.slug)}
-      <label class:not={character.slug === not}>
+      <label class={{ not: character.slug === not }}>
         <input type="radio" {name} value={character.slug} disabled={character.slug === not} bind:group={chosen} />
         <Face name={character.name} size="3rem" />
         <span class="who">{character.name}</span>

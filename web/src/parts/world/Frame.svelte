@@ -31,12 +31,12 @@
   The frame for every page of a world. On the Now tab the world's name is the heading; other pages
   have their own.
 -->
-<div class="frame" class:fills={tab === 'Now'} data-stage={stageOf(world)}>
+<div class={['frame', { fills: tab === 'Now' }]} data-stage={stageOf(world)}>
   <div>{@render strip?.()}</div>
   <div class="head">
     <div class="titles">
       {#if tab === 'Now'}
-        <h1 class="title two-lines" use:heading={world.name}>{world.title}</h1>
+        <h1 class="title two-lines" {@attach heading(world.name)}>{world.title}</h1>
       {:else}
         <p class="title two-lines">{world.title}</p>
       {/if}

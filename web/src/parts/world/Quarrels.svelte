@@ -46,10 +46,10 @@
 {#if shown.length > 0}
   <ul class="quarrels" aria-label="Quarrels">
     {#each shown.slice(0, NOTES_MAX) as quarrel, at (partiesOf(quarrel).join('\n'))}
-      {@const Sign = quarrel.apology ? HeartHandshake : CloudLightning}
-      {@const cause = quarrel.apology ?? quarrel.insults[0]}
+      {const Sign = $derived(quarrel.apology ? HeartHandshake : CloudLightning)}
+      {const cause = $derived(quarrel.apology ?? quarrel.insults[0])}
       <li>
-        <button type="button" class:over={quarrel.apology !== null} onclick={() => (isOpen = true)}>
+        <button type="button" class={{ over: quarrel.apology !== null }} onclick={() => (isOpen = true)}>
           <span class="sign"><Sign size={16} aria-hidden="true" /></span>
           <span class="headline">{headline(quarrel)}</span>
           {#if at === 0}<span class="count">{lasting > 0 ? plural(lasting, 'quarrel') : 'Made up'}</span>{/if}

@@ -14,7 +14,7 @@
 
 <div class="head">
   <div>
-    <h1 use:heading={section}>{section}</h1>
+    <h1 {@attach heading(section)}>{section}</h1>
     <p class="soft">{about}</p>
   </div>
   {#if sections.length > 1}

@@ -25,7 +25,7 @@
 
 <ul class="rows">
   {#each branches as { conversation, depth } (conversation.id)}
-    {@const who = names(conversation.participants)}
+    {const who = $derived(names(conversation.participants))}
     <li style:--depth={Math.min(depth, 2)}>
       <button type="button" class="listen" onclick={() => { void live.listenTo(conversation.id); onchosen(); }}>
         <Ear size={16} strokeWidth={1.75} aria-hidden="true" />

@@ -44,7 +44,7 @@
       <g class="cup"><path d="M78 44h20v6c0 9-20 9-20 0Z" /><path class="handle" d="M98 46c7-2 7 6 0 6" /><ellipse cx="88" cy="58" rx="14" ry="3" /><path class="steam" d="M84 38c-4-5 4-7 0-13M92 38c-4-5 4-7 0-13" /></g>
       <g class="cup"><path d="M124 48h20v6c0 9-20 9-20 0Z" /><path class="handle" d="M124 50c-7-2-7 6 0 6" /><ellipse cx="134" cy="62" rx="14" ry="3" /><path class="steam" d="M130 42c-4-5 4-7 0-13M138 42c-4-5 4-7 0-13" /></g>
     </svg>{/if}
-    <h1 use:heading>{title}</h1>
+    <h1 {@attach heading()}>{title}</h1>
     <p class="speech lead">{lead}</p>
     <p class="soft">{note}</p>
     {#if asGuest}

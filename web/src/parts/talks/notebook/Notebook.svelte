@@ -81,7 +81,7 @@
   {#if memory.value?.lasting === false}
     <p class="soft">Nothing beyond one talk: this world keeps no memory of people.</p>
   {:else if memory.value}
-    {@const summary = memory.value.text}
+    {const summary = $derived(memory.value.text)}
     <form onsubmit={add}>
       <input class="field" aria-label="Something to remember" placeholder="Something to remember" dir="auto" required autocomplete="off" bind:value={added} />
       <button type="submit" class="button">Add</button>
@@ -102,7 +102,7 @@
     {:else if entries}
       <ul aria-labelledby="memory-title">
         {#each entries.slice(0, shownMax) as entry (entry.id)}
-          <li class="entry" class:pinned={entry.pinned} id="entry-{entry.id}">
+          <li class={['entry', { pinned: entry.pinned }]} id="entry-{entry.id}">
             {#if corrected === entry.id}
               <Correction text={entry.text} save={(text) => change(notebook.change(entry, { text }), 'Corrected.')} onclose={closeCorrection} />
             {:else}
@@ -137,7 +137,7 @@
     onclose={() => (toForget = null)}
   />
 {:else if toForget}
-  {@const entry = toForget}
+  {const entry = $derived(toForget)}
   <Confirm
     title="Should {name} forget this?"
     text={entry.talk_id === null ? 'It is deleted from their memory.' : 'The line and the answers to it are no longer recalled. They stay in their talk until you delete them there.'}

@@ -36,15 +36,15 @@
 
 <ul class="seats" aria-label={label}>
   {#each members as member (member.seat)}
-    {@const { seat, name, role, present } = member}
-    {@const verb = present ? 'Send out of earshot' : 'Call back'}
-    <li class:away={!present}>
+    {const { seat, name, role, present } = $derived(member)}
+    {const verb = $derived(present ? 'Send out of earshot' : 'Call back')}
+    <li class={{ away: !present }}>
       <MemberFace world={talk.room?.world ?? ''} who={member} size="2rem" />
       <p class="text">
         <span class="name">{name}</span>
         {#if role === 'ai'}<AiMark />{:else if member === talk.you}<span class="soft">(you)</span>{/if}
         {#if role === 'ai'}
-          <button type="button" class="move" aria-label="{verb}: {name}" disabled={talk.state !== 'live'} use:keepFocus={seat} onclick={() => move(member)}>{verb}</button>
+          <button type="button" class="move" aria-label="{verb}: {name}" disabled={talk.state !== 'live'} {@attach (button) => keepFocus(button, seat)} onclick={() => move(member)}>{verb}</button>
         {/if}
       </p>
       {#if role === 'ai'}

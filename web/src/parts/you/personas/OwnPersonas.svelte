@@ -31,12 +31,12 @@
 <button type="button" class="button" onclick={() => (opened = { what: 'write' })}><Plus size={18} aria-hidden="true" /> Make a persona</button>
 
 {#if opened?.what === 'write'}
-  {@const { persona } = opened}
+  {const { persona } = $derived(opened)}
   <Sheet title={persona ? `Change ${persona.name}` : 'Make a persona'} about={persona ? 'A change applies to every talk that has this persona. If you remove words from the description, characters no longer see the answers that repeated them.' : 'You can then choose it in any talk.'} {onclose}>
     <PersonaForm {persona} onsaved={onclose} />
   </Sheet>
 {:else if opened?.what === 'delete'}
-  {@const { id, name } = opened.persona}
+  {const { id, name } = $derived(opened.persona)}
   <Confirm title="Delete {name}?" text="In the talks that have this persona, you are yourself again. What was said there stays on the page, but characters no longer see the answers that repeated words of its description. You can restore each of those in its talk." drop={() => personas().delete(id)} {onclose} />
 {/if}
 

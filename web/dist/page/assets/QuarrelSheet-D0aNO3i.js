@@ -1,1 +1,0 @@
-import"./index-BMMXwcWX.js";import{t as e}from"./Sheet-BHlDB3y.js";import{t}from"./QuarrelList-CqjJK8d.js";function n(n,r){e(n,{title:`Who is cross with whom`,about:`Whoever is wronged stays cross until there is an apology.`,get onclose(){return r.onclose},children:(e,n)=>{t(e,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};

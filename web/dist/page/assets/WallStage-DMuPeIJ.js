@@ -1,1 +1,0 @@
-import{Pn as e,cr as t,sr as n,tr as r}from"./index-BMMXwcWX.js";import{t as i}from"./Wall-BVqrslR.js";function a(a,o){t(o,!0);{let t=r(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return e(t)}})}n()}export{a as default};

@@ -1,1 +1,0 @@
-import{Ht as e,Vt as t,ut as n}from"./index-BMMXwcWX.js";var r=new Set([`$$slots`,`$$events`,`$$legacy`]);function i(i,a){let o=t(a,r),s={name:`chevron-down`,size:24,node:[[`path`,{d:`m6 9 6 6 6-6`}]]};n(i,e(()=>o,{get icon(){return s}}))}export{i as t};

@@ -1,1 +1,0 @@
-import{Ht as e,Vt as t,ut as n}from"./index-BMMXwcWX.js";var r=new Set([`$$slots`,`$$events`,`$$legacy`]);function i(i,a){let o=t(a,r),s={name:`cloud-lightning`,size:24,node:[[`path`,{d:`M6 16.326A7 7 0 1 1 15.71 8h1.79a4.5 4.5 0 0 1 .5 8.973`}],[`path`,{d:`m13 12-3 5h4l-3 5`}]]};n(i,e(()=>o,{get icon(){return s}}))}export{i as t};
