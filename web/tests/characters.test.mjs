@@ -4,7 +4,7 @@ import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, box, goTo, lines, newcomer, openSeats, press, say, STRANGER } from './guest.mjs';
+import { answered, box, goTo, inTalk, lines, newcomer, openSeats, press, say, STRANGER } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 let server;
@@ -86,13 +86,13 @@ test('changes from two tabs are combined, and the previous version comes back', 
   assert.deepEqual(await faultsOf(page, 'characters-conflict'), []);
   await press(page, 'Keep mine');
   await finish(page, 'Save');
-  await page.getByText('Buckle up.').waitFor();
+  await inTalk(page, 'Buckle up.').waitFor();
 
   await press(page, 'Edit the card of Amy (2)');
   assert.equal(await description(page).inputValue(), 'A retired pilot.');
   await page.getByText('Earlier versions').click();
   await finish(page, 'Bring back this version');
-  await page.getByText('Go away.').waitFor();
+  await inTalk(page, 'Go away.').waitFor();
 });
 
 test('a large photo is scaled down, and no pasted text is cut', async (t) => {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, box, cardOf, fromMenu, goTo, lengthen, lines, newcomer, PASSWORD, press, say, signIn, signUp, sitDown, STRANGER, UNHURRIED, WITH_LIST, yourTalks } from './guest.mjs';
+import { answered, box, cardOf, fromMenu, goTo, inTalk, lengthen, lines, newcomer, PASSWORD, press, say, signIn, signUp, sitDown, STRANGER, UNHURRIED, WITH_LIST, yourTalks } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until, visit } from './support.mjs';
 
 let server;
@@ -309,7 +309,7 @@ test('somebody makes a character from a card, talks with them, changes and delet
   await sheet.getByRole('button', { name: 'Create character' }).click();
   await sheet.waitFor({ state: 'detached' });
   await sitDown(page, name);
-  await page.getByText('Yours is the green one.').waitFor();
+  await inTalk(page, 'Yours is the green one.').waitFor();
   const painted = cardOf(page, name).locator('img');
   // The cast knows of it within a second or two.
   await until('the picture of the card', async () => {
@@ -334,9 +334,9 @@ test('somebody makes a character from a card, talks with them, changes and delet
   await sheet.waitFor({ state: 'detached' });
   await page.getByRole('link', { name, exact: true }).click();
   // The talk that was begun before the change keeps its greeting, and a new one has the new greeting.
-  await page.getByText('Yours is the green one.').waitFor();
+  await inTalk(page, 'Yours is the green one.').waitFor();
   await page.goto(page.url().replace(/\/[0-9a-f-]{36}$/, ''));
-  await page.getByText('Mine is the blue one.').waitFor();
+  await inTalk(page, 'Mine is the blue one.').waitFor();
   await goTo(page, 'Characters');
   await press(page, `Edit ${name}`);
   await press(page, 'Delete this character');
@@ -375,7 +375,7 @@ test('whoever has the address of an unlisted character meets them, and finds not
   const friend = await member();
   await friend.goto(own);
   await friend.getByRole('button', { name: `Sit down with ${name}` }).click();
-  await friend.getByText(`Mind the bees, ${friend.called}.`).waitFor();
+  await inTalk(friend, `Mind the bees, ${friend.called}.`).waitFor();
   await friend.getByRole('heading', { level: 1, name }).waitFor();
   await friend.keyboard.type('Good day.\n');
   await friend.waitForURL(/\/chat\/[0-9a-f-]{36}\/[0-9a-f-]{36}$/);

@@ -1,5 +1,5 @@
 // Somebody who comes to talk, as the browser tests drive them.
-import { until, visit } from './support.mjs';
+import { SOON_MS, until, visit } from './support.mjs';
 
 export const PASSWORD = 'two wet umbrellas';
 /** Options for a page that comes through a proxy. On the server's own machine, a guest has no limit. */
@@ -38,6 +38,8 @@ export async function setTable(page, ...names) {
 }
 
 export const yourTalks = (page) => page.getByRole('complementary', { name: 'Your talks' });
+/** Finds words in the lines of the open talk. The list of talks may show them too, as its latest line. */
+export const inTalk = (page, words) => page.locator('li.line').getByText(words);
 export const box = (page) => page.locator('#words');
 
 /** Fills in the form of a new account, and sends it. */
@@ -102,19 +104,23 @@ export const UNHURRIED = { PARLOR_LIMITS__LINES_PER_MINUTE: '1000000' };
 /** Says `Line 1.` and so on in the talk for two that the page shows, each once the one before is answered. */
 export const lengthen = (page, count) =>
   page.evaluate(
-    (last) =>
+    ([last, patienceMs]) =>
       new Promise((done, fail) => {
         const [, , character, session] = location.pathname.split('/');
         const socket = new WebSocket(`ws://${location.host}/ws/${character}?session=${session}`);
         let said = 0;
+        let timer;
+        socket.onclose = ({ code }) => fail(new Error(`the connection was closed with ${code} after ${said} lines`));
         socket.onmessage = ({ data }) => {
           const { type, message } = JSON.parse(data);
           if (type === 'error') fail(new Error(message));
           if (type !== 'connection' && type !== 'ai_response') return;
           said += 1;
+          clearTimeout(timer);
+          timer = setTimeout(() => fail(new Error(`line ${said} got no answer`)), patienceMs);
           if (said <= last) socket.send(JSON.stringify({ content: `Line ${said}.` }));
           else done(socket.close());
         };
       }),
-    count,
+    [count, SOON_MS],
   );

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
-import { answered, doWithLast, goTo, lines, newcomer, press, say, sitDown, WITH_LIST, yourTalks } from './guest.mjs';
+import { answered, doWithLast, goTo, inTalk, lines, newcomer, press, say, sitDown, WITH_LIST, yourTalks } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until } from './support.mjs';
 
 /** The model's next replies. It stops after a comma, and null stands for a "payment required" error. */
@@ -70,7 +70,7 @@ test('an answer shows its actions, and can be regenerated, continued, edited, st
   assert.equal(await page.getByLabel('The words of this line').inputValue(), 'Welcome.');
   assert.deepEqual(await faultsOf(page, 'line-editor'), []);
   await press(page, 'Save changes');
-  await page.getByText('Welcome.').waitFor();
+  await inTalk(page, 'Welcome.').waitFor();
 
   replies.push('Once there was a miller who had three daughters and a mill by the river, '.repeat(4));
   await say(page, 'Tell me a story.');

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
-import { newcomer, press, say, sitDown } from './guest.mjs';
+import { inTalk, newcomer, press, say, sitDown } from './guest.mjs';
 import { faultsOf, openBrowser, SCHEMES, Server, until, visit } from './support.mjs';
 
 /** The requests to the host that the answers' pictures and links point to. Even a connection without a request counts. */
@@ -140,11 +140,11 @@ test('HTML is folded and sanitised, and an opened fold stays open until the answ
   const shown = async (line) => (await page.locator(`${line} .words`).innerText()).replace(/\s+/g, ' ');
   piece(start);
   assert.equal(await until('the first piece', () => shown('.line.typing')), 'Hello. Stats');
-  await page.getByText('Stats').click();
+  await inTalk(page, 'Stats').click();
   assert.equal(await shown('.line.typing'), 'Hello. Stats Coins 3');
 
   piece(rest);
-  await page.getByText('Goodbye.').waitFor();
+  await inTalk(page, 'Goodbye.').waitFor();
   assert.equal(await shown('.line.typing'), 'Hello. Stats Coins 3 Goodbye.');
   finish(start + rest);
   assert.equal(await shown('.line.ai[id]'), 'Hello. Stats Coins 3 Goodbye.');

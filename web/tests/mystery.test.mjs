@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { answered, lines, newcomer, press, say, UNHURRIED } from './guest.mjs';
+import { answered, inTalk, lines, newcomer, press, say, UNHURRIED } from './guest.mjs';
 import { drawn, faultsOf, openBrowser, QUIET, Server, visit } from './support.mjs';
 
 /** Presses a button, and the one with the same label in the dialog that it opens. */
@@ -34,7 +34,7 @@ test('a player questions, confronts, accuses, reads how the secrets travelled, a
   await page.getByText('5 notes, 0 of 10 secrets').waitFor();
   await page.getByLabel('Whom you ask').selectOption({ label: 'Ask Felix Quill' });
   await say(page, 'Did you kill him?');
-  await page.getByText('Felix Quill: Did you kill him?').first().waitFor();
+  await inTalk(page, 'Felix Quill: Did you kill him?').waitFor();
 
   await question('Cora Harrow');
   await say(page, 'anything strange this morning?');

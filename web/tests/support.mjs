@@ -36,7 +36,7 @@ export const SCHEMES = ['light', 'dark'];
 export const sizesFor = (scheme, sizes = SIZES) => (isLong ? sizes : sizes.slice(scheme === 'light' ? 0 : 1, 2));
 
 /** Long enough for anything that should happen soon, beside other tests too. */
-const SOON_MS = 60_000;
+export const SOON_MS = 60_000;
 
 /** Waits until `condition` returns a value. On timeout, says what it was waiting for. */
 export async function until(what, condition, ms = SOON_MS) {
