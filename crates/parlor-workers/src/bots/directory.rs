@@ -1,7 +1,6 @@
 //! The directory role: removes bots whose lease has expired, deletes inboxes that departed bots left behind, and closes
 //! conversations that have gone silent. One per world is enough; several do no harm.
 
-use super::departures::Departures;
 use super::pages::{CONVERSATIONS_AT_ONCE, ConversationPages};
 use crate::step::StepRunner;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -37,12 +36,16 @@ pub struct DirectoryRole {
     paused_at: DateTime<Utc>,
     /// By world, the bots that are out of the directory while their inboxes or conversations may remain.
     swept: BTreeMap<Slug, Vec<Slug>>,
-    departures: Departures,
 }
 
 impl DirectoryRole {
     /// Maintains the directory of a world on `runner`.
     pub fn new(world: Slug, runner: Arc<StepRunner>, bus: Arc<dyn Bus>) -> Self {
+        // An embedded bus has no other process that could bring an inbox back.
+        if bus.capabilities().shared {
+            runner.bot_departures.watch(&world);
+        }
+
         let paused_at = runner.clock().now();
         Self {
             world,
@@ -50,7 +53,6 @@ impl DirectoryRole {
             bus,
             paused_at,
             swept: BTreeMap::new(),
-            departures: Departures::default(),
         }
     }
 
@@ -110,25 +112,21 @@ impl DirectoryRole {
     }
 
     /// Deletes the inboxes of departed bots once more, when every process has had time to notice that they left.
-    async fn remove_stray_inboxes(&mut self, now: DateTime<Utc>) -> PortResult<()> {
+    async fn remove_stray_inboxes(&self, now: DateTime<Utc>) -> PortResult<()> {
+        let departures = &self.runner.bot_departures;
+        let mut departed = departures.older_than(&self.world, STRAY_AFTER, now);
         let world = self.runner.worlds().get(&self.world);
-        let Some(world) = world.filter(|_| self.bus.capabilities().shared) else {
+        let Some(world) = world.filter(|_| !departed.is_empty()) else {
             return Ok(());
         };
-        self.departures.observe(&world, now);
-        let due = self.departures.older_than(STRAY_AFTER, now);
-        if due.is_empty() {
-            return Ok(());
-        }
 
-        // The cast may be out of date, and it leaves out bots whose lease has lapsed but can still be renewed.
-        let mut departed = due.clone();
+        // A bot may have returned, and a cast leaves out bots whose lease has lapsed but can still be renewed.
         retain_unlisted(&mut departed, &self.world, &**self.runner.store()).await?;
         if !departed.is_empty() {
             let inboxes = world.inboxes_of_bots(&departed);
             self.bus.remove(&self.world, &inboxes).await?;
         }
-        self.departures.forget(&due);
+        departures.forget_older_than(&self.world, STRAY_AFTER, now);
         Ok(())
     }
 

@@ -4,7 +4,6 @@
 
 pub mod api;
 pub(crate) mod consumer_groups;
-mod departures;
 pub mod directory;
 pub(crate) mod feeds;
 mod membership;

@@ -3,6 +3,7 @@
 
 mod background;
 mod batch;
+mod bot_departures;
 mod cancellation;
 mod casting;
 mod chain;
@@ -24,6 +25,7 @@ mod timing;
 mod travel;
 
 pub(crate) use self::batch::StepBatch;
+use self::bot_departures::BotDepartures;
 pub use self::casting::Casting;
 use self::commit::DecidedBatch;
 pub use self::local_cast::LocalCast;
@@ -184,6 +186,7 @@ pub struct StepRunner {
     pub(crate) served: ServedInboxes,
     /// The characters for whom this process acts.
     pub local_cast: LocalCast,
+    pub bot_departures: BotDepartures,
     /// Held from sweeping bots out of the directory until their inboxes are deleted.
     pub(crate) sweeping: tokio::sync::Mutex<()>,
 }
@@ -248,6 +251,7 @@ impl StepRunner {
             activity: ActivityLog::default(),
             served: ServedInboxes::default(),
             local_cast: LocalCast::default(),
+            bot_departures: BotDepartures::default(),
         }
     }
 

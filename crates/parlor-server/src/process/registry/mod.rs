@@ -434,7 +434,10 @@ impl WorldRegistry {
     async fn clean_up_after(&self, before: &World, world: &World) -> anyhow::Result<()> {
         let (bots, left): (Vec<_>, Vec<_>) =
             departed(before, world).partition(|who| who.origin == Origin::Registered);
+        let now = self.runner().clock().now();
         if !bots.is_empty() {
+            let slugs = bots.iter().map(|bot| bot.slug.clone());
+            self.runner().bot_departures.record(&world.name, slugs, now);
             // Their inboxes are deleted by the process that hosted them or swept them out.
             self.options
                 .bus
@@ -450,7 +453,6 @@ impl WorldRegistry {
                 .named(&character.name)
                 .and_then(|next| next.since.max(next.named_at));
             let until = next.unwrap_or(DateTime::<Utc>::MAX_UTC);
-            let now = self.runner().clock().now();
             close_conversations_of(self.store(), (&world.name, &character.name), until, now)
                 .await?;
         }
