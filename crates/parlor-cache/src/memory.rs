@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_model::process::cached::CachedMap;
+use parlor_model::process::cached::{CachedMap, DataCache};
 use parlor_model::{ConversationId, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::cache::{
@@ -15,12 +15,27 @@ const COUNTERS_MAX: usize = 100_000;
 /// Approximate size of a line, excluding its text.
 const LINE_BYTES: usize = 2 * size_of::<SessionLine>();
 
-/// An in-process cache. Its lines count against the process's budget for people's data.
-#[derive(Default)]
+/// An in-process cache. Its lines count against the server's budget for people's data.
 pub struct MemoryCache {
     lines: CachedMap<ConversationId, Mutex<History>>,
     holders: Mutex<HashMap<ConversationId, BTreeMap<SessionHolder, Instant>>>,
     counters: Mutex<HashMap<String, (u64, Instant)>>,
+}
+
+impl MemoryCache {
+    pub fn new(data_cache: &DataCache) -> Self {
+        Self {
+            lines: data_cache.map(),
+            holders: Mutex::default(),
+            counters: Mutex::default(),
+        }
+    }
+}
+
+impl Default for MemoryCache {
+    fn default() -> Self {
+        Self::new(&DataCache::default())
+    }
 }
 
 #[derive(Default)]

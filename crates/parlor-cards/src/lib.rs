@@ -194,7 +194,9 @@ impl Card {
             warnings,
         };
         let mut of_parts = Vec::from_iter(card.fields().warning_of_remote_assets());
-        card.book_with_warnings(&mut of_parts);
+        if card.has_book() {
+            card.read_book(&mut of_parts);
+        }
         card.warnings.append(&mut of_parts);
 
         card.take_inline_picture();

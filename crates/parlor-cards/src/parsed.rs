@@ -1,9 +1,9 @@
-//! What is derived from a card's members. Each part is made when it is needed and stays in the process's cache, because it can
+//! What is derived from a card's members. Each part is made when it is needed and stays in a cache, because it can
 //! take many times the card's size, and most cards of a large collection are only ever listed.
 
 use super::lore::Book;
 use super::{Card, CardFields, MacroAllowance, MacroValues, Members, blurb};
-use parlor_model::process::cached::Cached;
+use parlor_model::process::cached::{Cached, DataCache};
 use parlor_model::process::dice::Dice;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -27,7 +27,7 @@ const USED_MEMBERS: [&str; 15] = [
     "tags",
 ];
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 pub(super) struct ParsedParts {
     fields: Cached<CardFields>,
     book: Cached<Book>,
@@ -35,7 +35,28 @@ pub(super) struct ParsedParts {
     blurb: Cached<String>,
 }
 
+impl Default for ParsedParts {
+    /// A card has a cache of its own until a server takes it in.
+    fn default() -> Self {
+        let cache = DataCache::default();
+        Self {
+            fields: cache.place(),
+            book: cache.place(),
+            persona: cache.place(),
+            blurb: cache.place(),
+        }
+    }
+}
+
 impl Card {
+    /// Keeps what is derived from the card in a server's cache from now on.
+    pub fn use_cache(&self, cache: &DataCache) {
+        self.parsed.fields.move_to(cache);
+        self.parsed.book.move_to(cache);
+        self.parsed.persona.move_to(cache);
+        self.parsed.blurb.move_to(cache);
+    }
+
     pub fn fields(&self) -> Arc<CardFields> {
         self.parsed.fields.get_or(|| {
             let fields = CardFields::read(&self.data);
@@ -51,18 +72,19 @@ impl Card {
 
     /// The lore that the character recalls when the conversation touches on it.
     pub fn book(&self) -> Option<Arc<Book>> {
-        self.book_with_warnings(&mut Vec::new())
+        self.has_book().then(|| {
+            self.parsed.book.get_or(|| {
+                let book = self.read_book(&mut Vec::new());
+                let bytes = book.text_bytes() + book.overhead_bytes();
+                (book, bytes)
+            })
+        })
     }
 
-    /// Adds the warnings only if the book has not been read yet.
-    pub(super) fn book_with_warnings(&self, warnings: &mut Vec<String>) -> Option<Arc<Book>> {
-        let read = || {
-            let members = self.data.object("character_book").unwrap_or_default();
-            let book = Book::read(&members, warnings);
-            let bytes = book.text_bytes() + book.overhead_bytes();
-            (book, bytes)
-        };
-        self.has_book().then(|| self.parsed.book.get_or(read))
+    /// Compiles the lorebook without keeping it.
+    pub(super) fn read_book(&self, warnings: &mut Vec<String>) -> Book {
+        let members = self.data.object("character_book").unwrap_or_default();
+        Book::read(&members, warnings)
     }
 
     /// The start of the creator's notes, as plain words.

@@ -1,7 +1,6 @@
 //! Brings a card's file in as somebody's own character, and writes one back out.
 
 use crate::edit::stored;
-use crate::pictures::png_of;
 use crate::{CardOwner, CharacterError, Characters, SavedCharacter};
 use parlor_cards::{Card, Picture, Visibility};
 use parlor_import::card::CardFile;
@@ -130,7 +129,9 @@ impl Characters {
         let uploaded = card.picture().map(|picture| picture.bytes());
         // A card that was downloaded as a PNG comes back with its picture converted.
         Ok(picture.as_deref() == uploaded
-            || png_of(picture)
+            || self
+                .converter
+                .png_of(picture)
                 .await
                 .is_ok_and(|png| Some(png.bytes()) == uploaded))
     }
@@ -156,7 +157,7 @@ impl Characters {
         let picture = self.store.kept_picture(&world.name, who).await?;
         let picture = match format {
             CardExport::ByPicture => picture.and_then(|bytes| Picture::stored(&bytes).ok()),
-            CardExport::Png => Some(png_of(picture).await?),
+            CardExport::Png => Some(self.converter.png_of(picture).await?),
             CardExport::Json | CardExport::Lorebook => None,
         };
         let file = CardFile::of(&card.for_everybody().with_picture(picture.map(Arc::new)));

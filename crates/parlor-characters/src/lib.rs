@@ -19,7 +19,7 @@ pub use cards::{AddedCharacter, CardExport, card_warnings};
 pub use edit::{CharacterEdit, PictureChange};
 pub use entry::entry_of;
 pub use error::CharacterError;
-pub use pictures::PictureFile;
+pub use pictures::{PictureConverter, PictureFile};
 pub use publishing::unlist;
 pub use quota::{CatalogueQuota, DEFAULT_ACCOUNT_QUOTA, Requester, SERVER_IS_FULL};
 pub use saving::{CardOwner, SavedCharacter};
@@ -44,6 +44,7 @@ pub struct Characters {
     pub completion: Arc<dyn CharacterCompletion>,
     pub clock: Arc<dyn Clock>,
     pub ids: Ids,
+    pub converter: Arc<PictureConverter>,
 }
 
 impl Characters {

@@ -3,19 +3,22 @@
 use crate::{CharacterError, Characters};
 use parlor_cards::{Media, Picture, plain_picture};
 use parlor_import::pictures::{self, SMALL_PICTURE_BYTES_MAX};
-use parlor_model::process::cached::{Cached, CachedMap};
+use parlor_model::process::cached::{CachedMap, DataCache};
 use parlor_world::{Character, Origin, World};
 use ring::digest::{SHA256, digest};
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 use tokio::sync::Semaphore;
 
-/// Thumbnails by the digest of their picture, with `None` for one that can't be decoded.
-static THUMBNAILS: LazyLock<CachedMap<Vec<u8>, Option<Vec<u8>>>> =
-    LazyLock::new(CachedMap::default);
-/// A process decodes one picture at a time, because a small file can take much memory.
-static DECODING: Semaphore = Semaphore::const_new(1);
-/// Limits how many whole pictures wait in memory for their thumbnails.
-static WAITING: Semaphore = Semaphore::const_new(2);
+/// Converts a server's pictures within a bounded amount of memory.
+pub struct PictureConverter {
+    cache: DataCache,
+    /// Thumbnails by the digest of their picture, with `None` for one that can't be decoded.
+    thumbnails: CachedMap<Vec<u8>, Option<Vec<u8>>>,
+    /// One picture is decoded at a time, because a small file can take much memory.
+    decoding: Arc<Semaphore>,
+    /// Limits how many whole pictures wait in memory for their thumbnails.
+    waiting: Semaphore,
+}
 
 #[derive(Debug)]
 pub struct PictureFile {
@@ -80,9 +83,11 @@ impl Characters {
             return Ok(kept);
         }
 
-        let _waiting = WAITING.acquire().await;
+        let _waiting = self.converter.waiting.acquire().await;
         let whole = self.picture(world, character).await?;
-        let Some(small) = cached_thumbnail(&whole.bytes)
+        let Some(small) = self
+            .converter
+            .thumbnail(&whole.bytes)
             .await
             .and_then(PictureFile::of)
         else {
@@ -111,42 +116,61 @@ fn needs_thumbnail(file: &[u8]) -> bool {
     file.len() > SMALL_PICTURE_BYTES_MAX && Media::of(file).is_some()
 }
 
-async fn cached_thumbnail(file: &[u8]) -> Option<Vec<u8>> {
-    if !needs_thumbnail(file) {
-        return None;
+impl PictureConverter {
+    pub fn new(cache: &DataCache) -> Self {
+        Self {
+            cache: cache.clone(),
+            thumbnails: cache.map(),
+            decoding: Arc::new(Semaphore::new(1)),
+            waiting: Semaphore::new(2),
+        }
     }
-    let place = THUMBNAILS.place(digest(&SHA256, file).as_ref().to_vec());
-    if let Some(known) = place.get() {
-        return Option::clone(&known);
+
+    async fn thumbnail(&self, file: &[u8]) -> Option<Vec<u8>> {
+        if !needs_thumbnail(file) {
+            return None;
+        }
+        let place = self
+            .thumbnails
+            .place(digest(&SHA256, file).as_ref().to_vec());
+        if let Some(known) = place.get() {
+            return Option::clone(&known);
+        }
+
+        let made = self.convert(file.to_vec(), pictures::thumbnail).await;
+        place.set(&Arc::new(made.clone()), made.as_ref().map_or(0, Vec::len));
+        made
     }
 
-    let made = convert(file.to_vec(), pictures::thumbnail).await;
-    place.set(&Arc::new(made.clone()), made.as_ref().map_or(0, Vec::len));
-    made
-}
+    /// Runs one of the conversions in [`pictures`] as soon as no other is running.
+    async fn convert(
+        &self,
+        file: Vec<u8>,
+        conversion: fn(&[u8]) -> Option<Vec<u8>>,
+    ) -> Option<Vec<u8>> {
+        let permit = self.decoding.clone().acquire_owned().await;
+        let reserved = self.cache.place();
+        let work = tokio::task::spawn_blocking(move || {
+            let _permit = permit;
+            // The cache gives way to the pixels.
+            reserved.get_or(|| ((), pictures::decoding_bytes(&file)));
+            let converted = conversion(&file);
+            // The reservation must end before the permit does.
+            drop(reserved);
+            converted
+        });
+        work.await.ok()?
+    }
 
-/// Runs one of the conversions in [`pictures`] when it is its turn.
-async fn convert(file: Vec<u8>, conversion: fn(&[u8]) -> Option<Vec<u8>>) -> Option<Vec<u8>> {
-    let turn = DECODING.acquire().await;
-    let work = tokio::task::spawn_blocking(move || {
-        let _turn = turn;
-        // The cache gives way to the pixels.
-        let room = Cached::default();
-        room.get_or(|| ((), pictures::decoding_bytes(&file)));
-        conversion(&file)
-    });
-    work.await.ok()?
-}
-
-/// The picture as a PNG, or a plain one if there is none.
-pub(crate) async fn png_of(picture: Option<Vec<u8>>) -> Result<Picture, CharacterError> {
-    let png = match picture {
-        None => Some(plain_picture()),
-        Some(file) if Media::of(&file) == Some(Media::Png) => Some(file),
-        Some(file) => convert(file, pictures::as_png).await,
-    };
-    let why =
-        "is damaged or too large for a PNG: download the card as JSON, or choose another picture";
-    let picture = png.and_then(|file| Picture::stored(&file).ok());
-    picture.ok_or_else(|| CharacterError::InvalidPicture(why.to_owned()))
+    /// The picture as a PNG, or a plain one if there is none.
+    pub(crate) async fn png_of(&self, picture: Option<Vec<u8>>) -> Result<Picture, CharacterError> {
+        let png = match picture {
+            None => Some(plain_picture()),
+            Some(file) if Media::of(&file) == Some(Media::Png) => Some(file),
+            Some(file) => self.convert(file, pictures::as_png).await,
+        };
+        let why = "is damaged or too large for a PNG: download the card as JSON, or choose another picture";
+        let picture = png.and_then(|file| Picture::stored(&file).ok());
+        picture.ok_or_else(|| CharacterError::InvalidPicture(why.to_owned()))
+    }
 }

@@ -19,17 +19,20 @@ use crate::middleware::observe::{measure, panicked};
 use crate::operator::Ops;
 use crate::options::{AuthMode, GatewayOptions};
 use crate::problem::Problem;
+use crate::request_memory::{RequestMemory, share_memory};
 use crate::responses::send_in_pieces;
 use crate::state::AppState;
 use crate::web::page_beneath;
 use crate::{docs, quota};
 use axum::Router;
 use axum::extract::Request;
-use axum::middleware::{from_fn, from_fn_with_state};
+use axum::middleware::{from_fn, from_fn_with_state, map_request_with_state};
 use axum::routing::post;
 use parking_lot::Mutex;
 use parlor_accounts::{AccountError, Auth, forget_silent_guests};
+use parlor_characters::Characters;
 use parlor_engine::settings::rooms::has_talks;
+use parlor_talks::Talks;
 use parlor_world::World;
 use std::collections::HashSet;
 use std::sync::{Arc, LazyLock};
@@ -50,6 +53,11 @@ impl Gateway {
         let app = AppState::new(options);
         let routes = Mutex::new((editions(&app.worlds.all()).collect(), all_routes(&app)));
         Self { app, routes }
+    }
+
+    /// The services that its routes use, for callers in the same process.
+    pub fn services(&self) -> (Talks, Characters) {
+        (self.app.talks.clone(), self.app.characters.clone())
     }
 
     /// Returns the router, and spawns the tasks for live events and guest cleanup, which stop with the options'
@@ -114,6 +122,7 @@ fn all_routes(app: &AppState) -> Router {
         v1::router(app.clone()),
         guard.clone().with_origins(origins.clone()),
         options.limits.waiting_for_model(),
+        &app.memory,
     );
     let chats = match origins.layer() {
         Some(layer) => chats.layer(layer),
@@ -125,9 +134,10 @@ fn all_routes(app: &AppState) -> Router {
         trials.with_state(app.clone()).into(),
         guard.clone(),
         options.limits.waiting_for_model(),
+        &app.memory,
     );
 
-    let router = layered(router, guard, options.limits)
+    let router = layered(router, guard, options.limits, &app.memory)
         .merge(trials)
         .merge(chats)
         .layer(from_fn(v1::openai_errors));
@@ -150,7 +160,7 @@ pub fn characters_router(options: GatewayOptions) -> Router {
     let guard = HostGuard::new(&app.allowed_hosts, HashSet::new());
     let characters = counted(routes::chat_characters(), &app);
     let router = characters.merge(health("characters", &app));
-    layered(router, guard, app.limits)
+    layered(router, guard, app.limits, &app.memory)
 }
 
 /// Serves these routes under the limits of each account, and the costly ones under its rate limit too.
@@ -262,14 +272,14 @@ pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
     recorded(
         routes::chat_role().with_state(chat.clone()),
         &chat.auth,
-        &admission,
+        &Arc::new(admission),
     )
     .merge(rooms::connection::router(chat.clone()))
     .merge(endpoint::router(chat))
 }
 
 /// Serves these routes of talks, a few requests of each account at a time, and records that their callers are active.
-fn recorded(routes: OpenApiRouter, auth: &Auth, admission: &AccountGate) -> Router {
+fn recorded(routes: OpenApiRouter, auth: &Auth, admission: &Arc<AccountGate>) -> Router {
     Router::from(routes)
         .route_layer(from_fn(send_in_pieces))
         .route_layer(from_fn_with_state(auth.clone(), last_use::record_request))
@@ -299,8 +309,14 @@ fn beneath(triggers: Aliases, page: Option<AppState>) -> Router {
 }
 
 /// Wraps a router in the middleware that every request passes through; the last layer is the outermost.
-pub(crate) fn layered(router: Router, guarded: HostGuard, limits: RequestLimits) -> Router {
+pub(crate) fn layered(
+    router: Router,
+    guarded: HostGuard,
+    limits: RequestLimits,
+    memory: &RequestMemory,
+) -> Router {
     router
+        .layer(map_request_with_state(memory.clone(), share_memory))
         .layer(CatchPanicLayer::custom(panicked))
         .layer(from_fn(drain_body))
         .layer(from_fn_with_state(limits.request_time_max, deadline))

@@ -6,8 +6,9 @@ use axum::extract::Request;
 use axum::http::StatusCode;
 use futures::StreamExt;
 use parlor_model::text::byte_size;
+use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, timeout_at};
 
 /// Bodies are held in blocks of this size. The first block is not counted, so a short request never waits.
@@ -15,15 +16,13 @@ pub(crate) const BLOCK_BYTES: usize = 64 << 10;
 /// While the memory is used up, a body that holds some of it must fill each block within this time.
 const BLOCK_TIME_MAX: Duration = Duration::from_secs(10);
 
-/// The memory for all bodies that are not uploads. Like the memory itself, it belongs to the process.
-static PLAIN_BODIES: BodyMemory = BodyMemory::new(32 << 20);
-
 /// Memory that bodies share while they arrive. A body takes only as much as has arrived, so declaring a size costs others
-/// nothing.
+/// nothing. Clones share the memory.
+#[derive(Clone)]
 pub(crate) struct BodyMemory {
-    bytes: Semaphore,
+    bytes: Arc<Semaphore>,
     /// Lets one body finish when the memory is used up. Otherwise incomplete bodies would wait for each other forever.
-    overdraft: Semaphore,
+    overdraft: Arc<Semaphore>,
 }
 
 /// A whole body, with the permits for its memory.
@@ -31,7 +30,7 @@ pub(crate) struct BodyMemory {
 pub(crate) struct ReceivedBody {
     pub(crate) blocks: Vec<Vec<u8>>,
     pub(crate) bytes: usize,
-    pub(crate) permits: Vec<SemaphorePermit<'static>>,
+    pub(crate) permits: Vec<OwnedSemaphorePermit>,
     has_overdraft: bool,
 }
 
@@ -63,16 +62,16 @@ impl BodyLimit {
 }
 
 impl BodyMemory {
-    pub(crate) const fn new(bytes: usize) -> Self {
+    pub(crate) fn new(bytes: usize) -> Self {
         Self {
-            bytes: Semaphore::const_new(bytes),
-            overdraft: Semaphore::const_new(1),
+            bytes: Arc::new(Semaphore::new(bytes)),
+            overdraft: Arc::new(Semaphore::new(1)),
         }
     }
 
     /// Reads a body, and pauses whenever there is no memory for more of it.
     pub(crate) async fn receive(
-        &'static self,
+        &self,
         body: Body,
         limit: BodyLimit,
     ) -> Result<ReceivedBody, Problem> {
@@ -117,14 +116,14 @@ impl BodyMemory {
         self.bytes.available_permits() < BLOCK_BYTES && self.overdraft.available_permits() == 0
     }
 
-    async fn reserve_block(&'static self, body: &mut ReceivedBody) {
+    async fn reserve_block(&self, body: &mut ReceivedBody) {
         if body.has_overdraft {
             return;
         }
         let permit = tokio::select! {
             biased;
-            permit = self.bytes.acquire_many(BLOCK_BYTES as u32) => permit,
-            permit = self.overdraft.acquire() => {
+            permit = self.bytes.clone().acquire_many_owned(BLOCK_BYTES as u32) => permit,
+            permit = self.overdraft.clone().acquire_owned() => {
                 body.has_overdraft = true;
                 permit
             }
@@ -150,8 +149,9 @@ pub(crate) async fn read_body(request: Request, bytes_max: usize) -> Result<Vec<
         bytes_max,
         remedy: "send less text in one request",
     };
-    let received = PLAIN_BODIES.receive(request.into_body(), limit).await;
-    Ok(received?.blocks.concat())
+    let (mut head, body) = request.into_parts();
+    let memory: BodyMemory = head.extensions.remove().ok_or_else(Problem::internal)?;
+    Ok(memory.receive(body, limit).await?.blocks.concat())
 }
 
 #[cfg(test)]
@@ -168,14 +168,14 @@ mod tests {
 
     #[tokio::test]
     async fn bodies_that_exceed_the_memory_together_all_arrive_whole() {
-        static MEMORY: BodyMemory = BodyMemory::new(3 * BLOCK_BYTES);
+        let memory = BodyMemory::new(3 * BLOCK_BYTES);
         let chunks: Vec<_> = (0..10).map(|byte| vec![byte; 50_001]).collect();
         let bodies = (0..5).map(|_| async {
             let slowly = stream::iter(chunks.clone()).then(|chunk| async {
                 tokio::task::yield_now().await;
                 Ok::<_, std::io::Error>(chunk)
             });
-            let received = MEMORY.receive(Body::from_stream(slowly), LIMIT).await;
+            let received = memory.receive(Body::from_stream(slowly), LIMIT).await;
             received.unwrap().blocks.concat()
         });
         assert!(
@@ -188,8 +188,8 @@ mod tests {
 
     #[tokio::test]
     async fn only_a_long_body_waits_while_the_memory_is_used_up() {
-        static MEMORY: BodyMemory = BodyMemory::new(BLOCK_BYTES);
-        let receive = |bytes| MEMORY.receive(vec![0; bytes].into(), LIMIT);
+        let memory = BodyMemory::new(BLOCK_BYTES);
+        let receive = |bytes| memory.receive(vec![0; bytes].into(), LIMIT);
         let holder = receive(3 * BLOCK_BYTES).await.unwrap();
         assert!(receive(BLOCK_BYTES).now_or_never().is_some());
         assert!(receive(BLOCK_BYTES + 1).now_or_never().is_none());
@@ -199,7 +199,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_trickling_body_is_ended_only_if_the_memory_is_used_up() {
-        static MEMORY: BodyMemory = BodyMemory::new(2 * BLOCK_BYTES);
+        let memory = BodyMemory::new(2 * BLOCK_BYTES);
         for (blocks, arrives) in [(1, true), (3, false)] {
             let sizes = stream::iter([blocks * BLOCK_BYTES, 1, 1, 1, 1, 1]);
             let trickle = sizes.then(|bytes| async move {
@@ -207,7 +207,7 @@ mod tests {
                 Ok::<_, std::io::Error>(vec![0; bytes])
             });
             assert_eq!(
-                MEMORY
+                memory
                     .receive(Body::from_stream(trickle), LIMIT)
                     .await
                     .is_ok(),

@@ -13,8 +13,8 @@
 //!    or in [`json`] if several features share it.
 //! 2. Add one line to the table in `api::routes`, and run `make openapi`.
 //! 3. Ask `access` who may see and do what, and add a rule to `tests/blackbox/accounts/access/rules.rs`.
-//! 4. If it loads much of a person's data, give it a turn in `responses::turns`. If it waits for a model, call
-//!    `admission::release_slot` first.
+//! 4. If it loads a whole card or picture, let it take `responses::LargeRead`, and if it searches a memory,
+//!    `responses::RecallingRead`. If it waits for a model, call `admission::release_slot` first.
 //! 5. Add a test. The walk over all documented operations finds the route automatically and checks its
 //!    responses against the schemas.
 //!
@@ -56,6 +56,7 @@ pub mod problem;
 pub mod proxy;
 mod quota;
 mod removed;
+mod request_memory;
 mod responses;
 mod serve;
 mod state;

@@ -9,6 +9,7 @@ use crate::app::{chat_router, layered};
 use crate::auth::AuthService;
 use crate::limits::RequestLimits;
 use crate::middleware::guard::HostGuard;
+use crate::request_memory::RequestMemory;
 use axum::Router;
 use parlor_model::Slug;
 use parlor_model::id::Ids;
@@ -58,6 +59,13 @@ pub fn role_router(options: RoleListener) -> Router {
         bus: options.bus,
         metrics: options.metrics,
     };
+    // Only the responses of chats are large enough to be cached.
+    let cache = options
+        .chat_endpoint
+        .as_ref()
+        .map(|chat| chat.talks.data_cache().clone())
+        .unwrap_or_default();
+
     let mut router = Router::from(routes::vitals().with_state(vitals));
     if let Some(service) = options.sign_in {
         let routes = routes::auth().merge(routes::auth_guests());
@@ -75,5 +83,10 @@ pub fn role_router(options: RoleListener) -> Router {
         router = router.fallback_service(aliases.with_state(triggers));
     }
     let guard = HostGuard::new(&options.allowed_hosts, paths);
-    layered(router, guard, RequestLimits::default())
+    layered(
+        router,
+        guard,
+        RequestLimits::default(),
+        &RequestMemory::new(&cache),
+    )
 }

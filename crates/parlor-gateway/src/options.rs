@@ -6,7 +6,7 @@ use crate::operator::Ops;
 use crate::proxy::HttpProxy;
 use crate::ws::proxy::WebSocketProxy;
 use parlor_accounts::Issuer;
-use parlor_characters::Characters;
+use parlor_characters::{Characters, PictureConverter};
 use parlor_model::Clock;
 use parlor_model::id::Ids;
 use parlor_ports::bus::Bus;
@@ -115,7 +115,7 @@ pub struct GatewayOptions {
 
 impl GatewayOptions {
     /// The service for characters on these ports.
-    pub fn characters(&self) -> Characters {
+    pub(crate) fn characters(&self) -> Characters {
         Characters {
             store: self.store.clone(),
             worlds: self.worlds.clone(),
@@ -123,11 +123,12 @@ impl GatewayOptions {
             completion: self.completion.clone(),
             clock: self.clock.clone(),
             ids: self.ids.clone(),
+            converter: Arc::new(PictureConverter::new(self.talk_parts.data_cache())),
         }
     }
 
     /// The service for talks on these ports.
-    pub fn talks(&self) -> Talks {
+    pub(crate) fn talks(&self) -> Talks {
         Talks::new(
             self.store.clone(),
             self.worlds.clone(),

@@ -9,6 +9,7 @@ use crate::live::LiveView;
 use crate::operator::Operator;
 use crate::options::{AuthMode, GatewayOptions};
 use crate::problem::Problem;
+use crate::request_memory::RequestMemory;
 use axum::extract::{FromRef, FromRequestParts};
 use axum::http::request::Parts;
 use parking_lot::Mutex;
@@ -30,20 +31,33 @@ use std::time::{Duration, Instant};
 /// The cached inboxes, and the worlds they were listed from.
 type InboxCache = Option<(WorldList, Arc<[InboxAddress]>)>;
 
-/// Shared by all handlers, which reach the options and their ports through it: `app.store`. Cheap to clone.
+/// Shared by all handlers, which reach the options and their ports through it: `app.store`.
+///
+/// It is a single pointer, because each layer of middleware clones the states of all layers inside it for every request.
 #[derive(Clone)]
-pub(crate) struct AppState {
+pub(crate) struct AppState(Arc<AppParts>);
+
+pub(crate) struct AppParts {
     pub(crate) options: Arc<GatewayOptions>,
     pub(crate) live: Arc<LiveView>,
     pub(crate) auth: Auth,
-    pub(crate) admission: AccountGate,
+    pub(crate) admission: Arc<AccountGate>,
+    pub(crate) memory: RequestMemory,
     pub(crate) talks: Talks,
     pub(crate) characters: Characters,
-    inboxes: Arc<Mutex<InboxCache>>,
+    inboxes: Mutex<InboxCache>,
     pub(crate) stats: Arc<StatsCache>,
 }
 
 impl Deref for AppState {
+    type Target = AppParts;
+
+    fn deref(&self) -> &AppParts {
+        &self.0
+    }
+}
+
+impl Deref for AppParts {
     type Target = GatewayOptions;
 
     fn deref(&self) -> &GatewayOptions {
@@ -91,21 +105,24 @@ impl AppState {
             }
         };
         let talks = options.talks();
-        Self {
-            admission: AccountGate::new(
-                auth.clone(),
-                talks.clone(),
-                options.ops,
-                &options.allowed_hosts,
-            ),
+        let admission = AccountGate::new(
+            auth.clone(),
+            talks.clone(),
+            options.ops,
+            &options.allowed_hosts,
+        );
+
+        Self(Arc::new(AppParts {
+            admission: Arc::new(admission),
+            memory: RequestMemory::new(talks.data_cache()),
             auth,
             talks,
             characters: options.characters(),
             live: Arc::new(LiveView::new(&options)),
             options: Arc::new(options),
-            inboxes: Arc::default(),
+            inboxes: Mutex::default(),
             stats: Arc::default(),
-        }
+        }))
     }
 
     /// Identifies the caller from the request's head.

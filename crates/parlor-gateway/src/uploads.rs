@@ -1,4 +1,4 @@
-//! Shares a process's memory among the files that people upload.
+//! Shares a server's memory among the files that people upload.
 //!
 //! An upload first arrives, within its sender's share. Only then does it wait for a turn to be parsed, so a slow
 //! connection keeps no turn from anybody. Small and large files have separate memory.
@@ -22,7 +22,7 @@ use std::convert::Infallible;
 use std::io::{self, Write};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit, mpsc};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 use tokio::time::timeout;
 use uuid::Uuid;
 
@@ -34,14 +34,29 @@ const RESPONSE_WAIT_MAX: Duration = Duration::from_secs(5);
 const RESPONSES_BYTES_MAX: usize = 48 << 20;
 const NEVER_CLOSED: &str = "the semaphores are never closed";
 
-static SMALL_FILES: BodyMemory = BodyMemory::new(32 << 20);
-static LARGE_FILES: BodyMemory = BodyMemory::new(64 << 20);
-static TURNS: Semaphore = Semaphore::const_new(2);
-/// How many of those turns large files may have.
-static LARGE_TURNS: Semaphore = Semaphore::const_new(1);
-/// The bytes by which the responses that are being sent may exceed their requests.
-static RESPONSES: Semaphore = Semaphore::const_new(RESPONSES_BYTES_MAX);
-static SHARES: Mutex<BTreeMap<Uploader, Weak<UploaderShare>>> = Mutex::new(BTreeMap::new());
+pub(crate) struct UploadMemory {
+    small_files: BodyMemory,
+    large_files: BodyMemory,
+    turns: Arc<Semaphore>,
+    /// How many of those turns large files may have.
+    large_turns: Arc<Semaphore>,
+    /// The bytes by which the responses that are being sent may exceed their requests.
+    responses: Arc<Semaphore>,
+    shares: Mutex<BTreeMap<Uploader, Weak<UploaderShare>>>,
+}
+
+impl Default for UploadMemory {
+    fn default() -> Self {
+        Self {
+            small_files: BodyMemory::new(32 << 20),
+            large_files: BodyMemory::new(64 << 20),
+            turns: Arc::new(Semaphore::new(2)),
+            large_turns: Arc::new(Semaphore::new(1)),
+            responses: Arc::new(Semaphore::new(RESPONSES_BYTES_MAX)),
+            shares: Mutex::default(),
+        }
+    }
+}
 
 pub(crate) const CARD_LIMIT: BodyLimit = BodyLimit {
     what: "the file",
@@ -83,14 +98,14 @@ struct UploaderShare {
     active: Arc<Semaphore>,
 }
 
-impl UploaderShare {
-    fn of(uploader: Uploader) -> Arc<Self> {
-        let mut shares = SHARES.lock();
+impl UploadMemory {
+    fn share_of(&self, uploader: Uploader) -> Arc<UploaderShare> {
+        let mut shares = self.shares.lock();
         if let Some(share) = shares.get(&uploader).and_then(Weak::upgrade) {
             return share;
         }
 
-        let share = Arc::new(Self {
+        let share = Arc::new(UploaderShare {
             arriving: Arc::new(Semaphore::new(SHARE as usize)),
             active: Arc::new(Semaphore::new(1)),
         });
@@ -104,14 +119,15 @@ impl UploaderShare {
 struct UploadPermits {
     _share: Arc<UploaderShare>,
     _of_share: [OwnedSemaphorePermit; 2],
-    _memory: Vec<SemaphorePermit<'static>>,
+    _memory: Vec<OwnedSemaphorePermit>,
 }
 
 /// An upload's turn to be parsed and stored. Keep it for as long as anything that was made from the file is in memory.
 #[derive(Clone)]
 pub(crate) struct UploadTurn {
+    memory: Arc<UploadMemory>,
     /// `None` while the upload [stands aside](Self::stand_aside).
-    turn: Option<Arc<[SemaphorePermit<'static>]>>,
+    turn: Option<Arc<[OwnedSemaphorePermit]>>,
     permits: Arc<UploadPermits>,
     bytes: usize,
 }
@@ -130,18 +146,24 @@ pub(crate) async fn receive_upload(
     // A slow connection must not keep its account from talking. The sender's share bounds uploads instead.
     release_slot();
 
+    let memory: Arc<UploadMemory> = request
+        .extensions()
+        .get()
+        .cloned()
+        .ok_or_else(Problem::internal)?;
     let is_small = declared.upper().unwrap_or(limit.bytes_max as u64) <= SMALL_BYTES_MAX as u64;
-    let (memory, part) = if is_small {
-        (&SMALL_FILES, 1)
+    let (files, part) = if is_small {
+        (&memory.small_files, 1)
     } else {
-        (&LARGE_FILES, SHARE - 1)
+        (&memory.large_files, SHARE - 1)
     };
-    let share = UploaderShare::of(uploader.into());
+    let share = memory.share_of(uploader.into());
     let arriving = share.arriving.clone().acquire_many_owned(part).await;
-    let body = memory.receive(request.into_body(), limit).await?;
+    let body = files.receive(request.into_body(), limit).await?;
 
     let active = share.active.clone().acquire_owned().await;
     let turn = UploadTurn {
+        memory,
         turn: None,
         permits: Arc::new(UploadPermits {
             _share: share,
@@ -180,9 +202,11 @@ impl UploadTurn {
         if self.turn.is_none() {
             let mut permits = Vec::new();
             if self.bytes > SMALL_BYTES_MAX {
-                permits.push(LARGE_TURNS.acquire().await.expect(NEVER_CLOSED));
+                let large_turn = self.memory.large_turns.clone().acquire_owned().await;
+                permits.push(large_turn.expect(NEVER_CLOSED));
             }
-            permits.push(TURNS.acquire().await.expect(NEVER_CLOSED));
+            let turn = self.memory.turns.clone().acquire_owned().await;
+            permits.push(turn.expect(NEVER_CLOSED));
             self.turn = Some(permits.into());
         }
         self
@@ -222,13 +246,15 @@ impl UploadTurn {
         let excess = bytes
             .saturating_sub(self.bytes + BLOCK_BYTES)
             .min(RESPONSES_BYTES_MAX);
-        let memory = timeout(RESPONSE_WAIT_MAX, RESPONSES.acquire_many(excess as u32))
-            .await
-            .map_err(|_| {
-                Problem::unavailable(
-                    "the server is busy with other large files: try again in a minute",
-                )
-            })?;
+        let responses = self.memory.responses.clone();
+        let memory = timeout(
+            RESPONSE_WAIT_MAX,
+            responses.acquire_many_owned(excess as u32),
+        )
+        .await
+        .map_err(|_| {
+            Problem::unavailable("the server is busy with other large files: try again in a minute")
+        })?;
 
         let (sender, mut receiver) = mpsc::channel(1);
         let permits = (self.permits, memory);

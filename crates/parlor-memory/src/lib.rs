@@ -47,7 +47,7 @@ use self::search::MemorySearch;
 use self::story::{StoryNeed, StoryWriter};
 use self::story_plan::StoryBounds;
 use self::summary::{DueSummary, Summaries};
-use crate::past_cache::{PastSource, off_thread};
+use crate::past_cache::{PastSource, RecallLimits};
 use crate::turn::{TalkHistory, TurnContext};
 use metrics::histogram;
 use parlor_model::talks::talk::{Privacy, TalkLine};
@@ -83,6 +83,7 @@ struct MemoryTurn<'a> {
 
 /// The data that is loaded for one answer, before any lines are chosen.
 struct TurnRecall {
+    limits: RecallLimits,
     reading: MemoryReading,
     sources: Vec<PastSource>,
     in_sight: LinesInSight,
@@ -100,19 +101,20 @@ impl TurnRecall {
     ) -> PortResult<T> {
         let snapshots = snapshots(&self.sources).await;
         let recall = self.clone();
-        off_thread(move || {
-            let mut cue = RecallCue::new(&recall.said, &recall.present);
-            cue.meaning = meaning;
-            look(&MemoryChoice {
-                reach: &MemoryReach::new(&recall.reading, snapshots),
-                in_sight: &recall.in_sight,
-                cue: &cue,
-                room: recall.room,
-                chosen: RefCell::default(),
-                mentioned: RefCell::default(),
+        self.limits
+            .off_thread(move || {
+                let mut cue = RecallCue::new(&recall.said, &recall.present);
+                cue.meaning = meaning;
+                look(&MemoryChoice {
+                    reach: &MemoryReach::new(&recall.reading, snapshots),
+                    in_sight: &recall.in_sight,
+                    cue: &cue,
+                    room: recall.room,
+                    chosen: RefCell::default(),
+                    mentioned: RefCell::default(),
+                })
             })
-        })
-        .await
+            .await
     }
 }
 
@@ -337,6 +339,7 @@ impl TalkMemory {
         let has_older_lines = !history.is_whole || room.lines_out_of_sight + room.lines_leaving > 0;
         let sources = search.sources(&self.parts, has_older_lines).await?;
         Ok(Arc::new(TurnRecall {
+            limits: self.parts.past.limits.clone(),
             reading: MemoryReading::load(store, search, memory, &sources).await?,
             sources,
             in_sight: LinesInSight {
@@ -393,7 +396,12 @@ pub async fn notebook(
     let reading = MemoryReading::load(store, search, store.memory(of).await?, &sources).await?;
     let snapshots = snapshots(&sources).await;
     let person = of.owner;
-    off_thread(move || notebook::entries(&MemoryReach::new(&reading, snapshots), person, &query))
+    parts
+        .past
+        .limits
+        .off_thread(move || {
+            notebook::entries(&MemoryReach::new(&reading, snapshots), person, &query)
+        })
         .await
 }
 

@@ -20,8 +20,8 @@ impl MemoryParts {
     pub fn new(process: Arc<ProcessRuntime>) -> Self {
         Self {
             store: process.store().clone(),
+            past: PastCache::new(&process.data_cache),
             process,
-            past: PastCache::default(),
             embedding_limits: BatchLimits::default(),
         }
     }

@@ -7,7 +7,6 @@
 use super::reach::snapshots;
 use crate::forgetting::Forgetting;
 use crate::parts::MemoryParts;
-use crate::past_cache::off_thread;
 use crate::reach::people_in;
 use crate::search::{ROOMS_MAX, all_sources};
 use parlor_model::Slug;
@@ -232,19 +231,22 @@ async fn echoing_answers(
     let people = people_in(&snapshots).chain([of.owner]).collect();
     let forgetting = Forgetting::load(store, &of.world, &of.character, people).await?;
 
-    off_thread(move || {
-        let indexes: Vec<_> = snapshots.iter().map(|one| &*one.index).collect();
-        let authored = characters.iter().flat_map(|one| one.authored_texts());
-        let given = GivenWords::of(authored.chain(of_members));
-        let search = EchoSearch {
-            indexes: &indexes,
-            taken_back: &taken_back,
-            given: &given,
-            is_gone: &|line| forgetting.hides(line),
-        };
-        (search.answers(), search.taken_back_lines())
-    })
-    .await
+    parts
+        .past
+        .limits
+        .off_thread(move || {
+            let indexes: Vec<_> = snapshots.iter().map(|one| &*one.index).collect();
+            let authored = characters.iter().flat_map(|one| one.authored_texts());
+            let given = GivenWords::of(authored.chain(of_members));
+            let search = EchoSearch {
+                indexes: &indexes,
+                taken_back: &taken_back,
+                given: &given,
+                is_gone: &|line| forgetting.hides(line),
+            };
+            (search.answers(), search.taken_back_lines())
+        })
+        .await
 }
 
 /// The members' names, and the descriptions of their personas if only single lines are taken back.

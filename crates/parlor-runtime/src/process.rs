@@ -6,6 +6,7 @@ use crate::quarrel_cache::QuarrelCache;
 use crate::world::{RunningWorld, WorldRuntime};
 use parking_lot::RwLock;
 use parlor_engine::Engine;
+use parlor_model::process::cached::DataCache;
 use parlor_model::{Clock, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
@@ -19,6 +20,8 @@ pub struct ProcessRuntime {
     worlds: Worlds,
     store: Arc<dyn Store>,
     clock: Arc<dyn Clock>,
+    /// Every service keeps what it derives from people's data here, so that all of it has one budget.
+    pub data_cache: DataCache,
     pub facts: PostedFacts,
     /// The times at which this process reached the store. They determine which leases it may treat as expired.
     pub contact: Arc<StoreContact>,
@@ -36,6 +39,7 @@ impl ProcessRuntime {
             worlds: worlds.into(),
             store,
             clock,
+            data_cache: DataCache::default(),
             facts: PostedFacts::default(),
             contact: Arc::default(),
         }

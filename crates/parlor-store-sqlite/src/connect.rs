@@ -25,7 +25,7 @@ const LOG_BYTES_KEPT: u32 = 300 << 20;
 /// Page cache of the writer and of each reader, in KiB. The writer's must hold everything that a crowd of 100,000
 /// writes in one transaction, or pages are written to the log twice. A reader's is invalidated by every commit.
 const WRITER_CACHE_KIB: u32 = 64 << 10;
-const READER_CACHE_KIB: u32 = 8 << 10;
+const READER_CACHE_KIB: u32 = 2 << 10;
 /// Two processes creating the same new file can collide; that clears within milliseconds.
 const WAL_TRIES_MAX: u32 = 100;
 

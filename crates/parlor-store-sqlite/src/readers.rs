@@ -9,8 +9,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 
-/// At most this many reads at the same time.
-const READERS_MAX: u32 = 4;
+/// At most this many reads at the same time. It is more than a gateway allows its reading requests, so that a line always
+/// finds a connection.
+const READERS_MAX: u32 = 8;
 
 /// Queries that belong together.
 pub(crate) type ReadWork = Box<dyn Fn(&Connection) -> Result<AnyResult> + Send>;

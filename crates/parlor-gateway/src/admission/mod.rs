@@ -1,11 +1,13 @@
 //! The limits of an account that every route gets without asking: few requests in progress, and no more data than
 //! there is room for.
 
+mod finishing;
 mod slots;
 
 pub(crate) use slots::release_slot;
 
-use self::slots::{IN_PROGRESS_MAX, RequestSlots, WAITING_MAX};
+use self::finishing::FinishOnDrop;
+use self::slots::{IN_PROGRESS_MAX, RequestSlots, VISITORS, WAITING_MAX};
 use crate::auth::{Person, bearer};
 use crate::operator::{self, Ops};
 use crate::problem::Problem;
@@ -34,8 +36,7 @@ const EMPTY_JSON_BYTES_MAX: u64 = 4;
 /// A body up to this size changes a setting, such as who may see a character, rather than bringing data.
 const SETTING_BYTES_MAX: u64 = 1 << 10;
 
-/// What the routes of one process share to admit requests. Cheap to clone.
-#[derive(Clone)]
+/// What the routes of one process share to admit requests.
 pub(crate) struct AccountGate {
     auth: Auth,
     talks: Talks,
@@ -50,6 +51,11 @@ struct AdmittedPerson {
     account: Uuid,
     is_operator: bool,
 }
+
+/// Marks a request that counts towards the cap on reads of all callers together. [`limit_requests`] adds it to the
+/// request's extensions.
+#[derive(Clone, Copy)]
+pub(crate) struct LimitedRead;
 
 impl AccountGate {
     pub(crate) fn new(auth: Auth, talks: Talks, ops: Ops, allowed_hosts: &[String]) -> Self {
@@ -67,7 +73,7 @@ impl AccountGate {
         // A credential that is wrong is refused by the route, if that needs one.
         let Ok(Some(person)) = Person::of_request(&self.auth, &parts.method, &parts.headers).await
         else {
-            return player_of_backend(parts).await;
+            return self.caller_without_account(parts).await;
         };
 
         let account = person.account.0;
@@ -82,6 +88,18 @@ impl AccountGate {
             is_operator,
         });
         (!is_operator).then_some(account)
+    }
+
+    async fn caller_without_account(&self, parts: &mut Parts) -> Option<Uuid> {
+        if let Some(player) = player_of_backend(parts).await {
+            return Some(player);
+        }
+        // Only their reads share slots, because anybody could keep those for ever by sending a body slowly.
+        let is_limited = parts.method.is_safe()
+            && operator::check(parts, self.ops, &self.allowed_hosts, false)
+                .await
+                .is_err();
+        is_limited.then_some(VISITORS)
     }
 }
 
@@ -98,7 +116,7 @@ async fn player_of_backend(parts: &mut Parts) -> Option<Uuid> {
 /// Middleware that makes a request wait while its caller has too many others in progress. Its body stays unread
 /// meanwhile. A streamed response takes no slot once it has begun.
 pub(crate) async fn limit_requests(
-    State(admission): State<AccountGate>,
+    State(admission): State<Arc<AccountGate>>,
     route: MatchedPath,
     request: Request,
     next: Next,
@@ -108,16 +126,22 @@ pub(crate) async fn limit_requests(
     }
 
     let (mut parts, body) = request.into_parts();
-    let caller = admission.caller(&mut parts).await;
-    let handling = next.run(Request::from_parts(parts, body));
-    match caller {
-        Some(caller) => admission
-            .slots
-            .run(caller, handling)
-            .await
-            .ok_or_else(too_many_requests),
-        None => Ok(handling.await),
+    let Some(caller) = admission.caller(&mut parts).await else {
+        return Ok(next.run(Request::from_parts(parts, body)).await);
+    };
+    let slot = admission
+        .slots
+        .acquire(caller)
+        .await
+        .ok_or_else(too_many_requests)?;
+
+    if !parts.method.is_safe() {
+        return Ok(slot.run(next.run(Request::from_parts(parts, body))).await);
     }
+    // The store goes on reading when a client hangs up, so a read keeps its slot until it is done.
+    parts.extensions.insert(LimitedRead);
+    let reading = slot.run(next.run(Request::from_parts(parts, body)));
+    Ok(FinishOnDrop::new(reading).await)
 }
 
 fn too_many_requests() -> Problem {
@@ -131,7 +155,7 @@ fn too_many_requests() -> Problem {
 /// Middleware that refuses a person's request if it brings data for which there is no room. The routes of lines don't
 /// have it, because [`Talks`] checks those itself, and adds help to a refusal.
 pub(crate) async fn require_storage(
-    State(admission): State<AccountGate>,
+    State(admission): State<Arc<AccountGate>>,
     request: Request,
     next: Next,
 ) -> Result<Response, Problem> {

@@ -10,6 +10,9 @@ use uuid::Uuid;
 pub(super) const IN_PROGRESS_MAX: usize = 4;
 /// More than a page asks for at once, even over HTTP/2.
 pub(super) const WAITING_MAX: usize = 256;
+/// The caller that stands for everybody who has no account.
+pub(super) const VISITORS: Uuid = Uuid::nil();
+const VISITORS_WAITING_MAX: usize = 16 * WAITING_MAX;
 
 tokio::task_local! {
     /// The slot of the request that this task is handling.
@@ -32,22 +35,18 @@ struct CallerQueue {
 }
 
 /// A request's place in its caller's queue, and then its slot.
-struct RequestSlot {
+pub(super) struct RequestSlot {
     all: Arc<RequestSlots>,
     caller: Uuid,
     permit: Option<OwnedSemaphorePermit>,
 }
 
 impl RequestSlots {
-    /// Handles a request as soon as its caller has a free slot. Returns `None` if too many are waiting.
-    pub(super) async fn run<T>(
-        self: &Arc<Self>,
-        caller: Uuid,
-        handling: impl Future<Output = T>,
-    ) -> Option<T> {
+    /// Waits until the caller has a free slot. Returns `None` if too many are waiting.
+    pub(super) async fn acquire(self: &Arc<Self>, caller: Uuid) -> Option<RequestSlot> {
         let (mut slot, semaphore) = self.join_queue(caller)?;
         slot.permit = semaphore.acquire_owned().await.ok();
-        Some(CURRENT_SLOT.scope(Cell::new(Some(slot)), handling).await)
+        Some(slot)
     }
 
     fn join_queue(self: &Arc<Self>, caller: Uuid) -> Option<(RequestSlot, Arc<Semaphore>)> {
@@ -56,7 +55,12 @@ impl RequestSlots {
             slots: Arc::new(Semaphore::new(IN_PROGRESS_MAX)),
             requests: 0,
         });
-        if queue.requests == IN_PROGRESS_MAX + WAITING_MAX {
+        let waiting_max = if caller == VISITORS {
+            VISITORS_WAITING_MAX
+        } else {
+            WAITING_MAX
+        };
+        if queue.requests == IN_PROGRESS_MAX + waiting_max {
             return None;
         }
 
@@ -67,6 +71,13 @@ impl RequestSlots {
             permit: None,
         };
         Some((slot, queue.slots.clone()))
+    }
+}
+
+impl RequestSlot {
+    /// Handles a request in this slot.
+    pub(super) async fn run<T>(self, handling: impl Future<Output = T>) -> T {
+        CURRENT_SLOT.scope(Cell::new(Some(self)), handling).await
     }
 }
 
@@ -97,13 +108,14 @@ mod tests {
     async fn start_times(callers: &[Uuid], first: fn()) -> Vec<Option<u64>> {
         let slots = Arc::new(RequestSlots::default());
         let sent = Instant::now();
-        let began = join_all(callers.iter().map(|&caller| {
-            slots.run(caller, async move {
+        let began = join_all(callers.iter().map(async |&caller| {
+            let handling = async {
                 let began = sent.elapsed().as_secs();
                 first();
                 sleep(Duration::from_secs(1)).await;
                 began
-            })
+            };
+            Some(slots.acquire(caller).await?.run(handling).await)
         }))
         .await;
 
@@ -135,7 +147,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn requests_that_are_given_up_leave_nothing_behind() {
         let slots = Arc::new(RequestSlots::default());
-        let hanging = join_all((0..10).map(|_| slots.run(ANN, std::future::pending::<()>())));
+        let hanging = join_all((0..10).map(|_| slots.acquire(ANN)));
         assert!(timeout(Duration::from_secs(1), hanging).await.is_err());
         assert!(slots.0.lock().is_empty());
     }

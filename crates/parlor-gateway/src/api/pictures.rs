@@ -5,6 +5,7 @@ use crate::extract::Path;
 use crate::middleware::etag;
 use crate::openapi::errors::WorldErrors;
 use crate::problem::{Problem, unknown_character};
+use crate::responses::LargeRead;
 use crate::state::AppState;
 use axum::extract::State;
 use axum::http::{HeaderMap, header};
@@ -41,6 +42,7 @@ pub(crate) async fn picture(
     State(app): State<AppState>,
     Path((world, slug)): Path<(String, String)>,
     headers: HeaderMap,
+    _: LargeRead,
 ) -> Result<Response, Problem> {
     let world = app.world_of_talks(&world)?;
     let character = pictured(&viewer, &world, &slug)?;

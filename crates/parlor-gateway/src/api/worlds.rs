@@ -6,7 +6,7 @@ use crate::extract::{JsonBody, LenientQuery, Path};
 use crate::json::{Character, List, World};
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::problem::Problem;
-use crate::responses::parts::{PartKind, PartWriter, ResponsePart, push_json_item};
+use crate::responses::parts::{PartKind, PartMaker, PartWriter, push_json_item};
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
@@ -171,6 +171,7 @@ pub(crate) async fn characters(
     State(app): State<AppState>,
     Path(name): Path<String>,
     LenientQuery(query): LenientQuery<CastQuery>,
+    parts: PartMaker,
 ) -> Result<Response, Problem> {
     let world = app.world(&name)?;
     let is_brief = query.brief == Some(true);
@@ -185,13 +186,13 @@ pub(crate) async fn characters(
         is_brief,
     });
 
-    let body = PartWriter::body(|mut writer| async move {
+    let body = PartWriter::body(parts, |mut writer| async move {
         writer.open_list(br#"{"items":["#);
         let mut start = 0;
         while start < cast.characters.len() {
             let cast = cast.clone();
             let write = move || ready(Ok(cast.write_from(start))).boxed();
-            let (part, next) = ResponsePart::make(PartKind::List, write).await?;
+            let (part, next) = writer.parts.make(PartKind::List, write).await?;
             writer.items(part).await?;
             start = next;
         }

@@ -1,11 +1,11 @@
-//! Bytes that wait for a reader. Large ones are in the process's cache, so readers of the same bytes share one copy, and
+//! Bytes that wait for a reader. Large ones are in the server's cache, so readers of the same bytes share one copy, and
 //! those that read nothing soon hold no memory.
 
 use axum::body::Bytes;
 use futures::{Stream, stream};
 use parking_lot::Mutex;
-use parlor_model::process::cached::Cached;
-use ring::digest::{SHA256, digest};
+use parlor_model::process::cached::{Cached, DataCache};
+use ring::digest::{Digest, SHA256, digest};
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::{Arc, Weak};
@@ -15,8 +15,12 @@ pub(super) const SMALL_BYTES_MAX: usize = 128 << 10;
 /// The HTTP server queues up to 16 frames for a connection, so their size decides what a stalled one holds.
 const FRAME_BYTES: usize = 8 << 10;
 
-/// The places of the bytes that are being read, by their digest.
-static PLACES: Mutex<BTreeMap<Vec<u8>, Weak<Cached<Bytes>>>> = Mutex::new(BTreeMap::new());
+/// The large responses that a server is sending.
+pub(super) struct HeldResponses {
+    cache: DataCache,
+    /// The places of the bytes that are being read, by their digest.
+    places: Mutex<BTreeMap<Vec<u8>, Weak<Cached<Bytes>>>>,
+}
 
 pub(super) struct HeldBytes {
     place: HeldPlace,
@@ -25,20 +29,45 @@ pub(super) struct HeldBytes {
 
 enum HeldPlace {
     Own(Bytes),
-    Shared(Arc<Cached<Bytes>>),
+    Shared(Arc<Cached<Bytes>>, Digest),
+}
+
+impl HeldResponses {
+    pub(super) fn new(cache: &DataCache) -> Self {
+        Self {
+            cache: cache.clone(),
+            places: Mutex::default(),
+        }
+    }
+
+    /// Puts large bytes into the cache, unless they are there. They are freed at the latest when their last reader is done.
+    pub(super) fn hold(&self, bytes: Bytes) -> HeldBytes {
+        let length = bytes.len();
+        if length <= SMALL_BYTES_MAX {
+            let place = HeldPlace::Own(bytes);
+            return HeldBytes { place, length };
+        }
+
+        let digest = digest(&SHA256, &bytes);
+        let shared = self.place_for(digest);
+        shared.get_or(|| (bytes, length));
+        let place = HeldPlace::Shared(shared, digest);
+        HeldBytes { place, length }
+    }
+
+    fn place_for(&self, digest: Digest) -> Arc<Cached<Bytes>> {
+        let mut places = self.places.lock();
+        places.retain(|_, place| place.strong_count() > 0);
+        let known = places.entry(digest.as_ref().to_vec()).or_default();
+        let place = known
+            .upgrade()
+            .unwrap_or_else(|| Arc::new(self.cache.place()));
+        *known = Arc::downgrade(&place);
+        place
+    }
 }
 
 impl HeldBytes {
-    pub(super) fn new(bytes: Bytes) -> Self {
-        let length = bytes.len();
-        let place = if length <= SMALL_BYTES_MAX {
-            HeldPlace::Own(bytes)
-        } else {
-            HeldPlace::Shared(share(bytes))
-        };
-        Self { place, length }
-    }
-
     pub(super) fn is_empty(&self) -> bool {
         self.length == 0
     }
@@ -76,31 +105,21 @@ impl HeldBytes {
         match &self.place {
             HeldPlace::Own(bytes) => Some(bytes.slice(range)),
             // A slice would keep all of them in memory.
-            HeldPlace::Shared(place) => Some(Bytes::copy_from_slice(&place.get()?[range])),
+            HeldPlace::Shared(place, _) => Some(Bytes::copy_from_slice(&place.get()?[range])),
         }
     }
 
     /// Puts the bytes back into the cache. Returns false if they are not the same.
     fn take_again(&self, bytes: Bytes) -> bool {
-        matches!(&self.place, HeldPlace::Shared(place) if Arc::ptr_eq(place, &share(bytes)))
+        let HeldPlace::Shared(place, before) = &self.place else {
+            return false;
+        };
+        let is_same = digest(&SHA256, &bytes).as_ref() == before.as_ref();
+        if is_same {
+            place.get_or(|| (bytes, self.length));
+        }
+        is_same
     }
-}
-
-/// Puts bytes into the cache, unless they are there. They are freed at the latest when their place is dropped.
-fn share(bytes: Bytes) -> Arc<Cached<Bytes>> {
-    let digest = digest(&SHA256, &bytes).as_ref().to_vec();
-    let place = {
-        let mut places = PLACES.lock();
-        places.retain(|_, place| place.strong_count() > 0);
-        let known = places.entry(digest).or_default();
-        let place = known.upgrade().unwrap_or_default();
-        *known = Arc::downgrade(&place);
-        place
-    };
-
-    let length = bytes.len();
-    place.get_or(|| (bytes, length));
-    place
 }
 
 #[cfg(test)]
@@ -116,14 +135,14 @@ mod tests {
 
     fn place_of(held: &HeldBytes) -> Arc<Cached<Bytes>> {
         match &held.place {
-            HeldPlace::Shared(place) => place.clone(),
+            HeldPlace::Shared(place, _) => place.clone(),
             HeldPlace::Own(_) => panic!("the bytes are small"),
         }
     }
 
     /// Reads one frame, lets the cache drop the bytes, and reads the rest.
     async fn read_across_an_eviction(bytes: Bytes, remade: Bytes) -> io::Result<Vec<u8>> {
-        let held = HeldBytes::new(bytes);
+        let held = HeldResponses::new(&DataCache::default()).hold(bytes);
         let place = place_of(&held);
         let mut frames = Box::pin(held.into_frames(|| ready(Some(remade.clone()))));
 
@@ -135,7 +154,8 @@ mod tests {
 
     #[test]
     fn readers_of_the_same_bytes_share_one_copy_until_the_last_is_done() {
-        let readers = [1, 1].map(|seed| HeldBytes::new(large(seed)));
+        let responses = HeldResponses::new(&DataCache::default());
+        let readers = [1, 1].map(|seed| responses.hold(large(seed)));
         let copies = readers
             .each_ref()
             .map(|held| Arc::downgrade(&place_of(held).get().unwrap()));

@@ -1,9 +1,11 @@
 //! Writes a response one part at a time. The next part is made only when the reader has taken the one before.
 
 use super::held::HeldBytes;
-use super::turns::{file_turn, list_turn};
+use super::reads::{ReadPermit, ResponseMemory};
 use crate::problem::Problem;
 use axum::body::{Body, Bytes};
+use axum::extract::FromRequestParts;
+use axum::http::request::Parts;
 use futures::future::{BoxFuture, ready};
 use futures::{FutureExt, Stream, StreamExt, stream};
 use serde::Serialize;
@@ -29,7 +31,7 @@ impl<E: Into<Problem>> From<E> for BrokenOff {
     }
 }
 
-/// Which turn a part is made in.
+/// Decides which permit a part is made with.
 #[derive(Clone, Copy)]
 pub(crate) enum PartKind {
     File,
@@ -44,35 +46,56 @@ pub(crate) struct ResponsePart {
     remake: Remake,
 }
 
-impl ResponsePart {
-    /// Calls `make` in its turn. That returns the part's bytes, and what the caller needs to go on, which must be small.
+/// Makes the parts of a response. Extracting it gives the request's permit back, because each part takes its own.
+#[derive(Clone)]
+pub(crate) struct PartMaker(Arc<ResponseMemory>);
+
+impl<S: Sync> FromRequestParts<S> for PartMaker {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
+        let permit = ReadPermit::from_request_parts(parts, state).await?;
+        Ok(Self(permit.release().clone()))
+    }
+}
+
+impl PartMaker {
+    /// Calls `make` with a permit. That returns the part's bytes, and what the caller needs to go on, which must be small.
     /// It is called again if the cache drops the bytes before they are sent.
     pub(crate) async fn make<T: Send + 'static>(
+        &self,
         kind: PartKind,
         make: impl Fn() -> BoxFuture<'static, Result<(Vec<u8>, T), Problem>> + Send + Sync + 'static,
-    ) -> Result<(Self, T), Problem> {
+    ) -> Result<(ResponsePart, T), Problem> {
+        let queue = match kind {
+            PartKind::File => self.0.large_reads.clone(),
+            PartKind::List => self.0.reads.clone(),
+        };
         let make = Arc::new(make);
-        let in_turn = move || {
+        let make_with_permit = move || {
             let make = make.clone();
+            let queue = queue.clone();
             async move {
-                let _turn = match kind {
-                    PartKind::File => file_turn().await,
-                    PartKind::List => list_turn().await,
-                };
+                let _permit = queue.take().await;
                 make().await
             }
         };
 
-        let (bytes, rest) = in_turn().await?;
-        let part = Self {
-            bytes: HeldBytes::new(bytes.into()),
-            remake: Box::new(move || in_turn().map(|made| Some(made.ok()?.0.into())).boxed()),
+        let (bytes, rest) = make_with_permit().await?;
+        let part = ResponsePart {
+            bytes: self.0.held.hold(bytes.into()),
+            remake: Box::new(move || {
+                make_with_permit()
+                    .map(|made| Some(made.ok()?.0.into()))
+                    .boxed()
+            }),
         };
         Ok((part, rest))
     }
 }
 
 pub(crate) struct PartWriter {
+    pub(crate) parts: PartMaker,
     frames: mpsc::Sender<io::Result<Bytes>>,
     /// Text that has not been sent yet.
     collected: Vec<u8>,
@@ -82,12 +105,13 @@ pub(crate) struct PartWriter {
 
 impl PartWriter {
     /// A body that `write` writes on a task of its own. If that fails, the body is aborted, so it never looks complete.
-    pub(crate) fn body<F>(write: impl FnOnce(Self) -> F) -> Body
+    pub(crate) fn body<F>(parts: PartMaker, write: impl FnOnce(Self) -> F) -> Body
     where
         F: Future<Output = Result<Self, BrokenOff>> + Send + 'static,
     {
         let (frames, mut receiver) = mpsc::channel(FRAMES_MAX);
         let writing = write(Self {
+            parts,
             frames: frames.clone(),
             collected: Vec::new(),
             is_list_empty: true,
@@ -152,7 +176,11 @@ impl PartWriter {
     }
 
     async fn flush(&mut self) -> Result<(), BrokenOff> {
-        let collected = HeldBytes::new(std::mem::take(&mut self.collected).into());
+        let collected = self
+            .parts
+            .0
+            .held
+            .hold(std::mem::take(&mut self.collected).into());
         self.send(collected.into_frames(|| ready(None))).await
     }
 

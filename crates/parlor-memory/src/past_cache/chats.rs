@@ -1,6 +1,7 @@
 //! Keeps the index of a person's chats with a character up to date.
 
 use super::known_lines::{IndexUpdate, KnownLines, TalkUpdateNeeded};
+use super::limits::RecallLimits;
 use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
@@ -17,6 +18,7 @@ impl KnownLines {
     pub(super) async fn refresh_chats(
         &mut self,
         store: &dyn PersonMemoryStore,
+        limits: &RecallLimits,
         of: &Acquaintance,
         current: Option<ConversationId>,
     ) -> PortResult<IndexUpdate> {
@@ -45,7 +47,7 @@ impl KnownLines {
             .map(|chat| self.update_for(chat))
             .chain(dropped)
             .collect();
-        if self.apply(store, TalkKind::Chat, updates).await? == IndexUpdate::StartedOver {
+        if self.apply(store, limits, TalkKind::Chat, updates).await? == IndexUpdate::StartedOver {
             return Ok(IndexUpdate::StartedOver);
         }
 

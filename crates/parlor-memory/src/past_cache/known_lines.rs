@@ -1,20 +1,18 @@
 //! An index of lines, together with the state of the store that it reflects.
 
+use super::limits::RecallLimits;
 use super::reading::{PAGE_LINES, PAST_LINES_MAX, READ_BYTES_MAX, latest_lines, pages};
 use metrics::counter;
 use parlor_crisis::CrisisHelp;
 use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, TalkKind};
+use parlor_ports::PortResult;
 use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange};
 use parlor_ports::store::PersonMemoryStore;
-use parlor_ports::{PortError, PortResult};
 use parlor_ranking::{Embedding, LineIndex};
 use parlor_telemetry::metric;
 use std::collections::{HashMap, HashSet};
-use std::num::NonZeroUsize;
-use std::sync::{Arc, LazyLock};
-use std::thread::available_parallelism;
-use tokio::sync::Semaphore;
+use std::sync::Arc;
 
 /// An index that would grow beyond either of these is built again, from the latest lines.
 const SLOTS_MAX: usize = PAST_LINES_MAX / 4 * 5;
@@ -91,6 +89,7 @@ impl KnownLines {
     pub(super) async fn apply(
         &mut self,
         store: &dyn PersonMemoryStore,
+        limits: &RecallLimits,
         kind: TalkKind,
         updates: Vec<TalkUpdateNeeded>,
     ) -> PortResult<IndexUpdate> {
@@ -98,7 +97,7 @@ impl KnownLines {
             return Ok(IndexUpdate::Applied);
         }
         let ranges: Vec<_> = updates.iter().map(|update| update.range).collect();
-        let read = latest_lines(store, kind, &ranges).await?;
+        let read = latest_lines(store, limits, kind, &ranges).await?;
 
         // Lines that are read again mostly replace themselves.
         let replaced = updates.iter().filter(|update| update.range.after == 0);
@@ -114,12 +113,13 @@ impl KnownLines {
         }
 
         let mut known = std::mem::take(self);
-        *self = off_thread(move || {
-            let _turn = read.turn;
-            known.add_lines(&updates, read.lines);
-            known
-        })
-        .await?;
+        *self = limits
+            .off_thread(move || {
+                let _permit = read.permit;
+                known.add_lines(&updates, read.lines);
+                known
+            })
+            .await?;
         Ok(IndexUpdate::Applied)
     }
 
@@ -209,21 +209,4 @@ fn as_ranges(latest_first: impl Iterator<Item = (ConversationId, u32)>) -> Vec<L
         }
     }
     ranges
-}
-
-/// Runs `work` on a blocking thread, so that work on many lines does not stall the threads that serve connections.
-pub(crate) async fn off_thread<T: Send + 'static>(
-    work: impl FnOnce() -> T + Send + 'static,
-) -> PortResult<T> {
-    // Such work takes memory in proportion to a person's history, and more threads than processors would not finish sooner.
-    static THREADS: LazyLock<Semaphore> =
-        LazyLock::new(|| Semaphore::new(2 + available_parallelism().map_or(1, NonZeroUsize::get)));
-
-    let thread = THREADS.acquire().await;
-    let done = tokio::task::spawn_blocking(move || {
-        let _thread = thread;
-        work()
-    });
-    let done = done.await;
-    done.map_err(|error| PortError::terminal("can't recall past lines", error))
 }

@@ -7,11 +7,13 @@
 
 mod chats;
 mod known_lines;
+mod limits;
 mod reading;
 mod room;
 mod unembedded;
 
-pub(crate) use self::known_lines::{PastSnapshot, off_thread};
+pub(crate) use self::known_lines::PastSnapshot;
+pub(crate) use self::limits::RecallLimits;
 pub(crate) use self::unembedded::UnembeddedLines;
 
 use self::known_lines::{IndexUpdate, KnownLines};
@@ -19,7 +21,7 @@ use self::reading::READ_BYTES_MAX;
 use self::unembedded::EmbeddingQueue;
 use parking_lot::Mutex;
 use parlor_crisis::CrisisHelp;
-use parlor_model::process::cached::{Cached, CachedMap};
+use parlor_model::process::cached::{Cached, CachedMap, DataCache};
 use parlor_model::{ConversationId, Slug, TalkKind};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::store::PersonMemoryStore;
@@ -70,13 +72,21 @@ impl PastSource {
     }
 }
 
-#[derive(Default)]
 pub struct PastCache {
+    pub(crate) limits: RecallLimits,
     indexes: CachedMap<PastKey, CachedIndex>,
     pub(crate) to_embed: EmbeddingQueue,
 }
 
 impl PastCache {
+    pub(crate) fn new(cache: &DataCache) -> Self {
+        Self {
+            limits: RecallLimits::new(cache),
+            indexes: cache.map(),
+            to_embed: EmbeddingQueue::default(),
+        }
+    }
+
     /// Returns the index of a person's chats with a character. `current` is a chat that has probably changed.
     pub(crate) async fn chats(
         &self,
@@ -88,11 +98,14 @@ impl PastCache {
         let source = self.source(PastKey::Chats(of.clone()));
         let mut known = source.index.known.clone().lock_owned().await;
         let store = store.clone();
+        let limits = self.limits.clone();
         let phrases = phrases.clone();
         let of = of.clone();
         Self::update(source, async move {
             known.classify_with(phrases);
-            while known.refresh_chats(&*store, &of, current).await? == IndexUpdate::StartedOver {}
+            while known.refresh_chats(&*store, &limits, &of, current).await?
+                == IndexUpdate::StartedOver
+            {}
             Ok(known)
         })
         .await
@@ -113,8 +126,9 @@ impl PastCache {
             return Ok(source);
         }
         let store = store.clone();
+        let limits = self.limits.clone();
         Self::update(source, async move {
-            while known.refresh_room(&*store, id).await? == IndexUpdate::StartedOver {}
+            while known.refresh_room(&*store, &limits, id).await? == IndexUpdate::StartedOver {}
             Ok(known)
         })
         .await

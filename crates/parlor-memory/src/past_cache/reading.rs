@@ -1,5 +1,6 @@
 //! Reads lines from the store in pages, the latest first, up to a limit.
 
+use super::limits::RecallLimits;
 use metrics::counter;
 use parlor_model::process::cached::Cached;
 use parlor_model::talks::talk::TalkLine;
@@ -10,7 +11,7 @@ use parlor_ports::store::PersonMemoryStore;
 use parlor_ranking::LineIndex;
 use parlor_telemetry::metric;
 use std::sync::Arc;
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::OwnedSemaphorePermit;
 
 /// How many of the latest lines an index is built from, and how much memory they may take in it.
 pub(super) const PAST_LINES_MAX: usize = 150_000;
@@ -18,13 +19,8 @@ pub(super) const READ_BYTES_MAX: usize = 96 << 20;
 /// A page has this many lines, or fewer if their texts would have more than this many bytes.
 pub(super) const PAGE_LINES: u32 = 1_000;
 const PAGE_BYTES_MAX: u64 = 2 << 20;
-/// So few lines, such as those since the last answer, are read without a turn and without asking for their size.
+/// So few lines, such as those since the last answer, are read without a permit and without asking for their size.
 const FEW_LINES: u32 = 4;
-
-/// Readings take turns, because each builds an index. Those of long histories have a turn of their own, so that they keep
-/// nobody else waiting.
-static SHORT_READINGS: Semaphore = Semaphore::const_new(4);
-static LONG_READINGS: Semaphore = Semaphore::const_new(1);
 
 pub(super) struct ReadLines {
     /// Oldest first.
@@ -32,18 +28,19 @@ pub(super) struct ReadLines {
     /// About how much memory they will take in an index.
     pub(super) bytes: usize,
     /// Keep it until the lines are indexed.
-    pub(super) turn: ReadingTurn,
+    pub(super) permit: ReadingPermit,
 }
 
-pub(super) struct ReadingTurn {
-    _permit: Option<SemaphorePermit<'static>>,
+pub(super) struct ReadingPermit {
+    _permit: Option<OwnedSemaphorePermit>,
     /// Makes the cache give way to the index before that is built.
-    room: Cached<()>,
+    reserved: Cached<()>,
 }
 
 /// Reads the latest lines of `ranges`, which must list the latest talk first.
 pub(super) async fn latest_lines(
     store: &dyn PersonMemoryStore,
+    limits: &RecallLimits,
     kind: TalkKind,
     ranges: &[LineRange],
 ) -> PortResult<ReadLines> {
@@ -55,16 +52,16 @@ pub(super) async fn latest_lines(
     let mut permit = None;
     if count_lines(&all) > FEW_LINES {
         is_long = store.past_bytes(kind, &all).await? > PAGE_BYTES_MAX;
-        let turns = if is_long {
-            &LONG_READINGS
+        let readings = if is_long {
+            &limits.long_readings
         } else {
-            &SHORT_READINGS
+            &limits.short_readings
         };
-        permit = turns.acquire().await.ok();
+        permit = readings.clone().acquire_owned().await.ok();
     }
-    let turn = ReadingTurn {
+    let permit = ReadingPermit {
         _permit: permit,
-        room: Cached::default(),
+        reserved: limits.cache.place(),
     };
 
     let mut read = Vec::new();
@@ -84,12 +81,16 @@ pub(super) async fn latest_lines(
         let texts = lines.iter().map(|(_, line)| line.text.as_str());
         counter!(metric::RECALL_BYTES).increment(texts.clone().map(str::len).sum::<usize>() as u64);
         bytes += texts.map(LineIndex::bytes_for_line).sum::<usize>();
-        turn.room.set(&Arc::new(()), bytes);
+        permit.reserved.set(&Arc::new(()), bytes);
         read.push(lines);
     }
 
     let lines = read.into_iter().rev().flatten().collect();
-    Ok(ReadLines { lines, bytes, turn })
+    Ok(ReadLines {
+        lines,
+        bytes,
+        permit,
+    })
 }
 
 fn count_lines(ranges: &[LineRange]) -> u32 {

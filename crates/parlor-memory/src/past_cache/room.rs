@@ -1,6 +1,7 @@
 //! Keeps the index of a room up to date. The index contains every line, regardless of who heard it.
 
 use super::known_lines::{IndexUpdate, KnownLines, TalkUpdateNeeded};
+use super::limits::RecallLimits;
 use parlor_model::talks::talk::{Talk, TalkMember};
 use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
@@ -18,6 +19,7 @@ impl KnownLines {
     pub(super) async fn refresh_room(
         &mut self,
         store: &dyn PersonMemoryStore,
+        limits: &RecallLimits,
         id: ConversationId,
     ) -> PortResult<IndexUpdate> {
         let Some(room) = store.room(id).await? else {
@@ -37,7 +39,9 @@ impl KnownLines {
             },
             branched_from: room.state.branched_from.clone(),
         };
-        let result = self.apply(store, TalkKind::Room, vec![update]).await?;
+        let result = self
+            .apply(store, limits, TalkKind::Room, vec![update])
+            .await?;
         if result == IndexUpdate::Applied {
             self.room = Some(Arc::new(room));
         }

@@ -1,4 +1,4 @@
-//! The process's one cache for what is loaded, compiled or decoded from people's data.
+//! A server's one cache for what is loaded, compiled or decoded from people's data.
 //!
 //! All kinds of value share one budget, so the memory that they take doesn't depend on how many accounts there are. When it
 //! is used up, the least recently used value is dropped, and its owner makes it again when it is next needed.
@@ -9,25 +9,41 @@ use std::collections::HashMap;
 use std::fmt;
 use std::hash::Hash;
 use std::num::NonZeroU32;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 /// The budget unless it is set, in MiB.
 pub const DEFAULT_CACHE_MIB: NonZeroU32 = NonZeroU32::new(64).expect("it is not zero");
 /// About what an entry takes besides its value.
 const ENTRY_BYTES: usize = 256;
 
-static CACHE: LazyLock<Mutex<CacheEntries>> =
-    LazyLock::new(|| Mutex::new(CacheEntries::new(bytes_of(DEFAULT_CACHE_MIB))));
-static NEXT_ID: AtomicU64 = AtomicU64::new(0);
+/// Holds the values of [`Cached`] places within one budget. Clones share it.
+#[derive(Clone)]
+pub struct DataCache(Arc<Mutex<CacheEntries>>);
 
-/// Sets the budget of this process.
-pub fn set_cache_budget(mib: NonZeroU32) {
-    locked(&CACHE).bytes_max = bytes_of(mib);
+impl DataCache {
+    pub fn new(mib: NonZeroU32) -> Self {
+        let bytes_max = (mib.get() as usize).saturating_mul(1 << 20);
+        Self(Arc::new(Mutex::new(CacheEntries::new(bytes_max))))
+    }
+
+    /// An empty place for one value.
+    pub fn place<T>(&self) -> Cached<T> {
+        Cached(Mutex::new(CachedSlot::new(self)))
+    }
+
+    /// An empty map of places.
+    pub fn map<K, T>(&self) -> CachedMap<K, T> {
+        CachedMap {
+            cache: self.clone(),
+            places: Mutex::default(),
+        }
+    }
 }
 
-fn bytes_of(mib: NonZeroU32) -> usize {
-    (mib.get() as usize).saturating_mul(1 << 20)
+impl Default for DataCache {
+    fn default() -> Self {
+        Self::new(DEFAULT_CACHE_MIB)
+    }
 }
 
 type AnyValue = Arc<dyn Any + Send + Sync>;
@@ -37,6 +53,7 @@ struct CacheEntries {
     values: LruCache<u64, (AnyValue, usize)>,
     bytes: usize,
     bytes_max: usize,
+    last_id: u64,
 }
 
 impl CacheEntries {
@@ -45,6 +62,7 @@ impl CacheEntries {
             values: LruCache::unbounded(),
             bytes: 0,
             bytes_max,
+            last_id: 0,
         }
     }
 
@@ -75,74 +93,102 @@ impl CacheEntries {
     }
 }
 
-/// A place in the cache for one value. Dropping it frees the value, and a clone is empty.
-pub struct Cached<T> {
+/// A place in a cache for one value. Dropping it frees the value, and a clone is empty.
+pub struct Cached<T>(Mutex<CachedSlot<T>>);
+
+struct CachedSlot<T> {
+    cache: DataCache,
     id: u64,
-    /// The value with its size. One that the cache has dropped is still found while somebody uses it.
-    value: Mutex<(Weak<T>, usize)>,
+    /// A value that the cache has dropped is still found while somebody uses it.
+    value: Weak<T>,
+    bytes: usize,
+}
+
+impl<T> CachedSlot<T> {
+    fn new(cache: &DataCache) -> Self {
+        let mut entries = locked(&cache.0);
+        entries.last_id += 1;
+        Self {
+            cache: cache.clone(),
+            id: entries.last_id,
+            value: Weak::new(),
+            bytes: 0,
+        }
+    }
+
+    fn clear(&mut self) {
+        if std::mem::take(&mut self.value).strong_count() > 0 {
+            // A value may own other places, so it is dropped outside the lock.
+            let dropped = locked(&self.cache.0).remove(self.id);
+            drop(dropped);
+        }
+    }
+}
+
+impl<T: Send + Sync + 'static> CachedSlot<T> {
+    fn get(&self) -> Option<Arc<T>> {
+        let value = self.value.upgrade()?;
+        self.mark_used(&value);
+        Some(value)
+    }
+
+    fn set(&mut self, value: &Arc<T>, bytes: usize) {
+        self.value = Arc::downgrade(value);
+        self.bytes = bytes;
+        self.mark_used(value);
+    }
+
+    fn mark_used(&self, value: &Arc<T>) {
+        let dropped = locked(&self.cache.0).put(self.id, value.clone(), self.bytes);
+        drop(dropped);
+    }
 }
 
 impl<T: Send + Sync + 'static> Cached<T> {
     pub fn get(&self) -> Option<Arc<T>> {
-        let (value, bytes) = locked(&self.value).clone();
-        Some(self.mark_used(value.upgrade()?, bytes))
+        locked(&self.0).get()
     }
 
     /// Returns the value, or makes it. `make` also returns the bytes that the value takes. Other threads that need it
     /// meanwhile wait.
     pub fn get_or(&self, make: impl FnOnce() -> (T, usize)) -> Arc<T> {
-        let mut slot = locked(&self.value);
-        let value = slot.0.upgrade().unwrap_or_else(|| {
+        let mut slot = locked(&self.0);
+        slot.get().unwrap_or_else(|| {
             let (value, bytes) = make();
             let value = Arc::new(value);
-            *slot = (Arc::downgrade(&value), bytes);
+            slot.set(&value, bytes);
             value
-        });
-        self.mark_used(value, slot.1)
+        })
     }
 
     /// Replaces the value, or records its new size.
     pub fn set(&self, value: &Arc<T>, bytes: usize) {
-        let mut slot = locked(&self.value);
-        *slot = (Arc::downgrade(value), bytes);
-        self.mark_used(value.clone(), bytes);
-    }
-
-    /// True if there is no value. Asking doesn't count as a use.
-    pub fn is_empty(&self) -> bool {
-        locked(&self.value).0.strong_count() == 0
-    }
-
-    fn mark_used(&self, value: Arc<T>, bytes: usize) -> Arc<T> {
-        let dropped = locked(&CACHE).put(self.id, value.clone(), bytes);
-        drop(dropped);
-        value
+        locked(&self.0).set(value, bytes);
     }
 }
 
-impl<T> Default for Cached<T> {
-    fn default() -> Self {
-        Self {
-            id: NEXT_ID.fetch_add(1, Ordering::Relaxed),
-            value: Mutex::default(),
-        }
+impl<T> Cached<T> {
+    /// True if there is no value. Asking doesn't count as a use.
+    pub fn is_empty(&self) -> bool {
+        locked(&self.0).value.strong_count() == 0
+    }
+
+    /// Takes the value out of the cache.
+    pub fn clear(&self) {
+        locked(&self.0).clear();
+    }
+
+    /// Empties the place, and keeps its later values in another cache.
+    pub fn move_to(&self, cache: &DataCache) {
+        let mut slot = locked(&self.0);
+        slot.clear();
+        *slot = CachedSlot::new(cache);
     }
 }
 
 impl<T> Clone for Cached<T> {
     fn clone(&self) -> Self {
-        Self::default()
-    }
-}
-
-impl<T> Cached<T> {
-    /// Takes the value out of the cache.
-    pub fn clear(&self) {
-        let (value, _) = std::mem::take(&mut *locked(&self.value));
-        if value.strong_count() > 0 {
-            let dropped = locked(&CACHE).remove(self.id);
-            drop(dropped);
-        }
+        locked(&self.0).cache.place()
     }
 }
 
@@ -158,44 +204,44 @@ impl<T> fmt::Debug for Cached<T> {
     }
 }
 
-/// Places in the cache, by key.
-pub struct CachedMap<K, T>(Mutex<HashMap<K, Arc<Cached<T>>>>);
+/// Places in a cache, by key.
+pub struct CachedMap<K, T> {
+    cache: DataCache,
+    places: Mutex<HashMap<K, Arc<Cached<T>>>>,
+}
 
 impl<K: Eq + Hash, T: Send + Sync + 'static> CachedMap<K, T> {
     /// The place for this key, which may be empty.
     pub fn place(&self, key: K) -> Arc<Cached<T>> {
-        let mut places = locked(&self.0);
+        let mut places = locked(&self.places);
         if places.len() == places.capacity() {
             // The map would grow, so it first forgets the keys whose values are gone.
             places.retain(|_, place| Arc::strong_count(place) > 1 || !place.is_empty());
             let kept = places.len();
             places.reserve(kept);
         }
-        places.entry(key).or_default().clone()
+        places
+            .entry(key)
+            .or_insert_with(|| Arc::new(self.cache.place()))
+            .clone()
     }
 
     pub fn get(&self, key: &K) -> Option<Arc<T>> {
-        let place = locked(&self.0).get(key).cloned();
+        let place = locked(&self.places).get(key).cloned();
         place?.get()
     }
 
     pub fn remove(&self, key: &K) {
-        let place = locked(&self.0).remove(key);
+        let place = locked(&self.places).remove(key);
         drop(place);
     }
 
     /// Frees the values for which `keep` returns false. Asking doesn't count as a use.
     pub fn retain(&self, keep: impl Fn(&T) -> bool) {
-        locked(&self.0).retain(|_, place| {
-            let value = locked(&place.value).0.upgrade();
+        locked(&self.places).retain(|_, place| {
+            let value = locked(&place.0).value.upgrade();
             Arc::strong_count(place) > 1 || value.is_some_and(|value| keep(&value))
         });
-    }
-}
-
-impl<K, T> Default for CachedMap<K, T> {
-    fn default() -> Self {
-        Self(Mutex::default())
     }
 }
 
@@ -230,7 +276,7 @@ mod tests {
 
     #[test]
     fn a_cached_value_is_computed_once_and_freed_when_its_handle_is_dropped() {
-        let place = Cached::default();
+        let place = DataCache::default().place();
         let value = Arc::downgrade(&place.get_or(|| (1, 0)));
         assert_eq!(*place.get_or(|| (2, 0)), 1);
 
@@ -239,14 +285,27 @@ mod tests {
     }
 
     #[test]
+    fn a_value_counts_only_against_the_cache_that_its_place_is_in() {
+        let [first, second] = [(); 2].map(|()| DataCache::new(NonZeroU32::MIN));
+        let [kept, moved, other] = [&first, &first, &second].map(DataCache::place);
+        moved.move_to(&second);
+        for place in [&kept, &moved, &other] {
+            place.get_or(|| ((), 600_000));
+        }
+
+        assert!(!kept.is_empty());
+        assert!(moved.is_empty());
+    }
+
+    #[test]
     fn a_map_forgets_the_keys_that_have_no_value() {
-        let map = CachedMap::default();
+        let map = DataCache::default().map();
         map.place(0).get_or(|| ("kept", 0));
         for key in 1..1_000 {
             map.place(key);
         }
 
         assert_eq!(map.get(&0).as_deref(), Some(&"kept"));
-        assert!(locked(&map.0).len() < 10);
+        assert!(locked(&map.places).len() < 10);
     }
 }

@@ -3,6 +3,7 @@
 use crate::process::stored_cards::CatalogueReader;
 use anyhow::Context;
 use chrono::{DateTime, Utc};
+use parlor_model::process::cached::DataCache;
 use parlor_model::{ConversationStatus, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::catalogue::CatalogueListing;
@@ -55,11 +56,18 @@ impl CastVersions {
 }
 
 impl CatalogueState {
-    /// Starts from the world as defined in its file.
-    pub(super) fn of(world: Arc<World>) -> Self {
+    /// Starts from the world as defined in its file. Its cards, and those of the catalogue, will use `cache`.
+    pub(super) fn of(world: Arc<World>, cache: &DataCache) -> Self {
+        for card in world
+            .cast
+            .iter()
+            .filter_map(|character| character.card.as_ref())
+        {
+            card.use_cache(cache);
+        }
         Self {
             world,
-            reader: CatalogueReader::default(),
+            reader: CatalogueReader::new(cache),
             cards: BTreeMap::new(),
             has_changed: false,
             directory: 0,
@@ -252,7 +260,7 @@ mod tests {
         let taken = store.register_bots(&world.name, lease(start), &bots).await;
         assert_eq!(taken, Ok(vec![true]));
 
-        let mut state = CatalogueState::of(world);
+        let mut state = CatalogueState::of(world, &DataCache::default());
         let later = start + TimeDelta::seconds(3);
         let mut follow = async || {
             let versions = CastVersions::read(&store, true).await.unwrap();

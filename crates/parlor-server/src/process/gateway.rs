@@ -68,8 +68,8 @@ impl Server {
         }
 
         options.address.listening_on = listener.local_addr().ok();
-        let services = (options.talks(), options.characters());
         let gateway = Gateway::new(options);
+        let services = gateway.services();
         let router = gateway.router();
         let worlds = self.parts.worlds();
         for world in worlds

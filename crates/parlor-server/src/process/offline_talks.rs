@@ -33,7 +33,7 @@ pub async fn for_deleting(
     let names: BTreeSet<_> = rooms.into_iter().map(|room| room.world).collect();
 
     let versions = CastVersions::read(&*store, false).await?;
-    let mut owned = OwnedCastReader::default();
+    let mut owned = OwnedCastReader::new(&process.data_cache);
     owned.follow(&*store, &versions.catalogues).await?;
 
     for name in names {
@@ -53,7 +53,7 @@ pub async fn for_deleting(
             None => continue,
         };
 
-        let grown = CatalogueState::of(file.clone())
+        let grown = CatalogueState::of(file.clone(), &process.data_cache)
             .follow(&*store, &versions, SystemClock.now())
             .await?;
         let world = grown.unwrap_or(file).with_owned(&owned.cast);

@@ -7,6 +7,7 @@ use anyhow::bail;
 use parlor_bus::embedded::EmbeddedBus;
 use parlor_cache::MemoryCache;
 use parlor_model::Clock;
+use parlor_model::process::cached::DataCache;
 use parlor_ports::PortError;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::Cache;
@@ -144,9 +145,9 @@ pub async fn broker(url: &str, clock: Arc<dyn Clock>) -> anyhow::Result<Arc<dyn 
 ///
 /// # Errors
 /// Fails if the address can't be parsed. The message never contains a password.
-pub fn cache(settings: &Settings) -> anyhow::Result<Arc<dyn Cache>> {
+pub fn cache(settings: &Settings, data_cache: &DataCache) -> anyhow::Result<Arc<dyn Cache>> {
     match settings.cache.as_str() {
-        "memory" => Ok(Arc::new(MemoryCache::default())),
+        "memory" => Ok(Arc::new(MemoryCache::new(data_cache))),
         url if url.starts_with("redis://") || url.starts_with("rediss://") => servers::redis(url),
         other => bail!(
             "cache '{}' is not known: use memory, redis://host:6379 or rediss://host:6379",

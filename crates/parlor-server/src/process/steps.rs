@@ -4,7 +4,7 @@ use chrono::DateTime;
 use parlor_model::{Clock, ManualClock};
 use parlor_ports::bus::Bus;
 use parlor_ports::store::{Store, StoreAdmin};
-use parlor_runtime::WorldRuntime;
+use parlor_runtime::{ProcessRuntime, WorldRuntime};
 use parlor_services::director::Director;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector};
@@ -28,8 +28,13 @@ impl StepParts {
         clock: Arc<dyn Clock>,
         sweeps: bool,
     ) -> Self {
+        Self::of_process(ProcessRuntime::new(runtimes, store, clock), bus, sweeps)
+    }
+
+    /// Like [`Self::new`], for the worlds of `process`.
+    pub fn of_process(process: ProcessRuntime, bus: Arc<dyn Bus>, sweeps: bool) -> Self {
         let is_durable = bus.capabilities().durable;
-        let runner = Arc::new(StepRunner::new(runtimes, store, clock, is_durable));
+        let runner = Arc::new(StepRunner::of_process(process, is_durable));
         let (relay, relay_handle) = Relay::new(runner.clone(), bus, sweeps);
         let director = Arc::new(WorldDirector::new(runner.clone(), relay_handle.clone()));
         Self {

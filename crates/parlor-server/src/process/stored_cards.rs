@@ -3,6 +3,7 @@
 use futures::future::try_join_all;
 use parlor_cards::{Card, Visibility};
 use parlor_model::Slug;
+use parlor_model::process::cached::DataCache;
 use parlor_ports::PortResult;
 use parlor_ports::catalogue::{CatalogueListing, KeptCard};
 use parlor_ports::store::Store;
@@ -13,8 +14,8 @@ use std::sync::Arc;
 const CARDS_READ_AT_ONCE: usize = 8;
 
 /// What a process has read of one world's catalogue.
-#[derive(Default)]
 pub(super) struct CatalogueReader {
+    cache: DataCache,
     /// The version that has been read; 0 if there is none yet.
     version: u64,
     known: HashMap<Slug, CardStamp>,
@@ -42,6 +43,14 @@ impl CardStamp {
 pub(super) type CardChange = (Slug, Option<Character>);
 
 impl CatalogueReader {
+    pub(super) fn new(cache: &DataCache) -> Self {
+        Self {
+            cache: cache.clone(),
+            version: 0,
+            known: HashMap::new(),
+        }
+    }
+
     /// Reads what has become of the wanted characters up to this version of the catalogue. If it fails, the next call
     /// reports the same changes.
     pub(super) async fn changes(
@@ -66,7 +75,8 @@ impl CatalogueReader {
                 .iter()
                 .map(|listed| store.kept_card(world, &listed.slug));
             for (listed, kept) in batch.iter().zip(try_join_all(readings).await?) {
-                let character = kept.and_then(|kept| character_of(world, listed, kept));
+                let character =
+                    kept.and_then(|kept| character_of(world, listed, kept, &self.cache));
                 changes.push((listed.slug.clone(), character));
             }
         }
@@ -106,7 +116,12 @@ impl CatalogueReader {
     }
 }
 
-fn character_of(world: &Slug, listed: &CatalogueListing, kept: KeptCard) -> Option<Character> {
+fn character_of(
+    world: &Slug,
+    listed: &CatalogueListing,
+    kept: KeptCard,
+    cache: &DataCache,
+) -> Option<Character> {
     let card = Card::from_stored(&kept.card).inspect_err(|error| {
         tracing::warn!(world.name = %world, character.slug = %listed.slug, %error,
             "a card of the catalogue can't be read");
@@ -124,15 +139,15 @@ fn character_of(world: &Slug, listed: &CatalogueListing, kept: KeptCard) -> Opti
 
     // With the character's reference gone, the card is trimmed without being copied.
     character.card = None;
-    character.card = Some(Arc::new(
-        Arc::unwrap_or_clone(card).without_unused_members(),
-    ));
+    let card = Arc::unwrap_or_clone(card).without_unused_members();
+    card.use_cache(cache);
+    character.card = Some(Arc::new(card));
     Some(character)
 }
 
 /// What a process has read of people's characters, in the catalogues of all worlds.
-#[derive(Default)]
 pub(super) struct OwnedCastReader {
+    cache: DataCache,
     catalogues: BTreeMap<Slug, CatalogueReader>,
     pub(super) cast: OwnedCast,
     /// True if the cast has changed since this was last reset.
@@ -140,13 +155,25 @@ pub(super) struct OwnedCastReader {
 }
 
 impl OwnedCastReader {
+    pub(super) fn new(cache: &DataCache) -> Self {
+        Self {
+            cache: cache.clone(),
+            catalogues: BTreeMap::new(),
+            cast: OwnedCast::default(),
+            has_changed: false,
+        }
+    }
+
     pub(super) async fn follow(
         &mut self,
         store: &dyn Store,
         versions: &HashMap<Slug, u64>,
     ) -> PortResult<()> {
         for (home, version) in versions {
-            let catalogue = self.catalogues.entry(home.clone()).or_default();
+            let catalogue = self
+                .catalogues
+                .entry(home.clone())
+                .or_insert_with(|| CatalogueReader::new(&self.cache));
             let changes = catalogue.changes(store, home, *version, |listed| listed.owner.is_some());
             for (slug, character) in changes.await? {
                 match character {

@@ -15,13 +15,14 @@ use parlor_accounts::issuer_addresses::describe_change;
 use parlor_bus::faulty::FaultyBus;
 use parlor_dialect::registry::BuiltDialects;
 use parlor_llm::UsageMeter;
-use parlor_model::process::cached::set_cache_budget;
+use parlor_model::process::cached::DataCache;
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_os::private;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::Cache;
 use parlor_ports::faults::FaultSwitches;
 use parlor_ports::store::Store;
+use parlor_runtime::ProcessRuntime;
 use parlor_services::director::Director;
 use parlor_services::model_connector::ConnectObstacle;
 use parlor_services::worlds::WorldList;
@@ -141,13 +142,13 @@ pub struct ProcessKind<'a> {
 
 /// Assembles a process: everything is reachable, migrated and declared when it returns.
 pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Result<ServerParts> {
-    set_cache_budget(config.settings.tuning.data_cache_mib);
     let mut settings = config.settings.clone();
     if purpose.tries_usual_broker && !config.is_set("bus") {
         USUAL_BROKER.clone_into(&mut settings.bus);
     }
 
-    let cache = resolve::cache(&settings)?;
+    let data_cache = DataCache::new(settings.tuning.data_cache_mib);
+    let cache = resolve::cache(&settings, &data_cache)?;
     let readings = watched::read_all(purpose.worlds)?;
     let files: Vec<_> = readings
         .iter()
@@ -185,13 +186,9 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
 
     let meter = UsageMeter::with_rules(store.clone(), clock.clone(), settings.spending_rules()?);
     let models = ModelSlot::new(config, meter.clone(), clock.clone())?;
-    let steps = StepParts::new(
-        Vec::new(),
-        store.clone(),
-        bus.clone(),
-        clock.clone(),
-        purpose.sweeps,
-    );
+    let mut process = ProcessRuntime::new(Vec::new(), store.clone(), clock.clone());
+    process.data_cache = data_cache;
+    let steps = StepParts::of_process(process, bus.clone(), purpose.sweeps);
 
     let follows = match purpose.record {
         None => FollowedChanges::All,

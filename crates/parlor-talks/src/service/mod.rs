@@ -50,6 +50,7 @@ use crate::rooms::RoomService;
 use crate::talk::parts::TalkParts;
 use crate::talk::storage::StorageQuota;
 use parlor_model::id::Ids;
+use parlor_model::process::cached::DataCache;
 use parlor_model::{AccountId, Slug, TalkKind};
 use parlor_ports::store::TalkStore;
 use parlor_runtime::ids::random_id;
@@ -150,6 +151,10 @@ impl Talks {
     /// What decides whether people may store more.
     pub fn storage(&self) -> &StorageQuota {
         &self.parts.storage
+    }
+
+    pub fn data_cache(&self) -> &DataCache {
+        self.parts.data_cache()
     }
 
     /// Runs work that grows with an account's data as a [bulk job](crate::talk::bulk).

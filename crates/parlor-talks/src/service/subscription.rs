@@ -1,7 +1,7 @@
 //! A person's subscription to a talk: the lines that they have missed, and then everything that happens in it.
 
+use crate::talk::catching_up::CatchUpPermit;
 use crate::{AwaitedAnswer, TalkRef, TalkSeat, Talks};
-use parking_lot::Mutex;
 use parlor_model::talks::talk::{NamedTalkLine, SeatNumber, Talk};
 use parlor_model::{MessageId, TalkKind};
 use parlor_ports::PortResult;
@@ -11,10 +11,9 @@ use parlor_services::rooms::LastLine;
 use parlor_services::talk::connection::{MissedLines, TalkConnection, TalkUpdate};
 use parlor_services::talk::error::TalkResult;
 use parlor_services::talk::visitor::Visitor;
-use std::collections::BTreeMap;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit, mpsc};
+use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 use uuid::Uuid;
 
@@ -22,32 +21,8 @@ use uuid::Uuid;
 /// the end of the connection, that waited for a frozen process has been read.
 const CONFIRM_AFTER: Duration = Duration::from_millis(250);
 
-/// Missed lines up to this size are held until the subscriber takes them. More are read again, in a turn.
+/// Missed lines up to this size are held until the subscriber takes them. More are read again, with a permit.
 const HELD_BYTES_MAX: usize = 64 << 10;
-/// Limits how many subscribers catch up on more than that at once, since each may be slow to take a piece.
-static CATCHING_UP: Semaphore = Semaphore::const_new(16);
-/// Each account has a share of those turns, so that one person's connections can't keep everybody else waiting.
-const TURNS_PER_ACCOUNT: usize = 2;
-static SHARES: Mutex<BTreeMap<Uuid, Weak<Semaphore>>> = Mutex::new(BTreeMap::new());
-
-type CatchingUpTurn = (OwnedSemaphorePermit, SemaphorePermit<'static>);
-
-async fn turn_to_catch_up(account: Uuid) -> Option<CatchingUpTurn> {
-    let of_share = share_of(account).acquire_owned().await.ok()?;
-    Some((of_share, CATCHING_UP.acquire().await.ok()?))
-}
-
-fn share_of(account: Uuid) -> Arc<Semaphore> {
-    let mut shares = SHARES.lock();
-    if let Some(share) = shares.get(&account).and_then(Weak::upgrade) {
-        return share;
-    }
-
-    let share = Arc::new(Semaphore::new(TURNS_PER_ACCOUNT));
-    shares.retain(|_, share| share.strong_count() > 0);
-    shares.insert(account, Arc::downgrade(&share));
-    share
-}
 
 pub struct TalkSubscription {
     pub seat: Arc<TalkSeat>,
@@ -62,7 +37,7 @@ pub struct TalkSubscription {
 struct Backlog {
     talk: Arc<Talk>,
     missed: MissedLines,
-    turn: Option<CatchingUpTurn>,
+    permit: Option<CatchUpPermit>,
 }
 
 impl Backlog {
@@ -85,7 +60,7 @@ impl Backlog {
         Self {
             talk,
             missed,
-            turn: None,
+            permit: None,
         }
     }
 }
@@ -197,8 +172,9 @@ impl TalkSubscription {
         if let Some(backlog) = &mut self.backlog
             && let Some(filter) = &mut backlog.missed.earlier
         {
-            if backlog.turn.is_none() {
-                backlog.turn = turn_to_catch_up(self.seat.slot().account).await;
+            if backlog.permit.is_none() {
+                let catching_up = &self.seat.talks.parts.catching_up;
+                backlog.permit = catching_up.acquire(self.seat.slot().account).await;
             }
             let piece = self
                 .seat
@@ -268,22 +244,5 @@ impl TalkSubscription {
             tracing::debug!(%error, %talk, "missed lines can't be sent yet");
             self.confirm_at = Some(Instant::now() + CONFIRM_AFTER);
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use futures::FutureExt;
-
-    #[test]
-    fn an_account_that_has_its_turns_waits_without_holding_up_others() {
-        let turn = |account| turn_to_catch_up(Uuid::from_u128(account)).now_or_never();
-        let mut taken = Vec::from_iter((0..50).filter_map(|_| turn(1)));
-        assert_eq!(taken.len(), TURNS_PER_ACCOUNT);
-        assert!(turn(2).is_some());
-
-        taken.pop();
-        assert!(turn(1).is_some());
     }
 }

@@ -4,6 +4,7 @@ pub(crate) mod accept;
 pub(crate) mod answer;
 mod bulk;
 mod care_reader;
+pub(crate) mod catching_up;
 pub(crate) mod commands;
 pub(crate) mod guests;
 pub(crate) mod help;

@@ -2,8 +2,10 @@
 
 use crate::talk::bulk::BulkJobs;
 use crate::talk::care_reader::CareReader;
+use crate::talk::catching_up::CatchUpLimit;
 use crate::talk::storage::StorageQuota;
 use parlor_memory::MemoryParts;
+use parlor_model::process::cached::DataCache;
 use parlor_model::{Clock, Slug};
 use parlor_ports::store::TalkStore;
 use parlor_runtime::{ProcessRuntime, WorldRuntime};
@@ -17,6 +19,7 @@ pub struct TalkParts {
     pub memory: Arc<MemoryParts>,
     pub(crate) care: CareReader,
     pub(crate) bulk: BulkJobs,
+    pub(crate) catching_up: CatchUpLimit,
     pub storage: StorageQuota,
 }
 
@@ -33,9 +36,14 @@ impl TalkParts {
             memory: Arc::new(MemoryParts::new(process.clone())),
             care: CareReader::default(),
             bulk: BulkJobs::default(),
+            catching_up: CatchUpLimit::default(),
             storage: StorageQuota::new(process.store().clone(), quota_bytes),
             process,
         })
+    }
+
+    pub fn data_cache(&self) -> &DataCache {
+        &self.process.data_cache
     }
 
     pub(crate) fn store(&self) -> &Arc<dyn TalkStore> {

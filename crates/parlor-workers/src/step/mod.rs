@@ -233,8 +233,13 @@ impl StepRunner {
         clock: Arc<dyn Clock>,
         bus_is_durable: bool,
     ) -> Self {
+        Self::of_process(ProcessRuntime::new(runtimes, store, clock), bus_is_durable)
+    }
+
+    /// Like [`Self::new`], for the worlds of `process`.
+    pub fn of_process(process: ProcessRuntime, bus_is_durable: bool) -> Self {
         Self {
-            process: Arc::new(ProcessRuntime::new(runtimes, store, clock)),
+            process: Arc::new(process),
             decision_models: RwLock::default(),
             reservations: reservations::Reservations::default(),
             leaving: reservations::Reservations::default(),

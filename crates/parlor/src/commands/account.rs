@@ -12,6 +12,7 @@ use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::{Terminal, minute, plain, timestamp};
 use parlor_model::people::account::{Account, AccountRole, NAME_RULE, Username, is_person_name};
+use parlor_model::process::cached::DataCache;
 use parlor_model::text::byte_size;
 use parlor_model::text::name::is_hidden;
 use parlor_model::{AccountId, Clock, ConversationId, SystemClock};
@@ -110,7 +111,7 @@ pub(crate) struct AccountCreateArgs {
 }
 
 pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Result<ExitStatus> {
-    let cache = resolve::cache(&config.settings)?;
+    let cache = resolve::cache(&config.settings, &DataCache::default())?;
     let access = match command {
         AccountCommand::List { .. } => StoreAccess::Read,
         AccountCommand::Create(_) | AccountCommand::Invite { .. } => StoreAccess::Create,

@@ -15,6 +15,7 @@ use parlor_console::ExitStatus;
 use parlor_console::http::client_for;
 use parlor_console::output::say;
 use parlor_console::render::{Terminal, minute};
+use parlor_model::process::cached::DataCache;
 use parlor_model::{Clock, SystemClock};
 use parlor_ports::PortResult;
 use parlor_ports::bus::{Bus, InboxStatus, Ownership};
@@ -257,7 +258,7 @@ fn or_default(worlds: Vec<Arc<World>>) -> anyhow::Result<Vec<Arc<World>>> {
 }
 
 async fn cache(config: &Config) -> Vec<Finding> {
-    let cache = match resolve::cache(&config.settings) {
+    let cache = match resolve::cache(&config.settings, &DataCache::default()) {
         Ok(cache) => cache,
         Err(error) => return vec![Finding::bad("cache", format!("{error:#}"), "see --cache")],
     };

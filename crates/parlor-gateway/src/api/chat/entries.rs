@@ -8,6 +8,7 @@ use crate::described::{IntoParams, ToSchema};
 use crate::extract::{JsonBody, Path, Query, parse_id};
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
+use crate::responses::RecallingRead;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
@@ -40,6 +41,7 @@ pub(crate) async fn search_entries(
     State(app): State<AppState>,
     Path(id): Path<String>,
     Query(search): Query<EntrySearch>,
+    _: RecallingRead,
 ) -> Result<Json<EntryList>, Problem> {
     let of = remembering(&app, &person, &id, search.world.as_deref()).await?;
     let words = search.q.filter(|words| !words.trim().is_empty());

@@ -6,6 +6,7 @@ use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::{JsonBody, Path, Query};
 use crate::problem::Problem;
+use crate::responses::RecallingRead;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
@@ -88,6 +89,7 @@ pub(crate) async fn read_memory(
     State(app): State<AppState>,
     Path(id): Path<String>,
     Query(query): Query<MemoryQuery>,
+    _: RecallingRead,
 ) -> Result<Json<MemoryShape>, Problem> {
     let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
     memory_response(&app, &of).await

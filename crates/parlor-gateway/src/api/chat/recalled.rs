@@ -4,6 +4,7 @@ use super::notebook::{EntryList, entries};
 use crate::api::talk::door::LinePath;
 use crate::auth::Person;
 use crate::problem::Problem;
+use crate::responses::RecallingRead;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
@@ -15,6 +16,7 @@ pub(crate) async fn recalled(
     person: Person,
     State(app): State<AppState>,
     LinePath(path, answer): LinePath,
+    _: RecallingRead,
 ) -> Result<Json<EntryList>, Problem> {
     let talk = path.locate(&app.talks, &person).await?;
     app.talks.find(person.account.0, talk).await?;

@@ -5,7 +5,7 @@ use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::Query;
 use crate::problem::Problem;
-use crate::responses::parts::{PartKind, PartWriter, ResponsePart};
+use crate::responses::parts::{PartKind, PartMaker, PartWriter, ResponsePart};
 use axum::extract::State;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
@@ -36,6 +36,7 @@ pub(crate) async fn download(
     State(door): State<TalkDoor>,
     path: TalkPath,
     Query(query): Query<ChatExportQuery>,
+    parts: PartMaker,
 ) -> Result<Response, Problem> {
     let format = match query.format {
         None | Some(ChatFileFormat::Parlor) => TranscriptFile::Parlor,
@@ -45,6 +46,7 @@ pub(crate) async fn download(
     let file = TalkFile {
         talk: door.talks.download(person.account.0, talk).await?,
         format,
+        parts: parts.clone(),
     };
 
     let (
@@ -54,7 +56,7 @@ pub(crate) async fn download(
             mut next,
         },
     ) = file.piece(0).await?;
-    let body = PartWriter::body(|mut writer| async move {
+    let body = PartWriter::body(parts, |mut writer| async move {
         writer.part(first).await?;
         while let Some(after) = next {
             let (part, piece) = file.piece(after).await?;
@@ -81,6 +83,7 @@ pub(crate) async fn download(
 struct TalkFile {
     talk: TalkDownload,
     format: TranscriptFile,
+    parts: PartMaker,
 }
 
 /// What is known of a talk once a piece of it has been written.
@@ -94,7 +97,9 @@ struct FilePiece {
 impl TalkFile {
     async fn piece(&self, after: u32) -> Result<(ResponsePart, FilePiece), Problem> {
         let file = self.clone();
-        ResponsePart::make(PartKind::File, move || file.clone().write(after).boxed()).await
+        self.parts
+            .make(PartKind::File, move || file.clone().write(after).boxed())
+            .await
     }
 
     async fn write(self, after: u32) -> Result<(Vec<u8>, FilePiece), Problem> {

@@ -6,7 +6,7 @@ use crate::auth::Person;
 use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::problem::Problem;
-use crate::responses::turns::{file_turn, list_turn};
+use crate::responses::ReadPermit;
 use crate::ws::line::{LineList, LineShape, RoomLineList, RoomLineShape, ShownLine, with_help};
 use axum::Json;
 use axum::extract::State;
@@ -71,9 +71,18 @@ pub(crate) async fn lines(
     State(door): State<TalkDoor>,
     path: TalkPath,
     Query(query): Query<LinesQuery>,
+    permit: ReadPermit,
 ) -> Result<Response, Problem> {
     let talk = door.find(&person, path).await?;
-    lines_json(&door, &talk, person.account.0, query.page()?, path.family).await
+    lines_json(
+        &door,
+        &talk,
+        person.account.0,
+        query.page()?,
+        path.family,
+        &permit,
+    )
+    .await
 }
 
 /// Lines with the help and the marks that this reader sees beside them.
@@ -97,13 +106,12 @@ pub(crate) async fn lines_json(
     reader: Uuid,
     page: LinePage,
     family: RouteFamily,
+    permit: &ReadPermit,
 ) -> Result<Response, Problem> {
-    let mut _turn = list_turn().await;
     let lines = match door.talks.lines_unless_large(talk, reader, page).await? {
         Some(lines) => lines,
         None => {
-            drop(_turn);
-            _turn = file_turn().await;
+            permit.exchange_for_large().await;
             door.talks.lines(talk, reader, page).await?
         }
     };

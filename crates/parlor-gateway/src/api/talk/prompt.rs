@@ -6,6 +6,7 @@ use crate::auth::Person;
 use crate::described::ToSchema;
 use crate::extract::JsonBody;
 use crate::problem::Problem;
+use crate::responses::RecallingRead;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
@@ -84,6 +85,7 @@ pub(crate) async fn prompt_behind(
     viewer: Viewer,
     State(app): State<AppState>,
     LinePath(path, answer): LinePath,
+    _: RecallingRead,
 ) -> Result<Json<PromptShape>, Problem> {
     let talk = path.locate(&app.talks, &person).await?;
     let is_operator = viewer.operate().is_ok();

@@ -113,9 +113,9 @@ impl RegistryEntry {
 impl WorldRegistry {
     pub(crate) fn new(options: RegistryOptions) -> Arc<Self> {
         let registry = Arc::new(Self {
+            people: Mutex::new(PeopleState::new(&options.runner.process.data_cache)),
             options,
             entries: Mutex::default(),
-            people: Mutex::default(),
             owned: parking_lot::Mutex::default(),
             started: OnceLock::new(),
             drawn_seeds: parking_lot::Mutex::default(),
@@ -326,7 +326,7 @@ impl WorldRegistry {
         file: Arc<World>,
     ) -> anyhow::Result<(RegistryEntry, Arc<World>)> {
         let (file, unrecorded_outline) = self.recognise(file, &reading.text).await?;
-        let mut catalogue = CatalogueState::of(file.clone());
+        let mut catalogue = CatalogueState::of(file.clone(), &self.runner().process.data_cache);
         let mut world = file.clone();
         if self.options.follows != FollowedChanges::None {
             let versions = CastVersions::read(self.store(), file.has_bots()).await?;

@@ -7,17 +7,26 @@ use crate::process::stored_cards::OwnedCastReader;
 use crate::process::{models, runtime};
 use parlor_engine::Engine;
 use parlor_model::Slug;
+use parlor_model::process::cached::DataCache;
 use parlor_runtime::WorldRuntime;
 use parlor_world::{World, WorldEdition, WorldStanding};
 use std::sync::Arc;
 use std::time::Duration;
 
 /// What a process that serves people knows of their characters.
-#[derive(Default)]
 pub(super) struct PeopleState {
     reader: OwnedCastReader,
     /// The cast of the built-in home, once that runs.
     built_in: Option<CatalogueState>,
+}
+
+impl PeopleState {
+    pub(super) fn new(cache: &DataCache) -> Self {
+        Self {
+            reader: OwnedCastReader::new(cache),
+            built_in: None,
+        }
+    }
 }
 
 impl WorldRegistry {
@@ -96,7 +105,7 @@ impl WorldRegistry {
                 self.runner()
                     .process
                     .add_world(self.runtime_of(file.clone())?);
-                built_in.insert(CatalogueState::of(file))
+                built_in.insert(CatalogueState::of(file, &self.runner().process.data_cache))
             }
         };
 

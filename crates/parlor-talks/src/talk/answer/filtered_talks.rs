@@ -1,7 +1,7 @@
 //! Remembers the talks whose prompts a content filter rejects whatever people say. Searching them for a line to blame
 //! would send the blocked text several more times for every line, which providers count as abuse.
 
-use parlor_model::process::cached::CachedMap;
+use parlor_model::process::cached::{CachedMap, DataCache};
 use parlor_model::{ConversationId, Slug};
 use parlor_runtime::WorldRuntime;
 use parlor_world::Prompt;
@@ -50,10 +50,13 @@ impl StandingParts {
 }
 
 /// By talk and speaker, the parts of the prompt that was last searched in vain.
-#[derive(Default)]
 pub(super) struct FilteredTalks(CachedMap<(ConversationId, Slug), StandingParts>);
 
 impl FilteredTalks {
+    pub(super) fn new(cache: &DataCache) -> Self {
+        Self(cache.map())
+    }
+
     pub(super) fn remember(
         &self,
         talk: ConversationId,

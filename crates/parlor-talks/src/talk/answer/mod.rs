@@ -66,9 +66,9 @@ impl Answerer {
                 parts: parts.clone(),
                 chats: None,
             }),
+            filtered_talks: Arc::new(FilteredTalks::new(parts.data_cache())),
             parts,
             treatments: Treatments::new(),
-            filtered_talks: Arc::default(),
         }
     }
 

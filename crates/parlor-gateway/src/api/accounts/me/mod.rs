@@ -8,6 +8,7 @@ use crate::auth::Person;
 use crate::described::ToSchema;
 use crate::extract::JsonBody;
 use crate::problem::Problem;
+use crate::responses::parts::PartMaker;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
@@ -77,10 +78,11 @@ pub(crate) async fn change(
 pub(crate) async fn export_account(
     person: Person,
     State(app): State<AppState>,
+    parts: PartMaker,
 ) -> Result<Response, Problem> {
     app.auth.is_still(&person).await?;
     let account = app.auth.account_of(&person).await?;
-    let body = export::body(&app, account).await?;
+    let body = export::body(&app, account, parts).await?;
     let file = "attachment; filename=\"parlor-export.json\"";
     let headers = [
         (header::CONTENT_TYPE, "application/json"),

@@ -9,6 +9,7 @@ use crate::bodies::BodyLimit;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::{LenientQuery, Path};
 use crate::problem::Problem;
+use crate::responses::LargeRead;
 use crate::state::AppState;
 use crate::uploads::{CARD_LIMIT, receive_upload};
 use axum::Json;
@@ -218,6 +219,7 @@ pub(crate) async fn card_text(
     person: Person,
     State(app): State<AppState>,
     Path(id): Path<String>,
+    _: LargeRead,
 ) -> Result<Json<CardTextShape>, Problem> {
     let (world, character) = owned(&person, &app, &id)?;
     let card = app.characters.card(&world, &character.slug).await?;
@@ -256,6 +258,7 @@ pub(crate) async fn download_card(
     State(app): State<AppState>,
     Path(id): Path<String>,
     LenientQuery(query): LenientQuery<DownloadQuery>,
+    _: LargeRead,
 ) -> Result<Response, Problem> {
     let (world, character) = owned(&person, &app, &id)?;
     let format = match query.format {

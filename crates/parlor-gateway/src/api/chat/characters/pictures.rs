@@ -5,6 +5,7 @@ use crate::api::pictures::respond_with;
 use crate::auth::Person;
 use crate::extract::Path;
 use crate::problem::Problem;
+use crate::responses::LargeRead;
 use crate::state::AppState;
 use axum::extract::State;
 use axum::http::HeaderMap;
@@ -26,6 +27,7 @@ pub(crate) async fn gallery_picture(
     State(app): State<AppState>,
     Path(id): Path<String>,
     headers: HeaderMap,
+    _: LargeRead,
 ) -> Result<Response, Problem> {
     let (world, character) = visible_to_anybody(&person, &app, &id)?;
     let file = app.characters.picture(&world, &character).await?;

@@ -6,6 +6,7 @@ use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::{Path, Query};
 use crate::problem::Problem;
+use crate::responses::LargeRead;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
@@ -63,6 +64,7 @@ pub(crate) async fn editable_character(
     State(app): State<AppState>,
     Path(id): Path<String>,
     Query(query): Query<VersionQuery>,
+    _: LargeRead,
 ) -> Result<Json<EditableCharacter>, Problem> {
     let (world, character) = owned(&person, &app, &id)?;
     let versions = app

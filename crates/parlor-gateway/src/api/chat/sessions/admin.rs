@@ -9,6 +9,7 @@ use crate::auth::Admin;
 use crate::extract::{Id, Path, Query};
 use crate::openapi::errors::{AdminErrors, IdErrors};
 use crate::problem::Problem;
+use crate::responses::ReadPermit;
 use crate::state::AppState;
 use crate::ws::line::LineList;
 use axum::Json;
@@ -73,13 +74,22 @@ pub(crate) async fn messages_of(
     State(door): State<TalkDoor>,
     Id(id): Id<ConversationId>,
     Query(query): Query<LinesQuery>,
+    permit: ReadPermit,
 ) -> Result<Response, Problem> {
     let session = door.talks.load(TalkRef::new(id, TalkKind::Chat)).await?;
     let session = session.ok_or_else(|| {
         Problem::not_found("unknown_session", format!("there is no session {id}"))
     })?;
     let owner = session.owner;
-    let lines = lines_json(&door, &session, owner, query.page()?, RouteFamily::Sessions).await?;
+    let lines = lines_json(
+        &door,
+        &session,
+        owner,
+        query.page()?,
+        RouteFamily::Sessions,
+        &permit,
+    )
+    .await?;
     tracing::warn!(admin = %admin.account, account = %owner, session = %id,
         "an administrator looked at what was said in somebody's session");
     Ok(lines)

@@ -13,7 +13,7 @@ use crate::api::talk::session_shapes::ExportedSession;
 use crate::api::talk::shapes::ExportedRoom;
 use crate::person_usage::PersonDayUsage;
 use crate::problem::Problem;
-use crate::responses::parts::{BrokenOff, PartKind, PartWriter, ResponsePart, json_items};
+use crate::responses::parts::{BrokenOff, PartKind, PartMaker, PartWriter, json_items};
 use crate::state::AppState;
 use crate::ws::line::{ExportedLine, RoomLineShape};
 use axum::body::Body;
@@ -42,7 +42,11 @@ const READ_AT_ONCE: u32 = 200;
 const CONVERSATIONS_AT_ONCE: u32 = 50;
 
 /// The export as a response body.
-pub(crate) async fn body(app: &AppState, account: OwnAccount) -> PortResult<Body> {
+pub(crate) async fn body(
+    app: &AppState,
+    account: OwnAccount,
+    parts: PartMaker,
+) -> PortResult<Body> {
     let store = app.store.clone();
     let talks = app.talks.clone();
     let grants = store
@@ -53,7 +57,7 @@ pub(crate) async fn body(app: &AppState, account: OwnAccount) -> PortResult<Body
         .collect();
     let homes = store.homes(account.id).await?;
 
-    Ok(PartWriter::body(|out| {
+    Ok(PartWriter::body(parts, |out| {
         ExportWriter { store, talks, out }.write(account, grants, homes)
     }))
 }
@@ -278,7 +282,7 @@ impl ExportWriter {
             let item = read(store.clone(), key.clone());
             item.map(|item| Ok((json_items(item?), ()))).boxed()
         };
-        let (part, ()) = ResponsePart::make(PartKind::File, write).await?;
+        let (part, ()) = self.out.parts.make(PartKind::File, write).await?;
         self.out.items(part).await
     }
 
@@ -301,7 +305,7 @@ impl ExportWriter {
             while let Some(lines) = unread {
                 self.out.flush_if_full().await?;
                 let write = move || next_lines(lines.clone(), kind).boxed();
-                let (part, rest) = ResponsePart::make(PartKind::File, write).await?;
+                let (part, rest) = self.out.parts.make(PartKind::File, write).await?;
                 self.out.items(part).await?;
                 unread = rest;
             }
