@@ -11,13 +11,13 @@ use crate::raw::echo;
 use crate::raw::postgres::RawPostgres;
 use crate::report::{Figure, Report, Target, spread};
 use crate::setting::{Servers, Setting, Stageplay, up_args};
+use crate::split_roles::SplitRoles;
 use anyhow::{Context, ensure};
 use futures::FutureExt;
 use futures::stream::{self, StreamExt, TryStreamExt};
-use parlor_sandbox::process::{RunningServer, address_in, rss_bytes};
+use parlor_sandbox::process::{RunningServer, rss_bytes};
 use parlor_sandbox::{Samples, ServerProcess};
 use serde_json::json;
-use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -324,17 +324,10 @@ impl House {
         args.extend(["--cache".into(), cache.to_owned(), "--split".into()]);
         let mut server = ServerProcess::start(&setting.program, &args, play.dir.path())?;
 
-        let mut ready = BTreeMap::new();
-        let mut pids = BTreeMap::new();
-        while !ROLES.iter().all(|role| ready.contains_key(*role)) {
-            let (line, _) = server.line(|line| line.starts_with('[')).await?;
-            let (role, rest) = line[1..].split_once("] ").unwrap_or_default();
-            if let Some(pid) = rest.strip_prefix("started as process ") {
-                pids.insert(role.to_owned(), pid.parse()?);
-            } else if let Some(address) = address_in(rest).filter(|_| rest.contains(" ready on ")) {
-                ready.insert(role.to_owned(), address);
-            }
-        }
+        let SplitRoles {
+            addresses: ready,
+            pids,
+        } = SplitRoles::wait_for(&mut server, &ROLES).await?;
 
         let gateway = ready.get("gateway").context("the gateway is ready")?;
         Ok(Self {

@@ -3,11 +3,12 @@
 
 use crate::logging_model::{LoggingModel, reply};
 use crate::report::{Figure, Report, Target, spread};
-use crate::setting::Setting;
+use crate::setting::{Setting, variable};
+use crate::split_roles::SplitRoles;
 use anyhow::Context;
 use parlor_blackbox::hoarders::{HoardSize, Hoarders, chat_of_lines};
 use parlor_blackbox::{Api, Signed};
-use parlor_sandbox::process::{RunningServer, ServerProcess, address_in};
+use parlor_sandbox::process::{RunningServer, ServerProcess, address_in, peak_rss_bytes};
 use reqwest::Method;
 use serde_json::json;
 use std::path::Path;
@@ -22,28 +23,109 @@ const HOARD: HoardSize = HoardSize {
     personas: 50,
 };
 const STALLED_DOWNLOADS: usize = 200;
-/// What the Kubernetes manifests give a gateway.
-const MIB_MAX: f64 = 512.0;
+/// The roles that serve people in the Kubernetes manifests, each with the file that limits its memory.
+const MANIFESTS: [(&str, &str); 7] = [
+    ("gateway", "components/parlor/gateway.yaml"),
+    ("relay", "components/parlor/relay.yaml"),
+    ("auth", "companions/auth.yaml"),
+    ("characters", "companions/characters.yaml"),
+    ("chat-ws", "companions/chat-ws.yaml"),
+    ("mind", "companions/ai-consumer.yaml"),
+    ("dispatcher", "companions/message-dispatcher.yaml"),
+];
+/// A process may use this share of its limit, so that a fifth is spare.
+const USABLE_SHARE: f64 = 0.8;
+/// What the manual asks for one process that has all roles.
+const ONE_PROCESS_MIB: f64 = 1_536.0;
 const DELETIONS: usize = 10;
 
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     let model = LoggingModel::start(|_| reply(1)).await?;
     measure_deleting(setting, &model, report).await?;
+    measure_one_process(setting, &model, report).await?;
+    measure_roles_apart(setting, &model, report).await
+}
 
+async fn measure_one_process(
+    setting: &Setting,
+    model: &LoggingModel,
+    report: &mut Report,
+) -> anyhow::Result<()> {
     let dir = tempfile::tempdir()?;
-    let (server, api) = serve(setting, dir.path(), &model).await?;
-    report.add(memory_figure("an empty server", &server)?);
+    let (server, api) = serve(setting, dir.path(), &settings_for(model)).await?;
+    let pid = server.pid()?;
+    report.add(memory_figure("an empty server", pid)?);
     let hoarders = Hoarders::store(&api, HOARD).await;
     let [cards, pictures] = hoarders.counts();
     println!("The server is full with {cards} cards and {pictures} pictures.");
-    report.add(memory_figure(
-        "a server while 500 accounts fill it",
-        &server,
-    )?);
+    report.add(memory_figure("a server while 500 accounts fill it", pid)?);
 
     // From here on, the peak is that of using what is stored.
-    std::fs::write(format!("/proc/{}/clear_refs", server.pid()?), "5")?;
-    let visitor = Signed::up(&api, "visitor").await;
+    std::fs::write(format!("/proc/{pid}/clear_refs"), "5")?;
+    let waits = use_beside_visitor(&api, &hoarders).await;
+    let figure = memory_figure("that server in use, beside 200 stalled downloads", pid)?;
+    report.add(figure.target(Target::AtMost(USABLE_SHARE * ONE_PROCESS_MIB)));
+    report.add(Figure::new(
+        "a visitor's request meanwhile",
+        "ms",
+        spread(&waits),
+    ));
+    server.stop().await
+}
+
+/// Runs each role in a process of its own on RabbitMQ, PostgreSQL and Redis, as the Kubernetes manifests do.
+async fn measure_roles_apart(
+    setting: &Setting,
+    model: &LoggingModel,
+    report: &mut Report,
+) -> anyhow::Result<()> {
+    let servers = setting.servers("hoarding").await?;
+    let dir = tempfile::tempdir()?;
+    let settings = format!(
+        "store = {:?}\nbus = {:?}\ncache = {:?}\n{}",
+        servers.postgres_url,
+        servers.amqp_url,
+        variable("PARLOR_TEST_REDIS_URL")?,
+        settings_for(model)
+    );
+    let mut server = start(setting, dir.path(), &settings, &["--split"])?;
+
+    let roles = MANIFESTS.map(|(role, _)| role);
+    let SplitRoles { addresses, pids } = SplitRoles::wait_for(&mut server, &roles).await?;
+    let server = server.drain();
+
+    let api = Api::new(format!("http://{}", addresses["gateway"]));
+    let hoarders = Hoarders::store(&api, HOARD).await;
+    use_beside_visitor(&api, &hoarders).await;
+    for (role, manifest) in MANIFESTS {
+        let figure = memory_figure(&format!("the role {role} of a full server"), pids[role])?;
+        report.add(figure.target(Target::AtMost(USABLE_SHARE * limit_mib(manifest)?)));
+    }
+
+    server.stop().await?;
+    let world = setting.scenario("companions")?.world()?;
+    servers.remove(&world.topology()).await?;
+    servers.end().await
+}
+
+/// The limit on memory in a Kubernetes manifest that has one container.
+fn limit_mib(manifest: &str) -> anyhow::Result<f64> {
+    let manifests = Path::new(env!("CARGO_MANIFEST_DIR")).join("../deploy/kubernetes");
+    let text = std::fs::read_to_string(manifests.join(manifest))?;
+    let limit = text
+        .split_once("limits:")
+        .and_then(|(_, limits)| limits.split_once("memory: "))
+        .and_then(|(_, rest)| rest.lines().next())
+        .with_context(|| format!("'{manifest}' has no limit on memory"))?;
+    match limit.strip_suffix("Gi") {
+        Some(gib) => Ok(gib.parse::<f64>()? * 1_024.0),
+        None => Ok(limit.trim_end_matches("Mi").parse()?),
+    }
+}
+
+/// Uses what is stored beside stalled downloads. Returns how long a visitor's requests took meanwhile, in milliseconds.
+async fn use_beside_visitor(api: &Api, hoarders: &Hoarders) -> Vec<f64> {
+    let visitor = Signed::up(api, "visitor").await;
     let mut waits = Vec::new();
     let using = async {
         tokio::join!(
@@ -53,40 +135,48 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
     };
     tokio::select! {
         _ = using => {}
-        () = keep_asking(&api, &visitor, &mut waits) => {}
+        () = keep_asking(api, &visitor, &mut waits) => {}
     }
-
-    let figure = memory_figure("that server in use, beside 200 stalled downloads", &server)?;
-    report.add(figure.target(Target::AtMost(MIB_MAX)));
-    report.add(Figure::new(
-        "a visitor's request meanwhile",
-        "ms",
-        spread(&waits),
-    ));
-    server.stop().await
+    waits
 }
 
-/// Starts a server on which nobody is an operator, so that everybody has a quota.
-async fn serve(
+fn settings_for(model: &LoggingModel) -> String {
+    format!("llm = \"openai:stub@{}/v1\"\n", model.url)
+}
+
+/// Starts Companions with these settings. Nobody is an operator, so everybody has a quota, but there is no rate limit.
+fn start(
     setting: &Setting,
     dir: &Path,
-    model: &LoggingModel,
-) -> anyhow::Result<(RunningServer, Api)> {
+    settings: &str,
+    flags: &[&str],
+) -> anyhow::Result<ServerProcess> {
     let settings = format!(
-        "data_dir = \"data\"\nops = \"off\"\nllm = \"openai:stub@{}/v1\"\n[limits]\nlines_per_minute = 100000000\n",
-        model.url
+        "data_dir = \"data\"\nops = \"off\"\n{settings}[limits]\nlines_per_minute = 100000000\n"
     );
     std::fs::write(dir.join("parlor.toml"), settings)?;
 
-    let args = ["up", "companions", "--listen=127.0.0.1:0", "--quiet"].map(str::to_owned);
-    let mut server = ServerProcess::start(&setting.program, &args, dir)?;
+    let args = ["up", "companions", "--listen=127.0.0.1:0", "--quiet"]
+        .iter()
+        .chain(flags);
+    let args: Vec<_> = args.map(|&arg| arg.to_owned()).collect();
+    ServerProcess::start(&setting.program, &args, dir)
+}
+
+/// Like [`start`] for one process, and waits until it is up.
+pub(crate) async fn serve(
+    setting: &Setting,
+    dir: &Path,
+    settings: &str,
+) -> anyhow::Result<(RunningServer, Api)> {
+    let mut server = start(setting, dir, settings, &[])?;
     let (line, _) = server.line(|line| address_in(line).is_some()).await?;
     let gateway = address_in(&line).context("it has an address")?;
     Ok((server.drain(), Api::new(format!("http://{gateway}"))))
 }
 
-fn memory_figure(what: &str, server: &RunningServer) -> anyhow::Result<Figure> {
-    let mib = (server.peak_rss_bytes()? >> 20) as f64;
+fn memory_figure(what: &str, pid: u32) -> anyhow::Result<Figure> {
+    let mib = (peak_rss_bytes(pid)? >> 20) as f64;
     Ok(Figure::new(
         format!("peak memory of {what}"),
         "MiB",
@@ -114,7 +204,7 @@ async fn measure_deleting(
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let dir = tempfile::tempdir()?;
-    let (server, api) = serve(setting, dir.path(), model).await?;
+    let (server, api) = serve(setting, dir.path(), &settings_for(model)).await?;
     let mut people = Vec::new();
     for lines in [2_000, 20_000] {
         let person = Signed::up(&api, &format!("person{lines}")).await;

@@ -16,6 +16,7 @@ mod llm;
 mod logging_model;
 mod memory;
 mod metrics;
+mod neighbour;
 mod part;
 mod peers;
 mod people;
@@ -29,6 +30,7 @@ mod rooms;
 mod scale;
 mod setting;
 mod speakers;
+mod split_roles;
 mod start;
 mod story;
 mod streaming;
@@ -87,6 +89,8 @@ enum Item {
     Playthroughs,
     /// Memory of a server that 500 accounts have filled wastefully, beside 200 stalled downloads
     Hoarding,
+    /// How long a person waits for an answer while another sends 30 expensive requests at once
+    Neighbour,
     /// How often the line that answers a question is recalled, and how fast; needs --locomo
     Memory,
     /// How much of a long story its prompts hold, and how many tokens a model reads anew
@@ -319,6 +323,7 @@ async fn measure(
     match item {
         Item::Year => year::measure(setting, report, options.year_every.into()).await,
         Item::Hoarding => hoarding::measure(setting, report).await,
+        Item::Neighbour => neighbour::measure(setting, report).await,
         Item::Dialects => dialects::measure(setting, report),
         Item::Start => start::measure(setting, report).await,
         Item::Embedded => embedded::measure(setting, report).await,

@@ -377,7 +377,7 @@ pub(crate) fn short(text: &str) -> anyhow::Result<ShortString> {
         .with_context(|| format!("'{text}' is too long for AMQP"))
 }
 
-fn variable(name: &str) -> anyhow::Result<String> {
+pub(crate) fn variable(name: &str) -> anyhow::Result<String> {
     std::env::var(name).with_context(|| {
         format!("{name} is not set: use bench/run, or eval \"$(tests/services env)\"")
     })

@@ -108,7 +108,7 @@ impl RunningServer {
 
     /// The server's peak resident memory so far, in bytes, from `/proc`.
     pub fn peak_rss_bytes(&self) -> anyhow::Result<u64> {
-        memory_bytes(self.pid()?, "VmHWM")
+        peak_rss_bytes(self.pid()?)
     }
 
     /// Sends SIGTERM and waits for the server to exit; kills it and fails if it doesn't.
@@ -131,6 +131,11 @@ impl RunningServer {
 /// A process's current resident memory, in bytes, from `/proc`.
 pub fn rss_bytes(pid: u32) -> anyhow::Result<u64> {
     memory_bytes(pid, "VmRSS")
+}
+
+/// A process's peak resident memory so far, in bytes, from `/proc`.
+pub fn peak_rss_bytes(pid: u32) -> anyhow::Result<u64> {
+    memory_bytes(pid, "VmHWM")
 }
 
 fn memory_bytes(pid: u32, what: &str) -> anyhow::Result<u64> {

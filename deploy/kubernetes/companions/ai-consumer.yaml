@@ -31,7 +31,7 @@ spec:
               cpu: 200m
               memory: 96Mi
             limits:
-              memory: 512Mi
+              memory: 1Gi
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

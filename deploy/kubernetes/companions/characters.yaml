@@ -54,7 +54,7 @@ spec:
               cpu: 100m
               memory: 96Mi
             limits:
-              memory: 512Mi
+              memory: 1Gi
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -31,7 +31,7 @@ spec:
               cpu: 100m
               memory: 64Mi
             limits:
-              memory: 256Mi
+              memory: 512Mi
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -55,7 +55,7 @@ spec:
               cpu: 200m
               memory: 96Mi
             limits:
-              memory: 512Mi
+              memory: 1280Mi
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

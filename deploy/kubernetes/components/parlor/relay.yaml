@@ -31,4 +31,4 @@ spec:
               cpu: 100m
               memory: 64Mi
             limits:
-              memory: 256Mi
+              memory: 512Mi
