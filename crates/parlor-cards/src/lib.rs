@@ -17,6 +17,7 @@ pub mod lore;
 mod macros;
 mod members;
 mod notes;
+mod packed_assets;
 mod parsed;
 mod picture;
 pub mod png;

@@ -1,4 +1,4 @@
-//! Writes a card to a file that [`super::read_card`] can read back without loss.
+//! Writes a card to a file that [`super::read_card`] can read back. It names no file that it lacks.
 
 use super::charx::CARD_FILE;
 use parlor_cards::{Card, CardError, Media, Picture, into_png};
@@ -18,6 +18,7 @@ pub struct CardFile {
 
 impl CardFile {
     pub fn of(card: &Card) -> Result<Self, CardError> {
+        let card = &card.without_packed_assets();
         let (ending, bytes) = match card.picture() {
             None => ("json", card.to_v3_json().into_bytes()),
             Some(picture) if picture.media() == Media::Png => {

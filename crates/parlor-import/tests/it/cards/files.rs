@@ -2,6 +2,7 @@
 
 use super::{card, charx, png, v3};
 use parlor_import::card::{CardFile, read_card};
+use serde_json::json;
 
 #[test]
 fn a_written_card_comes_back_with_any_kind_of_picture() {
@@ -22,6 +23,29 @@ fn a_written_card_comes_back_with_any_kind_of_picture() {
         assert_eq!(back.persona(), card.persona());
         assert_eq!(CardFile::of(&back).unwrap().bytes, file.bytes);
     }
+}
+
+#[test]
+fn a_written_card_names_no_file_that_it_lacks() {
+    let mut json = v3();
+    json["data"]["assets"] = json!([
+        { "type": "icon", "name": "main", "ext": "png", "uri": "embeded://assets/icon/m.png" },
+        { "type": "emotion", "name": "joy", "ext": "png", "uri": "__asset:2" },
+        { "type": "background", "name": "sea", "ext": "png", "uri": "https://example.org/sea.png" },
+    ]);
+    json["data"]["extensions"]["risuai"] = json!({ "emotions": [["joy", "__asset:2"]] });
+    let mut card = card(&json);
+    card.take_picture(&png(&[]));
+
+    let back = read_card(&CardFile::of(&card).unwrap().bytes).unwrap();
+    let uris: Vec<_> = back
+        .fields()
+        .assets
+        .iter()
+        .map(|asset| asset.uri.clone())
+        .collect();
+    assert_eq!(uris, ["ccdefault:", "https://example.org/sea.png"]);
+    assert!(!back.to_v3_json().contains("__asset:"));
 }
 
 #[test]
