@@ -108,10 +108,11 @@ impl TurnContext<'_> {
 /// A chat as its character sees it. `own_name` is the name of the owner's account.
 pub fn chat_for_prompts(mut chat: Talk, me: &Character, own_name: Option<&str>) -> Talk {
     chat.name_owner(own_name);
+    let name = me.name_in_talks();
     for member in &mut chat.members {
         if !member.is_person() {
-            member.name = me.name.clone();
-        } else if look_alike(&member.name, &me.name) {
+            member.name = name.clone();
+        } else if look_alike(&member.name, &name) {
             // A person with the character's own name would be mistaken for it.
             member.name = NAMELESS.into();
         }
@@ -125,11 +126,13 @@ pub fn character_at(
     room: &Talk,
     member: &TalkMember,
 ) -> Option<Arc<Character>> {
-    let mut me = runtime.engine.rooms()?.character(room, member)?.clone();
-    if me.name != member.name {
-        Arc::make_mut(&mut me).name = member.name.clone();
-    }
-    Some(me)
+    Some(
+        runtime
+            .engine
+            .rooms()?
+            .character(room, member)?
+            .called(&member.name),
+    )
 }
 
 /// The language model that speaks for a character, if one does.

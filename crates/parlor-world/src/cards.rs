@@ -149,6 +149,23 @@ impl Character {
         Some(text[..text.floor_char_boundary(TEXT_BYTES_MAX)].to_owned())
     }
 
+    /// What they are called in a talk: their card's nickname, if it has one. A world's file names its own cast.
+    pub fn name_in_talks(&self) -> Name {
+        match self.origin {
+            Origin::Catalogue => self.name_in_macros().into(),
+            _ => self.name.clone(),
+        }
+    }
+
+    /// The character under another name, for a prompt.
+    pub fn called(self: &Arc<Self>, name: &Name) -> Arc<Self> {
+        let mut character = self.clone();
+        if character.name != *name {
+            Arc::make_mut(&mut character).name = name.clone();
+        }
+        character
+    }
+
     /// What `{{char}}` stands for.
     pub(super) fn name_in_macros(&self) -> String {
         let nickname = self.card.as_ref().and_then(|card| card.nickname());

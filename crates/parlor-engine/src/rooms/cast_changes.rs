@@ -18,7 +18,7 @@ impl RoomRules {
             if let Some(me) = world.partner(slug, room.owner)
                 && let Some(member) = room.member_mut(CHARACTER_SEAT)
             {
-                member.name = me.name.clone();
+                member.name = me.name_in_talks();
             }
             return;
         }
@@ -74,10 +74,11 @@ fn name_in(room: &Talk, world: &World, me: &Character) -> Name {
             .iter()
             .filter_map(|member| world.character(slug_of(member)?))
             .any(|other| other.name == me.name && other.owner == me.owner && other.slug != me.slug);
-    if has_namesake {
+    let name = me.name_in_talks();
+    if has_namesake && name == me.name {
         world.label_of(me, me.owner).into()
     } else {
-        me.name.clone()
+        name
     }
 }
 

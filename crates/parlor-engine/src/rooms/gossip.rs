@@ -84,7 +84,12 @@ impl RoomRules {
             slug: me.slug.clone(),
             companion: None,
         };
-        let seat = Self::add_character(room, character, &me.name, MemberStanding::Outside);
+        let seat = Self::add_character(
+            room,
+            character,
+            &me.name_in_talks(),
+            MemberStanding::Outside,
+        );
         Some(seat)
     }
 }

@@ -303,7 +303,7 @@ impl Chat for ChatService {
         let person = session.person_name(join.visitor.name.as_deref());
         let person = person.unwrap_or(NAMELESS);
         let found = FoundChat {
-            room: Talk::of_chat(&session, me.name.clone(), person.into()),
+            room: Talk::of_chat(&session, me.name_in_talks(), person.into()),
             session,
             missed,
             waits,

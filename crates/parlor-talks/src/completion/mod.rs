@@ -55,7 +55,8 @@ impl CompletionService {
             || CompletionError::UnknownCharacter(request.world.clone(), request.character.clone());
         let runtime = self.parts.runtime(&request.world).ok_or_else(unknown)?;
         let world = runtime.engine.world();
-        let me = world.character(&request.character).ok_or_else(unknown)?;
+        let in_cast = world.character(&request.character).ok_or_else(unknown)?;
+        let me = &in_cast.called(&in_cast.name_in_talks());
 
         let cast = std::slice::from_ref(me);
         let chosen = request.client.as_ref().and_then(|client| client.is_story);

@@ -82,6 +82,9 @@ impl<'a> RoomPlanner<'a> {
         let mut by_name = HashMap::new();
         for me in [partner].into_iter().chain(own).chain(world.public_cast()) {
             by_name.entry(me.name.to_lowercase()).or_insert(me);
+            by_name
+                .entry(me.name_in_talks().to_lowercase())
+                .or_insert(me);
         }
 
         let mut found = Vec::new();

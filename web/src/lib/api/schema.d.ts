@@ -6115,6 +6115,8 @@ export interface components {
             likes: string[];
             /** @description Display name. */
             name: string;
+            /** @description What talks call them, only if that is not their name. */
+            nickname?: string;
             /** @description True for a character of the caller's own. */
             own: boolean;
             /** @description The URL of their picture; null if there is none. */

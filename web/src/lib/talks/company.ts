@@ -26,7 +26,7 @@ export interface Company {
 export function companyOf(talk: AnyTalk): Company {
   if (talk instanceof ChatTalk) {
     const character = gallery().find(talk.character) ?? null;
-    const name = character?.name ?? talk.name ?? talkList().latestWith(talk.character)?.name ?? 'Somebody';
+    const name = character?.nickname ?? character?.name ?? talk.name ?? talkList().latestWith(talk.character)?.name ?? 'Somebody';
     return { name, title: character?.label ?? name, world: worlds.hosting(character?.world), character, faces: { name, thumbnail: character?.thumbnail ?? null } };
   }
   const others = talk.members.filter((member) => member !== talk.you);

@@ -40,6 +40,10 @@ pub(crate) struct GalleryCharacter {
     slug: String,
     /// Display name.
     name: String,
+    /// What talks call them, only if that is not their name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    nickname: Option<String>,
     /// The name for lists. It has a number if the caller has several characters of this name.
     label: String,
     /// Slug of the world.
@@ -171,6 +175,9 @@ impl GalleryCharacter {
             id,
             slug: character.address().to_string(),
             name: character.name.to_string(),
+            nickname: Some(character.name_in_talks())
+                .filter(|called| *called != character.name)
+                .map(|called| called.to_string()),
             label: world.label_of(character, viewer.account()),
             world: world.name.to_string(),
             about: crate::json::Character::about(&viewer, world, character),

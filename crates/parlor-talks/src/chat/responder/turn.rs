@@ -25,6 +25,7 @@ impl ChatTurn {
         history: &SessionHistory,
         me: Arc<Character>,
     ) -> Self {
+        let me = me.called(&me.name_in_talks());
         let own_name = Some(said.username.as_str()).filter(|name| !name.is_empty());
         let room_of = |session: &Session| chat_for_prompts(session.into(), &me, own_name);
         let room = match &history.session {

@@ -16,6 +16,7 @@ use parlor_world::prompt::{PromptExperience, PromptWhereabouts, PromptWitnessed}
 use parlor_world::{Character, Prompt, World};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// How many witnessed lines are read, including those that were said while the talk went on.
 const LINES_READ: u32 = 5 * WITNESSED_LINES_MAX;
@@ -88,6 +89,8 @@ async fn public_life(
     world: &World,
     me: &Character,
 ) -> PortResult<WitnessedLife> {
+    // In a talk they may have another name than among the characters.
+    let me = world.character(&me.slug).map_or(me, Arc::as_ref);
     let lines = witnessed::lines(store, world, me, None, LINES_READ).await?;
     let mut life = WitnessedLife {
         experiences: lines

@@ -138,7 +138,7 @@ impl PromptViewer<'_> {
                 let world = runtime.engine.world();
                 let me = world
                     .partner(partner, stored.owner)
-                    .cloned()
+                    .map(|me| me.called(&me.name_in_talks()))
                     .ok_or(TalkError::CharacterLeft)?;
                 (
                     chat_for_prompts(stored, &me, self.person.name.as_deref()),

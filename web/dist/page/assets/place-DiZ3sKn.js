@@ -1,1 +1,0 @@
-import{_t as e}from"./index-Cfpd6q4c.js";var t=e(()=>({left:null}));export{t};
