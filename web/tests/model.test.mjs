@@ -204,6 +204,7 @@ test('a long chat is imported only after its summaries are priced, and can do wi
 
   await press(page, 'This talk: title, note and more');
   await page.getByLabel('Import a talk').setInputFiles(file);
+  await press(page, 'Remember it everywhere');
   await question.getByText(/about \d+ calls and [\d,]+ tokens, and costs about \$0\.0/).waitFor();
   await checkSizes(page, 'import-question');
   await question.getByRole('button', { name: 'Cancel' }).click();
@@ -211,6 +212,7 @@ test('a long chat is imported only after its summaries are priced, and can do wi
   assert.equal(await page.getByText('Imported 400 lines').count(), 0);
 
   await page.getByLabel('Import a talk').setInputFiles(file);
+  await press(page, 'Remember it everywhere');
   const importing = page.waitForRequest(/sessions\/import\?/);
   await press(page, 'Import without summaries');
   assert.match((await importing).url(), /summaries=false/);

@@ -224,8 +224,10 @@ test('a chat is imported, continued and downloaded again', async () => {
   await sitDown(page);
   await press(page, 'This talk: title, note and more');
   await sheet.getByLabel('Import a talk').setInputFiles(ORLA);
+  await press(page, 'A story of its own');
   await sheet.getByText('this is a character card, not a chat').waitFor();
   await sheet.getByLabel('Import a talk').setInputFiles(CHAT);
+  await press(page, 'A story of its own');
   await sheet.getByText('taken as UTC').waitFor();
   await checkAtAllSizes(page, 'chat-import');
   await sheet.getByRole('link', { name: 'Open the imported talk' }).click();
@@ -245,6 +247,7 @@ test('a group chat opens as a room, where its hidden line can be restored', asyn
   await sitDown(page);
   await press(page, 'This talk: title, note and more');
   await page.getByLabel('Import a talk').setInputFiles(GROUP);
+  await press(page, 'A story of its own');
   await page.getByRole('link', { name: 'Open the imported talk' }).click();
   await page.waitForURL(/\/rooms\//);
 

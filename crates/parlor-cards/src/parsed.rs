@@ -125,6 +125,19 @@ impl Card {
         MacroAllowance::of(sizes.sum())
     }
 
+    /// The JSON of all that makes up the character. Unlike the whole card, it stays the same when a program marks the card
+    /// as a favourite, or notes when it was last used.
+    pub fn essence(&self) -> String {
+        let mut essence = self.data.clone().take_only(&USED_MEMBERS);
+        if let Some(mut extensions) = self.data.object("extensions") {
+            essence.put(
+                "extensions",
+                &extensions.take_only(&["depth_prompt", "world"]),
+            );
+        }
+        essence.to_json()
+    }
+
     /// The card with only the members that a character in a cast reads, so that it takes no more memory than their text. It
     /// is no longer fit for an export.
     #[must_use]

@@ -83,7 +83,7 @@ impl Characters {
     }
 
     /// The character of the same owner that has the same content and picture. Those of `world` come first.
-    async fn find_twin(
+    pub(crate) async fn find_twin(
         &self,
         world: &World,
         owner: Uuid,
@@ -166,7 +166,7 @@ impl Characters {
 }
 
 /// The card as it is stored for its new owner, with a picture that was in its text beside it.
-fn private_copy(card: Card, owner: Uuid) -> Result<Arc<Card>, CharacterError> {
+pub(crate) fn private_copy(card: Card, owner: Uuid) -> Result<Arc<Card>, CharacterError> {
     let picture = card.picture().cloned();
     let members = card
         .owned_by(owner, Visibility::Private)

@@ -9,6 +9,7 @@ mod entry;
 mod error;
 mod fit;
 pub mod importer;
+mod moving_in;
 mod pictures;
 mod publishing;
 mod quota;
@@ -28,6 +29,7 @@ pub use versions::CardVersions;
 use parlor_model::Clock;
 use parlor_model::id::Ids;
 use parlor_ports::catalogue::{Catalogue, QuotaRule};
+use parlor_ports::imports::ImportRecords;
 use parlor_services::completion::CharacterCompletion;
 use parlor_services::director::Director;
 use parlor_services::worlds::Worlds;
@@ -38,6 +40,7 @@ use std::sync::Arc;
 #[derive(Clone)]
 pub struct Characters {
     pub store: Arc<dyn Catalogue>,
+    pub imports: Arc<dyn ImportRecords>,
     pub worlds: Worlds,
     pub director: Arc<dyn Director>,
     /// Tells whether a card fits into the context of a world's model.

@@ -118,6 +118,7 @@ impl GatewayOptions {
     pub(crate) fn characters(&self) -> Characters {
         Characters {
             store: self.store.clone(),
+            imports: self.store.clone(),
             worlds: self.worlds.clone(),
             director: self.director.clone(),
             completion: self.completion.clone(),

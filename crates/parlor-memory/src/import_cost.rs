@@ -32,7 +32,7 @@ pub async fn import_cost(
     };
 
     let mut memory = SummaryCost::default();
-    if runtime.engine.world().memory.people == PeopleMemory::Always {
+    if runtime.engine.world().memory.people == PeopleMemory::Always && !transcript.is_separate {
         for character in 0..transcript.characters.len().max(1) {
             let lines = lines_with(character, transcript, &partner.name);
             memory = memory

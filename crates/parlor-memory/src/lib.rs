@@ -269,8 +269,18 @@ impl TalkMemory {
         meaning: &Embedding,
     ) -> PortResult<()> {
         let parts = &self.parts;
-        let world = &recall.reading.search.world.name;
+        let MemoryReading { search, chats, .. } = &recall.reading;
+        let world = &search.world.name;
         for source in &recall.sources {
+            // Embedding a separate story costs calls, and helps only once somebody continues it.
+            let room = source.snapshot().await.room;
+            let is_recalled = |talk| {
+                talk == recall.in_sight.talk
+                    || match &room {
+                        Some(room) => !room.state.options.is_separate,
+                        None => search.has_chats() && !chats.is_separate(talk),
+                    }
+            };
             parts
                 .past
                 .add_embeddings(
@@ -279,6 +289,7 @@ impl TalkMemory {
                     source,
                     embedder.name(),
                     meaning.dimensions(),
+                    is_recalled,
                 )
                 .await?;
         }

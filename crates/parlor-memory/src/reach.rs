@@ -37,7 +37,7 @@ pub(crate) struct MemoryReading {
     pub(crate) search: MemorySearch,
     pub(crate) memory: PersonMemory,
     pub(crate) forgetting: Forgetting,
-    chats: OtherChats,
+    pub(crate) chats: OtherChats,
 }
 
 impl MemoryReading {

@@ -34,6 +34,7 @@ pub mod facts;
 pub mod faults;
 pub mod feeds;
 pub mod guests;
+pub mod imports;
 pub mod inspect;
 pub mod invitations;
 pub mod issuers;

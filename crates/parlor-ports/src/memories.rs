@@ -156,6 +156,12 @@ pub trait Memories: Send + Sync {
     /// Sets a person's time zone, or clears it with `None`. Does nothing if the account is gone.
     async fn set_zone(&self, person: Uuid, zone: Option<&str>) -> PortResult<()>;
 
+    /// The author's note for those of a person's talks that have none.
+    async fn default_note(&self, person: Uuid) -> PortResult<Option<String>>;
+
+    /// Sets a person's default note, or removes it if it is empty. Does nothing if the account is gone.
+    async fn set_default_note(&self, person: Uuid, note: &str) -> PortResult<()>;
+
     /// The characters of all rooms of which a person is or was a member, each once and with its world. In any order.
     async fn room_characters(&self, person: Uuid) -> PortResult<Vec<(Slug, RoomCharacter)>>;
 

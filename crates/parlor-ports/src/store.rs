@@ -32,6 +32,7 @@ use crate::error::PortResult;
 use crate::facts::FactStore;
 use crate::feeds::{Feeds, FollowStore};
 use crate::guests::Guests;
+use crate::imports::ImportRecords;
 use crate::inspect::Inspection;
 use crate::invitations::Invitations;
 use crate::issuers::IssuerStore;
@@ -401,6 +402,7 @@ pub trait Store:
     + RetentionStore
     + SizeSamples
     + AccountSizes
+    + ImportRecords
     + IssuerStore
     + PersonExportStore
     + RoomStore

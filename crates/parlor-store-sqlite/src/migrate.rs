@@ -63,6 +63,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0061_libraries"),
     migration!("0062_key_generations"),
     migration!("0063_corrected_summaries"),
+    migration!("0064_moving_in"),
 ];
 
 /// In a new database nobody has deleted anything yet.

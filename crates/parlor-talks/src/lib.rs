@@ -15,8 +15,8 @@ pub mod talk;
 
 pub use completion::CompletionService;
 pub use service::{
-    AwaitedAnswer, CaseLeads, CastView, ChatPartner, GivenFact, ImportSummaries, LinePage,
-    OwnedTalk, PersonaWords, PlayerAccusation, RoomCast, SeatRequest, SubscriptionEvent,
+    AwaitedAnswer, CaseLeads, CastView, ChatImportOptions, ChatPartner, GivenFact, ImportSummaries,
+    LinePage, OwnedTalk, PersonaWords, PlayerAccusation, RoomCast, SeatRequest, SubscriptionEvent,
     TalkDownload, TalkExport, TalkExportLines, TalkRef, TalkSeat, TalkSubscription, TalkTopics,
-    TalkTracer, Talks, TracedTalk,
+    TalkTracer, Talks, TracedTalk, transcript_digest,
 };

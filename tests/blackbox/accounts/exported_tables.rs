@@ -18,6 +18,7 @@ pub(super) const EXPORTED: &[(&str, &str)] = &[
     ("memories", "memories"),
     ("notebook_marks", "memories"),
     ("person_zones", "account"),
+    ("default_notes", "account"),
     ("person_usage", "usage"),
     ("accounts", "account"),
     ("catalogue", "characters"),
@@ -65,6 +66,10 @@ const NOT_EXPORTED: &[(&str, &str)] = &[
     (
         "generation_batches",
         "from whom to whom a part of a run goes, until it is done",
+    ),
+    (
+        "imported_files",
+        "digests by which a repeated import is recognised",
     ),
     (
         "known_networks",

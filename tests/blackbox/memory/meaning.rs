@@ -5,7 +5,7 @@ use axum::extract::State;
 use axum::http::{StatusCode, Uri};
 use axum::{Json, Router};
 use parking_lot::Mutex;
-use parlor_blackbox::{Setting, Signed, until};
+use parlor_blackbox::{Api, Setting, Signed, until};
 use parlor_fake_provider::FAKE_KEY;
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -203,4 +203,59 @@ async fn a_line_is_found_by_its_meaning_for_its_owner_until_it_is_deleted() {
         .await
         .expect(204);
     until("no vector is left", || async { stored_vectors(&chat) == 0 }).await;
+}
+
+#[tokio::test]
+async fn an_imported_separate_story_is_embedded_only_once_it_is_continued() {
+    let model = SharedModel::default();
+    let url = serve(model.clone()).await;
+    let mut chat = ModelChat::start(Setting::Embedded, SETTINGS, |world| world).await;
+    let ann = Signed::up(&chat.api, "ann").await;
+    let talk = chat.talk(&ann).await;
+    talk.say(BENS_FACT).await;
+    let list = ann.get(&chat.api, "/me/sessions").await.expect(200);
+    let character = text(&list["items"][0]["character_id"]);
+
+    let lines = (0..300).map(|number| {
+        let line = format!("We passed the windmill {number} on the long road to the coast, and rested there for a while.");
+        format!("{}\n", json!({ "name": "Bo", "is_user": number % 2 == 0, "mes": line }))
+    });
+    let path = format!("/me/sessions/import?character={character}&separate=true");
+    let import = chat
+        .api
+        .request(Method::POST, &path)
+        .bearer_auth(&ann.token);
+    let imported = Api::send(import.body(lines.collect::<String>()))
+        .await
+        .expect(201);
+    let has_embedded_story = || {
+        model
+            .lock()
+            .embedded
+            .iter()
+            .any(|line| line.contains("windmill 7 "))
+    };
+
+    restart_with(&mut chat, &format!("openai:first@{url}/v1")).await;
+    chat.server.log_with("all old lines are embedded").await;
+    chat.talk(&ann)
+        .await
+        .say("I have bought a kite today.")
+        .await;
+    until("the new line is embedded", async || {
+        stored_vectors(&chat) >= 4
+    })
+    .await;
+    assert!(!has_embedded_story());
+
+    let path = format!("/me/sessions/{}/messages", text(&imported["session"]["id"]));
+    chat.ask(
+        &ann.token,
+        Method::POST,
+        &path,
+        json!({ "content": QUESTION }),
+    )
+    .await
+    .expect(200);
+    until("the story is embedded", async || has_embedded_story()).await;
 }

@@ -33,6 +33,7 @@
 //! From format 31 on jonna has bought an ale in the example's tavern.
 //! From format 32 on karla has said a line during an emergency, and the signing keys have been revoked once.
 //! From format 33 on lotte has edited the greeting of her chat.
+//! From format 34 on mira has a default note, and has renamed a persona that she had imported.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -144,6 +145,20 @@ async fn opens_whole(dir: &TempDir, format: &str) {
             .await
             .expect(200);
         assert_eq!(chats["items"][0]["greeting"], "You wear a grey cloak.");
+    }
+    if number_of(format) >= 34 {
+        let mira = signed_in(&api, "mira").await;
+        assert_eq!(
+            mira.get(&api, "/me").await.expect(200)["defaultNote"],
+            "Answer in rhyme."
+        );
+        let again = api
+            .request(Method::POST, "/me/personas?once=true")
+            .bearer_auth(&mira.token);
+        let persona = Api::send(again.json(&json!({ "name": "Vex" })))
+            .await
+            .expect(200);
+        assert_eq!(persona["name"], "Captain Vex");
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(

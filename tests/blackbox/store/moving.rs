@@ -164,6 +164,8 @@ fn add_memories(file: &Path) {
         "thumbnails SELECT world, slug, version, x'ffd8ff02' FROM catalogue",
         "story_summaries SELECT id, id, 2, 'The lamp was lit.', id, 1 FROM sessions",
         "key_generation VALUES (1, 1234567)",
+        "default_notes SELECT id, 'Be brief.' FROM accounts",
+        "imported_files SELECT id, id, id FROM accounts",
         "person_zones SELECT id, 'Europe/Lisbon' FROM accounts",
         "line_embeddings SELECT id, 1, 'ollama:all-minilm', x'02007f81' FROM sessions",
         "line_embeddings SELECT id, 2, 'ollama:all-minilm', x'' FROM sessions",

@@ -13,6 +13,7 @@ export const plural = (n: number, one: string, many = `${one}s`): string =>
   `${count(n)} ${n === 1 ? one : many}`;
 
 const STEPS: [Intl.RelativeTimeFormatUnit, number][] = [
+  ['year', 365 * 86_400],
   ['day', 86_400],
   ['hour', 3_600],
   ['minute', 60],

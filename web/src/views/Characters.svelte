@@ -3,6 +3,9 @@
   import { untrack } from 'svelte';
   import { droppedFiles, picked, type PickedFile } from '../lib/characters/dropped';
   import { importer } from '../lib/characters/importer.svelte';
+  import { planCards } from '../lib/characters/loose-cards';
+  import type { ImportPlan } from '../lib/characters/steps';
+  import { type TavernFolder, tavernFolders } from '../lib/characters/tavern/folder';
   import { sentence } from '../lib/editor/requests';
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
@@ -17,17 +20,20 @@
 
   const NEWS_MS = 8_000;
   const loadSheet = () => import('../parts/characters/CharacterSheet.svelte');
+  const loadQuestion = () => import('../parts/characters/TavernQuestion.svelte');
 
   /** The character in the editor; without an id, a new one. */
   let edited = $state.raw<{ id?: string } | null>(null);
   /** What somebody without an account has asked for. */
   let afterSignIn = $state.raw<(() => void) | null>(null);
+  /** The folders of SillyTavern that the user is asked about. */
+  let offered = $state.raw<readonly TavernFolder[]>([]);
   let isDragging = $state(false);
   let news = $state('');
   let failure = $state<string | null>(null);
 
   const hasAccount = $derived(me.account !== null && !me.isGuest);
-  const takesFiles = $derived(worlds.takesCards && edited === null);
+  const takesFiles = $derived(worlds.takesCards && edited === null && offered.length === 0);
 
   setPageTitle(() => ['Characters']);
 
@@ -55,10 +61,16 @@
     try {
       const files = await reading;
       if (files.length === 0) throw new Error('There are no files in it.');
-      withAccount(() => importer().add(files));
+      const folders = tavernFolders(files);
+      withAccount(() => (folders.length > 0 ? (offered = folders) : importer().add(planCards(files))));
     } catch (error) {
       failure = sentence(error);
     }
+  }
+
+  function moveIn(plan: ImportPlan): void {
+    offered = [];
+    importer().add(plan);
   }
 
   function onchange({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
@@ -86,7 +98,7 @@
     <div class="empty">
       <FileUp size={40} strokeWidth={1.25} aria-hidden="true" />
       <h2>Drop your cards here, or a whole folder</h2>
-      <p class="soft">They can be PNG, JSON, CHARX or YAML files. SillyTavern keeps its cards in <code>data/default-user/characters</code>.</p>
+      <p class="soft">They can be PNG, JSON, CHARX or YAML files. From SillyTavern, drop <code>data/default-user</code>, which also brings your chats, lorebooks and personas.</p>
     </div>
   {:else}
     <p class="soft">This server takes no characters from visitors. Whoever runs it can allow them by opening a world for chats, such as Companions.</p>
@@ -94,11 +106,11 @@
 {/snippet}
 
 <WhoIsHere>
-  <div class="page" class:dragging={isDragging}>
+  <div class={['page', { dragging: isDragging }]}>
     <div class="head">
       <div>
-        <h1 class="page-title" use:heading>Characters</h1>
-        <p class="soft lead">Choose one to talk.{worlds.takesCards ? ' To add your own, drop their cards or a folder anywhere on this page.' : ''}</p>
+        <h1 class="page-title" {@attach heading()}>Characters</h1>
+        <p class="soft lead">Choose one to talk.{worlds.takesCards ? ' To add your own, drop their cards or your SillyTavern folder anywhere on this page.' : ''}</p>
       </div>
       {#if worlds.takesCards}
         <label class="button"><input class="hidden-text" type="file" multiple {onchange} />Import cards</label>
@@ -112,6 +124,7 @@
     <Collection onedit={(id) => (edited = { id })} {empty} />
   </div>
   {#if edited && hasAccount}<Later load={loadSheet} props={{ ...edited, onclose: () => (edited = null), ondone: (words: string) => (news = words) }} as="sheet" />{/if}
+  {#if offered.length > 0 && hasAccount}<Later load={loadQuestion} props={{ folders: offered, onimport: moveIn, onclose: () => (offered = []) }} as="sheet" />{/if}
   {#if afterSignIn}
     <Sheet title="Your own characters" about="You need an account on this server, so that they stay yours alone." onclose={() => (afterSignIn = null)}>
       <AccountForm beginsNew level={3} />

@@ -9,6 +9,7 @@
   import Confirm from '../parts/Confirm.svelte';
   import Help from '../parts/Help.svelte';
   import OwnUsage from '../parts/model/OwnUsage.svelte';
+  import DefaultNoteForm from '../parts/you/DefaultNoteForm.svelte';
   import GossipSwitch from '../parts/you/GossipSwitch.svelte';
   import NameForm from '../parts/you/NameForm.svelte';
   import PasswordForm from '../parts/you/PasswordForm.svelte';
@@ -51,6 +52,7 @@
 {#snippet help()}<Help />{/snippet}
 {#snippet gossip()}<GossipSwitch />{/snippet}
 {#snippet personas()}<OwnPersonas />{/snippet}
+{#snippet stories()}<DefaultNoteForm />{/snippet}
 {#snippet signIns()}{#key changes}<SignIns />{/key}{/snippet}
 {#snippet kept()}
   <p class="soft">Your account, every talk with all that was said in it, and the characters that you made, as one file.</p>
@@ -88,6 +90,7 @@
         {@render part('name-title', 'What they call you', name)}
         {@render part('gossip-title', 'Gossip', gossip)}
         {@render part('personas-title', 'Your personas', personas)}
+        {@render part('stories-title', 'Your stories', stories)}
         {#if hasModel}{@render part('usage-title', 'Your use of the model', usage)}{/if}
         {@render part('theme-title', 'Theme', look)}
         {@render part('password-title', 'Password', password)}

@@ -96,6 +96,13 @@ impl Card {
             .map(|book| Lorebook { book })
     }
 
+    /// Returns a copy of the card that has this lorebook in place of its own, unless that makes it too large.
+    pub fn with_only_lorebook(&self, book: &Lorebook) -> Result<Self, CardError> {
+        let mut card = self.clone();
+        card.data.remove("character_book");
+        card.with_lorebook(book)
+    }
+
     /// Returns a copy of the card with this lorebook added, unless that makes it too large.
     pub fn with_lorebook(&self, book: &Lorebook) -> Result<Self, CardError> {
         let mut card = self.clone();

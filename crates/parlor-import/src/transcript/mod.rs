@@ -4,6 +4,7 @@
 //! whatever has no place in a chat.
 
 mod audience;
+mod members;
 mod own;
 mod silly_tavern;
 mod speakers;

@@ -148,21 +148,24 @@ impl KnownLines {
         index.append(&self.phrases.clone().unwrap_or_default(), new);
     }
 
-    /// Loads missing embeddings from the store. Returns the latest ranges of lines for which the store has none either.
+    /// Loads missing embeddings from the store. Returns the latest ranges of lines for which the store has none either,
+    /// among the talks for which `is_recalled` returns true.
     pub(super) async fn read_embeddings(
         &mut self,
         store: &dyn PersonMemoryStore,
         model: &str,
         dimensions: usize,
+        is_recalled: impl Fn(ConversationId) -> bool,
     ) -> PortResult<Vec<LineRange>> {
         if self.model != model {
             Arc::make_mut(&mut self.index).drop_embeddings();
             model.clone_into(&mut self.model);
         }
 
-        let wanted = self
+        let mut wanted = self
             .index
             .without_embeddings(EMBEDDING_BYTES_MAX / dimensions.max(1));
+        wanted.retain(|(talk, _)| is_recalled(*talk));
         let mut lacking: HashSet<_> = wanted.iter().copied().collect();
         let mut has_other_dimensions = false;
         for page in pages(&as_ranges(wanted.iter().copied()), PAGE_LINES) {

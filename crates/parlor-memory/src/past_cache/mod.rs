@@ -155,7 +155,8 @@ impl PastCache {
         Ok(sources)
     }
 
-    /// Loads the embeddings that an index lacks, and queues the lines for which the store has none either.
+    /// Loads the embeddings that an index lacks, and queues the lines for which the store has none either. Talks for
+    /// which `is_recalled` returns false are left out.
     pub(crate) async fn add_embeddings(
         &self,
         store: &Arc<dyn PersonMemoryStore>,
@@ -163,9 +164,12 @@ impl PastCache {
         source: &PastSource,
         model: &str,
         dimensions: usize,
+        is_recalled: impl Fn(ConversationId) -> bool,
     ) -> PortResult<()> {
         let mut known = source.index.known.lock().await;
-        let lacking = known.read_embeddings(&**store, model, dimensions).await?;
+        let lacking = known
+            .read_embeddings(&**store, model, dimensions, is_recalled)
+            .await?;
         for range in lacking {
             self.to_embed.add(UnembeddedLines {
                 world: world.clone(),

@@ -395,7 +395,8 @@ fn checked_greeting(
     ))
 }
 
-fn checked_note(text: &str) -> Result<String, InvalidTalkOption> {
+/// Checks an author's note, and returns it as it is stored.
+pub fn checked_note(text: &str) -> Result<String, InvalidTalkOption> {
     let note = text.trim();
     if note.chars().count() <= NOTE_CHARS_MAX && !note.contains(is_unprintable) {
         return Ok(note.to_owned());

@@ -19,6 +19,7 @@ use crate::directory::BotActivity;
 use crate::directory::Directory;
 use crate::facts::FactStore;
 use crate::guests::Guests;
+use crate::imports::ImportRecords;
 use crate::inspect::Inspection;
 use crate::memories::Memories;
 use crate::notebook::Notebooks;
@@ -57,7 +58,7 @@ store_views! {
         StoreAdmin;
     /// What people's talks need. They read the characters' own life too, which a person can join.
     TalkStore: PersonMemoryStore, SessionAppends, CareStore, CheckIns, Guests, UsageStore, Companions,
-        ConversationStore, Recall, StepStore, TravelReports;
+        ConversationStore, ImportRecords, Recall, StepStore, TravelReports;
     /// What retention counts, archives and deletes.
     ExpiryStore: TalkRecords, Archive, RetentionStore, StoreAdmin;
     /// What depends on a world's file.

@@ -40,6 +40,11 @@ statements! {
         ON CONFLICT (account) DO UPDATE SET zone = $2";
     CLEAR_ZONE = "DELETE FROM person_zones WHERE account = $1";
 
+    DEFAULT_NOTE = "SELECT note FROM default_notes WHERE account = $1";
+    SET_DEFAULT_NOTE = "INSERT INTO default_notes (account, note) SELECT id, $2 FROM accounts WHERE id = $1 FOR KEY SHARE
+        ON CONFLICT (account) DO UPDATE SET note = $2";
+    CLEAR_DEFAULT_NOTE = "DELETE FROM default_notes WHERE account = $1";
+
     CHAT_OPTIONS = "SELECT id, {options - 'kept_greeting'|json_remove(options, '$.kept_greeting')} FROM sessions
         WHERE owner = $1 AND world = $2 AND character = $3
             AND coalesce(options ->> 'persona', options ->> 'earlier_personas', options ->> 'is_separate') IS NOT NULL";
@@ -139,6 +144,20 @@ impl Memories for dyn Database {
             None => query!(CLEAR_ZONE, person),
         };
         self.execute("set somebody's time zone", change).await
+    }
+
+    async fn default_note(&self, person: Uuid) -> PortResult<Option<String>> {
+        self.row("read somebody's default note", query!(DEFAULT_NOTE, person))
+            .await
+    }
+
+    async fn set_default_note(&self, person: Uuid, note: &str) -> PortResult<()> {
+        let change = if note.is_empty() {
+            query!(CLEAR_DEFAULT_NOTE, person)
+        } else {
+            query!(SET_DEFAULT_NOTE, person, note)
+        };
+        self.execute("set somebody's default note", change).await
     }
 
     async fn shared_rooms(

@@ -13,6 +13,7 @@ pub(crate) mod deliveries;
 pub(crate) mod facts;
 pub(crate) mod fragments;
 pub(crate) mod guests;
+pub(crate) mod imports;
 pub(crate) mod invitations;
 pub(crate) mod issuers;
 pub(crate) mod keys;

@@ -76,10 +76,17 @@ statements! {
         => sqlite: "SELECT talk, line_order, bytes FROM line_embeddings
         WHERE talk = $1 AND line_order > $2 AND line_order <= $3 AND model = $4";
 
+    /// Both leave out imported separate stories. Those are embedded when somebody continues them.
     CHATS_TO_EMBED = "SELECT t.id, (SELECT count(*) FROM session_lines WHERE {session_id = t.id|session = t.seq})",
-        MINUS_EMBEDDED, "FROM sessions t WHERE t.id > $3 AND t.world = $1 ORDER BY t.id LIMIT $4";
+        MINUS_EMBEDDED, "FROM sessions t WHERE t.id > $3 AND t.world = $1
+            AND ({t.options -> 'is_imported' = 'true' AND t.options -> 'is_separate' = 'true'
+                |t.options ->> 'is_imported' AND t.options ->> 'is_separate'}) IS NOT TRUE
+        ORDER BY t.id LIMIT $4";
     ROOMS_TO_EMBED = "SELECT t.id, (SELECT count(*) FROM room_lines WHERE {room_id = t.id|room = t.seq})",
-        MINUS_EMBEDDED, "FROM rooms t WHERE t.id > $3 AND t.world = $1 ORDER BY t.id LIMIT $4";
+        MINUS_EMBEDDED, "FROM rooms t WHERE t.id > $3 AND t.world = $1
+            AND ({t.state -> 'options' -> 'is_imported' = 'true' AND t.state -> 'options' -> 'is_separate' = 'true'
+                |t.state ->> '$.options.is_imported' AND t.state ->> '$.options.is_separate'}) IS NOT TRUE
+        ORDER BY t.id LIMIT $4";
     CHAT_LINES_TO_EMBED = "SELECT {line_order|ord} FROM session_lines l WHERE", IN_SESSION, NOT_EMBEDDED;
     ROOM_LINES_TO_EMBED = "SELECT {line_order|ord} FROM room_lines l WHERE", IN_ROOM, NOT_EMBEDDED;
     KEEP_OF_CHATS = KEEP_IF_EXISTS, "(SELECT 1 FROM session_lines l

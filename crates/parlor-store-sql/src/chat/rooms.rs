@@ -46,6 +46,7 @@ impl DecodeRow for Talk {
 }
 
 statements! {
+    pub(crate) MARK_USED = "UPDATE rooms SET used_at = $2 WHERE id = $1";
     ONE = "SELECT", COLUMNS, "FROM rooms r WHERE r.id = $1";
     OF_PERSON = "SELECT", COLUMNS, "FROM rooms r WHERE", ROOMS_WITH_SEAT,
         "ORDER BY r.updated_at DESC, {r.id|r.seq DESC} LIMIT $2";
@@ -136,6 +137,10 @@ impl RoomStore for dyn Database {
             }
             for piece in new.lines.chunks(PIECE_LINES as usize) {
                 tx.run(write_lines(new.room.id, piece).slow()).await;
+            }
+            // Retention counts from the import, also if the room keeps its earlier dates.
+            if let Some(last) = new.lines.last() {
+                tx.run(query!(MARK_USED, new.room.id, last.at)).await;
             }
             Ok(true)
         })

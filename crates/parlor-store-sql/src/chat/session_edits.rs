@@ -125,7 +125,11 @@ impl SessionEdits for dyn Database {
 
     async fn import_session(&self, session: Session, lines: Vec<SessionLine>) -> PortResult<bool> {
         self.transaction("import a session", move |tx| async move {
-            Ok(whole_session::add(&tx, &session, &lines, session.updated_at).await)
+            // Retention counts from the import, also if the chat keeps its earlier dates.
+            let used_at = lines
+                .last()
+                .map_or(session.updated_at, |line| line.at.max(session.updated_at));
+            Ok(whole_session::add(&tx, &session, &lines, used_at).await)
         })
         .await
     }

@@ -1,6 +1,6 @@
 //! Stores an imported talk as a chat.
 
-use crate::talk::imported::ImportedLine;
+use crate::talk::imported::{ImportedDates, ImportedLine};
 use crate::talk::title::title_from_line;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::talk::{Talk, TalkSetup};
@@ -18,6 +18,8 @@ pub(crate) struct ImportedChat<'a> {
     pub(crate) character: &'a Character,
     pub(crate) setup: TalkSetup,
     pub(crate) now: DateTime<Utc>,
+    /// The dates under which it is listed, if not that of the import.
+    pub(crate) dates: Option<ImportedDates>,
 }
 
 impl ImportedChat<'_> {
@@ -28,7 +30,10 @@ impl ImportedChat<'_> {
         lines: Vec<ImportedLine>,
     ) -> TalkResult<Talk> {
         let lines: Vec<SessionLine> = lines.into_iter().map(|one| one.line.into()).collect();
-        let updated_at = lines.last().map_or(self.now, |line| line.at);
+        let (created_at, updated_at) = match self.dates {
+            Some(dates) => (dates.first, dates.last),
+            None => (self.now, lines.last().map_or(self.now, |line| line.at)),
+        };
         let session = Session {
             id: self.id,
             world: self.world.clone(),
@@ -39,7 +44,7 @@ impl ImportedChat<'_> {
             title: self.setup.title.or_else(|| title_from(&lines)),
             status: ConversationStatus::Closed,
             lines: lines.last().map_or(0, |line| line.order),
-            created_at: self.now,
+            created_at,
             updated_at,
             ended_at: Some(updated_at),
             branched_from: Vec::new(),

@@ -20,11 +20,12 @@ impl RoomHost {
     pub(super) async fn new_room(
         &self,
         owner: &Visitor,
+        id: ConversationId,
         new: &NewRoom,
     ) -> Result<(Talk, Vec<SeatNumber>), TalkError> {
         let runtime = self.runtime(&new.world)?;
         let rules = rules(&runtime)?;
-        self.may_have_another_room(owner.account).await?;
+        self.check_rooms_of(owner.account).await?;
         if owner.is_guest() {
             guests::admit(&self.parts, owner.account, &new.world, None).await?;
         }
@@ -34,7 +35,7 @@ impl RoomHost {
         let persona = setup.options.persona.take();
         let earlier_personas = std::mem::take(&mut setup.options.earlier_personas);
         let mut room = Talk {
-            id: ConversationId((self.ids)()),
+            id,
             kind: TalkKind::Room,
             chat_details: None,
             world: new.world.clone(),

@@ -9,7 +9,7 @@ use super::{RoomHost, RoomService, full, impossible, rules};
 use crate::talk::commands::busy;
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
-use crate::talk::imported::ImportedLine;
+use crate::talk::imported::{ImportedDates, ImportedLine};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::talk::{MemberStanding, RoomCharacter, SeatNumber, Talk, TalkMember};
 use parlor_model::{AccountId, ConversationId, Name};
@@ -33,7 +33,9 @@ impl RoomService {
         new: NewRoom,
     ) -> Result<(Arc<Talk>, String), TalkError> {
         let host = &self.0;
-        let (mut room, seats) = host.new_room(owner, &new).await?;
+        host.quota.take(owner.account).await?;
+        let id = ConversationId((host.ids)());
+        let (mut room, seats) = host.new_room(owner, id, &new).await?;
         let code = host.invitation_to(room.id);
         room.state.invitation = Some(digest(&code));
 
@@ -50,11 +52,18 @@ impl RoomService {
     pub(crate) async fn import(
         &self,
         owner: &Visitor,
+        id: ConversationId,
         new: NewRoom,
         lines: Vec<ImportedLine>,
+        dates: Option<ImportedDates>,
     ) -> Result<Talk, TalkError> {
-        let (mut room, seats) = self.0.new_room(owner, &new).await?;
+        let (mut room, seats) = self.0.new_room(owner, id, &new).await?;
         let lines = take_over(&mut room, &seats, lines)?;
+        if let Some(dates) = dates {
+            room.created_at = dates.first;
+            room.updated_at = dates.last;
+        }
+
         let commit = RoomCommit {
             room: room.clone(),
             lines,

@@ -43,7 +43,7 @@ pub use stored::{LinePage, TalkRef};
 pub use subscription::{SubscriptionEvent, TalkSubscription};
 pub use topics::TalkTopics;
 pub use tracer::{TalkTracer, TracedTalk};
-pub use transcripts::ImportSummaries;
+pub use transcripts::{ChatImportOptions, ImportSummaries, transcript_digest};
 
 use crate::error;
 use crate::rooms::RoomService;

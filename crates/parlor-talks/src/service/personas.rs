@@ -4,6 +4,7 @@ use crate::Talks;
 use parlor_model::talks::persona::Persona;
 use parlor_model::talks::talk::{Talk, TalkChange, TalkSetup};
 use parlor_model::talks::talk_options::PersonaChoice;
+use parlor_ports::imports::ImportDigest;
 use parlor_ports::talks::{TalkSelection, for_each_talk};
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::visitor::Visitor;
@@ -44,6 +45,38 @@ impl Talks {
         is_added
             .then_some(persona)
             .ok_or(TalkError::TooManyPersonas)
+    }
+
+    /// Like [`Self::add_persona`], unless the owner still has a persona that was added with these words. Also returns
+    /// whether it is new.
+    pub async fn add_persona_once(
+        &self,
+        owner: &Visitor,
+        words: PersonaWords,
+    ) -> TalkResult<(Persona, bool)> {
+        let name = words.name.as_deref().unwrap_or_default();
+        let description = words.description.as_deref().unwrap_or_default();
+        let digest = ImportDigest::of("persona").and(name).and(description);
+        let earlier = self.store.imported_as(owner.account, digest).await?;
+        let known = self
+            .store
+            .personas(owner.account)
+            .await?
+            .into_iter()
+            .find(|persona| {
+                Some(persona.id) == earlier
+                    || (persona.name == name.trim() && persona.description == description.trim())
+            });
+
+        let is_new = known.is_none();
+        let persona = match known {
+            Some(persona) => persona,
+            None => self.add_persona(owner, words).await?,
+        };
+        self.store
+            .record_import(owner.account, digest, persona.id)
+            .await?;
+        Ok((persona, is_new))
     }
 
     pub async fn persona(&self, owner: Uuid, id: Uuid) -> TalkResult<Persona> {

@@ -353,10 +353,10 @@ fn rooms_of(world: &World) -> Result<Rooms, TalkError> {
     rooms.ok_or_else(|| TalkError::NoRooms(world.name.clone()))
 }
 
-fn of_cast(me: &Arc<Character>) -> NamedCharacter {
+pub(super) fn of_cast(me: &Arc<Character>) -> NamedCharacter {
     let slug = me.slug.clone();
     let companion = None;
-    (RoomCharacter { slug, companion }, me.name.clone())
+    (RoomCharacter { slug, companion }, me.name_in_talks())
 }
 
 fn of_companion(one: &Companion) -> NamedCharacter {

@@ -2,9 +2,9 @@
 
 use super::imported_lines::{earlier_personas, imported_lines};
 use crate::chat::import::ImportedChat;
-use crate::service::planner::RoomPlanner;
-use crate::talk::imported::ImportedLine;
-use crate::{ChatPartner, Talks};
+use crate::service::planner::{RoomPlanner, of_cast};
+use crate::talk::imported::{ImportedDates, ImportedLine};
+use crate::{ChatPartner, TalkRef, Talks};
 use chrono::{DateTime, Utc};
 use parlor_model::ConversationId;
 use parlor_model::talks::branch::BRANCH_BYTES_PER_LINE;
@@ -13,10 +13,14 @@ use parlor_model::talks::talk_options::{KeptGreeting, PersonaChoice, TalkChoices
 use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine};
 use parlor_model::text::nameless::NAMELESS;
 use parlor_ports::PortError;
+use parlor_ports::imports::ImportDigest;
 use parlor_services::chat::ImportCost;
 use parlor_services::rooms::NewRoom;
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::visitor::Visitor;
+use parlor_world::Character;
+use std::sync::Arc;
+use uuid::Uuid;
 
 /// Whether a model summarizes the lines of an imported chat. They can be read and recalled either way.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -25,13 +29,75 @@ pub enum ImportSummaries {
     Skip,
 }
 
+/// How a chat is imported.
+pub struct ChatImportOptions {
+    pub summaries: ImportSummaries,
+    /// The characters of a group, in the order of the transcript's. If there are none, they are looked for by name.
+    pub members: Vec<Arc<Character>>,
+    /// The owner's persona with which the talk goes on. Otherwise it is looked for by the name in the transcript.
+    pub persona: Option<Uuid>,
+    /// True if the talk is listed under the dates of its lines, instead of that of the import.
+    pub keeps_dates: bool,
+    /// What [`Talks::imported_before`] will recognise the chat by.
+    pub digest: Option<ImportDigest>,
+}
+
+/// A digest of a chat's title and of the lines that it shows. Their times are left out, because those of older files depend
+/// on the importer's time zone.
+pub fn transcript_digest(transcript: &ChatTranscript) -> ImportDigest {
+    let title = transcript.title.as_deref().unwrap_or_default();
+    transcript
+        .lines
+        .iter()
+        .fold(ImportDigest::of("chat").and(title), |digest, line| {
+            digest.and(&line.text)
+        })
+}
+
 impl Talks {
     /// Checks that this person may import a chat now. Call it before their file is read.
     pub async fn admit_import(&self, owner: &Visitor) -> TalkResult<()> {
         if owner.is_guest() {
             return Err(TalkError::AccountRequired);
         }
+        if self.storage().is_operator(owner.account) {
+            return Ok(());
+        }
         self.chats()?.count_line(owner.account).await
+    }
+
+    /// The talk that an earlier import with this digest has become, however it has changed since.
+    pub async fn imported_before(
+        &self,
+        owner: &Visitor,
+        digest: ImportDigest,
+    ) -> TalkResult<Option<Talk>> {
+        let Some(id) = self.store.imported_as(owner.account, digest).await? else {
+            return Ok(None);
+        };
+        let id = ConversationId(id);
+        Ok(self.load(TalkRef { id, kind: None }).await?)
+    }
+
+    /// Finds the members of a group by their ids or slugs, at a table in the partner's world.
+    pub async fn group_members(
+        &self,
+        owner: &Visitor,
+        partner: &ChatPartner,
+        wanted: &[String],
+    ) -> TalkResult<Vec<Arc<Character>>> {
+        let planner = RoomPlanner::new(self, owner.account);
+        let found = planner.characters(&partner.world, wanted).await?;
+        // Looking for them may have brought the cast up to date.
+        let world = self.world_of_talks(partner.world.name.as_str())?;
+        let members: Vec<_> = found
+            .iter()
+            .map_while(|(member, _)| world.character(&member.slug).cloned())
+            .collect();
+        match wanted.get(members.len()) {
+            Some(missing) => Err(crate::error::unknown_character(missing)),
+            None => Ok(members),
+        }
     }
 
     /// Estimates the summaries that importing this transcript would cause. It makes no model call.
@@ -58,14 +124,18 @@ impl Talks {
         owner: &Visitor,
         partner: ChatPartner,
         transcript: ChatTranscript,
-        summaries: ImportSummaries,
+        options: ChatImportOptions,
         now: DateTime<Utc>,
         admission: impl Future,
     ) -> TalkResult<Talk> {
-        let mut setup = self.setup_of(owner, &partner, &transcript).await?;
+        let mut setup = self
+            .setup_of(owner, &partner, &transcript, options.persona)
+            .await?;
         let id = ConversationId((self.ids)());
         let mut characters = None;
-        if transcript.is_group() {
+        if !options.members.is_empty() {
+            characters = Some(options.members.iter().map(of_cast).collect());
+        } else if transcript.is_group() {
             let planner = RoomPlanner::new(self, owner.account);
             characters = Some(
                 planner
@@ -79,9 +149,13 @@ impl Talks {
             .iter()
             .map(|line| line.bytes() as u64 + u64::from(BRANCH_BYTES_PER_LINE))
             .sum();
-        self.chats()?.count_import(owner.account, bytes).await?;
+        if !self.storage().is_operator(owner.account) {
+            self.chats()?.count_import(owner.account, bytes).await?;
+        }
 
-        let lines = Self::prepare_lines(&partner, transcript.lines, summaries, id, now).await?;
+        let lines =
+            Self::prepare_lines(&partner, transcript.lines, options.summaries, id, now).await?;
+        let dates = ImportedDates::of(&lines).filter(|_| options.keeps_dates);
         let persona = setup.options.persona.as_ref();
         let own_name = persona
             .map(|persona| persona.name.as_str())
@@ -98,6 +172,13 @@ impl Talks {
         self.run_bulk(owner.account, move |talks| async move {
             // Inside the job, so that two imports can't both be given the same free room.
             talks.storage().admit(owner.account, bytes).await?;
+            if let Some(digest) = options.digest {
+                // Before the talk is stored, so that no kill can leave one that would be imported again.
+                talks
+                    .store
+                    .record_import(owner.account, digest, id.0)
+                    .await?;
+            }
 
             let world = &partner.world.name;
             if let Some(characters) = characters {
@@ -107,7 +188,7 @@ impl Talks {
                     characters,
                     joined: None,
                 };
-                return talks.rooms()?.import(&owner, new, lines).await;
+                return talks.rooms()?.import(&owner, id, new, lines, dates).await;
             }
 
             let chat = ImportedChat {
@@ -117,21 +198,29 @@ impl Talks {
                 character: &partner.character,
                 setup,
                 now,
+                dates,
             };
             Ok(talks.with_current_cast(chat.store(&*talks.store, lines).await?))
         })
         .await
     }
 
-    /// If the owner has a persona with the name of the transcript's person, the talk gets that persona.
+    /// Unless a `persona` is chosen, the talk gets the one that has the name of the transcript's person.
     async fn setup_of(
         &self,
         owner: &Visitor,
         partner: &ChatPartner,
         transcript: &ChatTranscript,
+        persona: Option<Uuid>,
     ) -> TalkResult<TalkSetup> {
-        let personas = self.store.personas(owner.account).await?;
-        let persona = personas.iter().find(|one| one.name == transcript.person);
+        let persona = if let Some(id) = persona {
+            Some(self.persona(owner.account, id).await?)
+        } else {
+            let personas = self.store.personas(owner.account).await?;
+            personas
+                .into_iter()
+                .find(|one| one.name == transcript.person)
+        };
         let choices = TalkChoices {
             changeable: TalkChange {
                 title: transcript.title.clone(),

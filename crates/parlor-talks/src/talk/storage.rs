@@ -71,6 +71,11 @@ impl StorageQuota {
         }
     }
 
+    /// True if the account's latest request came from somebody who may operate the server.
+    pub(crate) fn is_operator(&self, account: Uuid) -> bool {
+        self.operators.lock().contains(&account)
+    }
+
     /// Checks that an account may store this many more bytes. If the store can't tell, the write is admitted, and meets
     /// the same outage with its own retries and message.
     pub async fn admit(&self, account: Uuid, bytes: u64) -> Result<(), StorageShortage> {
@@ -130,8 +135,7 @@ impl StorageQuota {
         bytes: u64,
         quota_bytes: u64,
     ) -> PortResult<bool> {
-        if self.operators.lock().contains(&account) || self.spend(account, bytes + BYTES_PER_WRITE)
-        {
+        if self.is_operator(account) || self.spend(account, bytes + BYTES_PER_WRITE) {
             return Ok(true);
         }
 

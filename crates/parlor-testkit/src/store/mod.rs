@@ -240,6 +240,8 @@ macro_rules! store_conformance {
             a_mark_that_hides_a_line_voids_the_summary
             what_was_recalled_is_kept_for_the_latest_answers_of_a_talk
             a_person_has_one_time_zone
+            a_person_has_one_default_note
+            an_import_is_recorded_for_its_owner_alone
             shared_rooms_are_limited_after_those_without_a_seat_are_left_out
             heard_lines_are_limited_in_bytes_after_the_filter
             forgetting_is_of_one_person_by_one_character

@@ -3,6 +3,7 @@
 use super::acquaintances::anns;
 use super::sessions::{ann, at, begun, ben, id};
 use parlor_model::{LineKey, MessageId};
+use parlor_ports::imports::ImportDigest;
 use parlor_ports::memories::PersonMemory;
 use parlor_ports::notebook::{AnswerRecall, NotebookMark, RECALLS_KEPT};
 use parlor_ports::store::Store;
@@ -107,4 +108,34 @@ pub async fn a_person_has_one_time_zone(store: Arc<dyn Store>) {
     let nobody = Uuid::from_u128(404);
     assert_eq!(store.set_zone(nobody, Some("Asia/Tokyo")).await, Ok(()));
     assert_eq!(store.zone(nobody).await, Ok(None));
+}
+
+pub async fn a_person_has_one_default_note(store: Arc<dyn Store>) {
+    begun(&store, 1, ann()).await;
+    for (note, stored) in [
+        ("Be brief.", Some("Be brief.")),
+        ("Rhyme.", Some("Rhyme.")),
+        ("", None),
+    ] {
+        assert_eq!(store.set_default_note(ann(), note).await, Ok(()));
+        assert_eq!(
+            store.default_note(ann()).await,
+            Ok(stored.map(str::to_owned))
+        );
+    }
+}
+
+pub async fn an_import_is_recorded_for_its_owner_alone(store: Arc<dyn Store>) {
+    begun(&store, 1, ann()).await;
+    let digest = ImportDigest::of("card").and("Orla");
+    let nobody = Uuid::from_u128(404);
+    for id in [7, 8].map(Uuid::from_u128) {
+        for owner in [ann(), nobody] {
+            assert_eq!(store.record_import(owner, digest, id).await, Ok(()));
+        }
+        assert_eq!(store.imported_as(ann(), digest).await, Ok(Some(id)));
+    }
+
+    assert_eq!(store.imported_as(nobody, digest).await, Ok(None));
+    assert_eq!(store.imported_as(ann(), digest.and("")).await, Ok(None));
 }

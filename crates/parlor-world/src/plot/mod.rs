@@ -53,6 +53,11 @@ pub fn id_of_fact(world: &str, name: &str) -> FactId {
 }
 
 impl WorldPlot {
+    /// True if the world has values, actions or a mystery.
+    pub fn is_game(&self) -> bool {
+        self.mystery.is_some() || !self.actions.is_empty() || self.values.iter().next().is_some()
+    }
+
     /// True if this character can be accused in the world's mystery.
     pub fn is_suspect(&self, character: &Character) -> bool {
         self.mystery

@@ -4,6 +4,7 @@ mod both_kinds;
 mod files;
 mod filters;
 mod long;
+mod moving_in;
 mod random_talks;
 mod scene;
 mod separate;

@@ -2672,7 +2672,7 @@ export interface paths {
         options?: never;
         head?: never;
         /**
-         * Change what you are called or your time zone, or refuse gossip
+         * Change what you are called, your time zone or your default note, or refuse gossip
          * @description Characters use the new name from your next connection on. `gossip` holds at once, also in rooms that are open.
          */
         patch: operations["change_account"];
@@ -4110,6 +4110,8 @@ export interface components {
              * @description When they signed up.
              */
             createdAt: string;
+            /** @description The author's note for their talks with cards that have none. Absent if they have written none. */
+            defaultNote?: string;
             /** @description False if characters pass on nothing that they say. */
             gossip: boolean;
             /** @description Only present for a guest. */
@@ -4140,6 +4142,11 @@ export interface components {
          *     }
          */
         AccountChange: {
+            /**
+             * @description The author's note for your talks with cards that have none. It doesn't apply in a game, or while another person
+             *     listens. An empty string removes it. Unchanged if omitted.
+             */
+            default_note?: string | null;
             /** @description False: characters pass on nothing that you say. Unchanged if omitted. */
             gossip?: boolean | null;
             /**
@@ -11404,7 +11411,18 @@ export interface operations {
     };
     add_card: {
         parameters: {
-            query?: never;
+            query?: {
+                /**
+                 * @description With `true`, nothing is added either if you have added this card with this option before, and have changed the
+                 *     character since.
+                 */
+                once?: boolean;
+                /**
+                 * @description The size of a lorebook's file that follows the card in the body. It replaces the card's own lorebook, and implies
+                 *     `once`.
+                 */
+                lorebook_bytes?: number;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -11425,7 +11443,7 @@ export interface operations {
                     "application/json": components["schemas"]["AddedCard"];
                 };
             };
-            /** @description `invalid_card`, `broken_body` */
+            /** @description `invalid_card`, `invalid_lorebook`, `broken_body`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -25594,7 +25612,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `invalid_name`, `invalid_zone` */
+            /** @description `invalid_name`, `invalid_note`, `invalid_zone` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -27396,7 +27414,13 @@ export interface operations {
     };
     add_persona: {
         parameters: {
-            query?: never;
+            query?: {
+                /**
+                 * @description With `true`, nothing is added or changed if you have a persona with this name and description, or one that had
+                 *     them when it was made with this option. The response then has that persona, and the status 200.
+                 */
+                once?: boolean;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -27407,6 +27431,15 @@ export interface operations {
             };
         };
         responses: {
+            /** @description With `once`: you have it already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PersonaShape"];
+                };
+            };
             /** @description Success. */
             201: {
                 headers: {
@@ -27416,7 +27449,7 @@ export interface operations {
                     "application/json": components["schemas"]["PersonaShape"];
                 };
             };
-            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            /** @description `broken_body`, `invalid_json`, `invalid_query`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -31777,6 +31810,27 @@ export interface operations {
                 world?: string;
                 /** @description With `false`, no model ever summarizes the imported lines. They can still be read and recalled. */
                 summaries?: boolean;
+                /**
+                 * @description With `true`, it is a story of its own: it recalls no other talk, and is recalled in none. No model is called for it
+                 *     until it is continued. If omitted, the file decides.
+                 */
+                separate?: boolean;
+                /** @description Its title, which is shortened to 80 characters. */
+                title?: string;
+                /** @description Id of the persona with which it goes on. If omitted, that is the one with your latest name in the file. */
+                persona?: string;
+                /** @description With `true`, it is listed under the dates of its first and last line, instead of that of the import. */
+                keep_dates?: boolean;
+                /**
+                 * @description With `true`, nothing is added if you have imported the same lines and title with this option before, and still have
+                 *     that talk. The response then has that talk, and the status 200.
+                 */
+                once?: boolean;
+                /**
+                 * @description Ids of a group's characters, separated by commas. It becomes a room with exactly these, and the lines of other
+                 *     characters become narration.
+                 */
+                members?: string;
             };
             header?: never;
             path?: never;
@@ -31789,6 +31843,15 @@ export interface operations {
             };
         };
         responses: {
+            /** @description With `once`: it has been imported before. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportedSession"];
+                };
+            };
             /** @description Success. */
             201: {
                 headers: {
@@ -31825,7 +31888,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character`, `no_talks_here`, `no_rooms_here` */
+            /** @description `unknown_character`, `unknown_persona`, `no_talks_here`, `no_rooms_here` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -31906,6 +31969,8 @@ export interface operations {
                 character: string;
                 /** @description Slug of the world, if several have a character with this slug. */
                 world?: string;
+                /** @description As for an import. */
+                separate?: boolean;
             };
             header?: never;
             path?: never;

@@ -47,6 +47,14 @@ export async function addCard(file: File): Promise<Schemas['AddedCard']> {
   return await ask(client.POST('/api/characters/add-card', fileBody(file)));
 }
 
+/** Like `addCard`, but also knows a card whose character has been edited since. The lorebook replaces the card's own. */
+export async function addCardOnce(file: File, lorebook?: File): Promise<Schemas['AddedCard']> {
+  const body = lorebook ? new Blob([file, lorebook]) : file;
+  checkSize(body, UPLOAD_MIB_MAX, SMALLER_CARD);
+  const query = { once: true, ...(lorebook ? { lorebook_bytes: lorebook.size } : {}) };
+  return await ask(client.POST('/api/characters/add-card', { params: { query }, ...fileBody(body) }));
+}
+
 /** One of this person's characters, as it is now or in an `earlier` version. */
 export const readEditable = (id: string, earlier?: number): Promise<EditableCharacter> =>
   ask(client.GET('/api/characters/id/{id}/editable', { params: { path: { id }, query: earlier === undefined ? {} : { earlier } } }));

@@ -24,6 +24,9 @@ async function filesIn(entry: FileSystemEntry): Promise<PickedFile[]> {
     return [{ file, path: entry.fullPath.slice(1) }];
   }
 
+  // SillyTavern's own folder has tens of thousands of files in these.
+  if (['node_modules', '.git'].includes(entry.name)) return [];
+
   const reader = (entry as FileSystemDirectoryEntry).createReader();
   let files: PickedFile[] = [];
   // A reader gives at most a hundred entries at a time.

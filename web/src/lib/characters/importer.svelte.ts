@@ -1,23 +1,12 @@
-// Imports cards one after the other. It goes on while the user looks at other parts of the page.
+// Runs the steps of an import one after the other. It goes on while the user looks at other parts of the page.
 
 import { Refusal } from '../api/client';
 import { sentence } from '../editor/requests';
 import { perVisitor } from '../me.svelte';
 import { gallery } from '../talks/gallery.svelte';
-import { addCard } from './card';
-import type { PickedFile } from './dropped';
+import { talkList } from '../talks/list.svelte';
+import type { ImportPlan, ImportResult, ImportStep, StepResult } from './steps';
 
-export interface ImportResult {
-  path: string;
-  outcome: 'added' | 'known' | 'failed' | 'skipped';
-  /** Why it failed, or what Parlor doesn't use of it. */
-  notes: string[];
-}
-
-/** In a folder, only these are sent. */
-const CARD_FILE = /\/[^./][^/]*\.(a?png|json|charx|ya?ml)$/i;
-/** Folders of cards often hold further pictures, such as a character's expressions. */
-const PLAIN_PICTURE = /holds no character card/;
 const TOO_FAST_PAUSE_MS = 3_000;
 const LIST_EVERY_MS = 3_000;
 
@@ -25,24 +14,27 @@ const askBeforeLeaving = (event: Event): void => event.preventDefault();
 
 class Importer {
   results = $state.raw<readonly ImportResult[]>([]);
-  waiting = $state.raw<readonly PickedFile[]>([]);
+  waiting = $state.raw<readonly ImportStep[]>([]);
   isRunning = $state(false);
+  /** The server asks for a pause, because this person has sent as much as they may in a minute. */
+  isSlowed = $state(false);
   /** Why the waiting files can't be imported at the moment. */
   obstacle = $state<string | null>(null);
 
+  /** The plans that have not yet reported what they leave out. */
+  #plans: ImportPlan[] = [];
   #isStopping = false;
 
-  add(files: readonly PickedFile[]): void {
+  add(plan: ImportPlan): void {
     if (!this.isRunning) {
-      const paths = new Set(files.map(({ path }) => path));
+      const paths = new Set(plan.steps.map(({ path }) => path));
       this.waiting = this.waiting.filter(({ path }) => !paths.has(path));
       this.results = [];
+      if (this.waiting.length === 0) this.#plans = [];
     }
 
-    const isSent = ({ path }: PickedFile): boolean => !path.includes('/') || CARD_FILE.test(path);
-    const skipped = files.filter((file) => !isSent(file)).map(({ path }): ImportResult => ({ path, outcome: 'skipped', notes: [] }));
-    this.results = [...this.results, ...skipped];
-    this.waiting = [...this.waiting, ...files.filter(isSent).sort((a, b) => a.path.localeCompare(b.path))];
+    this.#plans.push(plan);
+    this.waiting = [...this.waiting, ...plan.steps];
     void this.run();
   }
 
@@ -52,20 +44,25 @@ class Importer {
     this.isRunning = true;
     this.obstacle = null;
     addEventListener('beforeunload', askBeforeLeaving);
-    const listing = setInterval(() => (gallery().edition += 1), LIST_EVERY_MS);
+    const listing = setInterval(() => {
+      if (this.waiting[0]?.kind === 'character') gallery().edition += 1;
+    }, LIST_EVERY_MS);
 
-    // If somebody else signs in, the remaining cards are not theirs.
+    // If somebody else signs in, the remaining files are not theirs.
     while (this.waiting[0] && !this.#isStopping && this.obstacle === null && importer() === this) {
-      const result = await this.#send(this.waiting[0]);
+      const step = this.waiting[0];
+      const result = await this.#send(step);
       if (result === null) continue;
-      this.results = [...this.results, result];
+      this.results = [...this.results, { ...result, path: step.path, kind: step.kind }];
       this.waiting = this.waiting.slice(1);
     }
+    if (this.waiting.length === 0) this.results = [...this.results, ...this.#plans.splice(0).flatMap((plan) => plan.leftOut())];
 
     clearInterval(listing);
     removeEventListener('beforeunload', askBeforeLeaving);
     gallery().edition += 1;
-    this.isRunning = false;
+    if (importer() === this && this.results.some(({ kind }) => kind?.endsWith('chat'))) void talkList().load();
+    this.isRunning = this.isSlowed = false;
   }
 
   stop(): void {
@@ -75,22 +72,24 @@ class Importer {
   clear(): void {
     this.results = [];
     this.waiting = [];
+    this.#plans = [];
     this.obstacle = null;
   }
 
-  /** Returns null if the file has to be sent again. */
-  async #send({ file, path }: PickedFile): Promise<ImportResult | null> {
+  /** Returns null if the step has to be sent again. */
+  async #send(step: ImportStep): Promise<StepResult | null> {
     try {
-      // A file that is gone would otherwise look like a server that is away.
-      await file.slice(0, 1).arrayBuffer();
-      const { is_new, warnings } = await addCard(file);
-      return { path, outcome: is_new ? 'added' : 'known', notes: is_new ? warnings.map(sentence) : [] };
+      return await step.send();
     } catch (error) {
-      const status = error instanceof Refusal ? error.status : 400;
-      if (status === 429) await new Promise((done) => setTimeout(done, TOO_FAST_PAUSE_MS));
-      else if ([0, 401, 404].includes(status) || status > 500) this.obstacle = sentence(error);
-      else if (path.includes('/') && PLAIN_PICTURE.test(sentence(error))) return { path, outcome: 'skipped', notes: [] };
-      else return { path, outcome: 'failed', notes: [sentence(error)] };
+      const { status, code } = error instanceof Refusal ? error : { status: 400, code: '' };
+      if (status === 429) {
+        this.isSlowed = true;
+        await new Promise((done) => setTimeout(done, TOO_FAST_PAUSE_MS));
+      } else if ([0, 401].includes(status) || status > 500 || ['unknown_world', 'storage_full'].includes(code)) {
+        this.obstacle = sentence(error);
+      } else {
+        return { outcome: 'failed', notes: [sentence(error)] };
+      }
       return null;
     }
   }

@@ -1,13 +1,14 @@
 // A signed-in person's requests about their talks for two.
 
 import { ask, client } from '../api/client';
-import type { components } from '../api/schema';
+import type { components, paths } from '../api/schema';
 import { checkSize, fileBody } from '../api/upload';
 import type { DetailChanges } from './details';
 import { keepLink } from './rooms';
 
 export type Session = components['schemas']['SessionShape'];
 export type ImportEstimate = components['schemas']['ImportEstimate'];
+type ImportChoices = Omit<paths['/me/sessions/import']['post']['parameters']['query'], 'character'>;
 
 const PAGE = 50;
 const FILE_MIB_MAX = 32;
@@ -33,6 +34,12 @@ async function firstPage(isWanted: (session: Session) => boolean, cursor: string
   }
 }
 
+/** Makes a new chat with this character from an exported one. */
+async function importChat(character: string, file: File, choices: ImportChoices): Promise<components['schemas']['ImportedSession'] & { isNew: boolean }> {
+  const request = client.POST('/me/sessions/import', { params: { query: { character, ...choices } }, ...chatBody(file) });
+  return { ...(await ask(request)), isNew: (await request).response.status === 201 };
+}
+
 export const sessions = {
   /** One page of sessions. Those without lines are not worth resuming. */
   page: (cursor: string | null, character?: string) => firstPage(({ lines }) => lines > 0, cursor, character),
@@ -48,9 +55,9 @@ export const sessions = {
   dismissAlarm: (id: string) => ask(client.POST('/me/sessions/{id}/false-alarm', withId(id))),
   change: (id: string, body: DetailChanges) => ask(client.PATCH('/me/sessions/{id}', { ...withId(id), body })),
   delete: (id: string) => ask(client.DELETE('/me/sessions/{id}', withId(id))),
-  /** Makes a new chat with this character from an exported one. */
-  estimateImport: async (character: string, file: File) => await ask(client.POST('/me/sessions/import/estimate', { params: { query: { character } }, ...chatBody(file) })),
-  import: async (character: string, file: File, summaries: boolean) => await ask(client.POST('/me/sessions/import', { params: { query: { character, summaries } }, ...chatBody(file) })),
+  estimateImport: async (character: string, file: File, separate: boolean) =>
+    await ask(client.POST('/me/sessions/import/estimate', { params: { query: { character, separate } }, ...chatBody(file) })),
+  import: importChat,
   /** Both of these turn the chat into a room with the same id. */
   invite: async (id: string) => keepLink(await ask(client.POST('/me/sessions/{id}/invite', withId(id)))),
   addCharacter: (id: string, character: string) => ask(client.POST('/me/sessions/{id}/characters', { ...withId(id), body: { character } })),

@@ -16,6 +16,11 @@ export async function tellZone(): Promise<void> {
   if (told && told.id === me.account?.id) me.account = { ...me.account, zone };
 }
 
+/** Changes or clears the author's note for all of this person's stories. */
+export async function setDefaultNote(default_note: string): Promise<void> {
+  me.account = await ask(client.PATCH('/me', { body: { default_note } }));
+}
+
 /** Allows or refuses that characters pass on what this person says. */
 export async function allowGossip(gossip: boolean): Promise<void> {
   me.account = await ask(client.PATCH('/me', { body: { gossip } }));

@@ -1,9 +1,11 @@
 <script lang="ts">
-  import { importer, type ImportResult } from '../../lib/characters/importer.svelte';
+  import { importer } from '../../lib/characters/importer.svelte';
+  import type { ImportResult } from '../../lib/characters/steps';
+  import { tally } from '../../lib/characters/tally';
   import { count, plural } from '../../lib/format';
   import Fold from '../Fold.svelte';
 
-  const { results, waiting, isRunning, obstacle } = $derived(importer());
+  const { results, waiting, isRunning, isSlowed, obstacle } = $derived(importer());
   const total = $derived(results.length + waiting.length);
 
   const having = (wanted: ImportResult['outcome']): ImportResult[] => results.filter(({ outcome }) => outcome === wanted);
@@ -12,7 +14,11 @@
   function pathsByNote(some: readonly ImportResult[]): Map<string, string[]> {
     const grouped = new Map<string, string[]>();
     for (const { path, notes } of some) {
-      for (const note of notes.length > 0 ? notes : ['']) grouped.set(note, [...(grouped.get(note) ?? []), path]);
+      for (const note of notes.length > 0 ? notes : ['']) {
+        const paths = grouped.get(note) ?? [];
+        paths.push(path);
+        grouped.set(note, paths);
+      }
     }
     return grouped;
   }
@@ -21,9 +27,11 @@
 {#snippet group(title: string, some: readonly ImportResult[], isOpen = false)}
   {#if some.length > 0}
     <Fold {title} aside={plural(some.length, 'file')} {isOpen}>
-      <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <ul class="notes" tabindex="0" aria-label={title}>
-        {#each pathsByNote(some) as [note, paths] (note)}<li><p>{note}</p><p class="soft">{paths.join(', ')}</p></li>{/each}
+      <ul class="notes" aria-label={title}>
+        {#each pathsByNote(some) as [note, paths] (note)}
+          <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+          <li><p>{note}</p><p class="soft paths" tabindex="0">{paths.join(', ')}</p></li>
+        {/each}
       </ul>
     </Fold>
   {/if}
@@ -35,9 +43,10 @@
       <p role="status">
         {#if isRunning}
           Importing {plural(total, 'file')}. Keep this tab open.
+          {#if isSlowed}This server takes only so many a minute, so it will take a while.{/if}
         {:else}
-          Imported {plural(having('added').length, 'character')}.
-          {#if waiting.length > 0}Still waiting: {count(waiting.length)}.{:else if having('added').length > 0}Only you can talk with these characters, until you change that.{/if}
+          {having('added').length > 0 ? `Imported ${tally(having('added'))}.` : 'Nothing new was imported.'}
+          {#if waiting.length > 0}Still waiting: {count(waiting.length)}.{:else if having('added').length > 0}It is all private to you, until you change that.{/if}
         {/if}
       </p>
       {#if waiting.length > 0}
@@ -48,11 +57,12 @@
     {#if obstacle}<p class="failure" role="alert">{obstacle}</p>{/if}
     {#if isRunning}
       <progress aria-label="Files that are done" value={results.length} max={total}></progress>
+      <p class="soft figure">{count(results.length)} done</p>
     {:else}
       <div>
         {@render group('Not imported', having('failed'), true)}
         {@render group('Already here', having('known'))}
-        {@render group('Left out, because they are plain pictures or other files', having('skipped'))}
+        {@render group('Left out', having('skipped'))}
         {@render group('Imported, with parts that Parlor doesn’t use', having('added').filter(({ notes }) => notes.length > 0))}
       </div>
     {/if}
@@ -82,10 +92,13 @@
     flex: 1 1 14rem;
   }
   .notes {
-    max-height: 16rem;
-    overflow-y: auto;
     font-size: var(--text-s);
     overflow-wrap: anywhere;
+  }
+  /* Half a line shows that there is more. */
+  .paths {
+    max-height: 6.5lh;
+    overflow-y: auto;
   }
   progress {
     width: 100%;

@@ -16,7 +16,9 @@
   /** So few calls cost about as much as the next answers do. */
   const UNASKED_CALLS_MAX = 2;
 
-  let question = $state.raw<{ file: File; estimate: ImportEstimate } | null>(null);
+  /** The file of which the user has yet to say whether it is a story of its own. */
+  let chosen = $state.raw<File | null>(null);
+  let question = $state.raw<{ file: File; separate: boolean; estimate: ImportEstimate } | null>(null);
   let hasSummaries = $state(true);
   let isBusy = $state(false);
   let failure = $state<string | null>(null);
@@ -26,7 +28,7 @@
   async function attempt(file: File, step: () => Promise<void>): Promise<void> {
     if (isBusy) return;
     isBusy = true;
-    failure = imported = question = null;
+    failure = imported = question = chosen = null;
     try {
       await step();
     } catch (error) {
@@ -36,28 +38,40 @@
     }
   }
 
-  async function store(file: File, summaries: boolean): Promise<void> {
-    imported = await sessions.import(talk.character, file, summaries);
+  async function store(file: File, separate: boolean, summaries: boolean): Promise<void> {
+    // SillyTavern keeps a chat's title only as the name of its file.
+    const title = /^(.+)\.jsonl$/i.exec(file.name)?.[1];
+    imported = await sessions.import(talk.character, file, { separate, summaries, ...(title ? { title } : {}) });
     hasSummaries = summaries;
     void talkList().load();
   }
 
-  async function bring([file]: File[]): Promise<void> {
-    if (!file) return;
+  function choose([file]: File[]): void {
+    if (!file || isBusy) return;
+    failure = imported = question = null;
+    chosen = file;
+  }
+
+  async function bring(file: File, separate: boolean): Promise<void> {
+    focusField();
     await attempt(file, async () => {
-      const estimate = await sessions.estimateImport(talk.character, file);
-      if (estimate.total.calls > UNASKED_CALLS_MAX) question = { file, estimate };
-      else await store(file, true);
+      const estimate = await sessions.estimateImport(talk.character, file, separate);
+      if (estimate.total.calls > UNASKED_CALLS_MAX) question = { file, separate, estimate };
+      else await store(file, separate, true);
     });
   }
 
   /** `summaries` is null if the import is cancelled. */
   async function answer(summaries: boolean | null): Promise<void> {
-    const file = question?.file;
+    const asked = question;
     question = null;
-    // The button that was pressed is gone.
+    focusField();
+    if (asked && summaries !== null) await attempt(asked.file, () => store(asked.file, asked.separate, summaries));
+  }
+
+  /** The button that was pressed is about to disappear. */
+  function focusField(): void {
     document.getElementById('chat-file')?.focus();
-    if (file && summaries !== null) await attempt(file, () => store(file, summaries));
   }
 </script>
 
@@ -67,9 +81,17 @@
 {:else if talk.state !== 'ended'}
   <div>
     <label class="label" for="chat-file">Import a talk from Parlor or SillyTavern</label>
-    <FileField id="chat-file" aria-describedby="chat-file-about" onfiles={bring} />
-    <p id="chat-file-about" class="soft">It becomes a new talk, and {name} remembers what was said in it. For a group, import the cards of all its characters first.</p>
+    <FileField id="chat-file" aria-describedby="chat-file-about" onfiles={choose} />
+    <p id="chat-file-about" class="soft">It becomes a new talk. For a group, import the cards of all its characters first.</p>
   </div>
+  {#if chosen}
+    {const file = $derived(chosen)}
+    <div class="kinds" role="group" aria-labelledby="import-kind" {@attach (group) => group.querySelector('button')?.focus()}>
+      <p id="import-kind"><strong>Is {file.name} a story of its own, or should {name} remember it in your other talks?</strong></p>
+      <button type="button" class="button small" onclick={() => bring(file, true)}>A story of its own</button>
+      <button type="button" class="button small" onclick={() => bring(file, false)}>Remember it everywhere</button>
+    </div>
+  {/if}
   {#if question}<ImportQuestion fileName={question.file.name} estimate={question.estimate} {name} onanswer={answer} />{/if}
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <div role="status">
@@ -89,6 +111,14 @@
 {/if}
 
 <style>
+  .kinds {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s2);
+  }
+  .kinds p {
+    flex-basis: 100%;
+  }
   p {
     font-size: var(--text-s);
     overflow-wrap: anywhere;

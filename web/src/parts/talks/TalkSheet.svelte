@@ -2,6 +2,8 @@
   import { untrack } from 'svelte';
   import { describeError } from '../../lib/api/plain';
   import { lengthLimit } from '../../lib/length-limit';
+  import { me } from '../../lib/me.svelte';
+  import { to } from '../../lib/route';
   import { keepsApart } from '../../lib/talks/apart';
   import { ChatTalk } from '../../lib/talks/chat.svelte';
   import { type AnyTalk, type Company, isStory, charactersOf } from '../../lib/talks/company';
@@ -65,9 +67,10 @@
     </div>
     <div>
       <label class="label" for="talk-note">Author’s note</label>
-      <textarea id="talk-note" class="field" dir="auto" rows="3" {@attach lengthLimit(note, NOTE_CHARS_MAX)} placeholder="It is raining, and the last train has left." aria-describedby="talk-note-about" bind:value={note}></textarea>
+      <textarea id="talk-note" class="field" dir="auto" rows="3" {@attach lengthLimit(note, NOTE_CHARS_MAX)} placeholder={me.account?.defaultNote ?? 'It is raining, and the last train has left.'} aria-describedby="talk-note-about" bind:value={note}></textarea>
       <p id="talk-note-about" class="soft">
         {company.world?.model === null ? 'The note needs a language model, and none is connected.' : 'Characters keep the note in mind for every answer, in this talk only.'}
+        {#if !me.isGuest}Without one, a card gets <a href={to.you()}>your note for all stories</a>.{/if}
       </p>
     </div>
     <div>

@@ -42,6 +42,10 @@ pub(crate) struct Account {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub(crate) zone: Option<String>,
+    /// The author's note for their talks with cards that have none. Absent if they have written none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub(crate) default_note: Option<String>,
     /// Only present for a guest.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
@@ -73,11 +77,12 @@ impl Account {
             last_login_at: account.last_login_at,
             gossip: account.gossip,
             zone: None,
+            default_note: None,
             guest: None,
         }
     }
 
-    /// Like `of`, but adds the time zone, and the guest details if the account is a guest.
+    /// Like `of`, but adds the time zone, the default note, and the guest details if the account is a guest.
     pub(crate) async fn with_guest(
         store: &dyn Store,
         account: account::Account,
@@ -90,6 +95,7 @@ impl Account {
         let zone = store.zone(id.0).await?;
         let mut shown = Self {
             zone,
+            default_note: store.default_note(id.0).await?,
             ..Self::of(account)
         };
         if let Some(guest_lines) = guest_lines {

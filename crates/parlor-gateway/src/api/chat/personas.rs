@@ -1,8 +1,8 @@
 //! A person's personas: who they are in their talks.
 
 use crate::auth::Person;
-use crate::described::ToSchema;
-use crate::extract::{JsonBody, Path, parse_id};
+use crate::described::{IntoParams, ToSchema};
+use crate::extract::{JsonBody, LenientQuery, Path, parse_id};
 use crate::middleware::etag;
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
@@ -96,11 +96,21 @@ pub(crate) async fn my_personas(
     Ok(Json(PersonaList { items }))
 }
 
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct NewPersonaQuery {
+    /// With `true`, nothing is added or changed if you have a persona with this name and description, or one that had
+    /// them when it was made with this option. The response then has that persona, and the status 200.
+    once: Option<bool>,
+}
+
 /// Make a persona
 #[operation(post, path = "/me/personas", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(NewPersonaQuery),
     request_body(content = PersonaDraft),
     responses(
         (status = 201, body = PersonaShape),
+        (status = 200, body = PersonaShape, description = "With `once`: you have it already."),
         (status = 403, description = "`account_required`"),
         (status = 409, description = "`too_many_personas`"),
         (status = 422, description = "`invalid_name`, `invalid_description`"),
@@ -108,11 +118,18 @@ pub(crate) async fn my_personas(
 pub(crate) async fn add_persona(
     person: Person,
     State(app): State<AppState>,
+    LenientQuery(query): LenientQuery<NewPersonaQuery>,
     JsonBody(draft): JsonBody<PersonaDraft>,
 ) -> Result<(StatusCode, Json<PersonaShape>), Problem> {
     let owner = app.talks.visitor(person.account.0).await?;
     let is_default = draft.is_default;
-    let persona = app.talks.add_persona(&owner, draft.into()).await?;
+    let (persona, is_new) = match query.once {
+        Some(true) => app.talks.add_persona_once(&owner, draft.into()).await?,
+        _ => (app.talks.add_persona(&owner, draft.into()).await?, true),
+    };
+    if !is_new {
+        return Ok((StatusCode::OK, Json(persona.into())));
+    }
     Ok((
         StatusCode::CREATED,
         with_default(&app, persona, is_default).await?,

@@ -3,6 +3,7 @@
 use super::saving::MARKS;
 use super::{LockedTalks, read_content, write_state};
 use crate::chat::room_commit::{RoomRevision, write_lines};
+use crate::chat::rooms::MARK_USED;
 use crate::chat::{deliveries, notebook, rooms, session_deletion, whole_session};
 use crate::error::SqlResult;
 use crate::query::query;
@@ -21,7 +22,6 @@ use parlor_ports::playthroughs::{
 use std::collections::HashSet;
 
 statements! {
-    SETTLE_ROOM = "UPDATE rooms SET used_at = $2 WHERE id = $1";
 
     /// The rows stay and get a new revision, so that a summary which is being written right now is not stored.
     CLEAR_MEMORIES = "UPDATE memories SET notes = '', since = $3, summary = '', through = $3, pinned = '', pinned_for = '',
@@ -204,6 +204,6 @@ async fn restore_room(tx: &SqlTransaction, of: &WorldPlayer, saved: SavedRoom, n
         members: saved.members,
     };
     RoomRevision::new(&room, &room.members, &[]).write(tx).await;
-    tx.run(query!(SETTLE_ROOM, room.id, now)).await;
+    tx.run(query!(MARK_USED, room.id, now)).await;
     tx.run(write_lines(room.id, &saved.lines).slow()).await;
 }

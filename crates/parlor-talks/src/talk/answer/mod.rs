@@ -9,6 +9,7 @@
 mod care;
 mod continuation;
 mod danger;
+mod default_note;
 mod filtered_talks;
 mod heard;
 mod line_marker;
@@ -107,6 +108,9 @@ impl Answerer {
             let chat = prompt.chat.get_or_insert_default();
             chat.company = turn::company(context, &runtime, dice);
             chat.absent_cast = turn::absent_cast(context, &world, dice);
+            if let Some(note) = self.default_note(&world, context).await? {
+                chat.authors_note = note;
+            }
             self.add_zone(chat, context.account_at(context.turn.asker))
                 .await?;
         }

@@ -1,6 +1,7 @@
 //! Finds the card files in the folders that a command names.
 
 use anyhow::{Context, bail};
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -18,7 +19,7 @@ pub(super) fn card_files(named: &[PathBuf]) -> anyhow::Result<Vec<FoundCardFile>
     for path in named {
         let is_from_folder = path.is_dir();
         let paths = match is_from_folder {
-            true => files_below(path)?,
+            true => cards_in_folder(path)?,
             false => vec![path.clone()],
         };
         if paths.is_empty() {
@@ -31,6 +32,39 @@ pub(super) fn card_files(named: &[PathBuf]) -> anyhow::Result<Vec<FoundCardFile>
         }));
     }
     Ok(files)
+}
+
+/// Of SillyTavern's folder, or of one that holds it, these are only the cards: its presets would pass for cards too.
+fn cards_in_folder(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {
+    let mut files = files_below(folder)?;
+    let users: BTreeSet<_> = files
+        .iter()
+        .filter_map(|file| Some(file.parent()?.parent()?.to_owned()))
+        .filter(|user| user.starts_with(folder) && is_of_silly_tavern(user))
+        // An update of SillyTavern leaves a copy of the old data there.
+        .filter(|user| !user.starts_with(folder.join("backups")))
+        .collect();
+    if users.is_empty() {
+        return Ok(files);
+    }
+
+    files.retain(|file| {
+        users
+            .iter()
+            .any(|user| file.parent() == Some(&user.join("characters")))
+    });
+    eprintln!(
+        "note: '{}' holds SillyTavern's data, of which this command takes only the cards. To bring the chats, lorebooks and \
+         personas too, drop the folder on the page, under Characters",
+        folder.display()
+    );
+    Ok(files)
+}
+
+/// True for the folder in which SillyTavern keeps one user's data.
+fn is_of_silly_tavern(folder: &Path) -> bool {
+    folder.join("characters").is_dir()
+        && (folder.join("settings.json").is_file() || folder.join("chats").is_dir())
 }
 
 /// Hidden entries are left out, and links to folders are not followed.
@@ -54,4 +88,33 @@ fn files_below(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {
         }
     }
     Ok(files)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn of_silly_taverns_folder_only_the_cards_are_found() {
+        let root = tempfile::tempdir().unwrap();
+        let user = root.path().join("data/default-user");
+        for file in [
+            "characters/Amy.png",
+            "characters/Amy/joy.png",
+            "context/Blank.json",
+            "settings.json",
+            "secrets.json",
+        ] {
+            let path = user.join(file);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, "{}").unwrap();
+        }
+
+        for folder in [root.path(), &user] {
+            assert_eq!(
+                cards_in_folder(folder).unwrap(),
+                [user.join("characters/Amy.png")]
+            );
+        }
+    }
 }

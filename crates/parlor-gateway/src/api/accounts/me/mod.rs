@@ -18,6 +18,8 @@ use export::PersonExport;
 use futures::TryFutureExt;
 use parlor_accounts::AccountEdit;
 use parlor_macros::operation;
+use parlor_model::talks::talk_options::checked_note;
+use parlor_services::talk::error::TalkError;
 use serde::Deserialize;
 
 /// Your account
@@ -46,28 +48,41 @@ pub(crate) struct AccountChange {
     /// Your time zone, such as `Europe/Lisbon`: characters know the date by it. An empty string removes it. Unchanged
     /// if omitted.
     zone: Option<String>,
+    /// The author's note for your talks with cards that have none. It doesn't apply in a game, or while another person
+    /// listens. An empty string removes it. Unchanged if omitted.
+    #[schema(max_length = 2000)]
+    default_note: Option<String>,
 }
 
-/// Change what you are called or your time zone, or refuse gossip
+/// Change what you are called, your time zone or your default note, or refuse gossip
 ///
 /// Characters use the new name from your next connection on. `gossip` holds at once, also in rooms that are open.
 #[operation(patch, path = "/me", tag = "people", operation_id = "change_account",
     security(("bearer" = []), ("cookie" = [])), request_body(content = AccountChange),
     responses(
         (status = 200, body = Account),
-        (status = 422, description = "`invalid_name`, `invalid_zone`"),
+        (status = 422, description = "`invalid_name`, `invalid_note`, `invalid_zone`"),
     ))]
 pub(crate) async fn change(
     person: Person,
     State(app): State<AppState>,
     JsonBody(body): JsonBody<AccountChange>,
 ) -> Result<Json<Account>, Problem> {
+    let note = body
+        .default_note
+        .as_deref()
+        .map(checked_note)
+        .transpose()
+        .map_err(TalkError::from)?;
     let edit = AccountEdit {
         name: body.name.as_deref(),
         gossip: body.gossip,
         zone: body.zone.as_deref(),
     };
     app.auth.change_account(&person, edit).await?;
+    if let Some(note) = note {
+        app.store.set_default_note(person.account.0, &note).await?;
+    }
     me(person, State(app)).await
 }
 

@@ -135,27 +135,58 @@ pub(crate) struct AddedCard {
     warnings: Vec<String>,
 }
 
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct AddCardQuery {
+    /// With `true`, nothing is added either if you have added this card with this option before, and have changed the
+    /// character since.
+    once: Option<bool>,
+    /// The size of a lorebook's file that follows the card in the body. It replaces the card's own lorebook, and implies
+    /// `once`.
+    lorebook_bytes: Option<usize>,
+}
+
 /// Add a card to your characters
 ///
 /// The body is a PNG, JSON, CHARX or YAML file of 64 MiB at most. It becomes a private character, with its picture. If you
 /// have one with the same texts and picture, nothing is added, so an import can be repeated.
 #[operation(post, path = "/api/characters/add-card", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(AddCardQuery),
     request_body(content = Vec<u8>, content_type = "application/octet-stream",
         description = "The card; its content type is ignored."),
     responses(
         (status = 200, body = AddedCard),
-        (status = 400, description = "`invalid_card`"),
+        (status = 400, description = "`invalid_card`, `invalid_lorebook`"),
         (status = 403, description = "`account_required`"),
         (status = 404, description = "`unknown_world`"),
         (status = 409, description = "`catalogue_full`"),
     ))]
-pub(crate) async fn add_card(author: CardAuthor, request: Request) -> Result<Response, Problem> {
+pub(crate) async fn add_card(
+    author: CardAuthor,
+    LenientQuery(query): LenientQuery<AddCardQuery>,
+    request: Request,
+) -> Result<Response, Problem> {
     let CardAuthor { person, app, .. } = &author;
     person.require_account()?;
-    let (turn, bytes) = receive_upload(request, person, UPLOAD_LIMIT).await?;
+    let (turn, mut bytes) = receive_upload(request, person, UPLOAD_LIMIT).await?;
+
+    let mut lorebook = None;
+    if let Some(length) = query.lorebook_bytes {
+        let file = bytes.split_off(bytes.len().saturating_sub(length));
+        let read = turn
+            .parse(move || card::read_uploaded_lorebook(&file))
+            .await?;
+        lorebook = Some(read.map_err(invalid_lorebook)?);
+    }
     let card = parse_card(&turn, bytes).await?;
 
-    let added = app.characters.add_card(author.owner, None, card).await?;
+    let added = if query.once == Some(true) || lorebook.is_some() {
+        app.characters
+            .add_card_once(author.owner, card, lorebook)
+            .await?
+    } else {
+        app.characters.add_card(author.owner, None, card).await?
+    };
     turn.respond(AddedCard {
         character: author.show(&added.saved).await?,
         is_new: added.is_new,
@@ -200,9 +231,11 @@ pub(crate) async fn read_lorebook(person: Person, request: Request) -> Result<Re
         })
     });
     let read: Result<_, CardError> = reading.await?;
-    let contents =
-        read.map_err(|error| Problem::malformed("invalid_lorebook", error.to_string()))?;
-    turn.respond(contents).await
+    turn.respond(read.map_err(invalid_lorebook)?).await
+}
+
+fn invalid_lorebook(error: CardError) -> Problem {
+    Problem::malformed("invalid_lorebook", error.to_string())
 }
 
 /// The texts of a character of yours

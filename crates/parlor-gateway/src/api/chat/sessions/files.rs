@@ -17,13 +17,19 @@ use chrono::{DateTime, Utc};
 use parlor_import::transcript::{FILE_BYTES_MAX, ReadTranscript, read_transcript};
 use parlor_macros::operation;
 use parlor_model::TalkKind;
+use parlor_model::talks::talk::Talk;
+use parlor_model::talks::talk_options::TITLE_CHARS_MAX;
 use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine};
 use parlor_model::text::likeness::look_alike;
 use parlor_model::text::nameless::NAMELESS;
+use parlor_model::text::shorten;
 use parlor_services::chat::ImportCost;
 use parlor_services::talk::visitor::Visitor;
-use parlor_talks::{ChatPartner, ImportSummaries};
+use parlor_services::worlds::Worlds;
+use parlor_talks::{ChatImportOptions, ChatPartner, ImportSummaries, transcript_digest};
+use parlor_world::Character;
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 
 const CHAT_LIMIT: BodyLimit = BodyLimit {
     what: "the chat",
@@ -38,6 +44,8 @@ pub(crate) struct ImportEstimateQuery {
     character: String,
     /// Slug of the world, if several have a character with this slug.
     world: Option<String>,
+    /// As for an import.
+    separate: Option<bool>,
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -49,6 +57,40 @@ pub(crate) struct ChatImportQuery {
     world: Option<String>,
     /// With `false`, no model ever summarizes the imported lines. They can still be read and recalled.
     summaries: Option<bool>,
+    /// With `true`, it is a story of its own: it recalls no other talk, and is recalled in none. No model is called for it
+    /// until it is continued. If omitted, the file decides.
+    separate: Option<bool>,
+    /// Its title, which is shortened to 80 characters.
+    title: Option<String>,
+    /// Id of the persona with which it goes on. If omitted, that is the one with your latest name in the file.
+    persona: Option<Uuid>,
+    /// With `true`, it is listed under the dates of its first and last line, instead of that of the import.
+    keep_dates: Option<bool>,
+    /// With `true`, nothing is added if you have imported the same lines and title with this option before, and still have
+    /// that talk. The response then has that talk, and the status 200.
+    once: Option<bool>,
+    /// Ids of a group's characters, separated by commas. It becomes a room with exactly these, and the lines of other
+    /// characters become narration.
+    members: Option<String>,
+}
+
+impl ChatImportQuery {
+    /// Lets the request's choices replace those of the file.
+    fn apply_to(&self, read: &mut ReadTranscript) {
+        read.chat.is_separate = self.separate.unwrap_or(read.chat.is_separate);
+        let Some(title) = &self.title else {
+            return;
+        };
+        if title.chars().count() <= TITLE_CHARS_MAX {
+            read.chat.title = Some(title.clone());
+        } else {
+            // The ellipsis takes one character.
+            read.chat.title = Some(shorten(title, TITLE_CHARS_MAX - 1));
+            read.notes.push(format!(
+                "The title is shortened to {TITLE_CHARS_MAX} characters."
+            ));
+        }
+    }
 }
 
 /// A chat's file that has been read, and is not stored yet.
@@ -105,6 +147,26 @@ pub(crate) struct ImportedSession {
     estimate: ImportEstimate,
 }
 
+impl ImportedSession {
+    fn of(
+        talk: &Talk,
+        worlds: &Worlds,
+        notes: Vec<String>,
+        cost: ImportCost,
+    ) -> Result<Self, Problem> {
+        let (session, room) = match talk.kind {
+            TalkKind::Chat => (Some(SessionShape::of(talk, worlds)?), None),
+            TalkKind::Room => (None, Some(RoomShape::of(talk, talk.owner, worlds))),
+        };
+        Ok(Self {
+            session,
+            room,
+            notes,
+            estimate: cost.into(),
+        })
+    }
+}
+
 /// Estimate an import
 ///
 /// The body is a chat's file, as for an import. Nothing is stored, and no model is called.
@@ -125,7 +187,7 @@ pub(crate) async fn estimate_import(
     Query(query): Query<ImportEstimateQuery>,
     request: Request,
 ) -> Result<Json<ImportEstimate>, Problem> {
-    let upload = ChatUpload::receive(
+    let mut upload = ChatUpload::receive(
         &person,
         &door,
         query.world.as_deref(),
@@ -133,6 +195,8 @@ pub(crate) async fn estimate_import(
         request,
     )
     .await?;
+    let chat = &mut upload.read.chat;
+    chat.is_separate = query.separate.unwrap_or(chat.is_separate);
     let cost = door
         .talks
         .import_cost(&upload.partner, &upload.read.chat)
@@ -151,9 +215,10 @@ pub(crate) async fn estimate_import(
         description = "The chat's file; its content type is ignored."),
     responses(
         (status = 201, body = ImportedSession),
+        (status = 200, body = ImportedSession, description = "With `once`: it has been imported before."),
         (status = 400, description = "`invalid_chat`"),
         (status = 403, description = "`account_required`"),
-        (status = 404, description = "`unknown_character`, `no_talks_here`, `no_rooms_here`"),
+        (status = 404, description = "`unknown_character`, `unknown_persona`, `no_talks_here`, `no_rooms_here`"),
         (status = 409, description = "`room_full`, `too_many_rooms`"),
         (status = 422, description = "`invalid_title`, `invalid_note`, `missing_characters`"),
         (status = 429, description = "`too_fast`"),
@@ -168,7 +233,7 @@ pub(crate) async fn import_session(
     let ChatUpload {
         owner,
         partner,
-        read: ReadTranscript { chat, mut notes },
+        mut read,
         turn,
     } = ChatUpload::receive(
         &person,
@@ -179,6 +244,36 @@ pub(crate) async fn import_session(
     )
     .await?;
 
+    query.apply_to(&mut read);
+
+    let digest = (query.once == Some(true)).then(|| transcript_digest(&read.chat));
+    if let Some(digest) = digest
+        && let Some(known) = talks.imported_before(&owner, digest).await?
+    {
+        let known = ImportedSession::of(&known, &talks.worlds, Vec::new(), ImportCost::default())?;
+        return Ok((StatusCode::OK, Json(known)));
+    }
+
+    let now = door.auth.clock.now();
+    let mut members = Vec::new();
+    if let Some(wanted) = &query.members {
+        let wanted: Vec<_> = wanted.split(',').map(str::to_owned).collect();
+        members = talks.group_members(&owner, &partner, &wanted).await?;
+        read = read
+            .with_members(
+                members
+                    .iter()
+                    .map(|member| member.name.to_string())
+                    .collect(),
+            )
+            .map_err(|error| Problem::malformed("invalid_chat", error.to_string()))?;
+    } else {
+        read.notes
+            .extend(note_on_characters(&read.chat, &partner.character));
+    }
+    let ReadTranscript { chat, mut notes } = read;
+    notes.extend(note_on_times(&chat, now));
+
     let (summaries, cost) = match query.summaries {
         Some(false) => (ImportSummaries::Skip, ImportCost::default()),
         _ => (
@@ -186,9 +281,13 @@ pub(crate) async fn import_session(
             talks.import_cost(&partner, &chat).await?,
         ),
     };
-
-    let now = door.auth.clock.now();
-    notes.extend(notes_on(&chat, &partner.character.name, now));
+    let options = ChatImportOptions {
+        summaries,
+        members,
+        persona: query.persona,
+        keeps_dates: query.keep_dates == Some(true),
+        digest,
+    };
 
     let in_file = chat.person.clone();
     let admission = turn.clone().resume();
@@ -197,57 +296,49 @@ pub(crate) async fn import_session(
     let imported = turn
         .run(async move {
             service
-                .import_chat(&importer, partner, chat, summaries, now, admission)
+                .import_chat(&importer, partner, chat, options, now, admission)
                 .await
         })
         .await??;
 
     let here = imported.person(owner.account).map(|me| me.name.as_str());
-    if !["", here.unwrap_or(NAMELESS)].contains(&in_file.as_str()) {
+    if query.persona.is_none() && !["", here.unwrap_or(NAMELESS)].contains(&in_file.as_str()) {
         let before = excerpt(&in_file);
         notes.push(format!(
             "In the file you are called {before}. To go on under that name, make a persona and choose it for this chat."
         ));
     }
 
-    let worlds = &talks.worlds;
-    let (session, room) = match imported.kind {
-        TalkKind::Chat => (Some(SessionShape::of(&imported, worlds)?), None),
-        TalkKind::Room => (None, Some(RoomShape::of(&imported, owner.account, worlds))),
-    };
-    Ok((
-        StatusCode::CREATED,
-        Json(ImportedSession {
-            session,
-            room,
-            notes,
-            estimate: cost.into(),
-        }),
-    ))
+    let imported = ImportedSession::of(&imported, &talks.worlds, notes, cost)?;
+    Ok((StatusCode::CREATED, Json(imported)))
 }
 
-/// Says who gets the characters' lines, unless that is obvious, and how many times are changed.
-fn notes_on(chat: &ChatTranscript, partner: &str, now: DateTime<Utc>) -> Vec<String> {
-    let mut notes = Vec::new();
+/// Says who gets the characters' lines, unless that is obvious.
+fn note_on_characters(chat: &ChatTranscript, partner: &Character) -> Option<String> {
     if chat.is_group() {
         let names = chat.characters.join(", ");
-        notes.push(format!(
+        return Some(format!(
             "This is a group chat, so it has become a room with these characters: {names}."
-        ));
-    } else if !chat.character(0).is_empty() && !look_alike(chat.character(0), partner) {
-        let before = excerpt(chat.character(0));
-        notes.push(format!(
-            "In the file the character is called {before}. Those lines now belong to {partner}."
         ));
     }
 
+    let before = chat.character(0);
+    let is_partner =
+        look_alike(before, &partner.name) || look_alike(before, &partner.name_in_talks());
+    (!before.is_empty() && !is_partner).then(|| {
+        format!(
+            "In the file the character is called {}. Those lines now belong to {}.",
+            excerpt(before),
+            partner.name
+        )
+    })
+}
+
+fn note_on_times(chat: &ChatTranscript, now: DateTime<Utc>) -> Option<String> {
     let future = chat.lines.iter().filter(|line| line.at > Some(now)).count();
-    if future > 0 {
-        notes.push(format!(
-            "Messages that are dated in the future, and get the time of the import: {future}."
-        ));
-    }
-    notes
+    (future > 0).then(|| {
+        format!("Messages that are dated in the future, and get the time of the import: {future}.")
+    })
 }
 
 /// The memory that a line takes, in bytes.

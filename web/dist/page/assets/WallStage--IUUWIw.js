@@ -1,1 +1,0 @@
-import{Nn as e,cr as i,mr as n,pr as r}from"./index-B-3awCDK.js";import{t}from"./Wall-D59yzNK.js";function a(a,o){n(o,!0);{let n=i(()=>o.live.reader.current?.from??null);t(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return e(n)}})}r()}export{a as default};

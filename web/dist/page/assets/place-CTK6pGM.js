@@ -1,1 +1,0 @@
-import{_t as e}from"./index-B-3awCDK.js";var t=e(()=>({left:null}));export{t};
