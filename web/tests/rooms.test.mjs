@@ -115,7 +115,7 @@ test('two people share a room, and each gets only what they were there to hear',
   await Promise.all([ann, bob].map((page) => page.context().close()));
 });
 
-test('the chosen character answers aloud and goes on, until they are sent away', async () => {
+test('the table shows who will answer, and a chosen character answers aloud and goes on, until they are sent away', async () => {
   const page = await newcomer(browser, server, PHONE);
   const answersOf = (name) => page.locator('li.line.said.ai .from', { hasText: name });
   const sent = [];
@@ -123,25 +123,27 @@ test('the chosen character answers aloud and goes on, until they are sent away',
   await setTable(page, 'Ross', 'Rachel');
   await seated(page);
 
-  await fromMenu(page);
-  await page.getByRole('radio', { name: 'Rachel' }).check();
+  const choice = (name, pressed) => page.getByRole('group', { name: 'Who answers' }).getByRole('button', { name, pressed });
+  await box(page).fill('*I hand Ross the map.*');
+  await choice('Ross', true).waitFor();
+  await choice('Rachel', false).click();
   await say(page, 'Is there any coffee?');
   await said(page, 'coffee').getByText('to Rachel').waitFor();
   await answersOf('Rachel').first().waitFor();
   assert.doesNotMatch(await said(page, 'coffee').textContent(), /whisper|heard/i);
 
-  await fromMenu(page);
-  await page.getByRole('radio', { name: 'Rachel' }).press('ArrowLeft');
+  await choice('Ross').press('Space');
   await page.getByLabel('Say something to Ross').waitFor();
   // The button is disabled whenever a character begins another line.
   await until('a request to go on', () => press(page, 'Go on').then(() => sent.length > 1));
   assert.deepEqual(sent[1], { content: '', to: [sent[0].to[0] - 1] });
   await answersOf('Ross').first().waitFor();
 
+  await choice('Ross').click();
   await openSeats(page);
   await press(page, 'Send out of earshot: Ross');
   await press(page, 'Close');
-  await page.getByRole('radio', { name: 'Anyone', checked: true }).waitFor();
+  await page.getByLabel('Say something to Ross', { exact: true }).waitFor({ state: 'detached' });
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });

@@ -29,7 +29,7 @@ use crate::mechanics::gossip::Gossip;
 use crate::mood::bond_after;
 use crate::settings::{self, rooms::Rooms};
 use crate::treatment::Treatment;
-use addressing::Addressing;
+use addressing::{Addressing, acted_on};
 use answers::turn_id;
 use chrono::{DateTime, TimeDelta, Utc};
 use owed::attends;
@@ -94,6 +94,19 @@ impl RoomRules {
         found.filter(|character| character.is_for(Some(room.owner)))
     }
 
+    /// Whom a person's line is for, if they have chosen nobody. If the list is empty, whoever is keenest answers.
+    pub fn addressees(&self, room: &Talk, person: SeatNumber, text: &str) -> Vec<SeatNumber> {
+        // The names in a mystery's note say whom it is about, and not whom it is put to.
+        let own_words = self.world.own_words(text);
+        let addressing = if own_words.is_empty() && !text.is_empty() {
+            Addressing::to_everyone()
+        } else {
+            Addressing::of(room, own_words, person)
+        };
+        let partner = acted_on(room, own_words, person).or_else(|| self.partner_of(room, person));
+        addressing.of_person(room, person, partner)
+    }
+
     /// Adds a person's line, and the turns that it leads to.
     pub fn say(&self, room: &mut Talk, said: PersonLine, now: DateTime<Utc>) -> TalkLine {
         let hears =
@@ -102,12 +115,7 @@ impl RoomRules {
         let audience = present.filter(hears).collect();
         let is_inferred = said.to.is_empty();
         let to = if is_inferred {
-            // The names in a mystery's note say whom it is about, and not whom it is put to.
-            let addressing = match self.world.own_words(&said.text) {
-                "" if !said.text.is_empty() => Addressing::to_everyone(),
-                own_words => Addressing::of(room, own_words, said.seat),
-            };
-            addressing.of_person(room, said.seat, self.partner_of(room, said.seat))
+            self.addressees(room, said.seat, &said.text)
         } else {
             said.to
         };

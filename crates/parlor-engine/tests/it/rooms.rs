@@ -266,6 +266,15 @@ fn whoever_last_spoke_with_a_person_goes_on_until_another_is_called() {
         ("One Ross, back home.", "Professor Oak"),
         ("And you, Ross?", "Ross"),
         ("*I turn to Ross.* Well?", "Ross"),
+        ("*I hand Ross the map.*", "Ross"),
+        ("Well. *I sigh.* Fine. *I sit down beside Ross*", "Ross"),
+        (
+            "*I hand Ross the map.* Oak, is that right?",
+            "Professor Oak",
+        ),
+        ("*I sit between Oak and Ross.*", "Professor Oak"),
+        ("*I sigh.* I never trusted Ross.", "Professor Oak"),
+        ("It was **Ross** who broke it.", "Professor Oak"),
     ] {
         let mut table = Table::new(&json!({ "lines_max": 1 }), &["Ann"], 7);
         table.say("Ann", "Oak, how is the engine?", &[]);

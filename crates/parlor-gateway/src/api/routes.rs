@@ -121,6 +121,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         // Rooms
         .routes(routes!(address::shared_address))
         .routes(routes!(rooms::list_rooms, rooms::make_room))
+        .routes(routes!(rooms::addressees::line_addressees))
         .routes(routes!(members::preview_room_invitation))
         .routes(routes!(members::accept_room_invitation))
         .routes(routes!(members::revoke_room_invitation))

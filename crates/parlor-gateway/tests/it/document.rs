@@ -432,6 +432,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /me/playthroughs/{world}/saves/{name}/load",
             "POST /me/rooms",
             "POST /me/rooms/join",
+            "POST /me/rooms/{id}/addressees",
             "POST /me/rooms/{id}/characters",
             "POST /me/rooms/{id}/false-alarm",
             "POST /me/rooms/{id}/invite",

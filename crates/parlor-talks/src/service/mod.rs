@@ -4,6 +4,7 @@
 //! of HTTP. Below it, the store reads talks of either kind, and a [`TalkPort`] stores lines and has them answered.
 
 mod accusation;
+mod addressees;
 mod awaited;
 mod begin;
 mod cast;

@@ -252,6 +252,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /me/rooms/join", SignedIn),
     ("POST /me/rooms/{id}/characters", Owner),
     ("POST /me/rooms/{id}/false-alarm", Owner),
+    ("POST /me/rooms/{id}/addressees", Owner),
     ("POST /me/rooms/{id}/invite", Owner),
     ("POST /me/rooms/{id}/messages", Owner),
     ("POST /me/rooms/{id}/messages/{line}/branch", Owner),

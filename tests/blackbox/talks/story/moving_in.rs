@@ -202,6 +202,27 @@ async fn talks_use_a_cards_nickname_while_the_library_shows_its_name() {
 }
 
 #[tokio::test]
+async fn a_table_says_who_would_answer_a_line() {
+    let chat = start(Setting::Embedded, "").await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    add_card(&chat, &ann, "Orla", "An innkeeper.").await;
+    add_card(&chat, &ann, "Bram", "A guard.").await;
+    let table = Screen::begin(&chat, &ann, "rooms", &["orla", "bram"], json!({})).await;
+
+    for line in ["Orla, an ale.", "*I hand Bram the map.*", "Is it far?"] {
+        let expected = table
+            .request(Method::POST, "/addressees", json!({ "content": line }), 200)
+            .await;
+        let said = table.say(line).await;
+        assert_eq!(
+            expected["to"],
+            json!([said["answers"][0]["seat"]]),
+            "{line}"
+        );
+    }
+}
+
+#[tokio::test]
 async fn the_default_note_gives_way_to_a_talks_own_and_never_reaches_another_person() {
     let chat = start(Setting::Embedded, "").await;
     let ann = Guest::up(&chat.api, "Ann").await;

@@ -15,7 +15,7 @@ export class RoomTalk extends Talk {
   room = $state.raw<Room | null>(null);
   /** It has just become a room, and its owner has said nothing since. */
   wasChat = $state(false);
-  /** The seat of the character whom this person has chosen to answer; null leaves it to the server. */
+  /** The seat of the character whom this person has chosen to answer their next line; null leaves it to the server. */
   answerer = $state<number | null>(null);
 
   /** Characters have just spoken among themselves, and may go on. */
@@ -86,9 +86,9 @@ export class RoomTalk extends Talk {
     await rooms.addCharacter(this.id, key);
   }
 
-  override say(content: string): void {
+  override say(content: string, seat?: number): void {
     this.#hasLeft = this.wasChat = false;
-    super.say(content);
+    super.say(content, seat);
   }
 
   override stop(): void {

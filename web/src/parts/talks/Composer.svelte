@@ -5,6 +5,7 @@
   import X from '@lucide/svelte/icons/x';
   import { tick, type Snippet, untrack } from 'svelte';
   import { on } from 'svelte/events';
+  import { MediaQuery } from 'svelte/reactivity';
   import { plural } from '../../lib/format';
   import { charsBeyond } from '../../lib/length-limit';
   import { router } from '../../lib/router.svelte';
@@ -30,6 +31,7 @@
   let { talk, label, isHeld = false, showsMenu = $bindable(), onsay, children, menu }: Props = $props();
 
   const dictateButton = () => import('../voice/DictateButton.svelte');
+  const isTouched = new MediaQuery('(pointer: coarse)');
 
   let dictationNote = $state<string | null>(null);
   let opener = $state<HTMLElement>();
@@ -69,12 +71,14 @@
 
   /** Focus the box at once, unless that would raise an on-screen keyboard over the talk. */
   function takeFocus(box: HTMLElement): void {
-    if (!matchMedia('(pointer: coarse)').matches && location.hash === '') void tick().then(() => box.focus({ preventScroll: true }));
+    if (!isTouched.current && location.hash === '') void tick().then(() => box.focus({ preventScroll: true }));
   }
 
   function pressed(event: KeyboardEvent): void {
     // An input method that is choosing a word uses Enter for itself.
     if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
+    // An on-screen keyboard has no Shift+Enter, so its Return begins a paragraph.
+    if (isTouched.current && !event.ctrlKey && !event.metaKey) return;
     event.preventDefault();
     // Ignore key repeats, which would request one line after another.
     if (!event.repeat) say();
@@ -104,7 +108,7 @@
     </button>
   </div>
   <p class="hint soft">
-    {#if unsent > 0}{unsent === 1 ? 'Your line is' : 'Your lines are'} kept here and will be sent when the server is back.{:else if goesOn}Press Enter in the empty box to let them continue.{:else}Enter sends, Shift+Enter starts a new line.{/if}
+    {#if unsent > 0}{unsent === 1 ? 'Your line is' : 'Your lines are'} kept here and will be sent when the server is back.{:else if isTouched.current}Return starts a new line, and the button sends.{:else if goesOn}Press Enter in the empty box to let them continue.{:else}Enter sends, Shift+Enter starts a new line.{/if}
   </p>
 </form>
 

@@ -29,6 +29,13 @@
     onclose();
   }
 
+  /** Lets the box grow with its text, up to its `max-height`. Only some browsers can do that by CSS. */
+  function fitText(field: HTMLElement): void {
+    void text;
+    const overflow = field.scrollHeight - field.clientHeight;
+    if (overflow > 0) field.style.height = `${field.offsetHeight + overflow}px`;
+  }
+
   async function keep(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     try {
@@ -41,7 +48,7 @@
 </script>
 
 <form onsubmit={keep}>
-  <textarea class="field" aria-label="The words of this line" rows="4" dir="auto" required bind:value={text} oninput={({ currentTarget }) => unfinished().set(key, currentTarget.value)} onkeydown={(event) => event.key === 'Escape' && onclose()} {@attach (field) => field.focus()}></textarea>
+  <textarea class="field" aria-label="The words of this line" rows="4" dir="auto" required bind:value={text} oninput={({ currentTarget }) => unfinished().set(key, currentTarget.value)} onkeydown={(event) => event.key === 'Escape' && onclose()} {@attach (field) => field.focus()} {@attach fitText}></textarea>
   {#if warning}<p class="soft">{warning}</p>{/if}
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <div class="buttons">
@@ -58,7 +65,6 @@
     max-width: 100%;
   }
   textarea {
-    field-sizing: content;
     min-height: 5lh;
     max-height: 55dvh;
     padding-block: var(--s2);

@@ -97,6 +97,8 @@
     if (talk.whisper !== null) talk.whisper = whisperedTo.map(({ seat }) => seat);
     if (text === '') talk.goOn();
     else talk.say(text, seat);
+    // Whoever was chosen goes on by themselves, until a line turns to somebody else.
+    if (table) table.answerer = null;
     hasSpoken = true;
     lines?.follow();
   }
@@ -151,6 +153,8 @@
         {#if acquaintance && !me.isGuest && !caseWorld}<CheckInNote {talk} name={company.name} {acquaintance} />{/if}
         {#if table}<TableState talk={table} />{/if}
         {#if me.isGuest}<GuestNote {talk} {onkeep} isAsked={showsMenu} />{/if}
+        <!-- In a mystery, the suspect is chosen beside the questions. -->
+        {#if table && !caseWorld && !isHeld}<WhoAnswers talk={table} />{/if}
         {#snippet menu()}
           <div class="buttons">
             {#if table}

@@ -152,10 +152,6 @@ impl Addressing {
     /// The character whom a line is meant for, if it calls nobody: the one that it turns to, or else the speaker's partner.
     /// A mere mention counts only for somebody who has no partner.
     fn implied(&self, room: &Talk, partner: Option<SeatNumber>) -> Option<SeatNumber> {
-        let can_answer = |seat: &SeatNumber| {
-            room.member(*seat)
-                .is_some_and(|one| one.is_present() && !one.is_person())
-        };
         let latest_first = |least| {
             self.sentences
                 .iter()
@@ -165,7 +161,7 @@ impl Addressing {
         latest_first(NameUse::TurnedTo)
             .chain(partner)
             .chain(latest_first(NameUse::Mentioned))
-            .find(can_answer)
+            .find(|seat| can_answer(room, *seat))
     }
 
     /// Whom the line's last question is put to: those whom it calls, or else those who were called last before it. The
@@ -219,6 +215,25 @@ impl Addressing {
         }
         addressed
     }
+}
+
+/// The character who is named inside a line's actions, if only one is: "*I hand Joren the map.*"
+pub(super) fn acted_on(room: &Talk, text: &str, speaker: SeatNumber) -> Option<SeatNumber> {
+    let actions: Vec<_> = text
+        .split('*')
+        .skip(1)
+        .step_by(2)
+        // An asterisk that is followed by a space begins no action.
+        .filter(|action| !action.starts_with(char::is_whitespace))
+        .collect();
+    let mut named = Addressing::of(room, &actions.join("\n"), speaker).named;
+    named.retain(|seat| can_answer(room, *seat));
+    named.first().copied().filter(|_| named.len() == 1)
+}
+
+fn can_answer(room: &Talk, seat: SeatNumber) -> bool {
+    room.member(seat)
+        .is_some_and(|one| one.is_present() && !one.is_person())
 }
 
 pub(super) fn is_question(text: &str) -> bool {

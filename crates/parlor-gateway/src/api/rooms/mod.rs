@@ -1,6 +1,7 @@
 //! What only rooms have: choosing a cast, members, and gossip. The routes that they share with chats are in
 //! [`super::talk`].
 
+pub(crate) mod addressees;
 pub(crate) mod connection;
 pub(crate) mod members;
 pub(crate) mod operations;

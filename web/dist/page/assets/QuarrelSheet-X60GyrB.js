@@ -1,1 +1,0 @@
-import"./index-QuO7pvZ9.js";import{t}from"./Sheet-Cwu75_9.js";import{t as e}from"./QuarrelList-_JzOPoW.js";function n(n,r){t(n,{title:`Who is cross with whom`,about:`Whoever is wronged stays cross until there is an apology.`,get onclose(){return r.onclose},children:(t,n)=>{e(t,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};

@@ -1,1 +1,0 @@
-import{_t as e}from"./index-QuO7pvZ9.js";var t=e(()=>({left:null}));export{t};
