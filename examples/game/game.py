@@ -44,7 +44,8 @@ def send(method: str, path: str, bearer: str, body: Any = None) -> Any:
 class Game:
     def __init__(self) -> None:
         self.token = send("POST", "/api/tokens", KEY, {"user": USER})["access_token"]
-        send("DELETE", "/me/playthroughs/tavern", self.token)
+        self.editor = send("POST", "/api/tokens", KEY, {"user": USER, "may_edit": True})["access_token"]
+        send("DELETE", "/me/playthroughs/tavern", self.editor)
         room = send("POST", "/me/rooms", self.token, {"world": "tavern", "characters": ["maud", "bram"]})
         self.lines = f"/me/rooms/{room['id']}/messages"
 
@@ -55,9 +56,10 @@ class Game:
 
     def say(self, words: str, is_event: bool = False) -> None:
         line = {"id": str(uuid.uuid4()), "content": words, "to": self.facing, "narration": is_event}
-        reply = send("POST", self.lines, self.token, line)
+        token = self.editor if is_event else self.token
+        reply = send("POST", self.lines, token, line)
         while reply.get("state") in ("writing", "slow"):
-            reply = send("POST", self.lines, self.token, line)  # With the same id, this only waits.
+            reply = send("POST", self.lines, token, line)  # With the same id, this only waits.
         self.show(reply)
 
     def show(self, reply: Any) -> None:
@@ -76,10 +78,10 @@ class Game:
             self.bag.pop(withdrawn, None)
 
     def again(self) -> None:
-        self.show(send("POST", f"{self.lines}/{self.last_answer['id']}/regenerate", self.token, {"wait": True}))
+        self.show(send("POST", f"{self.lines}/{self.last_answer['id']}/regenerate", self.editor, {"wait": True}))
 
     def undo(self) -> None:
-        send("DELETE", f"{self.lines}/{self.last_answer['id']}", self.token)
+        send("DELETE", f"{self.lines}/{self.last_answer['id']}", self.editor)
         page = send("GET", f"{self.lines}?after={self.last_answer['order'] - 1}&limit=1", self.token)
         self.carry_out(page["items"][0])
         self.last_answer = None

@@ -212,9 +212,24 @@ test('the forms write a cast, bonds, places, facts and actions that can be saved
   await field(page, 'Trust').fill('0.5');
   await check(page, 'facts');
 
+  await tab(page, 'Values').click();
+  await field(page, 'Name of a new value').fill('coins');
+  await press(page, 'Add a number');
+  await field(page, 'At the start').fill('6');
+  await field(page, 'Changes stop at these bounds').check();
+  await field(page, 'Name of a new value').fill('has key');
+  await press(page, 'Add a flag');
+  await check(page, 'values');
+
   await tab(page, 'Actions').click();
   await press(page, 'Add an action');
   await field(page, 'Description').fill('Unlock the cellar.');
+  await unfold(page, 'What it changes');
+  await field(page, 'Adds to coins').fill('-2');
+  await unfold(page, 'When it may be taken');
+  await field(page, 'has_key must be').selectOption('Yes');
+  await field(page, 'coins at least').fill('3');
+  await field(page, 'coins at least').fill('');
   await unfold(page, 'Rules for scripts');
   await press(page, 'Add a rule');
   await field(page, 'When a person asks for').fill('unlock');
@@ -225,6 +240,7 @@ test('the forms write a cast, bonds, places, facts and actions that can be saved
   const text = await fileOf('inn');
   const written = ['probability = 0.05', 'place = "Cellar"', 'likes = ["old maps", "rain"]', 'openness = 0.9', 'lorebooks = ["', 'work = ["I draw maps."]'];
   written.push('friends = ["ada"]', 'about-bo = ["Bo worries."]', 'known_by = ["Cleo"]', '\ntell_if = { trust = 0.5 }', 'when = ["unlock"]');
+  written.push('start = 6', 'stop_at_bounds = true', 'coins = -2', 'has_key = true');
   assert.deepEqual(written.filter((part) => !text.includes(part)), []);
   assert.doesNotMatch(text, /Dora/);
 });

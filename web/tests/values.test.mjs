@@ -1,14 +1,20 @@
 // A player's values, in the tavern of the example game.
 import assert from 'node:assert/strict';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { answered, doWithLast, newcomer, press, say, sitDown } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server } from './support.mjs';
 
-const TAVERN = fileURLToPath(new URL('../../examples/game/tavern.toml', import.meta.url));
+const TAVERN = await readFile(new URL('../../examples/game/tavern.toml', import.meta.url), 'utf8');
 
-test('the page shows the values that are not hidden, and follows them when a sale is deleted', async (t) => {
-  const server = await Server.start([TAVERN], [], QUIET);
+/** Buys an ale in a world with this text. */
+async function buyAnAle(t, world) {
+  const directory = await mkdtemp(join(tmpdir(), 'tavern-'));
+  t.after(() => rm(directory, { recursive: true }));
+  await writeFile(join(directory, 'tavern.toml'), world);
+  const server = await Server.start([join(directory, 'tavern.toml')], [], QUIET);
   t.after(() => server.end());
   const browser = await openBrowser();
   t.after(() => browser.close());
@@ -24,8 +30,30 @@ test('the page shows the values that are not hidden, and follows them when a sal
   await answered(page, 1);
   await shows('coins 5');
   assert.deepEqual(await faultsOf(page, 'values'), []);
+  return { page, shows };
+}
 
-  await doWithLast(page, 'Delete this line');
+test('the page follows the values when a sale is deleted, and says that a branch does not rewind them', async (t) => {
+  const { page, shows } = await buyAnAle(t, TAVERN.replace('players_only_play = true', 'access = "session"'));
+
+  await doWithLast(page, 'Branch off here');
+  await page.getByText('Your values won’t rewind.').waitFor();
+  await press(page, 'Cancel');
+
+  await press(page, 'Delete this line');
   await press(page, 'Delete');
   await shows('coins 6');
+});
+
+test('where players only play, the page offers nothing that edits', async (t) => {
+  const { page } = await buyAnAle(t, TAVERN);
+  const edits = /Another answer|instruction|Continue|Edit|Branch|Delete|Memory|Seats|Leave the table|note/;
+
+  await doWithLast(page, 'Copy');
+  assert.equal(await page.getByRole('main').getByRole('button', { name: edits }).count(), 0);
+
+  await press(page, 'This talk');
+  await page.getByRole('heading', { name: 'As a file' }).waitFor();
+  assert.equal(await page.getByRole('dialog').locator('input, textarea, select').count(), 0);
+  assert.deepEqual(await faultsOf(page, 'played-talk'), []);
 });

@@ -34,7 +34,7 @@ pub use issuer::{Issuer, IssuerOptions};
 pub use jwt::TokenError;
 pub use key::SigningKey;
 pub use password::{PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN, Passwords, objection};
-pub use person::{AccountEdit, SignedInPerson};
+pub use person::{AccountEdit, SignedInPerson, TokenRights};
 pub use secret::{GrantToken, is_same};
 pub use service::{
     Accounts, Credentials, GRANT_LIFE, SignUpRequest, TokenPair, forget_silent_guests,

@@ -27,6 +27,35 @@ pub struct SignedInPerson {
     pub key_generation: Option<u64>,
 }
 
+/// The id of a sign-in begins with these bytes if a game's backend has asked for the right to edit. Only the server chooses
+/// ids, and a sign-in keeps its id when it is refreshed.
+const EDITOR_PREFIX: &[u8] = b"editor";
+
+/// What the tokens of a backend's user allow in a world whose players only play.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TokenRights {
+    Player,
+    Editor,
+}
+
+impl TokenRights {
+    /// Makes a random id into that of a sign-in with these rights.
+    pub(crate) fn sign_in_id(self, random: Uuid) -> Uuid {
+        let mut bytes = random.into_bytes();
+        if self == Self::Editor {
+            bytes[..EDITOR_PREFIX.len()].copy_from_slice(EDITOR_PREFIX);
+        }
+        Uuid::from_bytes(bytes)
+    }
+}
+
+impl SignedInPerson {
+    /// True if their token has [`TokenRights::Editor`], which that of another issuer never has.
+    pub fn may_edit(&self) -> bool {
+        self.key_generation.is_some() && self.sign_in.as_bytes().starts_with(EDITOR_PREFIX)
+    }
+}
+
 /// Changes to an account. What is `None` stays as it is, and an empty text removes the name or the zone.
 #[derive(Debug, Clone, Copy)]
 pub struct AccountEdit<'a> {

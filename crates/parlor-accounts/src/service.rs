@@ -14,6 +14,7 @@ use super::{
     signed_out,
 };
 use crate::AccountError;
+use crate::TokenRights;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::AccountId;
 use parlor_model::id::Ids;
@@ -23,6 +24,7 @@ use parlor_ports::accounts::{CreateResult, Grant, GrantKind, PasswordHash, Rotat
 use parlor_ports::presence::{ROLES_MAX, RoleStatus};
 use std::net::IpAddr;
 use std::sync::Arc;
+use uuid::Uuid;
 
 /// How long a sign-in lasts.
 pub const GRANT_LIFE: TimeDelta = TimeDelta::days(30);
@@ -100,13 +102,21 @@ impl Accounts {
         &self,
         user: &str,
         name: Option<&str>,
+        rights: TokenRights,
     ) -> Result<(Account, TokenPair), AccountError> {
         if name.is_some_and(|name| !is_person_name(name)) {
             return Err(AccountError::InvalidName);
         }
         let account = self.auth.backend_account(user, name).await?;
+        let id = rights.sign_in_id((self.ids)());
         let refresh = self
-            .grant(account.id, GrantKind::Refresh, None, self.auth.clock.now())
+            .grant(
+                id,
+                account.id,
+                GrantKind::Refresh,
+                None,
+                self.auth.clock.now(),
+            )
             .await?;
         let tokens = self.tokens(&account, refresh).await?;
         Ok((account, tokens))
@@ -199,7 +209,13 @@ impl Accounts {
         let now = self.auth.clock.now();
         let network = address.map(|address| digest(&account.username, address));
         let token = self
-            .grant(account.id, kind, user_agent.and_then(device::of), now)
+            .grant(
+                (self.ids)(),
+                account.id,
+                kind,
+                user_agent.and_then(device::of),
+                now,
+            )
             .await?;
 
         // A password change ends only the sign-ins that exist at the time, and this one may have just missed it.
@@ -334,12 +350,13 @@ impl Accounts {
     /// Stores a sign-in, and returns the token for its owner.
     async fn grant(
         &self,
+        id: Uuid,
         account: AccountId,
         kind: GrantKind,
         device: Option<String>,
         now: DateTime<Utc>,
     ) -> Result<GrantToken, AccountError> {
-        let token = GrantToken::random((self.ids)()).ok_or(AccountError::Internal)?;
+        let token = GrantToken::random(id).ok_or(AccountError::Internal)?;
         let grant = Grant {
             id: token.id(),
             account,

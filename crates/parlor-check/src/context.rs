@@ -14,6 +14,7 @@ pub(super) struct CheckContext<'a> {
     pub(super) read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
     /// Names under `[dialects]`, including those of invalid dialects.
     pub(super) dialects: Vec<String>,
+    pub(super) is_access_written: bool,
     /// The total size of the cards and lorebooks read so far.
     pub(super) card_bytes: Cell<usize>,
     pub(super) findings: RefCell<Findings>,

@@ -27,7 +27,10 @@ pub(super) fn check(
     tables: &BTreeMap<String, DialectTable>,
 ) -> BTreeMap<String, DialectSpec> {
     if context.dialects.is_empty() {
-        let built_in = DialectSpec::new(DialectKind::Gibberish);
+        let built_in = DialectSpec {
+            is_built_in: true,
+            ..DialectSpec::new(DialectKind::Gibberish)
+        };
         return BTreeMap::from([(DEFAULT_DIALECT.to_owned(), built_in)]);
     }
 
@@ -77,6 +80,7 @@ impl DialectCheck<'_> {
             fallback: self.table.fallback.clone(),
             model: self.table.model.clone(),
             who: self.table.who.clone(),
+            is_built_in: false,
         };
         let is_readable = self.table.file.is_none() || spec.source.is_some();
         self.kind(&spec, is_readable);

@@ -55,6 +55,7 @@ pub fn load(
     let syntax_errors = findings.len();
     let mut json = document.to_json(&mut findings);
     let dialects = dialects::names(&json);
+    let is_access_written = json.pointer("/world/access").is_some();
     let extent = Extent::after(syntax_errors);
     let schema = schema::for_file(vocabulary, &json);
     shape::check(&document, &mut json, &schema, extent, &mut findings);
@@ -69,6 +70,7 @@ pub fn load(
         vocabulary,
         read,
         dialects,
+        is_access_written,
         card_bytes: Cell::new(0),
         findings: RefCell::new(findings),
     };

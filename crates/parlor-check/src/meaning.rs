@@ -37,9 +37,12 @@ impl CheckContext<'_> {
         }
         let mut cast = cast::check(self, &file.characters, file.world.dialect.as_deref());
 
-        if file.characters.len() == 1 && file.routing.answers.is_none() {
-            let alone = "there is only 1 [[characters]], but at least 2 are needed";
-            self.report("/characters", alone);
+        let has_people = file.routing.answers.is_some() || file.mechanics.contains_key("rooms");
+        if file.characters.len() == 1 && !has_people {
+            let alone = "there is only 1 [[characters]], who has nobody to talk with";
+            let help =
+                "add another character, or add [mechanics.rooms] to let people talk with this one";
+            self.report_with_help("/characters", alone, help);
         }
 
         let places = places::check(self, &file.places, &dialects);
@@ -53,7 +56,8 @@ impl CheckContext<'_> {
         routes::aliases(self, &file.trigger.aliases);
 
         self.mechanics(&file.mechanics, &dialects, &cast);
-        self.sessions(&file.mechanics, file.world.access);
+        let access = self.access(&file);
+        self.sessions(&file.mechanics, access);
         let schedule = self.schedule(file.schedule.as_ref(), file.trigger.start);
         let faults = self.faults(&file.faults);
         let topics = self.topics(&file.topics);
@@ -72,7 +76,7 @@ impl CheckContext<'_> {
             about: file.world.about,
             background: file.world.background,
             seed: file.world.seed,
-            access: file.world.access,
+            access,
             visiting: Visiting {
                 stage: file.world.stage,
                 guests: file.world.guests,
@@ -172,6 +176,23 @@ impl CheckContext<'_> {
                 }
             }
         }
+    }
+
+    /// Who may enter. Anybody who may enter a world can post facts to it, so one whose players only play is not open.
+    fn access(&self, file: &WorldFile) -> Access {
+        if !file.world.players_only_play {
+            return file.world.access;
+        }
+        if self.is_access_written && file.world.access == Access::Open {
+            let message =
+                "in an open world anybody can post facts, so its players would not only play";
+            self.report_with_help(
+                "/world/access",
+                message,
+                "leave out 'access', or set it to \"session\"",
+            );
+        }
+        Access::Session
     }
 
     /// Mechanics that create personal data must not be used in a world that is open to everybody.

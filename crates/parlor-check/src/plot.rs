@@ -1,6 +1,7 @@
 //! Checks `[[facts]]`, `[values]`, `[[actions]]` and `[mystery]`, which share the ways to name characters and conditions.
 
 mod actions;
+mod changes;
 mod facts;
 mod mystery;
 mod values;
@@ -39,6 +40,7 @@ pub(super) fn check(
             date,
             is_date_chosen: file.world.date.is_some(),
             reserves_save_data: file.world.reserve_save_data,
+            players_only_play: file.world.players_only_play,
             ..WorldPlot::default()
         };
     }
@@ -77,6 +79,7 @@ pub(super) fn check(
         date,
         is_date_chosen: file.world.date.is_some(),
         reserves_save_data: file.world.reserve_save_data,
+        players_only_play: file.world.players_only_play,
     }
 }
 

@@ -96,9 +96,13 @@ pub fn build(world: &World, models: Option<&Models>) -> Result<BuiltDialects, Bu
     let mut by_name = BuiltDialects::default();
     for (name, spec) in &world.dialects {
         let fallback = fallback_of(name, spec, &bare)?;
-        let first = match bare.get(name.as_str()).cloned().flatten() {
-            Some(scripted) => FirstChoice::Scripted(scripted),
-            None => FirstChoice::Llm(llm(world, name, spec, models)?),
+        let (first, fallback) = match bare.get(name.as_str()).cloned().flatten() {
+            Some(scripted) if spec.is_built_in && models.is_some() => (
+                FirstChoice::Llm(llm(world, name, spec, models)?),
+                Some(scripted),
+            ),
+            Some(scripted) => (FirstChoice::Scripted(scripted), fallback),
+            None => (FirstChoice::Llm(llm(world, name, spec, models)?), fallback),
         };
         let dialect = DialectWithFallback::new(name.clone(), first, fallback);
         by_name.insert(name.clone(), Arc::new(dialect));

@@ -1,6 +1,6 @@
 //! The gateway: options in, router out.
 
-use crate::admission::{AccountGate, limit_requests, require_storage};
+use crate::admission::{AccountGate, limit_requests, require_storage, restrict_players};
 use crate::api::accounts::me::sign_ins;
 use crate::api::chat::elsewhere;
 use crate::api::chat::endpoint::{self, ChatEndpoint};
@@ -170,6 +170,7 @@ fn counted(routes: OpenApiRouter<AppState>, app: &AppState) -> Router {
         .route_layer(from_fn(send_in_pieces))
         .route_layer(from_fn_with_state(app.clone(), quota::count))
         .route_layer(from_fn_with_state(app.admission.clone(), require_storage))
+        .route_layer(from_fn_with_state(app.admission.clone(), restrict_players))
         .route_layer(from_fn_with_state(app.admission.clone(), limit_requests))
 }
 
@@ -283,6 +284,7 @@ fn recorded(routes: OpenApiRouter, auth: &Auth, admission: &Arc<AccountGate>) ->
     Router::from(routes)
         .route_layer(from_fn(send_in_pieces))
         .route_layer(from_fn_with_state(auth.clone(), last_use::record_request))
+        .route_layer(from_fn_with_state(admission.clone(), restrict_players))
         .route_layer(from_fn_with_state(admission.clone(), limit_requests))
 }
 

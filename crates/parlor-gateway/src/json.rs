@@ -224,6 +224,14 @@ pub struct World {
     )]
     #[schema(required = false)]
     pub has_values: bool,
+    /// True if a player's own token can only begin talks, speak and read; omitted otherwise.
+    #[serde(
+        rename = "playersOnlyPlay",
+        default,
+        skip_serializing_if = "std::ops::Not::not"
+    )]
+    #[schema(required = false)]
+    pub players_only_play: bool,
     /// The first lines of a talk need no account: see `POST /guests`.
     pub guests: bool,
     /// How people talk with its characters; null if they can't.
@@ -642,7 +650,8 @@ impl World {
             guests: world.visiting.guests,
             talk: TalkKind::of(world),
             mystery: MysteryShape::of(world),
-            has_values: world.plot.values.iter().any(|(_, rule)| !rule.is_hidden),
+            players_only_play: world.plot.players_only_play,
+            has_values: world.plot.shows_values(),
             rooms: matches!(Rooms::of(world), Ok(Some(_))),
             routing: Routing {
                 inbox: routing.inbox,

@@ -289,6 +289,7 @@ impl From<TalkError> for Problem {
             TalkError::NoAccount => Self::new(StatusCode::UNAUTHORIZED, "invalid_token", detail),
             TalkError::GuestLinesSpent => Self::forbidden("guest_lines_spent", detail),
             TalkError::AccountRequired => Self::forbidden("account_required", detail),
+            TalkError::PlayersOnlyPlay => Self::forbidden("players_only_play", detail),
             TalkError::StorageFull { .. } => Self::conflict("storage_full", detail),
             TalkError::Full(_) => retry_later("full", detail, 5),
             TalkError::TooFast(wait) => retry_later("too_fast", detail, wait.as_secs()),

@@ -67,6 +67,8 @@ pub struct LlmDialect {
     checks_every_line: bool,
     world: Slug,
     scripted: Option<ScriptedWorlds>,
+    /// True in a world that declares no dialect, whose author hasn't asked for a model.
+    answers_only_people: bool,
     embedder: Option<Arc<dyn Embedder>>,
     /// Slugs of characters whose persona did not fit.
     warned: Mutex<HashSet<String>>,
@@ -120,6 +122,7 @@ impl LlmDialect {
             checks_every_line: models.is_some_and(Models::checks_every_line),
             world: world.name.clone(),
             scripted: models.and_then(Models::scripted_worlds),
+            answers_only_people: spec.is_built_in,
             embedder: models.and_then(|models| models.embedder(world)),
             warned: Mutex::default(),
             tools: ToolSupport::default(),
@@ -566,7 +569,9 @@ impl Dialect for LlmDialect {
     }
 
     fn keeps_own_life_scripted(&self) -> bool {
-        self.is_slow() && self.scripted.as_ref().is_some_and(|has| has(&self.world))
+        self.is_slow()
+            && (self.answers_only_people
+                || self.scripted.as_ref().is_some_and(|has| has(&self.world)))
     }
 
     fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {

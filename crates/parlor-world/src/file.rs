@@ -124,13 +124,17 @@ pub struct WorldTable {
     /// How the characters talk who name no dialect: a name under [dialects]. Default: the world's only dialect.
     #[schemars(with = "String")]
     pub dialect: Option<String>,
-    /// Whether only your game's backend may write and load the `data` of a save. Set it if players have their own tokens.
+    /// Whether players can only begin talks, speak and read. Edits, notes, narration, saves and the like then need a token
+    /// that your game's backend requests with `may_edit`.
+    pub players_only_play: bool,
+    /// Whether only your game's backend may write and load the `data` of a save, although players may do everything else.
     pub reserve_save_data: bool,
     /// Seed of the dice: the same seed gives the same conversations. Default: a new one each run,
     /// printed at start.
     #[schemars(with = "u64")]
     pub seed: Option<u64>,
-    /// Who may enter: "open" (anybody who reaches the server) or "session" (a signed-in person).
+    /// Who may enter: "open" (anybody who reaches the server) or "session" (a signed-in person). With players_only_play, it
+    /// is always "session".
     pub access: Access,
     /// Whether somebody without an account may say their first ten lines to the characters.
     pub guests: bool,

@@ -303,9 +303,16 @@ pub struct DialectSpec {
     pub model: Option<String>,
     /// For `replay`: whose lines it speaks, by the name in its file.
     pub who: Option<String>,
+    /// True for the dialect of a world that declares none. A model answers people in its place, if one is connected.
+    pub is_built_in: bool,
 }
 
 impl DialectSpec {
+    /// True if a model speaks in it, at least to people.
+    pub fn takes_model(&self) -> bool {
+        self.kind == DialectKind::Llm || self.is_built_in
+    }
+
     pub fn new(kind: DialectKind) -> Self {
         Self {
             kind,
@@ -314,6 +321,7 @@ impl DialectSpec {
             fallback: None,
             model: None,
             who: None,
+            is_built_in: false,
         }
     }
 
@@ -372,6 +380,11 @@ impl World {
             lore_scan_depth: self.memory.lore_scan_depth,
         });
         self
+    }
+
+    /// True if the world's only character has no other to talk with, not even a bot.
+    pub fn has_lone_character(&self) -> bool {
+        self.public_cast().take(2).count() == 1 && !self.has_bots()
     }
 
     /// The public characters, which are the ones that talk with each other in public.

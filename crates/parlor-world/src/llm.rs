@@ -160,10 +160,7 @@ impl World {
             .chain(bots)
             .chain(mind)
             .filter_map(|(task, dialect, own)| {
-                let dialect = self
-                    .dialects
-                    .get(dialect)
-                    .filter(|it| it.kind == DialectKind::Llm)?;
+                let dialect = self.dialects.get(dialect).filter(|it| it.takes_model())?;
                 let model = own
                     .or(dialect.model.as_deref())
                     .or(self.llm.model.as_deref());
@@ -182,6 +179,11 @@ impl World {
         self.dialects
             .values()
             .any(|dialect| dialect.kind == DialectKind::Llm)
+    }
+
+    /// True if the world's file declares no dialect. No model then speaks among its characters.
+    pub fn has_built_in_dialect(&self) -> bool {
+        self.dialects.values().any(|dialect| dialect.is_built_in)
     }
 
     /// The models that the file names for the world, a dialect or a character. They are untrusted input: the code

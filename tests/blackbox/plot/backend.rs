@@ -201,6 +201,12 @@ async fn a_character_reacts_once_to_an_event_in_a_chat_and_in_a_room() {
             "id": uuid::Uuid::from_u128(cast.len() as u128), "content": "The sluice bursts.", "narration": true,
             "actions": ["give"], "to": TONY,
         });
+        if cast.len() > 1 {
+            let astray = json!({ "content": "A bell rings.", "narration": true, "to": "nobody" });
+            ann.post(&format!("{talk}/messages"), astray)
+                .await
+                .expect(404);
+        }
         let reaction = reacts(&ann, &talk, &event).await;
         assert_eq!(reaction["actions"][0]["arguments"]["item"], "key");
         assert!(

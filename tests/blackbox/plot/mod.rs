@@ -4,7 +4,9 @@ mod actions;
 mod backend;
 mod facts;
 mod mystery;
+mod players;
 mod saves;
+mod smallest;
 pub(crate) mod solutions;
 mod steering;
 mod tavern;
@@ -98,15 +100,22 @@ impl Backend {
         Api::send(request.bearer_auth(&self.key).json(&body)).await
     }
 
-    async fn player(&self, user: &str) -> Detective {
+    async fn tokens(&self, body: Value) -> Value {
         let request = self
             .api
             .request(Method::POST, "/api/tokens")
             .bearer_auth(&self.key);
-        let tokens = Api::send(request.json(&json!({"user": user, "name": user}))).await;
+        Api::send(request.json(&body)).await.expect(200)
+    }
+
+    async fn player(&self, user: &str) -> Detective {
+        self.player_with(&self.tokens(json!({"user": user, "name": user})).await)
+    }
+
+    fn player_with(&self, tokens: &Value) -> Detective {
         Detective {
             api: Api::new(&self.api.base),
-            token: text(&tokens.expect(200)["access_token"]),
+            token: text(&tokens["access_token"]),
             world: self.world.clone(),
         }
     }

@@ -65,7 +65,7 @@ fn the_code_on_the_page_is_that_of_the_example() {
 
     let mut shown = boxes(&read("docs/program/game.md"));
     shown.retain(|one| ["toml", "python"].contains(&one.info.as_str()));
-    shown.retain(|one| !one.text.starts_with("allowed_origins"));
+    shown.retain(|one| !one.text.starts_with("sign_up") && !one.text.contains("buy_pelts"));
     assert!(shown.len() > 5);
     for one in shown {
         assert!(

@@ -34,6 +34,7 @@
 //! From format 32 on karla has said a line during an emergency, and the signing keys have been revoked once.
 //! From format 33 on lotte has edited the greeting of her chat.
 //! From format 34 on mira has a default note, and has renamed a persona that she had imported.
+//! From format 35 on nora has given up a bed in a tavern and rented another, and was then refused a third.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -192,17 +193,40 @@ async fn the_facts_and_moves_of_a_stored_world_are_there() {
     assert_eq!(first["id"], "4cd84b5e-ca4e-5af3-99c8-ca65fd93acbb");
 }
 
+/// Runs the example game on a store, and lets its players edit.
+async fn tavern(dir: &TempDir) -> (Server, Api) {
+    let world = fs::read_to_string(stored("../../examples/game/tavern.toml")).unwrap();
+    let world = world.replace("players_only_play = true", "access = \"session\"");
+    fs::write(dir.path().join("tavern.toml"), world).unwrap();
+
+    let up = "up tavern.toml --quiet --listen=127.0.0.1:0";
+    let mut server = Server::start("tavern", parlor(dir, up));
+    let api = server.ready().await.api().await;
+    (server, api)
+}
+
+#[tokio::test]
+async fn a_stored_refusal_is_marked_and_a_stored_condition_protects_its_line() {
+    let dir = unpacked("format-35");
+    let (_server, api) = tavern(&dir).await;
+    let lines = first_chat(&api, "nora").await;
+    assert_eq!(lines[5]["refused"], true);
+
+    let nora = signed_in(&api, "nora").await;
+    let chat = nora.get(&api, "/me/sessions").await.expect(200)["items"][0]["id"].take();
+    let path = format!(
+        "/me/rooms/{}/messages/{}",
+        text(&chat),
+        text(&lines[1]["id"])
+    );
+    let refusal = Api::send(api.request(Method::DELETE, &path).bearer_auth(&nora.token)).await;
+    assert!(text(&refusal.expect(409)["detail"]).contains("rent_bed"));
+}
+
 #[tokio::test]
 async fn a_stored_change_of_values_is_there_and_can_be_undone() {
     let dir = unpacked("format-31");
-    fs::copy(
-        stored("../../examples/game/tavern.toml"),
-        dir.path().join("tavern.toml"),
-    )
-    .unwrap();
-    let up = "up tavern.toml --quiet --listen=127.0.0.1:0";
-    let mut server = Server::start("format-31", parlor(&dir, up));
-    let api = server.ready().await.api().await;
+    let (_server, api) = tavern(&dir).await;
     let jonna = signed_in(&api, "jonna").await;
     let coins = async || {
         jonna.get(&api, "/me/playthroughs/tavern").await.expect(200)["values"]["coins"].take()

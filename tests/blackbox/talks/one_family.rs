@@ -285,6 +285,30 @@ async fn allowed_origin_has_only_its_token(setting: Setting) {
     ));
 
     let login = json!({"username": "ann", "password": Signed::PASSWORD});
+    let newcomer = json!({"username": "bob", "name": "Bob", "password": Signed::PASSWORD});
+    let portrait = format!(
+        "/api/worlds/{}/characters/ines/thumbnail",
+        chat.scratch.world.name
+    );
+    for request in [
+        from(PAGE, Method::POST, "/register").json(&newcomer),
+        from(PAGE, Method::POST, "/login").json(&login),
+    ] {
+        let answer = Api::send(request).await;
+        assert!(
+            answer.status.is_success() && allowed(&answer),
+            "{}",
+            answer.text
+        );
+        assert!(!answer.headers.contains_key("set-cookie"));
+    }
+    assert!(allowed(
+        &Api::send(from(PAGE, Method::GET, &portrait).bearer_auth(&ann.person.token)).await
+    ));
+    assert!(!allowed(
+        &Api::send(from(PAGE, Method::POST, "/session").json(&login)).await
+    ));
+
     let signed_in = Api::send(chat.api.request(Method::POST, "/session").json(&login)).await;
     let cookie = signed_in.headers["set-cookie"]
         .to_str()

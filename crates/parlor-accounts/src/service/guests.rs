@@ -52,7 +52,13 @@ impl Accounts {
         }
 
         let token = self
-            .grant(id, GrantKind::Cookie, user_agent.and_then(device::of), now)
+            .grant(
+                (self.ids)(),
+                id,
+                GrantKind::Cookie,
+                user_agent.and_then(device::of),
+                now,
+            )
             .await?;
         Ok((account, token))
     }

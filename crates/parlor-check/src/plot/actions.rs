@@ -42,13 +42,14 @@ impl PlotCheck<'_> {
 
         let only_if = table.only_if.as_ref();
         let only_if = only_if.map(|condition| self.condition(condition, &format!("{at}/only_if")));
+        let change = self.action_change(&table.change, &parameters, &format!("{at}/change"));
         let mut action = WorldAction {
             name: table.name.clone(),
             description: table.description.clone(),
             parameters,
             by: self.circle(table.by.as_deref(), &format!("{at}/by")),
             only_if: only_if.unwrap_or_default(),
-            change: self.value_change(&table.change, &format!("{at}/change")),
+            change,
             rules: Vec::new(),
         };
 

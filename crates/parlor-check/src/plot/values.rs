@@ -1,8 +1,8 @@
-//! Checks `[values]`, and the conditions and changes that name them.
+//! Checks `[values]`, and the conditions that name them.
 
 use super::PlotCheck;
 use parlor_model::talks::plot::{
-    STORY_NUMBER_MAX, StoryValue, ValueCondition, ValueConditions, ValueMap, ValueRule,
+    STORY_NUMBER_MAX, StoryValue, ValueCondition, ValueConditions, ValueRule,
 };
 use parlor_model::text::spelling::{shorten, suggest};
 use parlor_world::plot::tables::ValueTable;
@@ -11,7 +11,8 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 const NAME_CHARS_MAX: usize = 40;
-const WIDER_BOUNDS: &str = "change this number, or the value's min or max under [values]";
+pub(super) const WIDER_BOUNDS: &str =
+    "change this number, or the value's min or max under [values]";
 
 impl PlotCheck<'_> {
     pub(super) fn values(&self) -> BTreeMap<String, ValueRule> {
@@ -57,13 +58,14 @@ impl PlotCheck<'_> {
         Some(ValueRule {
             start,
             range,
+            stops_at_bounds: table.stop_at_bounds,
             known_by: self.circle(table.known_by.as_deref(), &format!("{at}/known_by")),
             is_hidden: table.hide_from_player,
         })
     }
 
     /// Returns the start of the value with this name, and reports an unknown name.
-    fn start_of(&self, name: &str, at: &str) -> Option<StoryValue> {
+    pub(super) fn start_of(&self, name: &str, at: &str) -> Option<StoryValue> {
         let Some(table) = self.file.values.get(name) else {
             let short = shorten(name);
             let names = self.file.values.keys().map(String::as_str);
@@ -74,34 +76,6 @@ impl PlotCheck<'_> {
             return None;
         };
         StoryValue::from_json(&table.start)
-    }
-
-    pub(super) fn value_change(&self, written: &Map<String, Value>, at: &str) -> ValueMap {
-        let changes = written.iter().filter_map(|(name, written)| {
-            let at = pointer(at, name);
-            let is_flag = self.start_of(name, &at)?.is_flag();
-            let change = StoryValue::from_json(written).filter(|it| it.is_flag() == is_flag);
-            if change.is_none() {
-                let (message, help) = match is_flag {
-                    true => (format!("'{name}' is a flag"), "set it to true or false"),
-                    false => (
-                        format!("'{name}' is a number"),
-                        "write the whole number that is added to it, such as -2 or 5",
-                    ),
-                };
-                self.context.report_with_help(&at, message, help);
-            }
-
-            let bounds = self.bounds_of(name);
-            if let Some(StoryValue::Number(by)) = change
-                && by.unsigned_abs() > bounds.end().abs_diff(*bounds.start())
-            {
-                let message = format!("this change would always break a bound of '{name}'");
-                self.context.report_with_help(&at, message, WIDER_BOUNDS);
-            }
-            Some((name.clone(), change?))
-        });
-        changes.collect()
     }
 
     pub(super) fn value_conditions(
@@ -140,7 +114,7 @@ impl PlotCheck<'_> {
         ValueConditions(conditions.collect())
     }
 
-    fn bounds_of(&self, name: &str) -> RangeInclusive<i64> {
+    pub(super) fn bounds_of(&self, name: &str) -> RangeInclusive<i64> {
         let table = &self.file.values[name];
         range_of(table.min, table.max)
     }
@@ -154,7 +128,7 @@ fn is_value_name(name: &str) -> bool {
 }
 
 /// The JSON pointer to a key of a table.
-fn pointer(table: &str, key: &str) -> String {
+pub(super) fn pointer(table: &str, key: &str) -> String {
     format!("{table}/{}", key.replace('~', "~0").replace('/', "~1"))
 }
 

@@ -2,7 +2,7 @@
 
 use super::FactMind;
 use super::request::{is_mentioned, is_requested};
-use parlor_model::talks::plot::BrokenBound;
+use parlor_model::talks::plot::{BrokenBound, ValueMap, ValueRules};
 use parlor_ranking::TermRun;
 use parlor_world::plot::{ActionRule, WorldAction};
 use std::cmp::Reverse;
@@ -16,6 +16,9 @@ pub(super) struct ActionOffer {
     pub(super) barred: Vec<(Arc<WorldAction>, BrokenBound)>,
     /// Those whose `only_if` the person doesn't meet.
     unearned: Vec<Arc<WorldAction>>,
+    rules: ValueRules,
+    /// Those of the person who asks.
+    values: ValueMap,
 }
 
 /// What a script does about a line that matches one of its rules.
@@ -36,11 +39,17 @@ impl ActionOffer {
         };
 
         let plot = &mind.world.plot;
+        offer.rules = plot.values.clone();
+        offer.values = asker.values.clone();
+
         let own = plot.actions.iter().filter(|action| {
             mind.me.is_in(&action.by) && allowed.is_none_or(|names| names.contains(&action.name))
         });
         for action in own.cloned() {
-            match plot.values.changed(&asker.values, &action.change) {
+            match plot
+                .values
+                .changed(&asker.values, &action.change.smallest())
+            {
                 _ if !asker.meets(&action.only_if) => offer.unearned.push(action),
                 Ok(_) => offer.open.push(action),
                 Err(broken) => offer.barred.push((action, broken)),
@@ -49,12 +58,25 @@ impl ActionOffer {
         offer
     }
 
+    /// An action is open if its smallest amount keeps the bounds, but a rule may ask for more.
+    fn outcome_of_open<'a>(
+        &self,
+        action: &'a WorldAction,
+        rule: &'a ActionRule,
+    ) -> Option<RuleOutcome<'a>> {
+        let change = action.change.with_arguments(&rule.arguments);
+        match self.rules.changed(&self.values, &change) {
+            Ok(_) => Some(RuleOutcome::Takes(action, rule)),
+            Err(_) => rule.refuses.as_deref().map(RuleOutcome::Refuses),
+        }
+    }
+
     /// Follows the first rule with the longest phrase that the line requests, or mentions where that is enough. An event
     /// has rules of its own, for which a mention is always enough.
     pub(super) fn outcome_of(&self, line: &str, is_event: bool) -> Option<RuleOutcome<'_>> {
         let taking = self.open.iter().flat_map(|action| {
             let rules = action.rules.iter();
-            rules.map(move |rule| (rule, Some(RuleOutcome::Takes(action, rule))))
+            rules.map(move |rule| (rule, self.outcome_of_open(action, rule)))
         });
         // A request for what the player can't afford must not buy something else with a shorter name.
         let barred = self.barred.iter().flat_map(|(action, _)| &action.rules);

@@ -9,6 +9,7 @@ use parlor_ranking::TermSet;
 use parlor_world::plot::Fact;
 use parlor_world::prompt::PromptFactKind;
 use parlor_world::{Character, World};
+use serde_json::Value;
 use std::cell::LazyCell;
 use std::sync::Arc;
 
@@ -85,20 +86,19 @@ impl PlotOutlook {
             .chain(remark)
             .map(PlotMark::Telling);
 
-        let actions = said
-            .calls
-            .iter()
-            .enumerate()
-            .map(|(number, call)| TakenAction {
+        let actions = said.calls.iter().enumerate().map(|(number, call)| {
+            let arguments = serde_json::from_str(&call.arguments).unwrap_or_default();
+            TakenAction {
                 id: ActionId::derive(scene.talk.0, &format!("{} {number}", scene.turn)),
                 talk: scene.talk,
                 character: scene.me.address().clone(),
                 name: call.name.clone(),
-                arguments: serde_json::from_str(&call.arguments).unwrap_or_default(),
+                change: declared_change(&scene.world, &call.name, &arguments),
+                arguments,
                 revision: 0,
                 withdrawn_in: None,
-                change: declared_change(&scene.world, &call.name),
-            });
+            }
+        });
         LinePlot(tellings.chain(actions.map(PlotMark::Action)).collect())
     }
 
@@ -169,11 +169,14 @@ impl PlotOutlook {
     }
 }
 
-fn declared_change(world: &World, action: &str) -> Option<DeclaredChange> {
+/// An action that only has a condition on values gets an empty change, so that the lines on which it rests can't be undone.
+fn declared_change(world: &World, action: &str, arguments: &Value) -> Option<DeclaredChange> {
     let declared = world.plot.actions.iter().find(|one| one.name == action)?;
-    (!declared.change.is_empty()).then(|| DeclaredChange {
-        values: declared.change.clone(),
-        version: None,
+    (!declared.change.is_empty() || world.plot.values.has_condition(action)).then(|| {
+        DeclaredChange {
+            values: declared.change.with_arguments(arguments),
+            version: None,
+        }
     })
 }
 

@@ -12,7 +12,7 @@ use parlor_model::talks::talk::TalkLine;
 use parlor_model::text::shorten;
 use parlor_ranking::RecallCue;
 use parlor_world::Prompt;
-use parlor_world::plot::{Fact, ReactionKind};
+use parlor_world::plot::{Fact, NO_WORDS, ReactionKind};
 use parlor_world::prompt::{PromptFactKind, PromptPlot, PromptValues};
 use std::sync::Arc;
 
@@ -20,8 +20,6 @@ use std::sync::Arc;
 const FRESH_MAX: usize = 6;
 /// How much of a line is quoted to say when an action was taken.
 const DEED_WORDS_CHARS_MAX: usize = 60;
-/// What a script says when it reacts to an event with an action alone.
-const NO_WORDS: &str = "…";
 
 #[derive(Debug, Clone, Copy)]
 pub struct PlotTurn<'a> {

@@ -42,11 +42,26 @@ fn each_mistake_about_values_is_reported_with_its_remedy() {
             "values.lit = { start = true, max = 1 }".to_owned(),
             "a flag has no bounds",
         ),
+        (
+            "world.players_only_play = true\nworld.access = 'open'".to_owned(),
+            "leave out 'access'",
+        ),
         ("values.'my/coins'.start = 1".to_owned(), "such as has_room"),
         (action("change = { coin = 1 }"), "coins"),
         (
             action("change = { coins = \"-2 * price\" }"),
             "the whole number that is added",
+        ),
+        (action("change.coins.argument = 'price'"), "minimum = 1"),
+        (
+            action(
+                "change.coins.argument = 'n', parameters = { required = ['n'], properties.n.type = 'integer' }",
+            ),
+            "with a minimum",
+        ),
+        (
+            action("change.coins = { argument = 'n', by = 2 }"),
+            "times = -2",
         ),
         (action("change = { lit = 1 }"), "true or false"),
         (action("only_if.values.coins.max = -1"), "can never meet"),
@@ -69,6 +84,8 @@ struct Purse {
     rules: ValueRules,
     values: PlayerValues,
     actions: u32,
+    /// The name of the next action.
+    action: &'static str,
 }
 
 impl Purse {
@@ -77,7 +94,31 @@ impl Purse {
             rules: rules_of(PURSE).unwrap(),
             values: PlayerValues::default(),
             actions: 0,
+            action: "sell",
         }
+    }
+
+    fn with_rules(plot: &str) -> Self {
+        Self {
+            rules: rules_of(plot).unwrap(),
+            ..Self::new()
+        }
+    }
+
+    /// Why a line can be neither deleted nor regenerated.
+    fn refusal_to_undo(&self, line: &TalkLine) -> String {
+        let deleted = line.edited(&LineEdit::Delete).unwrap();
+        let refusal = self
+            .values
+            .following([ValuedLine::of(TALK, &deleted)], &self.rules)
+            .unwrap_err();
+        assert_eq!(
+            self.values
+                .before_line(ValuedLine::of(TALK, line), &self.rules)
+                .unwrap_err(),
+            refusal
+        );
+        refusal.to_string()
     }
 
     fn now(&self) -> Value {
@@ -98,7 +139,7 @@ impl Purse {
                 id: ActionId(Uuid::from_u128(self.actions.into())),
                 talk: TALK,
                 character: "maud".parse().unwrap(),
-                name: "sell".to_owned(),
+                name: self.action.to_owned(),
                 arguments: json!({"for": "Ann"}),
                 revision: 0,
                 withdrawn_in: None,
@@ -146,10 +187,7 @@ fn every_kept_version_brings_its_own_change_back_however_often_it_is_chosen() {
 #[test]
 fn a_version_comes_back_only_while_the_values_meet_the_condition_of_its_action() {
     let once = "actions = [{ name = 'sell', description = 'Sell.', only_if.values.lit = false }]";
-    let mut purse = Purse {
-        rules: rules_of(&format!("{PURSE}{once}")).unwrap(),
-        ..Purse::new()
-    };
+    let mut purse = Purse::with_rules(&format!("{PURSE}{once}"));
     let reward = json!({"coins": 100, "lit": true});
     let first = purse.say(reward.clone());
     let first = purse.edit(&first, &LineEdit::Add("No.".to_owned()));
@@ -211,4 +249,69 @@ fn a_value_that_a_changed_file_has_left_beyond_its_bound_can_only_move_towards_i
         add(1).unwrap_err().to_string(),
         "coins would be 27, and can't go above 10"
     );
+}
+
+const BUYING_BACK: &str = "actions = [
+    { name = 'buy_back', description = 'Buy.', only_if.values.lit = true },
+    { name = 'admit', description = 'Admit.', only_if.values.coins.min = 10 },
+]";
+
+#[test]
+fn a_line_cannot_be_undone_while_the_condition_of_a_later_action_rests_on_it() {
+    let mut purse = Purse::with_rules(&format!("{PURSE}{BUYING_BACK}"));
+    let purchase = purse.say(json!({"coins": -6, "lit": true}));
+    purse.action = "buy_back";
+    let resale = purse.say(json!({"coins": 3, "lit": false}));
+
+    assert_eq!(
+        purse.refusal_to_undo(&purchase),
+        "the later action buy_back depends on what this line did to lit"
+    );
+    purse.edit(&resale, &LineEdit::Delete);
+    purse.edit(&purchase, &LineEdit::Delete);
+    assert_eq!(purse.now(), json!({"coins": 6, "lit": false}));
+}
+
+#[test]
+fn of_two_lines_that_each_meet_a_later_condition_only_one_can_be_undone() {
+    let mut purse = Purse::with_rules(&format!("{PURSE}{BUYING_BACK}"));
+    let wages = [
+        purse.say(json!({"coins": 4})),
+        purse.say(json!({"coins": 4})),
+    ];
+    purse.action = "admit";
+    purse.say(json!({}));
+
+    purse.edit(&wages[1], &LineEdit::Delete);
+    assert!(purse.refusal_to_undo(&wages[0]).contains("admit"));
+}
+
+#[test]
+fn a_new_version_of_an_old_line_cannot_sell_a_thing_before_it_was_bought() {
+    let mut purse = Purse::with_rules(&format!("{PURSE}{BUYING_BACK}"));
+    let greeting = purse.say(json!({}));
+    let purchase = purse.say(json!({"coins": -6, "lit": true}));
+
+    purse.action = "buy_back";
+    let regenerated = greeting.edited(&LineEdit::Add("Sold.".to_owned())).unwrap();
+    purse.act(regenerated, json!({"coins": 3, "lit": false}));
+    assert_eq!(purse.now(), json!({"coins": 3, "lit": false}));
+    assert!(purse.refusal_to_undo(&purchase).contains("buy_back"));
+}
+
+#[test]
+fn a_value_can_stop_at_its_bounds_and_undoing_returns_what_was_applied() {
+    let mut purse = Purse::with_rules(
+        "values.health = { start = 70, min = 0, max = 100, stop_at_bounds = true }",
+    );
+    let cure = purse.say(json!({"health": 40}));
+    assert_eq!(purse.now()["health"], 100);
+    let blow = purse.say(json!({"health": -500}));
+    assert_eq!(purse.now()["health"], 0);
+
+    assert!(purse.refusal_to_undo(&cure).contains("can't go below 0"));
+    purse.edit(&blow, &LineEdit::Delete);
+    assert_eq!(purse.now()["health"], 100);
+    purse.edit(&cure, &LineEdit::Delete);
+    assert_eq!(purse.now()["health"], 70);
 }

@@ -1,9 +1,11 @@
-//! The limits of an account that every route gets without asking: few requests in progress, and no more data than
-//! there is room for.
+//! The limits of an account that every route gets without asking: few requests in progress, no more data than
+//! there is room for, and no edits where players only play.
 
 mod finishing;
+mod players;
 mod slots;
 
+pub(crate) use players::restrict_players;
 pub(crate) use slots::release_slot;
 
 use self::finishing::FinishOnDrop;
@@ -50,6 +52,7 @@ pub(crate) struct AccountGate {
 struct AdmittedPerson {
     account: Uuid,
     is_operator: bool,
+    may_edit: bool,
 }
 
 /// Marks a request that counts towards the cap on reads of all callers together. [`limit_requests`] adds it to the
@@ -86,6 +89,7 @@ impl AccountGate {
         parts.extensions.insert(AdmittedPerson {
             account,
             is_operator,
+            may_edit: person.may_edit(),
         });
         (!is_operator).then_some(account)
     }

@@ -6,10 +6,12 @@ use axum::extract::{FromRef, FromRequestParts, OptionalFromRequestParts};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 use parlor_accounts::{Auth, GrantToken, SignedInPerson, is_same, signed_out};
+use parlor_model::Slug;
 use parlor_model::people::account::AccountRole;
 use parlor_ports::keys::KEY_SIGN;
-use parlor_services::talk::error::TalkError;
-use parlor_talks::CastView;
+use parlor_services::talk::error::{TalkError, TalkResult};
+use parlor_services::talk::visitor::Visitor;
+use parlor_talks::{CastView, Talks};
 use std::ops::Deref;
 
 /// The cookie of somebody who signed in on the page.
@@ -36,6 +38,22 @@ impl Person {
             account: Some(self.account.0),
             is_guest: self.username.is_guest(),
         }
+    }
+
+    /// The person as a member of talks, with the rights of their token.
+    pub(crate) async fn visitor(&self, talks: &Talks) -> TalkResult<Visitor> {
+        Ok(Visitor {
+            may_edit: self.may_edit(),
+            ..talks.visitor(self.account.0).await?
+        })
+    }
+
+    /// Refuses an edit in a world whose players only play, unless the token is a game's own.
+    pub(crate) fn check_may_edit(&self, talks: &Talks, world: &Slug) -> TalkResult<()> {
+        if self.may_edit() {
+            return Ok(());
+        }
+        talks.check_players_may_edit(world)
     }
 
     /// Refuses guests, for anything that costs or reveals more than their few lines.

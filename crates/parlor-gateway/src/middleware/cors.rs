@@ -92,16 +92,21 @@ pub(crate) async fn admit_game_pages(
         let response = next.clone().run(request);
         async { Ok::<_, Infallible>(response.await) }
     });
-    let Ok(response) = pages.cors.layer(inner).oneshot(request).await;
+    let Ok(mut response) = pages.cors.layer(inner).oneshot(request).await;
+    response.headers_mut().remove(header::SET_COOKIE);
     response
 }
 
-/// True for a person's own routes, for renewing a token, and for reading a world and its cast.
+/// True for a person's own routes, for getting and ending tokens, and for reading a world, its help and its cast with their
+/// pictures.
 fn is_for_players(method: &Method, path: &str) -> bool {
     let segments: Vec<_> = path.split('/').skip(1).collect();
     match segments[..] {
-        ["me", ..] | ["refresh"] => true,
-        ["api", "worlds", _] | ["api", "worlds", _, "characters"] => {
+        ["me", ..] | ["register" | "login" | "refresh" | "logout"] => true,
+        ["api", "worlds", _]
+        | ["api", "worlds", _, "characters" | "help"]
+        | ["api", "worlds", _, "characters", _, "picture" | "thumbnail"]
+        | ["api", "characters", "id", _, "picture" | "thumbnail"] => {
             [Method::GET, Method::OPTIONS].contains(method)
         }
         _ => false,

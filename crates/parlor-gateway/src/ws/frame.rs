@@ -75,7 +75,7 @@ pub(crate) enum ServerFrame<'a> {
         line: MessageId,
         id: ActionId,
     },
-    /// The person's values, after a character's line in a world that shows any.
+    /// The person's values in a world that shows any: after a character's line, and within a second of any other change.
     Values {
         session_id: ConversationId,
         values: ValuesShape,

@@ -66,6 +66,11 @@ macro_rules! line_shape {
             #[serde(skip_serializing_if = "Vec::is_empty")]
             #[schema(required = false)]
             actions: Vec<ActionShape>,
+            /// True if the character also tried an action that was refused. Only those in `actions` have happened,
+            /// whatever the words say. Tell the person so beside it.
+            #[serde(skip_serializing_if = "std::ops::Not::not")]
+            #[schema(required = false)]
+            refused: bool,
             /// Ids of the actions that were withdrawn when it was regenerated. An action that changes values is also
             /// withdrawn when another version is chosen, or the line is deleted.
             #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -97,6 +102,7 @@ macro_rules! line_shape {
                     gap: changes.has_story_gap(),
                     narration: changes.plot.is_narration(),
                     actions: ActionShape::standing(&changes.plot),
+                    refused: changes.has_refused_action(),
                     withdrawn: ActionShape::withdrawn(&changes.plot),
                     told: changes.plot.told_ids(),
                 }

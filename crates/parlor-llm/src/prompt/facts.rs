@@ -195,13 +195,15 @@ fn value_rows(plot: &PromptPlot, names: &SpeakerNames) -> Vec<String> {
     let values = &plot.values;
     let mut rows = Vec::new();
     if let Some(player) = values.player.as_ref().filter(|_| !values.known.is_empty()) {
-        let known = values.known.iter();
-        let known: Vec<_> = known
-            .map(|(name, value)| format!("{name} = {value}"))
+        // Without its owner's name, a small model takes "fuel = 0" for its own stock.
+        let player = data::name(player);
+        let known: Vec<_> = values
+            .known
+            .iter()
+            .map(|(name, value)| format!("{player}'s {name} = {value}"))
             .collect();
         rows.push(format!(
-            "{VALUES_HEADING} {} are now, whatever has been said: {}.",
-            data::name(player),
+            "{VALUES_HEADING} {player} are now, whatever has been said: {}.",
             known.join(", ")
         ));
     }

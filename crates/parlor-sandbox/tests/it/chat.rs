@@ -176,6 +176,7 @@ pub(crate) fn bob() -> Visitor {
         account: Uuid::from_u128(0xb),
         username: "bob".to_owned(),
         name: Some("Bob".to_owned()),
+        may_edit: false,
     }
 }
 
@@ -184,6 +185,7 @@ pub(crate) fn ann() -> Visitor {
         account: Uuid::from_u128(0xa),
         username: "ann".to_owned(),
         name: Some("Ann".to_owned()),
+        may_edit: false,
     }
 }
 
@@ -330,6 +332,7 @@ async fn a_session_refuses_other_people_too_many_lines_and_use_after_deletion() 
         account: Uuid::from_u128(0xb),
         username: "ann".to_owned(),
         name: None,
+        may_edit: false,
     };
     let choice = SessionChoice::Resume {
         session: session(),

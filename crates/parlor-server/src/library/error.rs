@@ -134,9 +134,10 @@ impl ParlorError {
             TalkError::UnknownSession(_) => Self::UnknownTalk(text),
             TalkError::UnknownLine(_) => Self::UnknownLine(text),
             TalkError::Impossible(_) | TalkError::NothingSaid => Self::Invalid(text),
-            TalkError::NoAccount | TalkError::GuestLinesSpent | TalkError::AccountRequired => {
-                Self::NotAllowed(text)
-            }
+            TalkError::NoAccount
+            | TalkError::GuestLinesSpent
+            | TalkError::AccountRequired
+            | TalkError::PlayersOnlyPlay => Self::NotAllowed(text),
             TalkError::Full(_) | TalkError::StorageFull { .. } => Self::LimitReached(text),
             TalkError::TooFast(retry_after) => Self::TooFast { retry_after },
             TalkError::Port(error) if PortError::is_retryable(&error) => Self::Unavailable(text),

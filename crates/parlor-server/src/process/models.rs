@@ -243,10 +243,10 @@ fn named(world: &World, settings: &Settings, keys: &ProviderKeys) -> Vec<NamedMo
     called_by(speakers, settings, keys)
 }
 
-/// True if a model speaks for somebody in the world, or decides where they travel.
+/// True if a model speaks among the characters of the world, or decides where they travel.
 pub(super) fn serves_own_life(world: &World, settings: &Settings, keys: &ProviderKeys) -> bool {
     let models = called_by(world.model_users(), settings, keys);
-    models.iter().any(|model| !lacks_key(model, keys))
+    !world.has_built_in_dialect() && models.iter().any(|model| !lacks_key(model, keys))
 }
 
 fn has_default(settings: &Settings, keys: &ProviderKeys) -> bool {

@@ -210,7 +210,11 @@ impl Server {
     /// Starts the role that begins conversations in a world, according to its trigger and to `starts`.
     pub(crate) fn start_jobs(&self, world: &World, starts: Starts) {
         // Bots start conversations themselves, and a mystery's suspects would reveal their clues.
-        if world.has_chat() || world.has_bots() || world.plot.mystery.is_some() {
+        if world.has_chat()
+            || world.has_bots()
+            || world.plot.mystery.is_some()
+            || world.has_lone_character()
+        {
             return;
         }
 
@@ -311,6 +315,7 @@ impl Starts {
                 "they wait for somebody to sign up and talk, at /chat or /rooms".to_owned()
             }
             _ if world.plot.mystery.is_some() => "the suspects wait to be questioned".to_owned(),
+            _ if world.has_lone_character() => "the character waits for somebody to talk with".to_owned(),
             _ if world.has_bots() => "bots come, talk and go by themselves".to_owned(),
             (Self::None, _) => "nothing begins until it is asked for".to_owned(),
             (_, TriggerStart::Cron) => format!(

@@ -162,6 +162,11 @@ pub enum TalkError {
     GuestLinesSpent,
     #[error("this is not for guests: make an account, and your talks come along")]
     AccountRequired,
+    #[error(
+        "in this world, players can only talk and read: the game's backend can do this with a token that it requests \
+         from POST /api/tokens with \"may_edit\": true"
+    )]
+    PlayersOnlyPlay,
     /// Nothing more can be stored. If a line was refused that speaks of a danger, the message begins with where to get
     /// help, so that every client shows it.
     #[error("{}{cause}", help.as_ref().map(|help| format!("{help}\n\n")).unwrap_or_default())]

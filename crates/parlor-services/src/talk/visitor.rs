@@ -11,6 +11,8 @@ pub struct Visitor {
     pub username: String,
     /// What the character may call them; `None` if they chose no name.
     pub name: Option<String>,
+    /// True if a game acts in their name, and so may edit their story even in a world whose players only play.
+    pub may_edit: bool,
 }
 
 impl Visitor {

@@ -27,6 +27,8 @@ mod story;
 mod take_back;
 mod watch;
 
+pub(crate) use service::find_seat;
+
 use crate::chat::ChatParts;
 use crate::chat::limits::ChatOptions;
 use crate::talk::answer::Answerer;

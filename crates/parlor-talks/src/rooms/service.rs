@@ -419,13 +419,24 @@ fn check_owner(room: &Talk, account: Uuid) -> Result<(), TalkError> {
     is_owner.then_some(()).ok_or(TalkError::NotOwner)
 }
 
-pub(super) fn find_seat(
+pub(crate) fn find_seat(
     rules: &RoomRules,
     room: &Talk,
     who: &str,
 ) -> Result<SeatNumber, TalkError> {
     let text = who.chars().take(80).collect();
-    match &rules.members_called(room, who)[..] {
+    let mut called = rules.members_called(room, who);
+    // A person who is alone with the characters doesn't mean themselves, and can't get in a game's way by their name.
+    let is_alone = room
+        .seated()
+        .filter(|member| member.account.is_some())
+        .count()
+        == 1;
+    if is_alone && called.len() > 1 {
+        called.retain(|member| member.account.is_none());
+    }
+
+    match &called[..] {
         [] => Err(TalkError::UnknownMember(text)),
         [one] => Ok(one.seat),
         several => {

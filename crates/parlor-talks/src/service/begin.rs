@@ -53,6 +53,7 @@ impl Talks {
         partner: ChatPartner,
         choices: TalkChoices,
     ) -> TalkResult<Arc<Talk>> {
+        self.check_choices(&visitor, &partner.world.name, &choices)?;
         let setup = choices.checked(Some(&*partner.character))?;
         self.chats()?.count_line(visitor.account).await?;
         self.storage().admit(visitor.account, 0).await?;
@@ -81,7 +82,8 @@ impl Talks {
     ) -> TalkResult<(Arc<Talk>, TalkSubscription)> {
         if let SessionChoice::New(_, setup) = &mut choice {
             self.admit_empty_chat(visitor.account).await?;
-            self.apply_default_persona(&visitor, setup).await?;
+            self.apply_default_persona(&visitor, &partner.world.name, setup)
+                .await?;
             if partner.character.card.is_some() {
                 setup.options.greeting_zone = self.store.zone(visitor.account).await?;
             }
@@ -127,6 +129,8 @@ impl Talks {
         self.storage().admit(owner.account, 0).await?;
         let planner = RoomPlanner::new(self, owner.account);
         let mut room = planner.plan(world, cast).await?;
+        self.check_cast(owner, &room)?;
+        self.check_choices(owner, &room.world, &choices)?;
 
         let greeter = planner.greeter(&room);
         if room.characters.len() > 1 && choices.changeable.greeting.is_none() {
@@ -135,7 +139,8 @@ impl Talks {
 
         let mut setup = choices.checked(greeter.as_deref())?;
         setup.options.greeting_zone = self.store.zone(owner.account).await?;
-        self.apply_default_persona(owner, &mut setup).await?;
+        self.apply_default_persona(owner, &room.world, &mut setup)
+            .await?;
         room.setup = TalkSetup {
             title: setup.title.or(room.setup.title),
             ..setup

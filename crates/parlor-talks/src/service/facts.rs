@@ -82,6 +82,7 @@ impl Talks {
                 account: talk.owner,
                 username: String::new(),
                 name: None,
+                may_edit: true,
             };
             let delete = TalkCommand::Edit(id, LineEdit::Delete);
             let talk = TalkRef::from(talk);

@@ -18,6 +18,7 @@ mod list;
 mod members;
 mod personas;
 mod planner;
+mod player_rights;
 mod playthroughs;
 mod seat;
 mod stored;
@@ -111,7 +112,8 @@ impl Talks {
         }
     }
 
-    /// The person with this account, with the name that characters and other members may call them.
+    /// The person with this account, with the name that characters and other members may call them. They have the rights
+    /// of the program that embeds this service, which a gateway narrows to those of their token.
     pub async fn visitor(&self, account: Uuid) -> TalkResult<Visitor> {
         let found = self.store.account(AccountId(account)).await?;
         let found = found.ok_or(TalkError::NoAccount)?;
@@ -119,6 +121,7 @@ impl Talks {
             account,
             username: found.username.to_string(),
             name: found.called(),
+            may_edit: true,
         })
     }
 

@@ -1,6 +1,7 @@
 //! Makes, changes and deletes a person's personas, and finds the one that they choose for a talk.
 
 use crate::Talks;
+use parlor_model::Slug;
 use parlor_model::talks::persona::Persona;
 use parlor_model::talks::talk::{Talk, TalkChange, TalkSetup};
 use parlor_model::talks::talk_options::PersonaChoice;
@@ -145,9 +146,14 @@ impl Talks {
     pub(crate) async fn apply_default_persona(
         &self,
         owner: &Visitor,
+        world: &Slug,
         setup: &mut TalkSetup,
     ) -> TalkResult<()> {
-        if setup.options.persona.is_none() && !owner.is_guest() {
+        // A player can rewrite their personas at any time, so none applies unasked where they only play.
+        if setup.options.persona.is_none()
+            && !owner.is_guest()
+            && self.check_players_may_edit(world).is_ok()
+        {
             let default = self.store.default_persona(owner.account).await?;
             setup.options.persona = default.as_ref().map(Persona::chosen);
         }

@@ -1,5 +1,7 @@
 //! A person's seat in a talk, for as long as they are subscribed to it.
 
+use super::player_rights::is_play;
+use crate::rooms::find_seat;
 use crate::service::awaited::{AskedLine, AwaitedAnswer};
 use crate::{CastView, TalkRef, Talks};
 use chrono::{DateTime, Utc};
@@ -27,8 +29,9 @@ pub enum SeatRequest {
 pub struct TalkSeat {
     pub(crate) talks: Talks,
     pub(crate) kind: TalkKind,
-    /// [`Talk::partner`], with its world.
-    pub(crate) partner: Option<(Slug, Slug)>,
+    pub(crate) world: Slug,
+    /// See [`Talk::partner`].
+    pub(crate) partner: Option<Slug>,
     pub(crate) visitor: Visitor,
     pub(crate) slot: TalkSlot,
 }
@@ -46,23 +49,33 @@ impl TalkSeat {
         self.talks.port(self.kind())
     }
 
+    fn check_may_edit(&self) -> TalkResult<()> {
+        self.talks.check_may_edit(&self.visitor, &self.world)
+    }
+
     /// False once a chat's character is hidden from the person. If the character has left the cast, saying a line
     /// reports that.
     pub fn may_meet(&self) -> bool {
-        let Some((world, partner)) = &self.partner else {
+        let Some(partner) = &self.partner else {
             return true;
         };
-        let world = self.talks.worlds.get(world);
+        let world = self.talks.worlds.get(&self.world);
         let me = world.as_ref().and_then(|world| world.character(partner));
         me.is_none_or(|me| CastView::of(&self.visitor).may_see(me))
     }
 
     /// Says a line. Returns it at least if it had been said before.
     pub async fn say(&self, line: SentRoomLine) -> TalkResult<Option<NamedTalkLine>> {
+        if line.actions.is_some() {
+            self.check_may_edit()?;
+        }
         self.port()?.say(self.slot, &self.visitor, line).await
     }
 
     pub async fn command(&self, command: TalkCommand) -> TalkResult<TalkOutcome> {
+        if !is_play(&command) {
+            self.check_may_edit()?;
+        }
         let talk = TalkRef::new(self.slot.talk, self.kind());
         self.talks.command(&self.visitor, talk, command).await
     }
@@ -75,6 +88,7 @@ impl TalkSeat {
         event: SentRoomLine,
         at: DateTime<Utc>,
     ) -> TalkResult<SeatRequest> {
+        self.check_may_edit()?;
         if talk.owner != self.slot.account {
             return Err(TalkError::NotOwner);
         }
@@ -82,6 +96,14 @@ impl TalkSeat {
             let why = "everybody at the table witnesses an event, and one character reacts: name at most one in 'to'";
             return Err(TalkError::Impossible(why));
         }
+
+        // Checked first, because the event stays even if nobody reacts to it.
+        let runtime = self.talks.parts.runtime(&talk.world);
+        let rules = runtime.as_ref().and_then(|runtime| runtime.engine.rooms());
+        if let Some((rules, who)) = rules.zip(event.to.first()) {
+            find_seat(rules, talk, who)?;
+        }
+
         let world = self.talks.world_of_talks(talk.world.as_str())?;
         let allowed = world
             .plot
@@ -104,6 +126,10 @@ impl TalkSeat {
 
     /// Changes who is at the table.
     pub async fn rearrange(&self, command: RoomCommand) -> TalkResult<()> {
+        let is_return = command == RoomCommand::SetPresent(None, true);
+        if !is_return {
+            self.check_may_edit()?;
+        }
         let changed = self
             .talks
             .rearrange(self.slot.account, self.slot.talk, command);

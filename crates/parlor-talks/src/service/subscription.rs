@@ -146,9 +146,8 @@ impl Talks {
         let seat = TalkSeat {
             talks: self.clone(),
             kind: talk.kind,
-            partner: talk
-                .partner()
-                .map(|partner| (talk.world.clone(), partner.clone())),
+            world: talk.world.clone(),
+            partner: talk.partner().cloned(),
             visitor,
             slot: connection.slot,
         };

@@ -128,6 +128,7 @@ impl Talks {
         now: DateTime<Utc>,
         admission: impl Future,
     ) -> TalkResult<Talk> {
+        self.check_may_edit(owner, &partner.world.name)?;
         let mut setup = self
             .setup_of(owner, &partner, &transcript, options.persona)
             .await?;

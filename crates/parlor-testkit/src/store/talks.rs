@@ -328,6 +328,7 @@ pub async fn a_line_keeps_all_its_marks_in_a_chat_and_in_a_room(store: Arc<dyn S
         fallback: true,
         is_cut_off: true,
         is_unmatched: true,
+        has_refused_action: true,
         has_story_gap: true,
         history_from: Some(HistoryMark {
             order: 7,
@@ -410,6 +411,7 @@ fn marks_of(lines: &[TalkLine]) -> Vec<LineMarks> {
             fallback: line.fallback,
             is_cut_off: line.changes.is_cut_off(),
             is_unmatched: line.changes.is_unmatched(),
+            has_refused_action: line.changes.has_refused_action(),
             has_story_gap: line.changes.has_story_gap(),
             history_from: line.changes.history_from,
             care: line.care.clone(),

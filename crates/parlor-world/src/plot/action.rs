@@ -1,11 +1,14 @@
 //! Actions: what a character can do besides speaking. Parlor makes the change of values that an action declares, and
 //! another program carries out the rest.
 
-use super::PersonCondition;
+use super::{ActionChange, PersonCondition};
 use parlor_model::files::json_schema::{Validator, ViolationDetail};
-use parlor_model::talks::plot::{CastCircle, ValueMap};
+use parlor_model::talks::plot::CastCircle;
 use parlor_ranking::TermRun;
 use serde_json::Value;
+
+/// The text of a line with which a character acts, but says nothing.
+pub const NO_WORDS: &str = "…";
 
 /// The maximum size of one action's arguments, as JSON.
 const ARGUMENT_BYTES_MAX: usize = 4_096;
@@ -18,8 +21,7 @@ pub struct WorldAction {
     pub parameters: Value,
     pub by: CastCircle,
     pub only_if: PersonCondition,
-    /// What it does to the player's values; empty for most actions.
-    pub change: ValueMap,
+    pub change: ActionChange,
     pub rules: Vec<ActionRule>,
 }
 

@@ -7,6 +7,7 @@
 mod accusation;
 mod action;
 mod book;
+mod change;
 mod circle;
 mod fact;
 mod question;
@@ -14,8 +15,9 @@ mod reaction;
 pub mod tables;
 
 pub use self::accusation::AccusationRefusal;
-pub use self::action::{ActionRule, WorldAction};
+pub use self::action::{ActionRule, NO_WORDS, WorldAction};
 pub use self::book::FactBook;
+pub use self::change::{ActionChange, ChangeAmount};
 pub use self::circle::CircleNames;
 pub use self::fact::{Fact, FactQuestion, FactSecrecy, PersonCondition};
 pub use self::question::derived_question;
@@ -41,6 +43,8 @@ pub struct WorldPlot {
     pub is_date_chosen: bool,
     /// True if only a game's backend may write and load the `data` of a save.
     pub reserves_save_data: bool,
+    /// True if players can only talk and read, and everything else is left to the game's backend.
+    pub players_only_play: bool,
 }
 
 /// The id of a fact without a `uid` that has this name in a world. A fact without an `id` in its file is named by its
@@ -56,6 +60,11 @@ impl WorldPlot {
     /// True if the world has values, actions or a mystery.
     pub fn is_game(&self) -> bool {
         self.mystery.is_some() || !self.actions.is_empty() || self.values.iter().next().is_some()
+    }
+
+    /// True if the world has a value that isn't hidden from its players.
+    pub fn shows_values(&self) -> bool {
+        self.values.iter().any(|(_, rule)| !rule.is_hidden)
     }
 
     /// True if this character can be accused in the world's mystery.

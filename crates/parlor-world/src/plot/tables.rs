@@ -83,6 +83,8 @@ pub struct ValueTable {
     /// The most that a number can be. Default: no bound.
     #[schemars(with = "i64", range(min = -STORY_NUMBER_MAX, max = STORY_NUMBER_MAX))]
     pub max: Option<i64>,
+    /// Whether a change stops at min and max, as healing stops at full health. Otherwise the action is refused.
+    pub stop_at_bounds: bool,
     /// Whose prompts have it: characters, groups or places. Default: everybody.
     #[schemars(with = "Vec<String>", length(max = 1000))]
     pub known_by: Option<Vec<String>>,
@@ -131,7 +133,8 @@ pub struct WorldActionTable {
     #[schemars(with = "PersonConditionTable")]
     pub only_if: Option<PersonConditionTable>,
     /// What the action does to the player's values, as in { coins = -8, has_room = true }. A number is added, and a flag is
-    /// set. The action isn't offered while that would break a bound.
+    /// set. { argument = "count", times = -5 } adds an integer argument, multiplied by a constant. The action isn't offered
+    /// while that would break a bound.
     pub change: Map<String, Value>,
     /// When a character takes the action if no language model speaks. The rule with the longest phrase in the person's
     /// line wins.

@@ -13,7 +13,7 @@ use parlor_model::Conversation;
 use parlor_server::config::Config;
 use parlor_server::process::{models, wiring};
 use parlor_workers::prompt_preview::{LineChoice, PromptPreview, rehearse};
-use parlor_world::{Character, DialectKind, World};
+use parlor_world::{Character, World};
 use serde_json::json;
 use std::sync::Arc;
 
@@ -77,7 +77,7 @@ fn in_cast(world: &World, name: &str) -> anyhow::Result<Arc<Character>> {
 /// The model that would be asked; `None` if none is configured, or the dialect doesn't use one.
 fn model_of(config: &Config, world: &World, speaker: &Character) -> anyhow::Result<Option<String>> {
     let dialect = world.dialects.get(&speaker.dialect);
-    let Some(dialect) = dialect.filter(|dialect| dialect.kind == DialectKind::Llm) else {
+    let Some(dialect) = dialect.filter(|dialect| dialect.takes_model()) else {
         return Ok(None);
     };
     let default = models::spec(&config.settings, &config.keys()?)?;

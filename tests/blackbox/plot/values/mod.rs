@@ -1,5 +1,6 @@
 //! A game's values, as its backend, its players and their characters meet them.
 
+mod amounts;
 mod story;
 
 use super::{Backend, Detective, INES, TONY, id_in, start_with};
@@ -100,7 +101,10 @@ async fn a_sale_changes_the_values_and_the_next_prompt_says_why_there_is_no_othe
         .expect(200);
     assert_eq!(sold["values"], json!({"coins": 2, "lit": true}));
     let prompt = chat.last_prompt();
-    assert!(prompt.contains("coins = 6, lit = false."), "{prompt}");
+    assert!(
+        prompt.contains("ann's coins = 6, ann's lit = false."),
+        "{prompt}"
+    );
     assert!(
         !prompt.contains("vault") && !prompt.contains("777"),
         "{prompt}"
@@ -281,6 +285,41 @@ async fn frames_and_webhooks_follow_a_change_when_it_is_withdrawn_and_comes_agai
         assert_eq!(data["withdrawn"], json!([first, again]));
         assert_eq!(data["values"], game.values_of("ann").await);
     }
+}
+
+async fn connections_learn_of_a_change_elsewhere(setting: Setting) {
+    let (chat, game, ann) = shop(setting).await;
+    let talk = ann.talk(&[TONY]).await;
+    let address = format!("rooms/{}?token={}", id_in(&talk), ann.token);
+    let mut socket = Socket::connect(&chat.api.base, &address).await;
+    socket.until("connection").await;
+    let mut events = ann.sit_in(&talk).await;
+
+    game.set_values(json!({"values": {"coins": 9, "luck": 1}}))
+        .await
+        .expect(200);
+    assert_eq!(
+        socket.until("values").await["values"],
+        json!({"coins": 9, "lit": false})
+    );
+    let mut read = String::new();
+    while !read.contains(r#""values":{"coins":9,"lit":false}"#) {
+        read += &String::from_utf8_lossy(&events.chunk().await.unwrap().unwrap());
+    }
+
+    ann.say(&ann.talk(&[INES]).await, "A sword, please.").await;
+    assert_eq!(socket.until("values").await["values"]["coins"], 5);
+}
+
+#[tokio::test]
+async fn open_connections_get_the_values_that_the_game_or_another_talk_has_changed() {
+    connections_learn_of_a_change_elsewhere(Setting::Embedded).await;
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test-all"]
+async fn open_connections_get_changed_values_with_separate_roles() {
+    connections_learn_of_a_change_elsewhere(Setting::Split).await;
 }
 
 #[tokio::test]

@@ -4318,6 +4318,8 @@ export interface components {
          *     }
          */
         BackendUser: {
+            /** @description True: the tokens may also edit, narrate and save in a world with `players_only_play`. Keep them on your backend. */
+            may_edit?: boolean | null;
             /** @description What characters call them. Unchanged if omitted. */
             name?: string | null;
             /** @description Their id in the backend, 1 to 255 bytes. The same id always gives the same account. */
@@ -5773,6 +5775,11 @@ export interface components {
              */
             order: number;
             /**
+             * @description True if the character also tried an action that was refused. Only those in `actions` have happened,
+             *     whatever the words say. Tell the person so beside it.
+             */
+            refused?: boolean;
+            /**
              * Format: int32
              * @description How often it was changed; omitted if it never was.
              */
@@ -6720,6 +6727,11 @@ export interface components {
              * @description Its position in the talk, from 1. In a room, the lines that you did not hear count too.
              */
             order: number;
+            /**
+             * @description True if the character also tried an action that was refused. Only those in `actions` have happened,
+             *     whatever the words say. Tell the person so beside it.
+             */
+            refused?: boolean;
             /**
              * Format: int32
              * @description How often it was changed; omitted if it never was.
@@ -8853,6 +8865,11 @@ export interface components {
              */
             passes_on?: string | null;
             /**
+             * @description True if the character also tried an action that was refused. Only those in `actions` have happened,
+             *     whatever the words say. Tell the person so beside it.
+             */
+            refused?: boolean;
+            /**
              * Format: int32
              * @description How often it was changed; omitted if it never was.
              */
@@ -10166,6 +10183,8 @@ export interface components {
             pace: string;
             /** @description Nothing is said while it is paused. */
             paused: boolean;
+            /** @description True if a player's own token can only begin talks, speak and read; omitted otherwise. */
+            playersOnlyPlay?: boolean;
             /** @description Signed-in people may make rooms in it, and join in. */
             rooms: boolean;
             /** @description Its names on the bus. */

@@ -97,6 +97,11 @@ export class Forms {
     return this.entries('/facts').flatMap(({ id }) => (typeof id === 'string' ? [{ value: id, label: id }] : []));
   }
 
+  /** The values that the world declares. */
+  get values(): { name: string; isFlag: boolean }[] {
+    return Object.entries(asTable(this.value('/values'))).map(([name, value]) => ({ name, isFlag: typeof asTable(value).start === 'boolean' }));
+  }
+
   /** An attachment for an element that shows the problems at a pointer, unless an element inside it is nearer to them. */
   place(pointer: string): (element: HTMLElement) => () => void {
     return (element) => {

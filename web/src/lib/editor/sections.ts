@@ -2,7 +2,7 @@
 
 import { keysOf } from './document';
 
-export const SECTIONS = ['World', 'Cast', 'Relationships', 'Places', 'Facts', 'Actions'] as const;
+export const SECTIONS = ['World', 'Cast', 'Relationships', 'Places', 'Facts', 'Values', 'Actions'] as const;
 export type Section = (typeof SECTIONS)[number];
 
 const BY_TABLE = new Map<string | undefined, Section>([
@@ -13,6 +13,7 @@ const BY_TABLE = new Map<string | undefined, Section>([
   ['characters', 'Cast'],
   ['places', 'Places'],
   ['facts', 'Facts'],
+  ['values', 'Values'],
   ['actions', 'Actions'],
 ]);
 

@@ -3,6 +3,8 @@
 import type { WireLine } from './lines';
 import type { Member } from './rooms';
 
+export type PlayerValues = Readonly<Record<string, number | boolean>>;
+
 export type Frame =
   | { type: 'connection'; session_id: string; character?: string; members?: Member[] }
   | { type: 'presence'; members: Member[] }
@@ -15,6 +17,7 @@ export type Frame =
   | { type: 'status'; state: string; cause?: string; quota_returns_at?: string; message: string; over: boolean }
   | { type: 'branched'; branch: string }
   | { type: 'help'; answers: string; content: string }
+  | { type: 'values'; values: PlayerValues }
   | { type: 'error'; code: string; message: string; retry_after?: number | null };
 
 /** What a person does with a line that was said. */
@@ -49,6 +52,7 @@ export const CLOSED = { nobody: 4401, forbidden: 4403, unknown: 4404, gone: 4410
 export const REFUSALS: Readonly<Record<string, string>> = {
   too_long: 'That is too long. Shorten it, or send it in parts.',
   internal: 'The server couldn’t handle this line. Send it again.',
+  players_only_play: 'In this game you can only talk and read.',
   not_owner: 'You can’t change somebody else’s line.',
   account_required: 'You need an account for that. Choose “Keep this talk” to sign up.',
   guest_lines_spent: 'Your lines as a guest are used up. Choose “Keep this talk” to sign up and continue.',

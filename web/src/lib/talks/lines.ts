@@ -28,6 +28,8 @@ export interface TalkLine {
   isTruncated: boolean;
   /** A script wrote it without understanding the line that it answers. */
   isUnmatched: boolean;
+  /** The character tried an action with it that was refused. */
+  hasRefusedAction: boolean;
   /** Its prompt lacked a part of the story. */
   hasGap: boolean;
   /** The line was deleted; only its place remains. */
@@ -53,6 +55,7 @@ export interface WireLine {
   fallback?: boolean;
   truncated?: boolean;
   unmatched?: boolean;
+  refused?: boolean;
   gap?: boolean;
   narration?: boolean;
   deleted?: boolean | null;
@@ -80,6 +83,7 @@ export function lineOf(wire: WireLine): TalkLine {
     isFallback: wire.fallback === true,
     isTruncated: wire.truncated === true,
     isUnmatched: wire.unmatched === true,
+    hasRefusedAction: wire.refused === true,
     hasGap: wire.gap === true,
     isDeleted: wire.deleted === true,
     versions: count > 1 ? { count, chosen: wire.chosen ?? 0 } : null,

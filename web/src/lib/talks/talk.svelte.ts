@@ -8,7 +8,7 @@ import { uuid } from '../uuid';
 import type { Speak } from '../voice/source';
 import { Connection } from './connection';
 import type { Details, DetailChanges } from './details';
-import { CLOSED, type Command, type Frame, REFUSALS, type SentFrame, type UnsentLine } from './frames';
+import { CLOSED, type Command, type Frame, type PlayerValues, REFUSALS, type SentFrame, type UnsentLine } from './frames';
 import { lineOf, merged, renewed, type TalkLine, updated, type WireLine, withMarks } from './lines';
 import { LineMarks } from './marks.svelte';
 import { type Overtakers, saidSince } from './overtaking';
@@ -64,6 +64,10 @@ export abstract class Talk {
   branch = $state<string | null>(null);
   /** The URL at which this talk continues, if it has moved. */
   moved = $state<string | null>(null);
+  /** True in a world whose players only play, where nothing but speaking and reading is offered. */
+  isOnlyPlayed = $state(false);
+  /** The player's values, once the server has sent them over this connection. */
+  values = $state.raw<PlayerValues | null>(null);
   /** Its world is closed, so its lines are loaded, but no connection is made. */
   isReadOnly = false;
   readonly marks: LineMarks = new LineMarks(this, (order, limit) => this.linesBefore(order, Math.min(limit, LINES_PAGE)));
@@ -131,12 +135,12 @@ export abstract class Talk {
 
   /** Whether this person may do that with the line. */
   allows(action: Action, line: TalkLine): boolean {
-    return this.permits(action, line) && (action !== 'continue' || (line.role === 'ai' && !line.isFallback));
+    return !this.isOnlyPlayed && this.permits(action, line) && (action !== 'continue' || (line.role === 'ai' && !line.isFallback));
   }
 
   mayRestore(line: TalkLine): boolean {
     const isForEditors = line.withheld === 'taken_back' || line.withheld === 'hidden' || line.withheld === 'filtered';
-    return this.state !== 'ended' && (line.withheld === 'removed' || (isForEditors && this.permits('edit', line)));
+    return this.state !== 'ended' && !this.isOnlyPlayed && (line.withheld === 'removed' || (isForEditors && this.permits('edit', line)));
   }
 
   /** Loads the latest lines, and connects. */
@@ -272,6 +276,7 @@ export abstract class Talk {
         if (this.state === 'lost' && this.lines.length > 0) void this.#catchUp();
         if (this.state !== 'connecting') this.marks.invalidate();
         this.state = 'live';
+        this.values = null;
         this.#sendFirst();
         break;
       case 'echo':
@@ -311,6 +316,9 @@ export abstract class Talk {
         break;
       case 'help':
         this.lines = this.lines.map((line) => (line.id === frame.answers ? { ...line, help: frame.content } : line));
+        break;
+      case 'values':
+        this.values = frame.values;
         break;
       case 'error':
         this.#refused(frame);

@@ -62,7 +62,6 @@
     <section class="case" aria-label="Your case">
       {#if found.value?.verdict}
         <Ending verdict={found.value.verdict} />
-        <div class="ways"><Saves {world} onreplaced={reread} /></div>
       {:else}
         {#if world.mystery}<p class="speech briefing" dir="auto">{world.mystery.briefing}</p>{/if}
         <p class="soft advice" role="status">{advice}</p>
@@ -73,9 +72,10 @@
           {/if}
         </p>
         {#if failure ?? found.failure}<p class="failure" role="alert">{failure ?? found.failure}</p>{/if}
-        {#if me.account}<Saves {world} onreplaced={reread} />{/if}
-        <Notes {world} {notes} />
       {/if}
+      <!-- These stand outside the branches, so that a verdict that arrives late doesn't close their dialog. -->
+      {#if me.account && !world.playersOnlyPlay}<div class={{ ways: found.value?.verdict }}><Saves {world} onreplaced={reread} /></div>{/if}
+      {#if !found.value?.verdict}<Notes {world} {notes} />{/if}
     </section>
   {/snippet}
 </StageAndColumn>

@@ -24,7 +24,7 @@
   {/each}
   <a class="button small" href={toScene}>Back to the scene, or accuse</a>
 </nav>
-<Saves {world} onreplaced={() => router.go(toScene)} />
+{#if !world.playersOnlyPlay}<Saves {world} onreplaced={() => router.go(toScene)} />{/if}
 {#if found.failure}<p role="alert">{found.failure}</p>{/if}
 {#if found.value}<Notes {world} notes={found.value.facts} {onconfront} />{/if}
 

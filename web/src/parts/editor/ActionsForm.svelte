@@ -7,6 +7,7 @@
   import Fold from './Fold.svelte';
   import Group from './Group.svelte';
   import Names from './Names.svelte';
+  import ValueChanges from './ValueChanges.svelte';
 
   const forms = getForms();
 
@@ -21,14 +22,15 @@
     forms.draft.change({ op: 'remove', pointer: forms.entries(rules).length > 1 ? `${rules}/${index}` : rules });
 </script>
 
-<p class="editor-lead">What characters can do besides speaking. Parlor reports an action, and your own program carries it out.</p>
+<p class="editor-lead">What characters can do besides speaking. Parlor changes the player’s values, and reports the action to your own program, which can do more.</p>
 <Entries list="/actions" noun="action" describe={({ name, description }) => [asText(name), asText(description)]} {fresh}>
   {#snippet form(at)}
-    {@const rules = `${at}/rules`}
+    {const rules = $derived(`${at}/rules`)}
     <Field pointer="{at}/name" label="Name" isRequired />
     <Field pointer="{at}/description" label="Description" kind="text" isRequired />
     <Names pointer="{at}/by" label="Taken by" options={forms.audiences} everybody="Everybody may take it" hint="" />
 
+    <ValueChanges pointer="{at}/change" />
     <Condition pointer="{at}/only_if" title="When it may be taken" />
     <Fold title="Rules for scripts" pointers={[rules]}>
       <p class="editor-lead">They decide when no language model speaks. Parameters and arguments are edited in the text.</p>

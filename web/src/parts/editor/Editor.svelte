@@ -17,13 +17,14 @@
   import PlacesForm from './PlacesForm.svelte';
   import Tabs from './Tabs.svelte';
   import TextPane from './TextPane.svelte';
+  import ValuesForm from './ValuesForm.svelte';
   import WorldForm from './WorldForm.svelte';
   import './editor.css';
 
   // The forms, and on request the file's text beside them. In a narrow window the text is one more tab.
   let { file, schema }: { file: SavedFile; schema: Table } = $props();
 
-  const FORMS = { World: WorldForm, Cast: CastForm, Relationships: BondsForm, Places: PlacesForm, Facts: FactsForm, Actions: ActionsForm };
+  const FORMS = { World: WorldForm, Cast: CastForm, Relationships: BondsForm, Places: PlacesForm, Facts: FactsForm, Values: ValuesForm, Actions: ActionsForm };
 
   const draft = untrack(() => new Draft(worldFiles, file, unsavedOf(file.world.name)));
   const forms = setForms(untrack(() => new Forms(draft, schema)));

@@ -26,6 +26,7 @@
     <Choice pointer="/world/access" label="Who may enter" options={ACCESS} hint="" />
   </div>
   <Switch pointer="/world/guests" label="Guests may talk" />
+  <Switch pointer="/world/players_only_play" label="Players only play" hint="They can’t edit, delete, narrate or save. That is left to your game’s backend." />
 </Group>
 
 <h2>What goes on</h2>

@@ -26,7 +26,7 @@
   const others = $derived('others' in faces ? faces.others.map(({ name }) => name) : []);
   const greeting = $derived(talk.details ? talk.details.greeting : company.character?.greeting);
   const text = $derived(withLiteralNames(greeting ?? '', [me.account?.name, personas().in(talk.details)?.name, ...others]));
-  const mayEdit = $derived(talk.isOwner && talk.state !== 'ended');
+  const mayEdit = $derived(talk.isOwner && !talk.isOnlyPlayed && talk.state !== 'ended');
   const mayChoose = $derived(mayEdit && talk.isFresh);
   /** A card without a first message opens with silence, which can be chosen too. */
   const numbers = $derived(mayChoose ? [...new Set([0, ...greetingsOf(talk, company).map(({ number }) => number)])] : []);

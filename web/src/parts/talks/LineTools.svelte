@@ -24,7 +24,7 @@
     /** All tools are shown; otherwise only those for getting another answer. */
     isOpen: boolean;
     /** Called for actions that need more than one press. */
-    onwant: (what: 'edit' | 'delete' | 'knows' | 'recalled' | 'prompt') => void;
+    onwant: (what: 'edit' | 'delete' | 'branch' | 'knows' | 'recalled' | 'prompt') => void;
   }
   let { talk, line, isOpen, onwant }: Props = $props();
 
@@ -39,7 +39,7 @@
   let draft = $state('');
 
   const may = (action: Action): boolean => talk.state !== 'ended' && talk.allows(action, line);
-  const send = (type: 'regenerate' | 'continue' | 'branch') => () => talk.command({ type, line: line.id });
+  const send = (type: 'regenerate' | 'continue') => () => talk.command({ type, line: line.id });
   const choose = (version: number) => talk.command({ type: 'choose', line: line.id, version });
   const copier = (text: string) => async () => (copied = (await copy(text)) ? text : null);
 
@@ -65,7 +65,7 @@
     {#if may('edit')}<LineTool Icon={Pencil} label="Edit" onclick={() => onwant('edit')} isOff={isAway} />{/if}
     <LineTool Icon={copied === line.text ? Check : Copy} label={copied === line.text ? 'Copied' : 'Copy'} onclick={copier(line.text)} />
     <LineTool Icon={copied === address ? Check : Link} label={copied === address ? 'Link copied' : 'Copy a link'} onclick={copier(address)} />
-    {#if may('branch')}<LineTool Icon={GitBranch} label="Branch off here" onclick={send('branch')} isOff={isAway} />{/if}
+    {#if may('branch')}<LineTool Icon={GitBranch} label="Branch off here" onclick={() => onwant('branch')} isOff={isAway} />{/if}
     <LineTool Icon={Ear} label="Who knows this?" onclick={() => onwant('knows')} />
     {#if line.role === 'ai' && !line.isFallback}<LineTool Icon={NotebookPen} label="What was recalled?" onclick={() => onwant('recalled')} />{/if}
     {#if line.role === 'ai'}<LineTool Icon={ScrollText} label="Show the prompt" onclick={() => onwant('prompt')} />{/if}

@@ -49,7 +49,7 @@
   let log: Log | undefined = $state();
   /** The line whose tools are open, and the line that is being acted on. */
   let opened = $state<string | null>(null);
-  let wanted = $state.raw<{ what: 'edit' | 'delete' | 'knows' | 'recalled' | 'prompt'; line: TalkLine } | null>(null);
+  let wanted = $state.raw<{ what: Wanted; line: TalkLine } | null>(null);
 
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const keepsBranches = $derived(isSoloStory(talk, company));
@@ -92,6 +92,12 @@
   function formerNameOf({ seating, formerName }: TalkLine): string | null {
     if (seating === null) return formerName;
     return seating.seat === table?.you?.seat && seating.from !== table.you.name ? seating.from : null;
+  }
+
+  function want(what: Wanted, line: TalkLine): void {
+    // Only in a world with values is there something to say before branching.
+    if (what === 'branch' && !company.world?.hasValues) talk.command({ type: 'branch', line: line.id });
+    else wanted = { what, line };
   }
 
   async function closeEditor(line: TalkLine): Promise<void> {
@@ -148,15 +154,16 @@
       <span>· The script didn’t understand that.</span>
       {#if isLastAnswer && lacksModel}<ConnectButton inline />{/if}
     {/if}
+    {#if line.hasRefusedAction && anew === null}<span>· {name} tried something that wasn’t possible, and it didn’t happen.</span>{/if}
     {#if line.hasGap && anew === null}<span>· Written without a part of the story, whose summary wasn’t ready.</span>{/if}
     {#if line.isTruncated && anew === null}<span>· Cut off</span>{/if}
-    <button type="button" class="more" class:quiet={!isLastAnswer} aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
-      <Ellipsis size={16} aria-hidden="true" /><span class:hidden-text={!isLastAnswer}>More</span>
+    <button type="button" class={['more', { quiet: !isLastAnswer }]} aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
+      <Ellipsis size={16} aria-hidden="true" /><span class={{ 'hidden-text': !isLastAnswer }}>More</span>
     </button>
-    {#if isLastAnswer || opened === line.id}<LineTools {talk} {line} isOpen={opened === line.id} onwant={(what) => (wanted = { what, line })} />{/if}
+    {#if isLastAnswer || opened === line.id}<LineTools {talk} {line} isOpen={opened === line.id} onwant={(what) => want(what, line)} />{/if}
   </Line>
   {#snippet dismissal()}<FalseAlarm {talk} />{/snippet}
-  {@const help = helps.below.get(line.id)}
+  {const help = $derived(helps.below.get(line.id))}
   {#if help}<li class="help"><HelpNote text={help} children={line.id === latestAlarm ? dismissal : undefined} /></li>{/if}
 {/snippet}
 
@@ -196,6 +203,8 @@
           <p role="status">{isUnattended(talk, company) ? UNATTENDED : trouble.words}</p>
           {#if last && !talk.isBusy && talk.allows(remedy, last)}
             <button type="button" class="button small" onclick={() => talk.command({ type: remedy, line: last.id })}>{remedy === 'continue' ? 'Continue' : 'Try again'}</button>
+          {:else if talk.isOnlyPlayed && last?.role === 'user' && !talk.isBusy}
+            <button type="button" class="button small" onclick={() => talk.goOn()}>Try again</button>
           {/if}
           {#if FOR_THE_OPERATOR.has(trouble.state)}<ConnectButton hasModel />{/if}
           {#if talk.trouble !== null && talk.quotaReturnsAt && worlds.isOperator}<CheckSaving />{/if}
@@ -212,6 +221,16 @@
     title="Delete this line?"
     text={keepsBranches ? DELETED_HERE : DELETED_EVERYWHERE}
     drop={async () => talk.command({ type: 'delete', line: id, ...(keepsBranches && { keep_branches: true }) })}
+    onclose={() => (wanted = null)}
+  />
+{:else if wanted?.what === 'branch'}
+  {const { id } = $derived(wanted.line)}
+  <Confirm
+    title="Branch off here?"
+    text="Your values won’t rewind. What you have spent, earned or found out since this line stays as it is, in both talks."
+    verb="Branch off"
+    isHarmless
+    drop={async () => talk.command({ type: 'branch', line: id })}
     onclose={() => (wanted = null)}
   />
 {:else if wanted?.what === 'recalled'}

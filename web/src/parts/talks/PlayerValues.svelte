@@ -9,21 +9,19 @@
 
   const playthrough = new Answer(
     () => {
-      void talk.lines;
+      // While the talk is connected, the server sends every change.
+      void talk.state;
       return me.account && ask(client.GET('/me/playthroughs/{world}', { params: { path: { world } } }));
     },
     { keeps: true },
   );
-  const values = $derived(Object.entries(playthrough.value?.values ?? {}));
+  const values = $derived(Object.entries(talk.values ?? playthrough.value?.values ?? {}));
 
   function inWords(value: number | boolean): string {
     if (typeof value === 'number') return value.toLocaleString();
     return value ? 'yes' : 'no';
   }
 </script>
-
-<!-- The game may have set a value while the player was in another window. -->
-<svelte:window onfocus={playthrough.again} />
 
 <ul aria-label="Your values" aria-live="polite">
   {#each values as [name, value] (name)}

@@ -47,7 +47,7 @@
         {#if part.withheld}<p class="soft">{part.withheld}</p>{:else}<p class="text" dir="auto">{part.text || 'None of it fitted.'}</p>{/if}
       </Fold>
     {/each}
-    {#if prompt.value.summary !== undefined}
+    {#if prompt.value.summary !== undefined && !talk.isOnlyPlayed}
       <Fold title="Correct the story so far">
         <form onsubmit={correct}>
           <textarea class="field" dir="auto" rows="10" required aria-label="The story so far" bind:value={summary}></textarea>

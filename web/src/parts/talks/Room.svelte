@@ -84,6 +84,9 @@
     return cast.filter(({ slug, name }) => (table ? table.members.some(({ character }) => character === slug) : name === company.name));
   });
 
+  $effect.pre(() => {
+    talk.isOnlyPlayed = company.world?.playersOnlyPlay === true;
+  });
   $effect(() => {
     voicedInTalk.all = charactersOf(talk, company).map(({ name, character }) => ({ name, key: character?.own ? character.id : name }));
     return () => (voicedInTalk.all = []);
@@ -157,21 +160,21 @@
         {#if table && !caseWorld && !isHeld}<WhoAnswers talk={table} />{/if}
         {#snippet menu()}
           <div class="buttons">
-            {#if table}
+            {#if table && !talk.isOnlyPlayed}
               <button type="button" class="button small" onclick={() => (showsSeats = true)}><Users size={16} aria-hidden="true" /> Seats and invitation</button>
             {/if}
             <!-- With only one other member, there is nobody to keep anything from. -->
             {#if table && table.members.length > 2}
               <button type="button" class="button small" onclick={whisper}><Ear size={16} aria-hidden="true" /> Whisper</button>
-              <button type="button" class="button small" title="You keep your seat, and can return" disabled={talk.state !== 'live' || table.isAway} onclick={stepAway}><DoorOpen size={16} aria-hidden="true" /> Leave the table</button>
+              {#if !talk.isOnlyPlayed}
+                <button type="button" class="button small" title="You keep your seat, and can return" disabled={talk.state !== 'live' || table.isAway} onclick={stepAway}><DoorOpen size={16} aria-hidden="true" /> Leave the table</button>
+              {/if}
             {/if}
-            <PersonaButton {talk} />
+            {#if !talk.isOnlyPlayed}<PersonaButton {talk} />{/if}
             <VoiceButton hasWords />
           </div>
-          <!-- In a mystery, the suspect is chosen beside the questions. -->
-          {#if table && !caseWorld}<WhoAnswers talk={table} />{/if}
           {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
-          {#if table && !table.isOwner && !me.isGuest}<WhoJoins talk={table} />{/if}
+          {#if table && !table.isOwner && !me.isGuest && !talk.isOnlyPlayed}<WhoJoins talk={table} />{/if}
         {/snippet}
       </Composer>
     {/if}

@@ -8,12 +8,13 @@
   import AcquaintanceSheet from './AcquaintanceSheet.svelte';
   import CardButton from './CardButton.svelte';
   import HelpSheet from './HelpSheet.svelte';
+  import PlayedTalkSheet from './PlayedTalkSheet.svelte';
   import TalkSheet from './TalkSheet.svelte';
 
-  /** `acquaintance` is null at a table, where each seat has its own notebook. */
+  /** `acquaintance` is null in a mystery, and at a table, where each seat has its own notebook. */
   let { talk, company, acquaintance }: { talk: AnyTalk; company: Company; acquaintance: Acquaintance | null } = $props();
 
-  let opened = $state<'acquaintance' | 'help' | 'talk' | null>(null);
+  let opened = $state<'acquaintance' | 'help' | 'talk' | 'played' | null>(null);
   const onclose = (): null => (opened = null);
   const notebook = $derived(me.isGuest ? 'Memory' : 'Memory and check-ins');
 </script>
@@ -21,13 +22,17 @@
 <button type="button" class="icon-button help" aria-label="Crisis help" title="Crisis help: helplines for real emergencies and hard times" onclick={() => (opened = 'help')}>
   <LifeBuoy size={20} aria-hidden="true" /><span>Crisis help</span>
 </button>
-{#if acquaintance}
+{#if acquaintance && !talk.isOnlyPlayed}
   <button type="button" class="icon-button" aria-label={notebook} title={notebook} onclick={() => (opened = 'acquaintance')}>
     <NotebookPen size={20} aria-hidden="true" />
   </button>
 {/if}
 {#if company.character}<CardButton character={company.character} />{/if}
-{#if talk.isOwner}
+{#if talk.isOnlyPlayed}
+  <button type="button" class="icon-button" aria-label="This talk" title="This talk" onclick={() => (opened = 'played')}>
+    <Ellipsis size={20} aria-hidden="true" />
+  </button>
+{:else if talk.isOwner}
   <button type="button" class="icon-button" aria-label="This talk: title, note and more" title="Title, note and more" onclick={() => (opened = 'talk')}>
     <Ellipsis size={20} aria-hidden="true" />
   </button>
@@ -37,6 +42,8 @@
   <AcquaintanceSheet {acquaintance} name={company.name} onchange={() => talk.marks.invalidate()} {onclose} />
 {:else if opened === 'help'}
   <HelpSheet {talk} {company} {onclose} />
+{:else if opened === 'played'}
+  <PlayedTalkSheet {talk} {company} {onclose} />
 {:else if opened === 'talk'}
   <TalkSheet {talk} {company} {onclose} />
 {/if}

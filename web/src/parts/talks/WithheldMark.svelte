@@ -63,7 +63,7 @@
   <EyeOff size={15} aria-hidden="true" />
   <p>{subject === null ? 'The characters no longer see' : `${subject} no longer sees`} this line: {REASONS[reason]}.</p>
   {#if talk.mayRestore(line)}<LineTool Icon={Undo2} label="Restore" onclick={restore} isOff={isBusy || talk.state !== 'live'} />{/if}
-  {#if reason === 'private' && talk instanceof RoomTalk && talk.isOwner}<LineTool Icon={Users} label="Share" onclick={() => (isSharing = true)} />{/if}
+  {#if reason === 'private' && talk instanceof RoomTalk && talk.isOwner && !talk.isOnlyPlayed}<LineTool Icon={Users} label="Share" onclick={() => (isSharing = true)} />{/if}
 </div>
 
 {#if isSharing}

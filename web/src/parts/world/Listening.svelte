@@ -5,6 +5,7 @@
   import { names } from '../../lib/format';
   import { events } from '../../lib/live/events.svelte';
   import { LiveWorld } from '../../lib/world/world.svelte';
+  import TalkButton from '../character/TalkButton.svelte';
   import Later from '../Later.svelte';
   import Column from '../reading/Column.svelte';
   import ConversationPassage from '../reading/ConversationPassage.svelte';
@@ -36,8 +37,11 @@
   const cast = $derived((live.ready ? casts.of(world.name) : undefined) ?? []);
   /** Join in leads to the most recently shown conversation, but never to a whispered one. */
   const latest = $derived(live.reader.passages.findLast(({ lines }) => lines[0]?.conversationKind !== 'side'));
+  /** The only character of a world that has no others. */
+  const lone = $derived(cast.length === 1 && world.rooms && !world.mechanics.includes('bots') ? cast[0] : undefined);
   const silence = $derived.by(() => {
     if (!live.ready) return live.error ? `${live.error} The page tries again by itself.` : 'Listening …';
+    if (lone) return `${lone.name} is alone here, and waits for somebody to talk with.`;
     if (!live.reader.isIdle) return null;
     if (live.active.length > 0) return 'They are thinking …';
     return live.reader.passages.length > 0 ? 'They have finished.' : 'Nobody is talking. Start a conversation, and read it here.';
@@ -61,10 +65,14 @@
         <ConversationPassage world={world.name} passage={one} conversation={live.conversation(one.thread)} onmessage={(message) => (inspected = message)} />
       {/snippet}
       {#snippet actions()}
-        <button type="button" class="button" class:primary={!world.rooms} onclick={() => (isStarting = true)}>Start a conversation</button>
+        {#if lone}
+          <TalkButton {world} slug={lone.slug} name={lone.name} />
+        {:else}
+          <button type="button" class={['button', { primary: !world.rooms }]} onclick={() => (isStarting = true)}>Start a conversation</button>
+        {/if}
         {#if latest}
-          {@const who = live.conversation(latest.thread)?.participants ?? latest.lines.slice(0, 1).flatMap((line) => [line.from, ...line.to])}
-          <JoinIn world={world.name} target={{ conversation: latest.thread }} where="with {names(who)}" look="primary" />
+          {const who = $derived(live.conversation(latest.thread)?.participants ?? latest.lines.slice(0, 1).flatMap((line) => [line.from, ...line.to]))}
+          <JoinIn world={world.name} target={{ conversation: latest.thread, through: Math.max(...latest.lines.map(({ order }) => order)) }} where="with {names(who)}" look="primary" />
         {/if}
       {/snippet}
     </Column>

@@ -11,7 +11,7 @@ use axum::Json;
 use axum::extract::{FromRequestParts, State};
 use axum::http::request::Parts;
 use axum::response::Response;
-use parlor_accounts::{ACCESS_LIFE, AccountError};
+use parlor_accounts::{ACCESS_LIFE, AccountError, TokenRights};
 use parlor_macros::operation;
 use serde::{Deserialize, Serialize};
 
@@ -47,6 +47,8 @@ pub(crate) struct BackendUser {
     user: String,
     /// What characters call them. Unchanged if omitted.
     name: Option<String>,
+    /// True: the tokens may also edit, narrate and save in a world with `players_only_play`. Keep them on your backend.
+    may_edit: Option<bool>,
 }
 
 /// The tokens that a backend passes on to its user.
@@ -82,7 +84,11 @@ pub(crate) async fn create_tokens(
     FormOrJson(body): FormOrJson<BackendUser>,
 ) -> Result<Response, Problem> {
     let name = trimmed(body.name.as_deref());
-    let (account, pair) = service.vouched_for(&body.user, name).await?;
+    let rights = match body.may_edit {
+        Some(true) => TokenRights::Editor,
+        _ => TokenRights::Player,
+    };
+    let (account, pair) = service.vouched_for(&body.user, name, rights).await?;
     let tokens = UserTokens {
         access_token: pair.access,
         token_type: "bearer",

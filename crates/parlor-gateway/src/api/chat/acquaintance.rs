@@ -72,6 +72,18 @@ pub(super) async fn remembering(
     Ok(of)
 }
 
+/// Like [`remembering`], for a request that changes what the character remembers.
+pub(super) async fn editable(
+    app: &AppState,
+    person: &Person,
+    id: &str,
+    world: Option<&str>,
+) -> Result<Acquaintance, Problem> {
+    let of = remembering(app, person, id, world).await?;
+    person.check_may_edit(&app.talks, &of.world)?;
+    Ok(of)
+}
+
 /// Finds the characters with this id or slug in the worlds' casts, those of chat worlds first. If the person owns any
 /// of them, only those are returned.
 fn in_casts(app: &AppState, person: &Person, id: &str, name: Option<&str>) -> Vec<Acquaintance> {

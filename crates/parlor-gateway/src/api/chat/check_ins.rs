@@ -139,6 +139,7 @@ pub(crate) async fn allow_check_ins(
     person.require_account()?;
     let mut allowed = settings.checked()?;
     let of = present(&app, &person, &id)?;
+    person.check_may_edit(&app.talks, &of.world)?;
     let store = &app.store;
     // Check-ins already sent this week count against the new limit too.
     let all = store.check_ins(of.owner).await?;

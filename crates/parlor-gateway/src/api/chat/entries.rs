@@ -1,6 +1,6 @@
 //! The individual entries in a character's memory of the caller.
 
-use super::acquaintance::remembering;
+use super::acquaintance::{editable, remembering};
 use super::memories::MemoryQuery;
 use super::notebook::{EntryList, EntryShape, NotebookChange, entries, unknown_entry};
 use crate::auth::Person;
@@ -80,7 +80,7 @@ pub(crate) async fn add_entry(
     Query(query): Query<MemoryQuery>,
     JsonBody(new): JsonBody<NewEntry>,
 ) -> Result<(StatusCode, Json<EntryShape>), Problem> {
-    let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
+    let of = editable(&app, &person, &id, query.world.as_deref()).await?;
     let mut change = NotebookChange::default();
     let key = change.add(&of, &new.text, new.pinned, app.clock.now())?;
     change.store(&app, &of).await?;
@@ -121,7 +121,7 @@ pub(crate) async fn change_entry(
     JsonBody(wish): JsonBody<EntryChange>,
 ) -> Result<Json<EntryShape>, Problem> {
     let key = LineKey(parse_id(&entry)?);
-    let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
+    let of = editable(&app, &person, &id, query.world.as_deref()).await?;
     let mut change = NotebookChange::default();
     change.change(
         &own_entry(&app, &of, key).await?,
@@ -150,7 +150,7 @@ pub(crate) async fn delete_entry(
     Query(query): Query<MemoryQuery>,
 ) -> Result<StatusCode, Problem> {
     let key = LineKey(parse_id(&entry)?);
-    let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
+    let of = editable(&app, &person, &id, query.world.as_deref()).await?;
     let mut change = NotebookChange::default();
     change.delete(&own_entry(&app, &of, key).await?);
     change.store(&app, &of).await?;

@@ -1,6 +1,6 @@
 //! Reading, correcting and deleting what a character remembers about the caller.
 
-use super::acquaintance::remembering;
+use super::acquaintance::{editable, remembering};
 use super::notebook::{EntryShape, NotebookChange, checked_text, entries, unknown_entry};
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
@@ -184,7 +184,7 @@ pub(crate) async fn correct_memory(
     Query(query): Query<MemoryQuery>,
     JsonBody(change): JsonBody<MemoryChange>,
 ) -> Result<Json<MemoryShape>, Problem> {
-    let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
+    let of = editable(&app, &person, &id, query.world.as_deref()).await?;
     let Some(wanted) = &change.entries else {
         app.talks.forget(&of, checked_text(&change.text)?).await?;
         return memory_response(&app, &of).await;
@@ -262,7 +262,7 @@ pub(crate) async fn delete_memory(
     Path(id): Path<String>,
     Query(query): Query<MemoryQuery>,
 ) -> Result<StatusCode, Problem> {
-    let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
+    let of = editable(&app, &person, &id, query.world.as_deref()).await?;
     app.talks.forget(&of, "").await?;
     Ok(StatusCode::NO_CONTENT)
 }

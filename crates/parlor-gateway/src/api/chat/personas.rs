@@ -121,7 +121,7 @@ pub(crate) async fn add_persona(
     LenientQuery(query): LenientQuery<NewPersonaQuery>,
     JsonBody(draft): JsonBody<PersonaDraft>,
 ) -> Result<(StatusCode, Json<PersonaShape>), Problem> {
-    let owner = app.talks.visitor(person.account.0).await?;
+    let owner = person.visitor(&app.talks).await?;
     let is_default = draft.is_default;
     let (persona, is_new) = match query.once {
         Some(true) => app.talks.add_persona_once(&owner, draft.into()).await?,

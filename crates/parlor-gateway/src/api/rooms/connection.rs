@@ -89,7 +89,7 @@ async fn join(
     room: ConversationId,
     query: &RoomQuery,
 ) -> TalkResult<(TalkClient, Utf8Bytes)> {
-    let visitor = endpoint.talks.visitor(person.account.0).await?;
+    let visitor = person.visitor(&endpoint.talks).await?;
     if let Some(invitation) = &query.invite {
         endpoint.talks.accept(&visitor, invitation).await?;
     }

@@ -75,7 +75,7 @@ pub(crate) async fn accept_room_invitation(
     State(app): State<AppState>,
     JsonBody(invitation): JsonBody<RoomInvitation>,
 ) -> Result<Json<RoomShape>, Problem> {
-    let visitor = app.talks.visitor(person.account.0).await?;
+    let visitor = person.visitor(&app.talks).await?;
     let room = app.talks.accept(&visitor, &invitation.invite).await?;
     Ok(Json(RoomShape::of(&room, person.account.0, &app.worlds)))
 }

@@ -50,7 +50,7 @@ pub(crate) async fn make_room(
     State(app): State<AppState>,
     JsonBody(mut request): JsonBody<RoomRequest>,
 ) -> Result<(StatusCode, Json<RoomShape>), Problem> {
-    let owner = app.talks.visitor(person.account.0).await?;
+    let owner = person.visitor(&app.talks).await?;
     let choices = request.take_choices(&app.talks, owner.account).await?;
     let cast = match (request.characters, request.conversation, request.place) {
         (Some(wanted), None, None) => RoomCast::Characters(wanted),

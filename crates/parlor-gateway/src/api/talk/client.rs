@@ -2,6 +2,7 @@
 
 use super::door::TalkDoor;
 use super::encoder::{FrameEncoder, FrameSet};
+use super::value_watch::ValueWatch;
 use crate::ws::frame::ServerFrame;
 use crate::ws::values::ValuesShape;
 use axum::extract::ws::Utf8Bytes;
@@ -14,6 +15,7 @@ pub(crate) struct TalkClient {
     pub(super) door: TalkDoor,
     pub(super) subscription: TalkSubscription,
     pub(super) encoder: FrameEncoder,
+    pub(super) value_watch: Option<Box<ValueWatch>>,
     world: Slug,
 }
 
@@ -31,6 +33,7 @@ impl TalkClient {
             encoder: FrameEncoder::new(talk, subscription.seat.slot().seat, frames, crisis),
             door,
             subscription,
+            value_watch: None,
             world: talk.world.clone(),
         }
     }
@@ -43,7 +46,7 @@ impl TalkClient {
     }
 
     /// The frame with the person's values, if this update has a character's line and the world shows any.
-    pub(super) async fn values_after(&self, update: &TalkUpdate) -> Option<Utf8Bytes> {
+    pub(super) async fn values_after(&mut self, update: &TalkUpdate) -> Option<Utf8Bytes> {
         let has_answer = match update {
             TalkUpdate::Lines(lines) => lines.iter().any(|named| named.line.is_by_character()),
             TalkUpdate::Changed(named) => named.line.is_by_character(),
@@ -52,8 +55,35 @@ impl TalkClient {
         has_answer.then_some(())?;
 
         let values = self.values().await;
+        self.values_frame(values)
+    }
+
+    /// Begins to watch for changes of the person's values, if the world shows any.
+    pub(super) async fn watch_values(&mut self) {
+        let world = self.door.talks.worlds.get(&self.world);
+        if world.is_some_and(|world| world.plot.shows_values()) {
+            self.value_watch = Some(Box::new(ValueWatch::new(self.values().await)));
+        }
+    }
+
+    /// The frame with the person's values, if they are watched and the client doesn't know them yet.
+    pub(super) async fn changed_values(&mut self) -> Option<Utf8Bytes> {
+        let values = self.values().await;
+        if self.value_watch.as_ref()?.known == values {
+            return None;
+        }
+        self.values_frame(values)
+    }
+
+    fn values_frame(&mut self, values: ValuesShape) -> Option<Utf8Bytes> {
+        if values.is_empty() {
+            return None;
+        }
+        if let Some(watch) = &mut self.value_watch {
+            watch.known = values.clone();
+        }
         let session_id = self.subscription.seat.slot().talk;
-        (!values.is_empty()).then(|| ServerFrame::Values { session_id, values }.text())
+        Some(ServerFrame::Values { session_id, values }.text())
     }
 
     /// Also sends frames for actions, if the query's `actions` asks for them.

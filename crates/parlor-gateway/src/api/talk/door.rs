@@ -40,7 +40,7 @@ impl FromRef<AppState> for TalkDoor {
 
 impl TalkDoor {
     pub(crate) async fn visitor(&self, person: &Person) -> TalkResult<Visitor> {
-        self.talks.visitor(person.account.0).await
+        person.visitor(&self.talks).await
     }
 
     /// The person's talk that a path names.

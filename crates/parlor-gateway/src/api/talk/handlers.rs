@@ -131,7 +131,9 @@ pub(crate) async fn events(
     };
     let after = stream::last_event(&headers).map(LastLine::Id).or(after);
     let talk = path.locate(&door.talks, &person).await?;
-    let connection = RequestConnection::to(door, &person, (talk, path.family), after, true).await?;
+    let mut connection =
+        RequestConnection::to(door, &person, (talk, path.family), after, true).await?;
+    connection.client.watch_values().await;
     Ok(stream::respond(connection, None))
 }
 

@@ -18,3 +18,4 @@ pub(crate) mod session_shapes;
 pub(crate) mod shapes;
 pub(crate) mod socket;
 pub(crate) mod stream;
+mod value_watch;

@@ -4,6 +4,7 @@ use super::client::TalkClient;
 use super::door::{RouteFamily, TalkDoor};
 use super::encoder::{ChatFrames, FrameSet};
 use super::room_frames::RoomFrames;
+use super::value_watch::ValueWatch;
 use crate::auth::Person;
 use crate::problem::Problem;
 use parlor_accounts::SignInWatch;
@@ -29,6 +30,8 @@ pub(crate) struct RequestConnection {
 pub(super) enum RequestEvent {
     Update(TalkUpdate),
     Silence,
+    /// The person's values may have changed. Only a connection that watches them gets this.
+    ValuesDue,
     /// The talk or the sign-in has ended, or the server shuts down.
     End,
 }
@@ -71,6 +74,7 @@ impl RequestConnection {
             () = self.signed_in.signed_out() => return RequestEvent::End,
             _ = self.signed_in.ended(), if self.is_endless => return RequestEvent::End,
             () = sleep(timeout) => return RequestEvent::Silence,
+            () = ValueWatch::due(&mut self.client.value_watch) => return RequestEvent::ValuesDue,
             event = self.client.subscription.next() => event,
         };
         match event {
@@ -92,7 +96,7 @@ impl RequestConnection {
         match &event {
             RequestEvent::Update(update) => subscription.track(awaited, Some(update)).await,
             RequestEvent::Silence => subscription.track(awaited, None).await,
-            RequestEvent::End => {}
+            RequestEvent::ValuesDue | RequestEvent::End => {}
         }
         event
     }

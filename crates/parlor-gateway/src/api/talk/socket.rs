@@ -1,6 +1,7 @@
 //! A person's WebSocket in a talk, from the first frame to the last.
 
 use super::client::TalkClient;
+use super::value_watch::ValueWatch;
 use crate::ws::frame::ServerFrame;
 use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket, WebSocket};
 use axum::extract::ws::Utf8Bytes;
@@ -51,6 +52,7 @@ impl TalkSocket {
     }
 
     async fn begin(&mut self, first: Utf8Bytes) -> Result<(), Ending> {
+        self.client.watch_values().await;
         self.socket.send(first).await?;
         loop {
             let missed = self.client.subscription.missed().await;
@@ -78,11 +80,19 @@ impl TalkSocket {
                     SubscriptionEvent::ConfirmDue => Box::pin(self.client.subscription.confirm()).await,
                     SubscriptionEvent::FellBehind => return Err(Ending::Close(CloseReason::SLOW)),
                 },
+                () = ValueWatch::due(&mut self.client.value_watch) => Box::pin(self.send_changed_values()).await?,
                 incoming = self.socket.next() => match incoming? {
                     Incoming::Text(text) => Box::pin(self.handle_frame(&text)).await?,
                     Incoming::PingDue => Box::pin(self.socket.ping()).await?,
                 },
             }
+        }
+    }
+
+    async fn send_changed_values(&mut self) -> Result<(), Ending> {
+        match self.client.changed_values().await {
+            Some(frame) => self.socket.send(frame).await,
+            None => Ok(()),
         }
     }
 

@@ -94,9 +94,16 @@ impl TalkStream {
                     let values = self.connection.client.values_after(&update).await;
                     return Some(with_data(events, Vec::from_iter(values)));
                 }
-                RequestEvent::Silence if silent_since.elapsed() < KEEP_ALIVE => {}
-                RequestEvent::Silence => return Some(COMMENT.to_owned()),
+                RequestEvent::ValuesDue => {
+                    if let Some(values) = self.connection.client.changed_values().await {
+                        return Some(with_data(String::new(), vec![values]));
+                    }
+                }
+                RequestEvent::Silence => {}
                 RequestEvent::End => break,
+            }
+            if silent_since.elapsed() >= KEEP_ALIVE {
+                return Some(COMMENT.to_owned());
             }
         }
         None

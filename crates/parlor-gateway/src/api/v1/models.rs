@@ -79,6 +79,10 @@ pub(super) fn find(
             None => key_required(&world),
         });
     }
+    // A caller of this API writes the whole prompt.
+    if let Some(person) = viewer.person().filter(|_| !viewer.is_admin()) {
+        person.check_may_edit(&state.app.talks, &world.name)?;
+    }
     let character = viewer.find(&world, character).ok_or_else(|| unknown(id))?;
     Ok((world.clone(), character.clone()))
 }

@@ -2,7 +2,6 @@
 //! told what it does while it speaks.
 
 use super::choice::ActionChoice;
-use super::with_calls;
 use crate::call::{Call, LineWanted, unfenced};
 use crate::clean::NOTE_BEGINS;
 use crate::model::{CallKind, ModelError, ModelFault, ModelRequest, Schema};
@@ -35,6 +34,7 @@ impl Call<'_> {
         let direction = chosen.map(|(action, call)| ActionDirection {
             action,
             why_refused: choice.take(&[call]).pop().and_then(Result::err),
+            effects: choice.effects_in_words(),
         });
 
         let request = |limits: &PromptLimits| {
@@ -48,7 +48,7 @@ impl Call<'_> {
         let said = self
             .line_or_calls(request, wanted, &ReplyForm::default(), false)
             .await?;
-        Ok(with_calls(said, choice.accepted()))
+        Ok(choice.accompany(said))
     }
 
     /// Actions that the values forbid are on the list too, or the model would choose the nearest other one.
@@ -136,6 +136,7 @@ impl Call<'_> {
 struct ActionDirection<'a> {
     action: &'a WorldAction,
     why_refused: Option<String>,
+    effects: String,
 }
 
 impl ActionDirection<'_> {
@@ -144,7 +145,10 @@ impl ActionDirection<'_> {
     fn around(&self, turn: &str) -> String {
         let what = &self.action.description;
         let Some(why) = &self.why_refused else {
-            return format!("{NOTE_BEGINS} You agree to this: {what}]\n{turn}");
+            return format!(
+                "{NOTE_BEGINS} You agree to this: {what}{}]\n{turn}",
+                self.effects
+            );
         };
         let words = self
             .action

@@ -17,16 +17,17 @@ use parlor_model::generation::client::{OfferedTool, ReplyForm, ToolCall, ToolCho
 use parlor_world::plot::WorldAction;
 use std::sync::Arc;
 
-const TOOLS_HINT: &str =
-    "\nTo do something, call its tool, and say your line as well. Words alone do nothing.\n";
-const REACTION_HINT: &str =
-    "\nTo do something, call its tool. You may speak, act, or both. Words alone do nothing.\n";
+const TOOLS_HINT: &str = "\nTo do something, call its tool, and say your line as well. Words alone do nothing, and an action counts once in an answer.\n";
+const REACTION_HINT: &str = "\nTo do something, call its tool. You may speak, act, or both. Words alone do nothing, and an action counts once in an answer.\n";
 const ACCEPTED: &str = "Passed on. You will learn what comes of it. Do not call it again.";
 const DONE: &str = "Done, once. Do not call it again.";
+const SAY_IT_ANEW: &str = "Nobody has heard your words, so say your whole line anew.";
+/// The first reply, and its correction.
+const ROUNDS_WITH_TOOLS: u32 = 2;
 
 impl Call<'_> {
-    /// Offers the actions as tools. An invalid call is sent back once for correction, and a model that has only called
-    /// tools is then asked for its line, unless it reacts to an event.
+    /// Offers the actions as tools. An invalid call is sent back once for correction, and the words that came with it are
+    /// replaced. A model that has only called tools is then asked for its line, unless it reacts to an event.
     pub(crate) async fn acting(
         &self,
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
@@ -34,31 +35,55 @@ impl Call<'_> {
     ) -> Result<Utterance, ModelError> {
         let mut choice = ActionChoice::new(wanted.prompt);
         let mut form = offer(wanted.prompt.actions());
-        let mut said = self.round(&prompt, wanted, &form, &[]).await?;
-        let mut rounds = vec![turn_with_results(&said, &mut choice, 1)];
+        let mut rounds = Vec::new();
+        let mut streamed = wanted.unless_values_at_stake();
+        // The words that came with a refused call.
+        let mut doubtful = None;
+        let mut settled = None;
 
-        if choice.has_wrong_calls() {
-            // Text that the person has already seen remains the line.
-            let watcher = wanted.watcher.filter(|_| said.text.is_empty());
-            let again = self
-                .round(&prompt, LineWanted { watcher, ..wanted }, &form, &rounds)
-                .await;
-            if let Ok(again) = again {
-                rounds.push(turn_with_results(&again, &mut choice, 2));
-                said = if said.text.is_empty() { again } else { said };
-            }
-        }
-
-        let calls = choice.finish();
-        let is_silent_reaction = wanted.prompt.event().is_some() && !calls.is_empty();
-        if said.text.is_empty() && !is_silent_reaction {
-            form.tool_choice = Some(ToolChoice::Never);
-            said = match self.round(&prompt, wanted, &form, &rounds).await {
-                Err(_) if !calls.is_empty() => Utterance::new(""),
-                words => words?,
+        for number in 1..=ROUNDS_WITH_TOOLS {
+            let said = match self.round(&prompt, streamed, &form, &rounds).await {
+                Ok(said) => said,
+                Err(error) if rounds.is_empty() => return Err(error),
+                Err(_) => break,
             };
+            let refused_before = choice.refusals().len();
+            rounds.push(turn_with_results(&said, &mut choice, number));
+
+            let said = Some(said).filter(|said| !said.text.is_empty());
+            // Pieces can't be taken back. The whole line replaces them at the end.
+            streamed.watcher = streamed.watcher.filter(|_| said.is_none());
+            // A model that insists keeps its second words, which get the mark of a refused action.
+            if choice.refusals().len() == refused_before || number == ROUNDS_WITH_TOOLS {
+                settled = said;
+                break;
+            }
+            doubtful = said;
         }
-        Ok(with_calls(said, calls))
+        choice.report_dropped();
+
+        let is_silent_reaction = wanted.prompt.event().is_some() && choice.has_taken_any();
+        let said = match settled {
+            Some(said) => said,
+            None if is_silent_reaction => Utterance::new(""),
+            None => {
+                form.tool_choice = Some(ToolChoice::Never);
+                let words = self.round(&prompt, streamed, &form, &rounds).await;
+                match (words, doubtful) {
+                    (Ok(words), _) if !words.text.is_empty() => {
+                        // A server may let a model call tools although it was told not to.
+                        match words.calls.iter().all(|call| choice.has_taken(call)) {
+                            true => words,
+                            false => marked(words),
+                        }
+                    }
+                    (_, Some(doubtful)) => marked(doubtful),
+                    (Err(_), None) if choice.has_taken_any() => Utterance::new(""),
+                    (words, None) => words?,
+                }
+            }
+        };
+        Ok(wanted.release(choice.accompany(said)))
     }
 
     async fn round(
@@ -84,12 +109,38 @@ impl Call<'_> {
     }
 }
 
-/// The line with the accepted calls. A model that has only ever called tools says an ellipsis.
-fn with_calls(mut said: Utterance, calls: Vec<ToolCall>) -> Utterance {
-    if said.text.is_empty() {
-        "…".clone_into(&mut said.text);
+impl LineWanted<'_> {
+    /// True if the line may come with a change of values. Its words are then held back until its calls have been checked,
+    /// so that no player reads of a sale that is refused.
+    fn has_values_at_stake(&self) -> bool {
+        let barred = self.prompt.plot.iter().flat_map(|plot| &plot.barred);
+        self.prompt
+            .actions()
+            .iter()
+            .chain(barred.map(|(action, _)| action))
+            .any(|action| !action.change.is_empty())
     }
-    Utterance { calls, ..said }
+
+    /// The same, but without a watcher if the words must be held back.
+    fn unless_values_at_stake(self) -> Self {
+        let watcher = self.watcher.filter(|_| !self.has_values_at_stake());
+        Self { watcher, ..self }
+    }
+
+    /// Shows the words that were held back, as one piece.
+    fn release(self, said: Utterance) -> Utterance {
+        if let Some(watcher) = self.watcher.filter(|_| self.has_values_at_stake()) {
+            // A watcher that has gone, or has no space, gets the whole line anyway.
+            let _ = watcher.try_send(said.text.clone());
+        }
+        said
+    }
+}
+
+/// Marks words that came with a call which is not carried out.
+fn marked(mut said: Utterance) -> Utterance {
+    said.marks.has_refused_action = true;
+    said
 }
 
 fn offer(actions: &[Arc<WorldAction>]) -> ReplyForm {
@@ -124,9 +175,11 @@ fn turn_with_results(said: &Utterance, choice: &mut ActionChoice<'_>, round: u32
             }
 
             let result = match result {
-                Ok(()) if choice.changes_values(&call.name) => DONE.to_owned(),
+                Ok(()) if choice.changes_values(&call.name) => {
+                    format!("{DONE}{}", choice.effects_in_words())
+                }
                 Ok(()) => ACCEPTED.to_owned(),
-                Err(why) => format!("Not done: {why}."),
+                Err(why) => format!("Not done: {why}. {SAY_IT_ANEW}"),
             };
             ToolUse { call, result }
         });

@@ -1,7 +1,7 @@
 //! A model that does not support tools says its line first, and is then asked for its actions as JSON.
 
 use super::choice::ActionChoice;
-use super::with_calls;
+use super::marked;
 use crate::call::{Call, LineWanted, unfenced};
 use crate::clean::NOTE_BEGINS;
 use crate::model::{CallKind, ModelError, ModelRequest, PromptTurn, Schema, TurnRole};
@@ -9,7 +9,7 @@ use crate::prompt::PromptLimits;
 use parking_lot::Mutex;
 use parlor_model::Utterance;
 use parlor_model::generation::client::{ReplyForm, ToolCall};
-use parlor_world::plot::WorldAction;
+use parlor_world::plot::{NO_WORDS, WorldAction};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -24,21 +24,24 @@ impl Call<'_> {
             .iter()
             .map(|action| action.description.as_str())
             .collect();
-        let with_abilities = |limits: &PromptLimits| {
-            let mut request = prompt(limits);
-            if let Some(last) = request.turns.last_mut() {
-                last.text += &format!("\nWhat you can do now: {}\n", abilities.join(" "));
-            }
-            request
-        };
+        let abilities = format!("\nWhat you can do now: {}\n", abilities.join(" "));
         // A call that it writes into its line is left out. The next request asks for all of them.
         let no_tools = ReplyForm::default();
-        let said = self.line_or_calls(with_abilities, wanted, &no_tools, false);
-        let said = with_calls(said.await?, Vec::new());
+        let mut said = self
+            .line_or_calls(
+                |limits: &PromptLimits| with_note(prompt(limits), &abilities),
+                wanted.unless_values_at_stake(),
+                &no_tools,
+                false,
+            )
+            .await?;
+        if said.text.is_empty() {
+            NO_WORDS.clone_into(&mut said.text);
+        }
 
         let schema = schema_of(actions);
         let question = format!(
-            "{NOTE_BEGINS} What do you do with that reply, if anything? Answer with one JSON object that fits this \
+            "{NOTE_BEGINS} What do you do with that reply, if anything? An action counts once. Answer with one JSON object that fits this \
              JSON Schema, and with nothing else: {schema}]"
         );
         let request = |limits: &PromptLimits| {
@@ -68,11 +71,51 @@ impl Call<'_> {
         if let Err(error) = self.text(request, read).await {
             tracing::warn!(%error, "a model has not said what its character does");
         }
-        Ok(Utterance {
-            calls: choice.into_inner().finish(),
-            ..said
-        })
+
+        let choice = choice.into_inner();
+        choice.report_dropped();
+        if !choice.refusals().is_empty() {
+            let corrected = self.corrected_words(&prompt, wanted, &choice).await;
+            said = corrected.unwrap_or_else(|| marked(said));
+        }
+        Ok(wanted.release(choice.accompany(said)))
     }
+
+    /// Asks for the line again, now that it is known which actions have happened.
+    async fn corrected_words(
+        &self,
+        prompt: &(impl Fn(&PromptLimits) -> ModelRequest + Sync),
+        wanted: LineWanted<'_>,
+        choice: &ActionChoice<'_>,
+    ) -> Option<Utterance> {
+        let note = format!(
+            "\n{NOTE_BEGINS} Not done: {}. With this reply you do only this: {}.{} Your words must agree with that.]",
+            choice.refusals().join("; "),
+            choice.taken_in_words(),
+            choice.effects_in_words(),
+        );
+        let unwatched = LineWanted {
+            watcher: None,
+            ..wanted
+        };
+        self.line_or_calls(
+            |limits: &PromptLimits| with_note(prompt(limits), &note),
+            unwatched,
+            &ReplyForm::default(),
+            false,
+        )
+        .await
+        .ok()
+        .filter(|said| !said.text.is_empty())
+    }
+}
+
+/// Appends a note to the last turn of a request.
+fn with_note(mut request: ModelRequest, note: &str) -> ModelRequest {
+    if let Some(last) = request.turns.last_mut() {
+        last.text += note;
+    }
+    request
 }
 
 fn schema_of(actions: &[Arc<WorldAction>]) -> Value {

@@ -10,6 +10,7 @@ use crate::talks::talk::TalkLine;
 use crate::{ActionId, ConversationId, LineChanges};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Beyond this many changes, the oldest become part of the base and can no longer be undone.
 const CHANGES_MAX: usize = 1_000;
@@ -28,7 +29,11 @@ struct CountedChange {
     action: ActionId,
     /// When the action's line was said.
     at: DateTime<Utc>,
+    /// What was really applied.
     change: ValueMap,
+    /// The name of the action, if it has a condition on values.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    condition_of: Option<String>,
 }
 
 /// A line of a talk as it is about to be stored.
@@ -90,14 +95,16 @@ impl PlayerValues {
     /// The values as they would be without the changes of a line, which is how its next version finds them.
     ///
     /// # Errors
-    /// Fails if undoing those changes breaks a bound.
+    /// Fails if undoing those changes breaks a bound, or the condition of a later action.
     pub fn before_line(
         &self,
         line: ValuedLine<'_>,
         rules: &ValueRules,
     ) -> Result<ValueMap, BrokenBound> {
-        let before = self.without_line(line).current(rules);
+        let without = self.without_line(line);
+        let before = without.current(rules);
         rules.check(&self.current(rules), &before)?;
+        self.check_later_conditions(&without, &without, rules)?;
         Ok(before)
     }
 
@@ -117,7 +124,8 @@ impl PlayerValues {
     /// Returns the values after the changes that these revisions of lines have made and withdrawn.
     ///
     /// # Errors
-    /// Fails if the result breaks a bound, or if an action is taken whose condition the values no longer meet.
+    /// Fails if the result breaks a bound, if an action is taken whose condition the values no longer meet, or if the
+    /// condition of a later action rested on a change that is withdrawn.
     pub fn following<'a>(
         &self,
         lines: impl IntoIterator<Item = ValuedLine<'a>>,
@@ -136,19 +144,68 @@ impl PlayerValues {
             }
         }
 
+        let undone = (after.changes.len() < self.changes.len()).then(|| after.clone());
         for (action, at, change) in taken {
-            rules.allow(&action.name, &after.current(rules))?;
-            after.count(action.id, at, change, rules);
+            let values = after.current(rules);
+            rules.allow(&action.name, &values)?;
+            after.count(action, at, rules.applied(&values, change), rules);
         }
+
         rules.check(&self.current(rules), &after.current(rules))?;
+        if let Some(undone) = undone {
+            self.check_later_conditions(&undone, &after, rules)?;
+        }
         Ok(after)
+    }
+
+    /// Fails if an action met its condition only thanks to a change that `undone` lacks, unless another change has
+    /// taken that one's place in `after`.
+    fn check_later_conditions(
+        &self,
+        undone: &Self,
+        after: &Self,
+        rules: &ValueRules,
+    ) -> Result<(), BrokenBound> {
+        let unmet_before = self.unmet_conditions(rules);
+        let unmet_after = after.unmet_conditions(rules);
+        undone
+            .unmet_conditions(rules)
+            .into_iter()
+            .find(|(id, _)| !unmet_before.contains_key(id) && unmet_after.contains_key(id))
+            .map_or(Ok(()), |(_, broken)| Err(broken))
+    }
+
+    /// Replays the changes, and returns the actions whose condition didn't hold in their place. There can be some
+    /// without any undoing, if the game has set a value or the world's file has changed.
+    fn unmet_conditions(&self, rules: &ValueRules) -> BTreeMap<ActionId, BrokenBound> {
+        let mut values: ValueMap = rules
+            .iter()
+            .map(|(name, rule)| (name.clone(), self.base_of(name, rule.start)))
+            .collect();
+
+        let mut unmet = BTreeMap::new();
+        for counted in &self.changes {
+            if let Some(action) = &counted.condition_of
+                && let Err(BrokenBound { name, .. }) = rules.allow(action, &values)
+            {
+                let reason =
+                    format!("the later action {action} depends on what this line did to {name}");
+                unmet.insert(counted.action, rules.refusal(&name, reason));
+            }
+            for (name, by) in &counted.change {
+                if let Some(value) = values.get_mut(name) {
+                    *value = value.after(*by);
+                }
+            }
+        }
+        unmet
     }
 
     fn count(
         &mut self,
-        action: ActionId,
-        at: DateTime<Utc>,
-        change: &ValueMap,
+        action: &TakenAction,
+        mut at: DateTime<Utc>,
+        change: ValueMap,
         rules: &ValueRules,
     ) {
         for (name, rule) in rules.iter().filter(|(name, _)| change.contains_key(*name)) {
@@ -156,10 +213,24 @@ impl PlayerValues {
                 .insert(name.clone(), self.base_of(name, rule.start));
         }
 
+        // A condition was checked against all changes so far, so its action comes after them, even in a new version of
+        // an old line. Otherwise a player could sell a thing before buying it, and keep it.
+        let condition_of = rules
+            .has_condition(&action.name)
+            .then(|| action.name.clone());
+        if let Some(latest) = self.changes.last().filter(|_| condition_of.is_some()) {
+            at = at.max(latest.at);
+        }
         let place = self.changes.partition_point(|earlier| earlier.at <= at);
-        let change = change.clone();
-        self.changes
-            .insert(place, CountedChange { action, at, change });
+        self.changes.insert(
+            place,
+            CountedChange {
+                action: action.id,
+                at,
+                change,
+                condition_of,
+            },
+        );
 
         if self.changes.len() > CHANGES_MAX {
             for (name, change) in self.changes.remove(0).change {

@@ -12,6 +12,8 @@ pub struct ValueRule {
     pub start: StoryValue,
     /// The bounds of a number.
     pub range: RangeInclusive<i64>,
+    /// True if a change stops at a bound, instead of being refused.
+    pub stops_at_bounds: bool,
     pub known_by: CastCircle,
     /// True if the player is never shown it.
     pub is_hidden: bool,
@@ -43,6 +45,14 @@ pub struct BrokenBound {
     /// For somebody who knows the value.
     pub reason: String,
     is_hidden: bool,
+}
+
+impl ValueRule {
+    /// A number may be beyond a bound because the world's file has changed. It may then move towards that bound, but no
+    /// further away.
+    fn nearest_allowed(&self, was: i64, wanted: i64) -> i64 {
+        wanted.clamp(was.min(*self.range.start()), was.max(*self.range.end()))
+    }
 }
 
 impl ValueConditions {
@@ -96,11 +106,35 @@ impl ValueRules {
         let Some(name) = conditions.and_then(|conditions| conditions.first_unmet(values)) else {
             return Ok(());
         };
-        Err(BrokenBound {
+        Err(self.refusal(name, format!("{name} no longer allows the action {action}")))
+    }
+
+    /// True if an action's `only_if` says something about values.
+    pub fn has_condition(&self, action: &str) -> bool {
+        self.by_action
+            .get(action)
+            .is_some_and(|conditions| !conditions.0.is_empty())
+    }
+
+    pub(super) fn refusal(&self, name: &str, reason: String) -> BrokenBound {
+        BrokenBound {
             name: name.to_owned(),
-            reason: format!("{name} no longer allows the action {action}"),
+            reason,
             is_hidden: self.get(name).is_some_and(|rule| rule.is_hidden),
-        })
+        }
+    }
+
+    /// The part of a change that takes effect. It is less than the whole where a value stops at a bound.
+    pub fn applied(&self, values: &ValueMap, change: &ValueMap) -> ValueMap {
+        let mut applied = change.clone();
+        for (name, rule) in self.iter().filter(|(_, rule)| rule.stops_at_bounds) {
+            if let (Some(&StoryValue::Number(was)), Some(StoryValue::Number(by))) =
+                (values.get(name), applied.get_mut(name))
+            {
+                *by = rule.nearest_allowed(was, was.saturating_add(*by)) - was;
+            }
+        }
+        applied
     }
 
     /// Returns the values after an action's change.
@@ -108,6 +142,7 @@ impl ValueRules {
     /// # Errors
     /// Fails if the change breaks a bound.
     pub fn changed(&self, values: &ValueMap, change: &ValueMap) -> Result<ValueMap, BrokenBound> {
+        let change = self.applied(values, change);
         let mut changed = values.clone();
         for (name, value) in &mut changed {
             *value = change.get(name).map_or(*value, |by| value.after(*by));
@@ -116,8 +151,6 @@ impl ValueRules {
         Ok(changed)
     }
 
-    /// A number may be beyond a bound because the world's file has changed. It may then move towards that bound, but no
-    /// further away.
     pub(super) fn check(&self, before: &ValueMap, after: &ValueMap) -> Result<(), BrokenBound> {
         for (name, rule) in self.iter() {
             let (Some(&StoryValue::Number(was)), Some(&StoryValue::Number(would_be))) =
@@ -126,14 +159,11 @@ impl ValueRules {
                 continue;
             };
 
-            let bound = would_be.clamp(*rule.range.start(), *rule.range.end());
-            if would_be < bound.min(was) || would_be > bound.max(was) {
+            if rule.nearest_allowed(was, would_be) != would_be {
+                let bound = would_be.clamp(*rule.range.start(), *rule.range.end());
                 let side = if would_be < bound { "below" } else { "above" };
-                return Err(BrokenBound {
-                    name: name.clone(),
-                    reason: format!("{name} would be {would_be}, and can't go {side} {bound}"),
-                    is_hidden: rule.is_hidden,
-                });
+                let reason = format!("{name} would be {would_be}, and can't go {side} {bound}");
+                return Err(self.refusal(name, reason));
             }
         }
         Ok(())

@@ -49,6 +49,9 @@ pub struct LineChanges {
     /// The versions that a script wrote without understanding the line that it answered.
     #[serde(skip_serializing_if = "MarkedVersions::is_empty")]
     pub unmatched: MarkedVersions,
+    /// The versions with which the character tried an action that was refused.
+    #[serde(skip_serializing_if = "MarkedVersions::is_empty")]
+    pub refused_action: MarkedVersions,
     /// The versions whose prompt had neither some earlier lines of the talk nor a summary of them.
     #[serde(skip_serializing_if = "MarkedVersions::is_empty")]
     pub story_gap: MarkedVersions,
@@ -164,6 +167,15 @@ impl LineChanges {
         self.unmatched.set(self.chosen, is_unmatched);
     }
 
+    /// True if the character tried an action with the current text, and that was refused.
+    pub fn has_refused_action(&self) -> bool {
+        self.refused_action.contains(self.chosen)
+    }
+
+    pub fn set_refused_action(&mut self, has_refused_action: bool) {
+        self.refused_action.set(self.chosen, has_refused_action);
+    }
+
     /// True if the prompt for the current text lacked a part of the story.
     pub fn has_story_gap(&self) -> bool {
         self.story_gap.contains(self.chosen)
@@ -271,6 +283,7 @@ impl LineChanges {
                 text.clone_from(new);
                 self.set_cut_off(false);
                 self.set_unmatched(false);
+                self.set_refused_action(false);
                 self.set_story_gap(false);
             }
             LineEdit::Add(new) if was_fallback => {
@@ -288,6 +301,7 @@ impl LineChanges {
                 self.versions.drain(..too_many);
                 self.cut_off.drop_oldest(too_many);
                 self.unmatched.drop_oldest(too_many);
+                self.refused_action.drop_oldest(too_many);
                 self.story_gap.drop_oldest(too_many);
                 self.plot
                     .renumber_versions(|version| version.checked_sub(too_many));
@@ -315,6 +329,7 @@ impl LineChanges {
                 self.versions.clear();
                 self.cut_off = MarkedVersions::default();
                 self.unmatched = MarkedVersions::default();
+                self.refused_action = MarkedVersions::default();
                 self.story_gap = MarkedVersions::default();
                 (self.deleted, self.chosen) = (true, 0);
             }

@@ -19,6 +19,9 @@ pub struct LineMarks {
     /// True if a script spoke the line without understanding the one that it answers.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_unmatched: bool,
+    /// True if the speaker tried an action that was refused, so the line may announce something that didn't happen.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_refused_action: bool,
     /// True if the line's prompt lacked a part of the story.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_story_gap: bool,
@@ -62,6 +65,7 @@ impl LineMarks {
             care: _,
             is_cut_off,
             is_unmatched,
+            has_refused_action,
             has_story_gap,
             history_from,
             in_story,
@@ -69,6 +73,10 @@ impl LineMarks {
         } = self;
         changes.set_cut_off(*is_cut_off);
         changes.set_unmatched(*is_unmatched);
+        // A continuation takes no actions, and leaves the mark of the words before it.
+        if *has_refused_action {
+            changes.set_refused_action(true);
+        }
         changes.set_story_gap(*has_story_gap);
         changes.history_from = *history_from;
         changes.in_story = changes.in_story.or(*in_story);

@@ -64,7 +64,8 @@ pub struct TakenAction {
     pub change: Option<DeclaredChange>,
 }
 
-/// What an action does to its player's values, as the world's file declared it when the action was taken.
+/// What an action does to its player's values, as the world's file declared it when the action was taken. It is empty for
+/// an action that only has a condition on them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeclaredChange {
     pub values: ValueMap,

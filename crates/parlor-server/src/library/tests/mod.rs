@@ -3,6 +3,7 @@ mod options;
 
 use super::*;
 use futures::{StreamExt, TryStreamExt};
+use parlor_world::file::DEFAULT_DIALECT;
 use std::sync::Arc;
 use std::time::Duration;
 use tempfile::TempDir;
@@ -150,7 +151,7 @@ async fn a_dialect_is_told_the_talk_and_the_facts_and_its_character_acts() {
     let world = directory.path().join("tavern.toml");
     std::fs::write(&world, std::fs::read_to_string(GAME).unwrap() + SELL).unwrap();
     let builder = Parlor::builder(directory.path()).world(world.to_str().unwrap());
-    let builder = builder.dialect("voice", move |request| {
+    let builder = builder.dialect(DEFAULT_DIALECT, move |request| {
         seen.lock().push(request);
         async { Ok("Hm.".to_owned()) }
     });
@@ -208,7 +209,9 @@ async fn start_moody(directory: &TempDir) -> (Parlor, Arc<Notify>) {
     let signal = begun.clone();
     let builder = Parlor::builder(directory.path()).world(GAME);
     let builder = builder.settings("limits.lines_per_minute = 10000");
-    let builder = builder.dialect("voice", move |request| moody(request, signal.clone()));
+    let builder = builder.dialect(DEFAULT_DIALECT, move |request| {
+        moody(request, signal.clone())
+    });
     (builder.start().await.unwrap(), begun)
 }
 

@@ -16,6 +16,7 @@ impl Answerer {
         let applies = talk.state.options.note.is_empty()
             && context.me.card.is_some()
             && !world.plot.is_game()
+            && !world.plot.players_only_play
             && context.listeners() == [talk.owner];
         if !applies {
             return Ok(None);

@@ -64,6 +64,7 @@ fn join(hub: &ChatHub, found: FoundChat) -> (TalkSlot, Receiver<TalkUpdate>) {
             account: Uuid::nil(),
             username: "ann".to_owned(),
             name: None,
+            may_edit: false,
         },
         world: found.session.world.clone(),
         character: found.session.character.clone(),

@@ -118,7 +118,10 @@ fn named<'w>(models: &Models, worlds: &'w [Arc<World>]) -> (Vec<ModelOfWorld<'w>
     if !default.is_none() {
         specs.insert(default.to_string(), (default.clone(), worlds.first()));
     }
-    for world in worlds.iter().filter(|world| world.has_model_dialect()) {
+    for world in worlds
+        .iter()
+        .filter(|world| world.has_model_dialect() || world.takes_model())
+    {
         for text in world.named_models() {
             match models.named(text) {
                 Ok(spec) if spec.is_none() => {}

@@ -219,7 +219,7 @@ fn first_request(
             "curl -X POST http://{address}/register -H 'content-type: application/json' \\\n  -d '{person}'"
         );
         ("sign up", request)
-    } else if world.plot.mystery.is_some() {
+    } else if world.plot.mystery.is_some() || world.has_lone_character() {
         ("play", format!("http://{address}/worlds/{name}"))
     } else if world.access != Access::Open {
         // Every request about such a world needs an account.

@@ -1,1 +1,0 @@
-import{Mn as e,fr as i,pr as n,sr as r}from"./index-ulB0wFwU.js";import{t}from"./Wall-axQUIIj.js";function a(a,o){n(o,!0);{let i=r(()=>o.live.reader.current?.from??null);t(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return e(i)}})}i()}export{a as default};

@@ -1,1 +1,0 @@
-import{_t as e}from"./index-ulB0wFwU.js";var t=e(()=>({left:null}));export{t};

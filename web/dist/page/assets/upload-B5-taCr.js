@@ -1,1 +1,0 @@
-import{kt as e}from"./index-ulB0wFwU.js";var t=e=>({body:e,bodySerializer:()=>e,headers:{"content-type":`application/octet-stream`}});function n(t,n,r){if(t.size>n*2**20)throw new e(`body_too_large`,413,`It has more than ${n} MiB: ${r}.`)}export{t as n,n as t};
