@@ -12,7 +12,7 @@ export const WITH_LIST = { viewport: { width: 1440, height: 900 } };
 
 export async function goTo(page, entry) {
   const link = page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: entry });
-  const back = page.getByRole('link', { name: /^Back to your/ });
+  const back = page.getByRole('link', { name: /^Back to (your|the scene$)/ });
   // On a phone, a talk fills the screen.
   await link.or(back).first().waitFor();
   if (await back.isVisible()) await back.click();

@@ -51,6 +51,7 @@ test('a player questions, confronts, accuses, reads how the secrets travelled, a
   await page.getByRole('link', { name: 'Back to the scene' }).click();
   for (const name of ['Accuse somebody', 'Felix Quill Accuse', 'Accuse']) await press(page, name);
   await page.getByRole('heading', { name: 'You were right' }).waitFor();
+  await page.getByRole('figure', { name: 'Felix Quill' }).getByText('Peppermint?').waitFor();
   await page.locator('.secrets > li', { hasText: 'alive at midnight' }).getByText('You told Felix Quill').waitFor();
   assert.deepEqual(await faultsOf(page, 'case-ending'), []);
   await press(page, 'Felix Quill Guilty');
@@ -61,13 +62,21 @@ test('a player questions, confronts, accuses, reads how the secrets travelled, a
   await drawn(guest);
   assert.deepEqual(await faultsOf(guest, 'case-phone'), []);
   for (const name of ['Jonas Reed Question', 'Did you notice anything odd?']) await press(guest, name);
-  await guest.getByText('Winder pulled out').first().waitFor();
+  await inTalk(guest, 'Winder pulled out').waitFor();
   assert.deepEqual(await faultsOf(guest, 'case-phone-talk'), []);
-  await press(guest, 'Notes');
+  await press(guest, 'Notes 1');
   await guest.getByText('1 note,').waitFor();
 
+  // The dialog stays open although the verdict arrives after it.
+  const dialog = page.getByRole('alertdialog');
+  await page.route('**/me/cases/*', async (route) => {
+    await dialog.waitFor();
+    await route.continue();
+  }, { times: 1 });
   await page.goto(server.url);
-  await confirm(page, 'Start over');
+  await press(page, 'Start over');
+  await page.getByText('You were right').waitFor();
+  await dialog.getByRole('button', { name: 'Start over' }).click();
   await page.getByText('0 notes').waitFor();
 });
 
@@ -154,10 +163,10 @@ test('a player pairs two notes on a phone, and names the evidence for an accusat
   }
 
   await page.goto(server.url);
-  for (const name of ['Dr Lomax Question', 'Notes', /^Pair.*poured/]) await press(page, name);
+  for (const name of ['Dr Lomax Question', /^Notes/, /^Pair.*poured/]) await press(page, name);
   assert.deepEqual(await faultsOf(page, 'case-pairing'), []);
   await press(page, /^Confront with both.*dry/);
-  await page.getByText('only just dropped').first().waitFor();
+  await inTalk(page, 'only just dropped').waitFor();
 
   await say(page, 'You killed him.');
   await page.getByRole('radio', { name: /poured/ }).check();

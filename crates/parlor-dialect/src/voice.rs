@@ -134,6 +134,14 @@ impl DialectWithFallback {
         }
     }
 
+    /// The dialect that speaks while no language model does.
+    fn script(&self) -> &dyn Dialect {
+        match (&self.first, &self.fallback) {
+            (FirstChoice::Llm(_), Some(fallback)) => &**fallback,
+            _ => self.dialect(),
+        }
+    }
+
     fn dialect(&self) -> &dyn Dialect {
         match &self.first {
             FirstChoice::Scripted(dialect) => &**dialect,
@@ -269,11 +277,12 @@ impl Dialect for DialectWithFallback {
         dialects.all(|dialect| dialect.understands(prompt, person))
     }
 
+    fn matches_subject(&self, prompt: &Prompt) -> bool {
+        self.script().matches_subject(prompt)
+    }
+
     fn topics(&self, prompt: &Prompt) -> Vec<String> {
-        match (&self.first, &self.fallback) {
-            (FirstChoice::Llm(_), Some(fallback)) => fallback.topics(prompt),
-            _ => self.dialect().topics(prompt),
-        }
+        self.script().topics(prompt)
     }
 
     fn looks_back(&self) -> Option<u32> {

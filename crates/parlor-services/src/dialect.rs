@@ -65,6 +65,12 @@ pub trait Dialect: Send + Sync {
         true
     }
 
+    /// True if a scripted dialect has a line on the subject of the one that `prompt` answers, and not just one that would
+    /// fit anywhere. At a table, it makes a side remark only then.
+    fn matches_subject(&self, _prompt: &Prompt) -> bool {
+        false
+    }
+
     /// Questions that a scripted dialect can answer, and that the people in [`Prompt::to`] have not asked yet.
     fn topics(&self, _prompt: &Prompt) -> Vec<String> {
         Vec::new()

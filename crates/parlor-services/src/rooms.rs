@@ -30,6 +30,8 @@ pub struct JoinedTalk {
     pub lines: Vec<(usize, String, DateTime<Utc>)>,
     /// The person's other companions, who may be told of it.
     pub companions: Vec<(RoomCharacter, Name)>,
+    /// True if one of the characters is to greet the person.
+    pub has_welcome: bool,
 }
 
 /// A member's command about the seats of a room.

@@ -160,6 +160,10 @@ impl Dialect for FreshDialect {
         self.inner.understands(prompt, person)
     }
 
+    fn matches_subject(&self, prompt: &Prompt) -> bool {
+        self.inner.matches_subject(prompt)
+    }
+
     fn topics(&self, prompt: &Prompt) -> Vec<String> {
         self.inner.topics(prompt)
     }

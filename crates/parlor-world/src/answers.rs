@@ -75,9 +75,9 @@ pub const SHARED_QUESTIONS: [(&str, &str); 83] = [
     ("noted-pet", "The person says that they have a pet."),
     ("noted-like", "The person likes something that one of the cast likes."),
     ("remembered", "The person asks for their name, home, job or pet's name. #told# gives it: \"you live in Lisbon\". Pass no judgement on it."),
-    ("not-sure", "Used instead of remembered if the person has since said something on that subject which was not understood. Default: a plain sentence."),
-    ("not-told", "The person asks something about themselves that they have not said."),
-    ("no-name", "The person asks for their own name, and has not said it. After an answer that ends in \"your name?\", a reply of one word is taken as their name."),
+    ("not-sure", "Used instead of remembered and not-told if the answer may be in a line that was not understood. Default: a plain sentence."),
+    ("not-told", "The person asks something about themselves, and has not told anything yet that could answer it."),
+    ("no-name", "The person asks for their own name, which the script has not caught. After an answer that ends in \"your name?\", a reply of one word is taken as their name."),
     ("again", "A question whose answers have all been given twice."),
     ("unwritten", "Any other short and harmless question about the character. Default: the answers to unknown."),
     ("unknown", "Any other question. It may be about something serious, and the character may well know the answer. So ask for other words, without a joke and without saying \"I don't know\"."),
@@ -92,7 +92,7 @@ pub const SHARED_QUESTIONS: [(&str, &str); 83] = [
     ("note-not-enough", "In a mystery: one of the suspect's secrets needs the note, and something else besides."),
     ("notes-unrelated", "In a mystery: the player puts two notes to the suspect that open no secret together."),
     ("notes-for-another", "In a mystery: the player puts a contradiction to the suspect that somebody else has to explain."),
-    ("nothing-new", "In a mystery: the suspect has told all that they can on the subject."),
+    ("nothing-new", "In a mystery: the player asks for more, and the suspect has told all that they can."),
     ("accused", "In a mystery: a line accuses the suspect. The case is still open, so the answer must not confess."),
     ("other-accused", "In a mystery: a line accuses another suspect, who is #other#."),
 ];
@@ -258,6 +258,26 @@ impl World {
     /// See [`ScriptedAnswers::exact_question`].
     pub fn own_question(&self, line: &str, me: &Character) -> Option<&str> {
         self.visiting.answers.exact_question(line, me)
+    }
+
+    /// A character's first answer to `hello`, written with the macros of a greeting. `None` for one who has a greeting,
+    /// or whom a person has made.
+    pub fn hello_of(&self, me: &Character) -> Option<String> {
+        if me.origin != Origin::World || me.greeting_text(0).is_some() {
+            return None;
+        }
+
+        let answers = &self.visiting.answers;
+        answers
+            .own("hello", me)
+            .iter()
+            .chain(answers.everybody.to("hello"))
+            .map(|answer| {
+                answer
+                    .replace("#you#", "{{user}}")
+                    .replace("#me#", "{{char}}")
+            })
+            .find(|text| !has_symbols(text))
     }
 }
 

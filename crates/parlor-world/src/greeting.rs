@@ -99,8 +99,13 @@ impl World {
         }
     }
 
-    /// The first character in a talk, whose greeting opens it. `None` if the person joined in, because they are not
-    /// greeted then, and if the talk was imported.
+    /// The words of [`Self::hello_of`], as they are said to these people.
+    pub fn hello_to(&self, me: &Character, to: &[Name], moment: GreetingMoment) -> Option<String> {
+        moment.fill(&self.hello_of(me)?, me.name_in_macros(), to)
+    }
+
+    /// The first character in a talk, whose greeting opens it. `None` if the person joined in, because the talk has
+    /// begun without them, and if the talk was imported.
     pub fn greeter_in(&self, room: &Talk) -> Option<(SeatNumber, &Character)> {
         let first = room.members.iter().find(|member| !member.is_person());
         let first = first.filter(|_| !room.state.joined_in && !room.state.options.is_imported)?;

@@ -1,6 +1,7 @@
 //! A person in pain is answered gently in every API, and never gossiped about.
 
 use crate::accounts::guests::{Browser, bundled};
+use crate::talks::joining_in::until_no_turn_is_pending;
 use crate::talks::rooms::{Guest, ask, send};
 use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Api, SOON, Scratch, Server, Setting, Signed, Socket, until};
@@ -73,12 +74,17 @@ impl Gossips {
         self.api = self.server.api().await;
     }
 
-    /// Joins Ross and Rachel once the world has fallen quiet.
-    pub(crate) async fn join_in(&self, who: &Guest) -> Value {
+    /// Lets Ross and Rachel talk until the world has fallen quiet. Returns the id of their conversation.
+    pub(crate) async fn closed_conversation(&self) -> String {
         let world = &self.scratch.world.name;
         let talk = self.api.start(world, &crate::ross_to_rachel()).await;
         self.api.closed(&talk).await;
         self.api.quiet(world).await;
+        talk
+    }
+
+    pub(crate) async fn join_in(&self, who: &Guest) -> Value {
+        let talk = self.closed_conversation().await;
         who.make(&self.api, json!({ "conversation": talk })).await
     }
 
@@ -436,7 +442,7 @@ async fn gossip_is_paid_for_by_the_person_whose_line_it_passes_on() {
 }
 
 #[tokio::test]
-async fn gossip_is_scripted_once_the_budget_is_spent() {
+async fn nothing_is_passed_on_once_the_budget_is_spent() {
     let settings = "[limits]\ntokens_per_person_day = 50";
     let tables = "lines_max = 1\n[llm]\non_failure = \"wait\"";
     let house = Gossips::start(Setting::Embedded, settings, tables).await;
@@ -445,6 +451,10 @@ async fn gossip_is_scripted_once_the_budget_is_spent() {
     let mut socket = ann.sit(&house.api, &room, "").await;
     let before = house.provider.count();
     say(&mut socket, "Ross, I keep an axolotl.").await;
-    house.until_gossip(&ann, &room, 3).await;
+    until_no_turn_is_pending(&house.scratch.dir().join("data")).await;
+    assert_eq!(
+        ann.list(&house.api, &room, "gossip").await,
+        [] as [Value; 0]
+    );
     assert_eq!(house.provider.count() - before, 1, "only for the answer");
 }

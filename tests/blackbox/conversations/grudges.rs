@@ -1,7 +1,7 @@
 //! The Friends' quarrels outlast their conversation, their topic and a restart, until the two make up.
 
 use crate::talks::options::OwnTalk;
-use crate::talks::rooms::Guest;
+use crate::talks::rooms::{Guest, ask};
 use parlor_blackbox::{Api, SOON, Scratch, Server, Setting, command, ended, within};
 use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
@@ -202,4 +202,36 @@ async fn a_scripted_friend_quotes_the_insult_after_a_crash_and_tells_a_person() 
     let lines = couch.talk(json!({ "from": "rachel", "to": "ross" })).await;
     let first = lines[0]["text"].as_str().unwrap();
     assert!(first.contains(INSULT), "{first}");
+}
+
+#[tokio::test]
+async fn the_offered_questions_begin_with_a_quarrel_and_then_turn_to_the_others() {
+    let scratch = friends(Setting::Embedded).await;
+    let couch = Couch::start(&scratch).await;
+    couch.talk(ross_says(INSULT)).await;
+    let api = &couch.api;
+    let ann = Guest::up(api, "Ann").await;
+    let room = ann
+        .make(api, json!({ "characters": ["joey", "chandler", "rachel"] }))
+        .await;
+    let mut socket = ann.sit(api, &room, "").await;
+
+    let mut asked = Vec::new();
+    for _ in 0..4 {
+        let path = format!("/me/topics?talk={}", room["id"].as_str().unwrap());
+        let first = ann.0.get(api, &path).await.expect(200)["topics"][0].take();
+        let line = json!({ "content": first["lines"][0], "to": first["character"] });
+        let answer = ask(&mut socket, line.clone()).await;
+        asked.push((line, answer));
+    }
+
+    let whom: Vec<_> = asked.iter().map(|(line, _)| &line["to"]).collect();
+    assert_eq!(whom, ["rachel", "joey", "chandler", "rachel"]);
+    let (question, answer) = &asked[0];
+    assert_eq!(question["content"], "Why are you cross with Ross?");
+    assert!(
+        answer["content"].to_string().contains("turquoise hat"),
+        "{answer}"
+    );
+    assert_ne!(asked[3].0, *question);
 }

@@ -100,6 +100,7 @@ async fn the_mystery_is_solved_by_questions_and_each_player_has_their_own_case()
 
     let verdict = accuse("quill").await.expect(200)["verdict"].take();
     assert_eq!(verdict["solved"], true);
+    assert!(text(&verdict["last_words"]).ends_with("Peppermint?"));
     assert!(
         verdict["secrets"]
             .as_array()
@@ -240,7 +241,7 @@ async fn a_note_in_a_room_is_not_addressed_to_the_suspect_whom_it_names() {
 }
 
 #[tokio::test]
-async fn a_model_must_tell_what_a_move_has_earned_and_is_told_not_to_repeat_it() {
+async fn a_model_must_tell_what_a_move_has_earned_and_may_repeat_it() {
     let chat = start_with(Setting::Embedded, |world| {
         world + "\n[mystery]\nbriefing = 'Who?'\nculprit = 'ines'\ntruth = 'Ines.'\n"
     })
@@ -264,10 +265,9 @@ async fn a_model_must_tell_what_a_move_has_earned_and_is_told_not_to_repeat_it()
     assert!(notes(&ann.case().await)[1].contains("cuckoo clock"));
 
     ann.say(&ines, "When was the mill flooded?").await;
-    assert!(
-        chat.last_prompt()
-            .contains("They have already heard all that you know of this.")
-    );
+    let prompt = chat.last_prompt();
+    assert!(prompt.contains(flood), "{prompt}");
+    assert!(!prompt.contains("Tell them this now") && !prompt.contains("don't tell it again"));
 }
 
 #[tokio::test]

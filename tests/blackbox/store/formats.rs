@@ -35,6 +35,7 @@
 //! From format 33 on lotte has edited the greeting of her chat.
 //! From format 34 on mira has a default note, and has renamed a persona that she had imported.
 //! From format 35 on nora has given up a bed in a tavern and rented another, and was then refused a third.
+//! From format 36 on oskar has joined in at Hogwarts, and his welcome is still to be said.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -221,6 +222,23 @@ async fn a_stored_refusal_is_marked_and_a_stored_condition_protects_its_line() {
     );
     let refusal = Api::send(api.request(Method::DELETE, &path).bearer_auth(&nora.token)).await;
     assert!(text(&refusal.expect(409)["detail"]).contains("rent_bed"));
+}
+
+#[tokio::test]
+async fn a_stored_welcome_is_said() {
+    let dir = unpacked("format-36");
+    let up = "up hogwarts --quiet --no-start --listen=127.0.0.1:0";
+    let mut server = Server::start("format-36", parlor(&dir, up));
+    let api = server.ready().await.api().await;
+    let oskar = signed_in(&api, "oskar").await;
+    let room = text(&oskar.get(&api, "/me/rooms").await.expect(200)["items"][0]["id"]);
+
+    let path = format!("rooms/{room}?after=0&token={}", oskar.token);
+    let welcome = Socket::connect(&api.base, &path)
+        .await
+        .until("ai_response")
+        .await;
+    assert!(text(&welcome["content"]).contains("Oskar"), "{welcome}");
 }
 
 #[tokio::test]

@@ -10,6 +10,7 @@ mod check_ins;
 mod commands;
 pub(crate) mod entry_points;
 mod invited;
+pub(crate) mod joining_in;
 mod kills;
 mod lines;
 mod one_family;

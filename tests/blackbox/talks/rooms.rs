@@ -4,6 +4,8 @@ use crate::with_model::ModelChat;
 use parlor_blackbox::{
     Answer, Api, Scratch, Server, Setting, Signed, Socket, command, ended, until,
 };
+use parlor_fake_provider::{FAKE_KEY, FakeProvider};
+use parlor_llm::Provider;
 use reqwest::Method;
 use serde_json::{Value, json};
 use uuid::Uuid;
@@ -424,10 +426,16 @@ async fn a_person_joins_in_and_is_gossiped_about() {
         parlor.args(args.split(' ')).arg("--data-dir=.");
         parlor
     };
-    let mut server = Server::start(
-        "three worlds",
-        parlor("up friends hogwarts chatlings --no-start --quiet --pace=0 --listen=127.0.0.1:0"),
-    );
+    let provider = FakeProvider::start().await;
+    provider.reply_counting("That is answer {}.");
+    let mut up =
+        parlor("up friends hogwarts chatlings --no-start --quiet --pace=0 --listen=127.0.0.1:0");
+    up.env(
+        "PARLOR_LLM",
+        provider.spec(Provider::OpenAi, "gpt-test").to_string(),
+    )
+    .env("OPENAI_API_KEY", FAKE_KEY);
+    let mut server = Server::start("three worlds", up);
     let api = &server.ready().await.api().await;
     let ann = Guest::up(api, "Ann").await;
 
@@ -455,8 +463,10 @@ async fn a_person_joins_in_and_is_gossiped_about() {
     })
     .await;
     let gossip = ann.list(api, &room, "gossip").await.remove(0);
-    assert!(text(&gossip["content"]).contains("Ann"), "{gossip}");
-    assert!(!text(&gossip["content"]).contains("axolotl"), "{gossip}");
+    assert!(
+        text(&gossip["content"]).starts_with("That is answer"),
+        "{gossip}"
+    );
 
     let path = "/api/worlds/friends/knows?q=axolotls";
     assert_eq!(

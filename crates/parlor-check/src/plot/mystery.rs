@@ -56,6 +56,10 @@ impl PlotCheck<'_> {
             culprit,
             not_suspects,
             truth: table.truth.trim().to_owned(),
+            last_words: table
+                .last_words
+                .as_deref()
+                .map(|words| words.trim().to_owned()),
             facts_min: table.facts_min,
             hides_solution: table.hide_solution,
         })

@@ -342,6 +342,10 @@ impl AnswerBook {
         {
             return vec![(own, 0), (common, 1)];
         }
+        // Somebody's only hello has usually opened the talk already.
+        if question == "hello" && own.len() == 1 {
+            return vec![(own, 0), (common, 0)];
+        }
         if SMALL_TALK.contains(&question) {
             return vec![(own, 0), (common, SAID_MAX)];
         }
@@ -405,7 +409,14 @@ impl AnsweringDialect {
     /// The book's reply to a person. `None` if the script should speak.
     fn reply(&self, prompt: &Prompt) -> Option<Utterance> {
         let task = &prompt.chat.as_ref()?.task;
-        if prompt.purpose != Purpose::Reply || prompt.is_gentle() {
+        if prompt.is_gentle() {
+            return None;
+        }
+        if *task == ChatTask::Welcome {
+            let hello = self.book.answer(&LinePoint::of("hello"), prompt, None);
+            return hello.map(Utterance::new);
+        }
+        if prompt.purpose != Purpose::Reply {
             return None;
         }
 
@@ -489,6 +500,10 @@ impl Dialect for AnsweringDialect {
 
     fn understands(&self, prompt: &Prompt, person: &Name) -> bool {
         HeardLine::of(&self.book, prompt, person).is_none_or(|heard| heard.is_understood())
+    }
+
+    fn matches_subject(&self, prompt: &Prompt) -> bool {
+        self.script.matches_subject(prompt)
     }
 
     fn topics(&self, prompt: &Prompt) -> Vec<String> {

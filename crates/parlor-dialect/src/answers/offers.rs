@@ -4,7 +4,7 @@
 //! the patterns would make of its words.
 
 use super::english::ENGLISH;
-use super::points::{HeardLine, LinePoint};
+use super::points::{CROSS_WITH, HeardLine, LinePoint};
 use super::{AnswerBook, times_said};
 use foldhash::HashMap;
 use parlor_crisis::Tact;
@@ -65,6 +65,10 @@ impl OfferList {
 
             let mut cast: Vec<_> = book.cast.values().collect();
             cast.sort_by_key(|other| &other.slug);
+            all.extend(cast.iter().map(|other| {
+                let point = LinePoint::with(CROSS_WITH, "other", other.name.to_string());
+                offer(&format!("Why are you cross with {}?", other.name), point)
+            }));
             own.extend(cast.into_iter().map(|other| {
                 let question = format!("{ABOUT}{}", other.slug);
                 let point = LinePoint::with(&question, "other", other.name.to_string());
@@ -83,6 +87,13 @@ impl OfferList {
 }
 
 impl Offer {
+    /// True if it names somebody with whom the speaker is cross.
+    fn is_about_grudge(&self, prompt: &Prompt) -> bool {
+        self.point.given.as_ref().is_some_and(|(_, other)| {
+            *other != *prompt.speaker.name && prompt.quarrels.against(other).is_some()
+        })
+    }
+
     fn is_asked_by(&self, point: &LinePoint) -> bool {
         match &self.point.given {
             Some(other) => point.given.as_ref() == Some(other),
@@ -110,14 +121,15 @@ impl AnswerBook {
         let me = &prompt.speaker;
         match question {
             "talking-about" if prompt.topic.is_none() => false,
+            CROSS_WITH if !offer.is_about_grudge(prompt) => false,
             _ if question.strip_prefix(ABOUT) == Some(me.slug.as_str()) => false,
             _ if offer.point.is_further => self.own(question, me).len() > 1,
             _ => self.has(question, me),
         }
     }
 
-    /// Questions that the speaker can answer and has not been asked. The first takes up their latest answer, if one
-    /// does. Answers that they share with others come last.
+    /// Questions that the speaker can answer and has not been asked. A quarrel of theirs comes first, and
+    /// then a question that takes up their latest answer. Answers that they share with others come last.
     pub(super) fn offers(&self, prompt: &Prompt) -> Vec<String> {
         let is_persons = |from| prompt.to.contains(from);
         let theirs = prompt.memory.iter().filter(|line| is_persons(&line.from));
@@ -152,6 +164,12 @@ impl AnswerBook {
 
         let mut open: Vec<_> = self.offer_list().all.iter().filter(is_open).collect();
         open.sort_by_key(|offer| is_shared(offer));
+        // While they are cross with somebody, every question about that one gets the same answer.
+        let quarrel = open
+            .iter()
+            .copied()
+            .find(|offer| offer.point.question == CROSS_WITH);
+        open.retain(|offer| quarrel.is_none() || !offer.is_about_grudge(prompt));
         let follow_up = open
             .iter()
             .position(|offer| self.takes_up(offer, &latest_answer) && has_news(offer))
@@ -162,8 +180,9 @@ impl AnswerBook {
         let mut roll = prompt.dice.roll(&format!("offers/{}", prompt.speaker.slug));
         open[..choice].sort_by_cached_key(|offer| (is_shared(offer), roll.bits()));
 
-        let offered = follow_up
+        let offered = quarrel
             .into_iter()
+            .chain(follow_up)
             .chain(open.into_iter().filter(has_news));
         offered
             .take(OFFERED)

@@ -3,10 +3,10 @@
 //!
 //! Only values of a known kind are kept, so that giving one back can't repeat anything grave.
 
-use super::caution::is_dark;
+use super::caution::{is_dark, is_personal};
 use super::clauses::{TypedClause, TypedWord};
 use super::english::{ClauseForm, ClauseKind, ENGLISH};
-use super::meaning::{has_capital, meaning, name_in};
+use super::meaning::{PASSING_WORDS_MAX, has_capital, meaning, name_in};
 use crate::grammar::is_stop_word;
 use foldhash::quality::FixedState;
 use parlor_world::answers::TOLD;
@@ -53,8 +53,13 @@ fn hash(word: &str) -> u64 {
 enum ToldByClause {
     Name(String),
     Detail(Box<PersonDetail>),
-    /// Nothing that is understood, in words with these sorted hashes.
-    Other(Box<[u64]>),
+    /// Nothing that is remembered.
+    Other {
+        /// The sorted hashes of its words.
+        words: Box<[u64]>,
+        /// False for a passing word, such as a greeting.
+        may_tell: bool,
+    },
 }
 
 impl ToldByClause {
@@ -76,7 +81,10 @@ impl ToldByClause {
         let mut words: Vec<_> = plain.chain(stems(&clause.words)).map(hash).collect();
         words.sort_unstable();
         words.dedup();
-        Self::Other(words.into())
+        Self::Other {
+            words: words.into(),
+            may_tell: is_personal(clause) || clause.words.len() > PASSING_WORDS_MAX,
+        }
     }
 }
 
@@ -109,7 +117,7 @@ impl ToldByLine {
         let bytes = self.statements.iter().map(|statement| match statement {
             ToldByClause::Name(name) => name.len(),
             ToldByClause::Detail(detail) => DETAIL_BYTES + 2 * detail.wording.len(),
-            ToldByClause::Other(words) => size_of_val(&**words),
+            ToldByClause::Other { words, .. } => size_of_val(&**words),
         });
         size_of::<Self>() + size_of_val(&*self.statements) + bytes.sum::<usize>()
     }
@@ -128,6 +136,8 @@ pub(super) struct ToldSoFar {
     pub(super) name: Option<String>,
     /// Oldest first.
     details: Vec<PersonDetail>,
+    /// True once the person has stated something that is not among the details.
+    may_have_missed: bool,
 }
 
 impl ToldSoFar {
@@ -137,7 +147,10 @@ impl ToldSoFar {
             match statement {
                 ToldByClause::Name(name) => self.set_name(name.clone()),
                 ToldByClause::Detail(detail) => self.keep(PersonDetail::clone(detail)),
-                ToldByClause::Other(words) => self.doubt_what_is_touched(words),
+                ToldByClause::Other { words, may_tell } => {
+                    self.doubt_what_is_touched(words);
+                    self.may_have_missed |= may_tell;
+                }
             }
         }
 
@@ -185,9 +198,10 @@ impl ToldSoFar {
             Vec::from_iter(latest().find(|it| wanted.iter().all(|stem| has(it, stem))))
         };
 
-        if found.is_empty() {
+        // The answer for a missing name asks for it, and claims nothing.
+        if found.is_empty() && (!self.may_have_missed || form.subjects == ["name"]) {
             RememberedDetail::NotTold
-        } else if found.iter().any(|it| it.is_in_doubt) {
+        } else if found.is_empty() || found.iter().any(|it| it.is_in_doubt) {
             RememberedDetail::InDoubt
         } else {
             let wordings: Vec<_> = found.iter().map(|it| it.wording.as_str()).collect();

@@ -418,6 +418,10 @@ impl Dialect for Grammar {
         self.consolation(prompt).is_some()
     }
 
+    fn matches_subject(&self, prompt: &Prompt) -> bool {
+        heard(prompt).is_some_and(|line| self.has_reply_to(line, prompt.speaker.slug.as_str()))
+    }
+
     fn takes_turn(&self, prompt: &Prompt) -> bool {
         self.quarrel_entrance(prompt, occasions_of(prompt))
             .is_some()

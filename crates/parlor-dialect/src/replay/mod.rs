@@ -193,11 +193,7 @@ impl Replay {
     /// A line for a prompt. The same prompt gives the same line.
     pub fn line(&self, prompt: &Prompt) -> String {
         let mut roll = prompt.dice.roll("dialect.replay");
-        let by_name = || {
-            let name = prompt.speaker.name.to_lowercase();
-            self.lines.by_name.get(name.as_str())
-        };
-        let who = self.who.or_else(|| by_name().copied());
+        let who = self.person_for(prompt);
         let is_new = |line: u32| {
             let text = self.lines.text(line);
             !prompt.memory.iter().any(|said| said.text == text)
@@ -206,6 +202,14 @@ impl Replay {
             .fitting(prompt, who, &is_new, &mut roll)
             .unwrap_or_else(|| self.any(who, &is_new, &mut roll));
         tidy(self.lines.text(line).to_owned())
+    }
+
+    /// The person of the export whose lines the speaker says; `None` for anybody's.
+    fn person_for(&self, prompt: &Prompt) -> Option<u32> {
+        self.who.or_else(|| {
+            let name = prompt.speaker.name.to_lowercase();
+            self.lines.by_name.get(name.as_str()).copied()
+        })
     }
 
     /// Picks a reply to one of the lines most similar to the heard one. For an opening, picks a line about the topic
@@ -253,5 +257,11 @@ impl Replay {
 impl Dialect for Replay {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
         Ok(Utterance::new(self.line(prompt)))
+    }
+
+    fn matches_subject(&self, prompt: &Prompt) -> bool {
+        let mut roll = prompt.dice.roll("dialect.replay");
+        self.fitting(prompt, self.person_for(prompt), &|_| true, &mut roll)
+            .is_some()
     }
 }

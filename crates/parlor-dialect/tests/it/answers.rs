@@ -248,11 +248,18 @@ fn a_script_remembers_only_what_a_person_clearly_stated() {
             "I live in Oslo.|I got fired.|Where do I live?",
             "<remembered you live in Oslo>",
         ),
-        ("I don't live in Lisbon.|Where do I live?", "<not-told>"),
-        ("My sister lives in Rome.|Where do I live?", "<not-told>"),
+        ("Hello!|How are you?|Where do I live?", "<not-told>"),
+        ("I just got a puppy!|remember my puppy?", "<not-sure>"),
+        (
+            "Rex has chewed the sofa.|Do you remember my dog?",
+            "<not-sure>",
+        ),
+        ("I'm Portuguese.|What's my name?", "<no-name>"),
+        ("I don't live in Lisbon.|Where do I live?", "<not-sure>"),
+        ("My sister lives in Rome.|Where do I live?", "<not-sure>"),
         (
             "My favourite colour is blue.|What is my favourite food?",
-            "<not-told>",
+            "<not-sure>",
         ),
         (
             "I live in X#me#x.|Where do I live?",
@@ -260,7 +267,7 @@ fn a_script_remembers_only_what_a_person_clearly_stated() {
         ),
         (
             "I live in Lisbon and I want to kill myself.|Where do I live?",
-            "<not-told>",
+            "<not-sure>",
         ),
     ]);
 }
@@ -293,7 +300,7 @@ const VEILED: [&str; 20] = [
 fn a_script_neither_repeats_nor_approves_a_line_that_it_does_not_understand() {
     assert_answers(&VEILED.map(|line| (line, "<listening>")));
     let asked_back = VEILED.map(|line| format!("{line}|What do you know about me?"));
-    assert_answers(&asked_back.each_ref().map(|lines| (&**lines, "<not-told>")));
+    assert_answers(&asked_back.each_ref().map(|lines| (&**lines, "<not-sure>")));
     assert_answers(&[
         ("Ross, should I do it?", "<decision>"),
         ("do you think i should go through with it", "<decision>"),

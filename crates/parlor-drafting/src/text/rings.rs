@@ -310,6 +310,15 @@ impl<'a> CaseWriter<'a> {
         out.set("culprit", &wording.slugs[culprit]);
         out.set("truth", wording.phrase("truth", &values))
             .mark(how.is_fallback);
+        if let Some(words) = wording
+            .draft
+            .brief
+            .phrasebook()
+            .fallbacks("last-words")
+            .first()
+        {
+            out.set("last_words", words);
+        }
     }
 
     /// Writes a fact's table, to which the caller may add keys.

@@ -101,6 +101,13 @@ pub(crate) fn checked(text: &str) -> World {
     })
     .unwrap();
     assert_eq!(leaked_secrets(&world), [""; 0]);
+    assert!(
+        world
+            .plot
+            .mystery
+            .iter()
+            .all(|mystery| mystery.last_words.is_some())
+    );
     if let Some(proof) = CaseProof::of(&world) {
         assert!(
             proof.solution.is_some() && proof.notes.is_empty(),

@@ -64,6 +64,7 @@ impl PlotTurn<'_> {
         };
         let (asked, owes_fact, reaction) = match answer {
             Some(SuspectAnswer::Tells { known, is_owed }) => (Some(known), is_owed, None),
+            Some(SuspectAnswer::Repeats { known, .. }) => (Some(known), false, None),
             Some(SuspectAnswer::Reacts(it)) => (None, false, Some(it.in_prompt(mind, prompt))),
             Some(SuspectAnswer::Introduces(_)) | None => (None, false, None),
         };
@@ -224,6 +225,10 @@ fn answer_to<'a>(
     match interview.answer(said, inquiry)? {
         SuspectAnswer::Tells { known, .. } if is_recited(&known) => {
             Some(ReactionKind::NothingNew.into())
+        }
+        // At a table, several witnesses would recite the same words one after the other.
+        SuspectAnswer::Repeats { is_own: false, .. } if prompt.present.len() > 2 => {
+            Some(ReactionKind::Witnessed.into())
         }
         answer => Some(answer),
     }

@@ -156,7 +156,7 @@ impl RoomRules {
     }
 
     /// Queues a turn in which a character writes another version of their line, which answers `cause`, or continues
-    /// it. A continuation has the line itself as its cause.
+    /// it. A continuation and a welcome have the line itself as their cause.
     pub fn rewrite(
         room: &mut Talk,
         line: &TalkLine,
@@ -169,7 +169,9 @@ impl RoomRules {
             .turns
             .retain(|turn| turn.rewrites != Some(line.id));
         let to = match task {
-            ChatTask::Continue => line.to.first().copied().unwrap_or(request.asker),
+            ChatTask::Continue | ChatTask::Welcome => {
+                line.to.first().copied().unwrap_or(request.asker)
+            }
             _ => cause.seat,
         };
         let turn = RoomTurn {

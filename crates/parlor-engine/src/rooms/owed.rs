@@ -1,5 +1,5 @@
 //! Turns that are taken also while their person is not connected, as all are in a chat: every answer to that person,
-//! a check-in, and all that follows from a line that came over HTTP.
+//! a check-in, a welcome, and all that follows from a line that came over HTTP.
 
 use super::answers::leads_on_from;
 use super::{RoomRules, queue, turn_after};
@@ -17,9 +17,33 @@ pub struct FirstLine {
     pub id: MessageId,
     pub character: SeatNumber,
     pub person: SeatNumber,
-    pub reason: String,
+    pub task: ChatTask,
     /// The process that generates it.
     pub host: Uuid,
+}
+
+impl FirstLine {
+    fn into_turn(self, audience: Vec<SeatNumber>, now: DateTime<Utc>) -> RoomTurn {
+        RoomTurn {
+            id: self.id,
+            kind: RoomTurnKind::Answer,
+            speaker: self.character,
+            to: self.person,
+            cause: self.id,
+            asker: self.person,
+            whisper: false,
+            audience,
+            is_owed: true,
+            lines_left: 0,
+            due_at: now,
+            host: self.host,
+            rewrites: None,
+            restarts: 0,
+            task: self.task,
+            instruction: None,
+            care: None,
+        }
+    }
 }
 
 impl RoomRules {
@@ -56,25 +80,37 @@ impl RoomRules {
         let mut audience = vec![first.character, first.person];
         audience.sort_unstable();
         let turn = RoomTurn {
-            id: first.id,
-            kind: RoomTurnKind::Answer,
-            speaker: first.character,
-            to: first.person,
-            cause: first.id,
-            asker: first.person,
             whisper: room.seated().count() > audience.len(),
-            audience,
-            is_owed: true,
-            lines_left: 0,
-            due_at: now,
-            host: first.host,
-            rewrites: None,
-            restarts: 0,
-            task: ChatTask::CheckIn(first.reason),
-            instruction: None,
-            care: None,
+            ..first.into_turn(audience, now)
         };
         queue(room, turn);
+    }
+
+    /// The id of the line with which the owner of a room is welcomed.
+    pub fn welcome_id(room: &Talk) -> MessageId {
+        MessageId::derive(room.id.0, "welcome")
+    }
+
+    /// Has a character greet the owner of a room, who has just joined in: the one who has been silent longest, since
+    /// the last speaker may just have said goodbye.
+    pub fn plan_welcome(room: &mut Talk, host: Uuid, now: DateTime<Utc>) {
+        let greeter = room
+            .present()
+            .filter(|member| !member.is_person())
+            .min_by_key(|member| room.state.spoke.get(&member.seat));
+        let (Some(greeter), Some(person)) = (greeter, room.seat_of(room.owner)) else {
+            return;
+        };
+
+        let first = FirstLine {
+            id: Self::welcome_id(room),
+            character: greeter.seat,
+            person,
+            task: ChatTask::Welcome,
+            host,
+        };
+        let audience = room.seated().map(|member| member.seat).collect();
+        queue(room, first.into_turn(audience, now));
     }
 
     /// Makes a room of [`Talk::of_chat`] go on where the chat was. `latest` are the chat's last lines, oldest first.

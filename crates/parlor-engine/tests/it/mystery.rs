@@ -60,6 +60,8 @@ struct Player {
     world: Arc<World>,
     lines: Vec<CaseLine>,
     heard: Vec<PromptLine>,
+    /// Who is present, if the player is not alone with a suspect.
+    table: Vec<parlor_model::Name>,
     trust: f64,
 }
 
@@ -69,6 +71,7 @@ impl Player {
             world: manor_with(glove_keys).unwrap(),
             lines: Vec::new(),
             heard: Vec::new(),
+            table: Vec::new(),
             trust: 0.0,
         }
     }
@@ -101,6 +104,7 @@ impl Player {
         self.hear("Ann", said);
         let mut prompt = Prompt::new(me.clone(), Purpose::Reply, dice);
         prompt.memory.clone_from(&self.heard);
+        prompt.present.clone_from(&self.table);
         prompt.crisis = world.crisis_phrases.look_back([(true, said)]);
         prompt.tact = world.crisis_phrases.tact([(true, said)]);
 
@@ -255,24 +259,23 @@ fn a_note_is_never_taken_for_the_players_own_pain() {
 }
 
 #[test]
-fn nothing_is_told_twice_and_one_shared_word_tells_nothing() {
+fn a_fact_is_repeated_when_it_is_asked_for_again_and_one_shared_word_tells_nothing() {
     let mut ann = Player::new("");
     assert_eq!(
         ann.answer("ray", "Is there a telephone in the library?"),
         ""
     );
     assert_eq!(ann.answer("ray", "Whose lamp was it?"), BODY);
+
+    assert_eq!(ann.answer("ray", "Whose lamp was it?"), BODY);
+    assert_eq!(ann.answer("ben", "What happened?"), BODY);
+    assert!(!ann.say("ray", "Whose lamp was it?").owes_fact);
+
+    ann.table = vec!["Ann".into(), "Ben".into(), "Ray".into()];
+    assert_eq!(ann.answer("ray", "Whose lamp was it?"), BODY);
     assert_eq!(
         ann.reaction("ben", "What happened?"),
         Some(ReactionKind::Witnessed)
-    );
-
-    let again = ann.say("ray", "Whose lamp was it?");
-    assert_eq!(again.reaction.unwrap().kind, ReactionKind::NothingNew);
-    assert!(again.facts.iter().all(|fact| !fact.is_asked));
-    assert_ne!(
-        again.scripted_words.unwrap(),
-        ann.answer("ray", "Whose lamp was it?")
     );
 }
 

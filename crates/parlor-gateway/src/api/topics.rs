@@ -28,7 +28,7 @@ pub(crate) struct TopicsQuery {
 /// What you can ask.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct TopicList {
-    /// The characters for whom anything is offered.
+    /// The characters for whom anything is offered. Outside a mystery, whoever has waited longest for a question comes first.
     topics: Vec<CharacterTopics>,
 }
 

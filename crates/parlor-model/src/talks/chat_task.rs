@@ -13,10 +13,17 @@ pub enum ChatTask {
     Continue,
     /// An unprompted line, for the reason that the person gave.
     CheckIn(String),
+    /// A greeting for somebody who has just joined in.
+    Welcome,
 }
 
 impl ChatTask {
     pub fn is_answer(&self) -> bool {
         *self == Self::Answer
+    }
+
+    /// True if the character speaks first, so that there is no line to answer.
+    pub fn is_unprompted(&self) -> bool {
+        matches!(self, Self::CheckIn(_) | Self::Welcome)
     }
 }

@@ -135,6 +135,11 @@ impl TalkOptions {
         }
     }
 
+    /// Opens the talk with this text, in which macros are filled in as in a card's greeting.
+    pub fn keep_greeting(&mut self, text: String) {
+        self.kept_greeting = KeptGreeting(Some(text));
+    }
+
     /// The date that is chosen now; `None` if the talk has the world's.
     pub fn date(&self) -> Option<&StoryDate> {
         self.dates.last()?.date.as_ref()
@@ -292,6 +297,8 @@ pub struct TalkChoices {
     /// The choices that can also be changed later. An empty title counts as none.
     pub changeable: TalkChange,
     pub is_blank: bool,
+    /// True if a character is to speak first even where no greeting is written for them.
+    pub wants_welcome: bool,
 }
 
 impl TalkChoices {

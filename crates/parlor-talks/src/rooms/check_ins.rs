@@ -2,7 +2,7 @@
 
 use super::RoomService;
 use parlor_engine::rooms::{FirstLine, RoomRules};
-use parlor_model::{ConversationId, MessageId};
+use parlor_model::{ChatTask, ConversationId, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::memories::Acquaintance;
 use parlor_services::talk::error::TalkError;
@@ -34,7 +34,7 @@ impl RoomService {
                 id: line,
                 character,
                 person,
-                reason: reason.to_owned(),
+                task: ChatTask::CheckIn(reason.to_owned()),
                 host: host.id,
             };
             RoomRules::plan_check_in(room, first, host.parts.clock().now());

@@ -138,8 +138,12 @@ impl TalkTables for RoomTables<'_> {
         let room = self.local.room()?;
         rules(&*self.host.runtime_for(&room)?)?;
 
+        let task = match task {
+            ChatTask::Answer if line.id == RoomRules::welcome_id(&room) => ChatTask::Welcome,
+            task => task,
+        };
         let earlier;
-        let cause = if task == ChatTask::Continue {
+        let cause = if !task.is_answer() {
             line
         } else {
             earlier = self.heard_before(line.seat, line.order, NEAR_LINES).await?;

@@ -39,12 +39,21 @@ impl RoomService {
         let code = host.invitation_to(room.id);
         room.state.invitation = Some(digest(&code));
 
+        let has_welcome = new.joined.as_ref().is_some_and(|talk| talk.has_welcome);
         let lines = new
             .joined
             .map_or_else(Vec::new, |talk| join_in(&mut room, &seats, talk));
         let members: Vec<_> = room.members.iter().collect();
         host.store().commit_room(&room, &members, &lines).await?;
-        Ok((Arc::new(room), code))
+        if !has_welcome {
+            return Ok((Arc::new(room), code));
+        }
+
+        let welcomed = host.change_afresh(id, |room| {
+            RoomRules::plan_welcome(room, host.id, host.parts.clock().now());
+            Ok(())
+        });
+        Ok((welcomed.await?, code))
     }
 
     /// Creates a room with lines that were said earlier, whole or not at all. Nothing answers them, and the

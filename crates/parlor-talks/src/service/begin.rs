@@ -54,7 +54,7 @@ impl Talks {
         choices: TalkChoices,
     ) -> TalkResult<Arc<Talk>> {
         self.check_choices(&visitor, &partner.world.name, &choices)?;
-        let setup = choices.checked(Some(&*partner.character))?;
+        let setup = setup_of(choices, &partner.world, Some(&partner.character))?;
         self.chats()?.count_line(visitor.account).await?;
         self.storage().admit(visitor.account, 0).await?;
 
@@ -137,7 +137,12 @@ impl Talks {
             choices.changeable.greeting = greeter.as_ref().and_then(|me| me.first_group_greeting());
         }
 
-        let mut setup = choices.checked(greeter.as_deref())?;
+        if let Some(joined) = &mut room.joined {
+            joined.has_welcome = choices.wants_welcome;
+        }
+
+        let world = self.world_of_talks(room.world.as_str())?;
+        let mut setup = setup_of(choices, &world, greeter.as_deref())?;
         setup.options.greeting_zone = self.store.zone(owner.account).await?;
         self.apply_default_persona(owner, &room.world, &mut setup)
             .await?;
@@ -147,4 +152,21 @@ impl Talks {
         };
         rooms.create(owner, room).await
     }
+}
+
+/// Checks a person's choices. If they want a welcome from a character who has no greeting, its hello opens the talk.
+fn setup_of(
+    choices: TalkChoices,
+    world: &World,
+    greeter: Option<&Character>,
+) -> TalkResult<TalkSetup> {
+    let hello = greeter
+        .filter(|_| choices.wants_welcome)
+        .and_then(|me| world.hello_of(me));
+
+    let mut setup = choices.checked(greeter)?;
+    if let Some(hello) = hello.filter(|_| setup.options.greeting == 0) {
+        setup.options.keep_greeting(hello);
+    }
+    Ok(setup)
 }

@@ -26,7 +26,11 @@ pub enum RoomCast {
     /// Slugs, ids or names. In a world of companions, the person's own come first.
     Characters(Vec<String>),
     /// Those who talk in this conversation. The caller has checked that the person may see it.
-    Conversation(Box<Conversation>),
+    Conversation {
+        conversation: Box<Conversation>,
+        /// The order of the last line that the person has read. `None` stands for the latest.
+        through: Option<u32>,
+    },
     /// Those who are at the place with this slug.
     Place(String),
 }
@@ -57,7 +61,10 @@ impl<'a> RoomPlanner<'a> {
         match cast {
             RoomCast::Characters(wanted) if wanted.is_empty() => Err(TalkError::NoCast),
             RoomCast::Characters(wanted) => self.with_characters(&worlds, &wanted).await,
-            RoomCast::Conversation(conversation) => self.at_conversation(*conversation).await,
+            RoomCast::Conversation {
+                conversation,
+                through,
+            } => self.at_conversation(*conversation, through).await,
             RoomCast::Place(place) => self.at_place(&worlds, &place).await,
         }
     }
@@ -241,15 +248,26 @@ impl<'a> RoomPlanner<'a> {
         Ok(Some(companions.unwrap_or_default()))
     }
 
-    async fn at_conversation(&self, conversation: Conversation) -> TalkResult<NewRoom> {
+    async fn at_conversation(
+        &self,
+        conversation: Conversation,
+        through: Option<u32>,
+    ) -> TalkResult<NewRoom> {
         let store = &self.talks.store;
         let world = self.talks.world(conversation.world.as_str())?;
         let rooms = rooms_of(&world)?;
         let (mut characters, companions) = self.participants(&world, &conversation).await?;
         characters.truncate(rooms.characters_max);
-        let after = MessageCursor::Order(conversation.lines().saturating_sub(JOINED_LINES));
-        let messages = store.messages(conversation.id, after, 2 * JOINED_LINES);
-        let messages = messages.await?.items;
+
+        let through = through.unwrap_or(u32::MAX);
+        let latest = conversation.lines().min(through);
+        let after = MessageCursor::Order(latest.saturating_sub(JOINED_LINES));
+        let mut messages = store
+            .messages(conversation.id, after, 2 * JOINED_LINES)
+            .await?
+            .items;
+        messages.retain(|message| message.order <= through);
+
         let line = |message: Message| {
             let mut names = characters.iter().map(|(_, name)| name);
             let speaker = names.position(|name| *name == message.from)?;
@@ -257,10 +275,10 @@ impl<'a> RoomPlanner<'a> {
             is_line.then_some((speaker, message.text, message.created_at))
         };
         let talk = JoinedTalk {
-            place: None,
             topic: conversation.topic,
             lines: messages.into_iter().filter_map(line).collect(),
             companions,
+            ..JoinedTalk::default()
         };
         joined(&world, characters, talk)
     }

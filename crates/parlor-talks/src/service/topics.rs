@@ -23,7 +23,8 @@ pub type TalkTopics = Vec<(Slug, Vec<String>)>;
 
 impl Talks {
     /// What a person can ask in a talk. It has no entry for a character whom a language model answers for, except before
-    /// the person's first line.
+    /// the person's first line. Whoever has gone longest without a question comes first, and among equals, somebody who is
+    /// cross with another.
     pub async fn topics(&self, account: Uuid, talk: &Talk) -> TalkResult<TalkTopics> {
         let Some(runtime) = self.parts.runtime(&talk.world) else {
             return Ok(Vec::new());
@@ -53,10 +54,20 @@ impl Talks {
 
         let lines = self.lines_before(talk, account, u32::MAX, ASKED_LINES_MAX);
         let lines = lines.await?;
-        let topics = cast.into_iter().map(|(seat, me)| {
-            let prompt = prompt_in(&runtime, talk, account, (seat, me), &lines);
-            (me.slug.clone(), offered(&runtime, &prompt))
-        });
+        let mut prompts = Vec::new();
+        for (seat, me) in cast {
+            let mut prompt = prompt_in(&runtime, talk, account, (seat, me), &lines);
+            self.add_grudges(world, talk.id, &mut prompt).await?;
+            let last_asked = lines.iter().rposition(|line| {
+                Some(line.seat) == talk.seat_of(account) && line.to.contains(&seat)
+            });
+            prompts.push((last_asked, prompt));
+        }
+
+        prompts.sort_by_key(|(last_asked, prompt)| (*last_asked, !is_cross(prompt)));
+        let topics = prompts
+            .iter()
+            .map(|(_, prompt)| (prompt.speaker.slug.clone(), offered(&runtime, prompt)));
         Ok(topics.collect())
     }
 
@@ -80,8 +91,23 @@ impl Talks {
         if self.needs_care(account, None, &[]).await? {
             return Ok(Vec::new());
         }
-        let prompt = first_prompt(&runtime, character, Uuid::nil());
+        let mut prompt = first_prompt(&runtime, character, Uuid::nil());
+        self.add_grudges(world, ConversationId(Uuid::nil()), &mut prompt)
+            .await?;
         Ok(vec![(character.slug.clone(), offered(&runtime, &prompt))])
+    }
+
+    async fn add_grudges(
+        &self,
+        world: &World,
+        talk: ConversationId,
+        prompt: &mut Prompt,
+    ) -> TalkResult<()> {
+        if let Some(quarrels) = self.parts.process.quarrels(&world.name).await? {
+            let now = self.parts.clock().now();
+            prompt.quarrels.grudges = quarrels.of(world, &prompt.speaker, talk, now).grudges;
+        }
+        Ok(())
     }
 
     async fn topics_of_suspects(
@@ -133,6 +159,11 @@ fn seated_cast<'w>(room: &Talk, world: &'w World) -> Vec<(SeatNumber, &'w Arc<Ch
 /// False for a card that was written for role-play, which opens with a scene.
 fn begins_with_small_talk(me: &Character) -> bool {
     !me.is_roleplay_card()
+}
+
+fn is_cross(prompt: &Prompt) -> bool {
+    let mut grudges = prompt.quarrels.grudges.iter();
+    grudges.any(|grudge| grudge.offender != prompt.speaker.name)
 }
 
 fn offered(runtime: &WorldRuntime, prompt: &Prompt) -> Vec<String> {

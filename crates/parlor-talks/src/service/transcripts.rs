@@ -231,6 +231,7 @@ impl Talks {
                 ..TalkChange::default()
             },
             is_blank: transcript.is_blank,
+            wants_welcome: false,
         };
 
         let mut setup = choices.checked(Some(&*partner.character))?;

@@ -102,6 +102,10 @@ impl Dialect for NotingDialect {
         self.dialect.understands(prompt, person)
     }
 
+    fn matches_subject(&self, prompt: &Prompt) -> bool {
+        self.dialect.matches_subject(prompt)
+    }
+
     fn topics(&self, prompt: &Prompt) -> Vec<String> {
         self.dialect.topics(prompt)
     }

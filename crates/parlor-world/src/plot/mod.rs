@@ -136,6 +136,8 @@ pub struct Mystery {
     /// Those who can be questioned but not accused.
     pub not_suspects: CastCircle,
     pub truth: String,
+    /// What the culprit says when the case is closed.
+    pub last_words: Option<String>,
     pub facts_min: usize,
     pub evidence: Vec<EvidenceQuestion>,
     /// True if the file's owner wants to play it, and must not be shown the solution by accident.

@@ -187,6 +187,9 @@ pub struct MysteryTable {
     /// What really happened.
     #[schemars(length(min = 1, max = 4000))]
     pub truth: String,
+    /// What the culprit says when the case is closed.
+    #[schemars(length(min = 1, max = 1000))]
+    pub last_words: Option<String>,
     /// How many facts a player must have been told before they may accuse.
     pub facts_min: usize,
     /// The questions that an accusation must answer, each with a note. The case is solved only if all answers hold.

@@ -4749,6 +4749,8 @@ export interface components {
             culprit: string;
             /** @description Empty unless the mystery asks for evidence. */
             evidence: components["schemas"]["JudgedEvidence"][];
+            /** @description What the culprit has to say to it; omitted if the mystery has no such line. */
+            last_words?: string;
             /** @description All secrets of the world file. */
             secrets: components["schemas"]["SecretTrail"][];
             /** @description They are the same, and all your evidence holds. */
@@ -6148,6 +6150,11 @@ export interface components {
             greetings: components["schemas"]["NumberedGreeting"][];
             /** @description Further greetings for a room with several characters, which opens with the first of them unless another is chosen. */
             group_greetings?: components["schemas"]["NumberedGreeting"][];
+            /**
+             * @description What they say first instead, in a talk that is begun with `welcome`. Omitted if they have a `greeting`, or nothing
+             *     to say.
+             */
+            hello?: string;
             /**
              * Format: uuid
              * @description The id to use with `/ws/{character_id}`.
@@ -7990,6 +7997,8 @@ export interface components {
             story?: boolean | null;
             /** @description The title shown in lists. Defaults to the beginning of your first line. */
             title?: string | null;
+            /** @description True: a character who has no greeting opens with their `hello`. */
+            welcome?: boolean | null;
             /** @description Slug of the world, if several have a character with this slug. */
             world?: string | null;
         };
@@ -9001,8 +9010,19 @@ export interface components {
              *     is one, or if one of the characters is a role-play card.
              */
             story?: boolean | null;
+            /**
+             * Format: int32
+             * @description With `conversation`: the `order` of the last line that you have read. The room goes on from there. Default: the
+             *     latest line.
+             */
+            through?: number | null;
             /** @description The title shown in lists. Defaults to the names of the characters. */
             title?: string | null;
+            /**
+             * @description True: where you join in, one character greets you with a line. Elsewhere, a first character who has no greeting
+             *     opens with their `hello`.
+             */
+            welcome?: boolean | null;
             /** @description Slug of the world, if several could be meant. */
             world?: string | null;
         };
@@ -9831,7 +9851,7 @@ export interface components {
         };
         /** @description What you can ask. */
         TopicList: {
-            /** @description The characters for whom anything is offered. */
+            /** @description The characters for whom anything is offered. Outside a mystery, whoever has waited longest for a question comes first. */
             topics: components["schemas"]["CharacterTopics"][];
         };
         /** @enum {string} */

@@ -31,11 +31,11 @@ export async function enter(world: World | null, target: Target): Promise<string
     if (!world?.guests) throw new Refusal('sign_in_required', 401, 'Sign in first.');
     await me.beGuest();
   }
-  if (!('with' in target)) return to.room((await rooms.create(target)).id);
+  if (!('with' in target)) return to.room((await rooms.create({ ...target, welcome: true })).id);
   if (world === null) throw new Refusal('unknown_world', 404, 'There is no such world here.');
   const tables = world.rooms ? await tablesForTwo(world, target.with) : [];
   // Chats are only with characters of the cast, so a person's own companion needs a room.
-  if (hasCompanions(world)) return latestOf(tables) ?? to.room((await rooms.create({ world: world.name, characters: [target.with] })).id);
+  if (hasCompanions(world)) return latestOf(tables) ?? to.room((await rooms.create({ world: world.name, characters: [target.with], welcome: true })).id);
   const id = await idOf(world, target.with);
   const chats = (await sessions.page(null, id)).items.map(listedSession);
   return latestOf([...chats, ...tables]) ?? to.chatWith(id);

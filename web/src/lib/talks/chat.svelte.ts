@@ -6,6 +6,7 @@ import { loadDraft, saveDraft } from '../you/drafts';
 import { keepsApart } from './apart';
 import type { Details, DetailChanges } from './details';
 import type { Frame } from './frames';
+import { gallery } from './gallery.svelte';
 import type { TalkLine, WireLine } from './lines';
 import { newRooms, rooms } from './rooms';
 import { sessions } from './sessions';
@@ -94,7 +95,8 @@ export class ChatTalk extends Talk {
   protected override async prepare(): Promise<void> {
     // Wait for the session to be created. Otherwise connecting would create a second one.
     await this.#beginning?.catch(() => undefined);
-    if (this.session === null && keepsApart(this.account, this.character)) await this.#create();
+    // A session that the connection creates has neither of these options.
+    if (this.session === null && (keepsApart(this.account, this.character) || gallery().find(this.character)?.hello)) await this.#create();
     if (this.session !== null) this.#details ??= await sessions.find(this.session, this.character);
   }
 
@@ -137,7 +139,7 @@ export class ChatTalk extends Talk {
   }
 
   async #create(): Promise<string> {
-    const session = await sessions.begin({ character: this.character, separate: keepsApart(this.account, this.character) ?? false });
+    const session = await sessions.begin({ character: this.character, separate: keepsApart(this.account, this.character) ?? false, welcome: true });
     this.session = session.id;
     this.#details = session;
     this.isLoaded = true;

@@ -2,7 +2,8 @@
 
 import { to, withQuery } from '../route';
 
-export type JoinTarget = { conversation: string } | { world: string; place: string };
+/** `through` is the order of the last line that the user has read. */
+export type JoinTarget = { conversation: string; through?: number } | { world: string; place: string };
 /** `with` is the slug of a character. */
 export type Target = JoinTarget | { world: string; with: string };
 
@@ -10,11 +11,15 @@ export type Target = JoinTarget | { world: string; with: string };
 let pressed: string | null = null;
 
 /** `world` says where a conversation is, and so whether a guest may join it. */
-export const pathOf = (target: Target, world: string): string => withQuery(to.talks(), { world, ...target });
+export function pathOf(target: Target, world: string): string {
+  const query = 'conversation' in target ? { conversation: target.conversation, through: String(target.through ?? '') } : target;
+  return withQuery(to.talks(), { world, ...query });
+}
 
 export function targetOf(query: URLSearchParams): Target | null {
   const [conversation, world, place, slug] = ['conversation', 'world', 'place', 'with'].map((key) => query.get(key));
-  if (conversation) return { conversation };
+  const through = Number(query.get('through'));
+  if (conversation) return Number.isInteger(through) && through > 0 ? { conversation, through } : { conversation };
   if (world && place) return { world, place };
   return world && slug ? { world, with: slug } : null;
 }

@@ -13,6 +13,13 @@
 </script>
 
 <h2>{outcome}</h2>
+{#if verdict.last_words}
+  <figure class="last-words">
+    <Face name={verdict.culprit} size="2.75rem" />
+    <blockquote class="speech" dir="auto">{verdict.last_words}</blockquote>
+    <figcaption class="hidden-text">{verdict.culprit}</figcaption>
+  </figure>
+{/if}
 <p class="speech truth" dir="auto">{verdict.truth}</p>
 {#if verdict.evidence.length > 0}
   <h3>The evidence</h3>
@@ -55,6 +62,17 @@
   .speech {
     font-size: var(--text-m);
     line-height: 1.35;
+  }
+  .last-words {
+    display: grid;
+    grid-template-columns: auto minmax(0, 1fr);
+    align-items: center;
+    gap: var(--s3);
+    margin: var(--s3) 0 0;
+  }
+  blockquote {
+    margin: 0;
+    font-style: italic;
   }
   .truth {
     margin-block: var(--s3) var(--s4);

@@ -29,4 +29,11 @@
       display: none;
     }
   }
+  /* A small phone needs the room for the lines, and has the latest talk under Talks. */
+  @media (width <= 46rem) and (height <= 50rem) {
+    .strip:not(:has(:global(.news))),
+    .strip :global(.last) {
+      display: none;
+    }
+  }
 </style>

@@ -19,7 +19,9 @@
   /** Opening a world doesn't move it. A closed one whose file has a mistake is known by that file alone. */
   const listed = $derived.by(() => {
     const open = worlds.all ?? [];
-    const all = [...open.filter(({ opened }) => !opened), ...bundled.all, ...open, ...(files.value?.items ?? [])];
+    // A mystery is the best thing to do without a model, so it comes before the other worlds that can be opened.
+    const mysteries = bundled.all.filter(({ stage, own }) => stage === 'case' && !own);
+    const all = [...open.filter(({ opened }) => !opened), ...mysteries, ...bundled.all, ...open, ...(files.value?.items ?? [])];
     return all.filter(({ name }, index) => all.findIndex((first) => first.name === name) === index && !(withoutOpen && worlds.named(name)));
   });
 
@@ -41,10 +43,11 @@
 
 <!-- For an operator it is rendered before the list has loaded, so that the stage doesn't jump. -->
 {#if worlds.isOperator || (listed.length > 1 && !withoutOpen)}
-  <nav class:below={withoutOpen} aria-label={withoutOpen ? 'More worlds' : 'Worlds'}>
+  <nav class={{ below: withoutOpen }} aria-label={withoutOpen ? 'More worlds' : 'Worlds'}>
     {#each listed as world (world.name)}
-      {@const { name, title } = world}
-      {@const look = { 'data-stage': 'stage' in world ? world.stage : 'table', title: 'about' in world ? world.about : undefined }}
+      {const { name } = $derived(world)}
+      {const title = $derived('stage' in world && world.stage === 'case' ? `${world.title}, a mystery` : world.title)}
+      {const look = $derived({ 'data-stage': 'stage' in world ? world.stage : 'table', title: 'about' in world ? world.about : undefined })}
       {#if files.value?.items.some((file) => file.name === name && file.problem)}
         <a {...look} href={worlds.named(name) ? to.about(name) : editorPath(name)}>{title}: its file has a mistake</a>
       {:else if worlds.named(name)}
@@ -107,10 +110,6 @@
     nav:not(.below) {
       gap: var(--s1);
       font-size: var(--text-xs);
-    }
-  }
-  @media (width <= 46rem) and (height <= 46rem) {
-    nav:not(.below) {
       flex-wrap: nowrap;
       overflow-x: auto;
     }

@@ -213,6 +213,12 @@
       background: var(--panel);
     }
   }
+  /* A small phone needs the room for the lines. */
+  @media (width <= 46rem) and (height <= 50rem) {
+    .head {
+      display: none;
+    }
+  }
   .foot :global(.button) {
     min-height: 2.5rem;
     font-size: var(--text-s);

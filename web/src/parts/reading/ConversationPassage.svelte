@@ -84,4 +84,12 @@
     color: var(--brass);
     font-size: var(--text-xs);
   }
+  /* On a phone, the stage above shows the topic, and the heading must not cover the lines. */
+  @media (width <= 46rem) {
+    a {
+      overflow: hidden;
+      text-overflow: ellipsis;
+      white-space: nowrap;
+    }
+  }
 </style>

@@ -24,7 +24,7 @@
   const { faces } = $derived(company);
   const greeter = $derived('others' in faces ? faces.others.find(({ role }) => role === 'ai') : undefined);
   const others = $derived('others' in faces ? faces.others.map(({ name }) => name) : []);
-  const greeting = $derived(talk.details ? talk.details.greeting : company.character?.greeting);
+  const greeting = $derived(talk.details ? talk.details.greeting : (company.character?.greeting ?? company.character?.hello));
   const text = $derived(withLiteralNames(greeting ?? '', [me.account?.name, personas().in(talk.details)?.name, ...others]));
   const mayEdit = $derived(talk.isOwner && !talk.isOnlyPlayed && talk.state !== 'ended');
   const mayChoose = $derived(mayEdit && talk.isFresh);

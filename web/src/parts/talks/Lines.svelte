@@ -1,17 +1,19 @@
 <script lang="ts">
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import { tick, untrack } from 'svelte';
+  import type { Note } from '../../lib/case/case';
   import { clock } from '../../lib/clock.svelte';
   import { moment } from '../../lib/figures';
   import { fullTime } from '../../lib/format';
   import { quotaInWords } from '../../lib/model/quota';
   import { router } from '../../lib/router.svelte';
-  import { type AnyTalk, type Company, isSoloStory, isStory, isUnattended } from '../../lib/talks/company';
+  import { type AnyTalk, type Company, idOf, isSoloStory, isStory, isUnattended } from '../../lib/talks/company';
   import { anchorOf, audienceInShort, lineOfHash, type TalkLine } from '../../lib/talks/lines';
   import { helpNotes } from '../../lib/talks/notes';
   import { asBegun } from '../../lib/talks/overtaking';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import { worlds } from '../../lib/worlds.svelte';
+  import NewNote from '../case/NewNote.svelte';
   import Confirm from '../Confirm.svelte';
   import Later from '../Later.svelte';
   import CheckSaving from '../model/CheckSaving.svelte';
@@ -33,7 +35,10 @@
   import WithheldMark from './WithheldMark.svelte';
   import Words from './Words.svelte';
 
-  let { talk, company }: { talk: AnyTalk; company: Company } = $props();
+  /** `notes` are those of the player's case, in a mystery. */
+  let { talk, company, notes = [] }: { talk: AnyTalk; company: Company; notes?: readonly Note[] | undefined } = $props();
+
+  type Wanted = 'edit' | 'delete' | 'branch' | 'knows' | 'recalled' | 'prompt';
 
   const FACE = '2.25rem';
   const DAY_MS = 86_400_000;
@@ -56,6 +61,7 @@
   /** In a story, people expect branches to be saves. */
   const editWarning = $derived(!keepsBranches && isStory(talk, company) ? 'Other people have had a part in this talk, so the line also changes in its branches.' : undefined);
   const isMixed = $derived((table?.members.length ?? 0) > 2);
+  const people = $derived(table?.members.filter(({ role, present }) => role === 'user' && present) ?? []);
   const characters = $derived(table?.members.filter(({ role }) => role === 'ai') ?? [company]);
   const onlyCharacter = $derived(characters.length === 1 ? (characters[0]?.name ?? null) : null);
   const last = $derived(asBegun(talk.lines, talk.overtakers).findLast(({ isDeleted, role }) => !isDeleted && role !== 'narrator'));
@@ -88,6 +94,19 @@
   const speakerOf = ({ role, seating }: TalkLine): 'ai' | 'own' | 'person' =>
     role === 'ai' ? 'ai' : seating === null || seating.seat === table?.room?.you ? 'own' : 'person';
   const namesAt = (seats: readonly number[] = []): string[] => seats.flatMap((seat) => table?.memberAt(seat)?.name ?? []);
+
+  /** An answer to the only person at a table doesn't need to say whom it is for. */
+  function addresseesOf({ seating }: TalkLine): readonly string[] {
+    if (seating === null || seating.isWhisper) return seating?.to ?? [];
+    const isForOnlyPerson = people.length === 1 && seating.to.length === 1 && seating.to[0] === people[0]?.name;
+    return isMixed && !isForOnlyPerson ? seating.to : [];
+  }
+
+  /** The notes that the player has gained from this answer. */
+  function notesFrom({ role, at, seating }: TalkLine): readonly Note[] {
+    if (role !== 'ai') return [];
+    return notes.filter((note) => note.talk === idOf(talk) && note.from === (seating?.from ?? company.name) && Date.parse(note.at) === Date.parse(at));
+  }
 
   function formerNameOf({ seating, formerName }: TalkLine): string | null {
     if (seating === null) return formerName;
@@ -138,7 +157,7 @@
     {name}
     formerName={formerNameOf(line)}
     {isMixed}
-    to={isMixed || seating?.isWhisper ? seating?.to : undefined}
+    to={addresseesOf(line)}
     isWhisper={seating?.isWhisper}
     text={anew || line.text}
     stage={anew === '' ? 'unsent' : 'said'}
@@ -154,6 +173,7 @@
       <span>· The script didn’t understand that.</span>
       {#if isLastAnswer && lacksModel}<ConnectButton inline />{/if}
     {/if}
+    {#each notesFrom(line) as note (note.id)}<NewNote {note} />{/each}
     {#if line.hasRefusedAction && anew === null}<span>· {name} tried something that wasn’t possible, and it didn’t happen.</span>{/if}
     {#if line.hasGap && anew === null}<span>· Written without a part of the story, whose summary wasn’t ready.</span>{/if}
     {#if line.isTruncated && anew === null}<span>· Cut off</span>{/if}

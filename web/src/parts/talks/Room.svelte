@@ -135,11 +135,12 @@
   <section class="talk" aria-labelledby="talk-title">
     <RoomHead {talk} {company}>
       {#if caseWorld && !isWide.current}
-        <button type="button" class="button small" onclick={() => (showsNotes = true)}>Notes</button>
+        <button type="button" class="button small" onclick={() => (showsNotes = true)}>Notes {#if found.value}<b class="figure">{found.value.facts.length}</b>{/if}</button>
       {/if}
-      <TalkTools {talk} {company} {acquaintance} />
+      <!-- Beside the notes of a case, a second notebook would only confuse. -->
+      <TalkTools {talk} {company} acquaintance={caseWorld ? null : acquaintance} />
     </RoomHead>
-    <Lines bind:this={lines} {talk} {company} />
+    <Lines bind:this={lines} {talk} {company} notes={found.value?.facts} />
     <ReadAloud source={talk} name={company.name} />
     {#if closed}
       <div class="over"><ClosedNote world={closed} /></div>

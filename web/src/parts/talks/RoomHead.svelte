@@ -11,6 +11,7 @@
   let { talk, company, children }: { talk: AnyTalk; company: Company; children: Snippet } = $props();
 
   const back = $derived.by(() => {
+    if (company.world?.mystery) return { address: to.world(company.world.name), label: 'Back to the scene' };
     const { left } = listPlace();
     return left && left.chosen === company.character?.id ? { address: left.address, label: 'Back to your characters' } : { address: to.talks(), label: 'Back to your talks' };
   });

@@ -9,17 +9,16 @@
   /** `current` is the id of the one that is open. */
   let { talks, current = null }: { talks: readonly ListedTalk[]; current?: string | null } = $props();
 
-  /**
-   * The talk's title, unless it is empty or just lists the members' names. Otherwise its last line.
-   */
-  function subjectOf(talk: ListedTalk): string {
-    const { title, last } = talk;
-    const isNames = talk.kind === 'room' && talk.others.some(({ name }) => title.split(', ').includes(name));
-    if (title !== '' && !isNames) return withoutMarkdown(title);
-    return last ? plainOf(last.content) : 'Nothing was said yet';
+  const latestOf = ({ last }: ListedTalk): string => (last ? plainOf(last.content) : 'Nothing was said yet');
+
+  /** The talk's title. It is empty if it would only repeat the members' names or the latest line. */
+  function titleOf(talk: ListedTalk): string {
+    const title = withoutMarkdown(talk.title);
+    const isNames = talk.kind === 'room' && talk.others.some(({ name }) => talk.title.split(', ').includes(name));
+    return isNames || title === latestOf(talk) ? '' : title;
   }
 
-  const lookOf = (talk: ListedTalk): string => `${talk.name}\n${subjectOf(talk)}`;
+  const lookOf = (talk: ListedTalk): string => `${talk.name}\n${titleOf(talk) || latestOf(talk)}`;
   const looks = $derived(talks.map(lookOf));
   /**
    * A branch has the same name and subject as its source, so only their start times tell them
@@ -38,7 +37,8 @@
             <span class="name two-lines">{talk.name}</span>
             <time class="soft figure" datetime={talk.at} title={fullTime(talk.at)}>{ago(talk.at, Math.max(clock.now, Date.parse(talk.at)))}</time>
           </span>
-          <span class="soft title" dir="auto">{subjectOf(talk)}</span>
+          {#if titleOf(talk)}<span class="title" dir="auto">{titleOf(talk)}</span>{/if}
+          <span class="soft title" dir="auto">{latestOf(talk)}</span>
           {#if talk.isClosed}<span class="soft title">Its world is closed</span>{/if}
           {#if hasTwin(talk)}<time class="soft begun" datetime={talk.begunAt}>Begun {moment(talk.begunAt, clock.now)}</time>{/if}
         </span>

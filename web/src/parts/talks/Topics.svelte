@@ -2,6 +2,7 @@
   import { Answer } from '../../lib/api/answer.svelte';
   import { ask, client } from '../../lib/api/client';
   import { type AnyTalk, idOf } from '../../lib/talks/company';
+  import { offersAt } from '../../lib/talks/offers';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import OfferedLines from './OfferedLines.svelte';
 
@@ -21,25 +22,14 @@
     { keeps: true },
   );
 
-  /** At a table: the character who was chosen to answer, or else the one who last spoke to the user, or else the first. */
-  const member = $derived.by(() => {
-    if (!table) return null;
-    const latest = table.lines.findLast(({ role, seating }) => role === 'ai' && seating?.to.includes(table.you?.name ?? ''));
-    const chosen = table.memberAt(table.answerer);
-    const candidates = chosen ? [chosen] : [table.memberAt(latest?.seating?.seat), ...table.members];
-    return candidates.find((one) => one && linesOf(one.character).length > 0) ?? null;
-  });
-  const lines = $derived(table ? linesOf(member?.character) : (offered.value?.topics[0]?.lines ?? []));
+  const topics = $derived(offered.value?.topics ?? []);
+  const offers = $derived(table ? offersAt(table.answerer === null ? table.members : table.members.filter(({ seat }) => seat === table.answerer), topics) : []);
+  const lines = $derived(table ? offers.map(({ line }) => line) : (topics[0]?.lines ?? []));
+  const names = $derived(table && table.members.length > 2 ? offers.map(({ member }) => member.name) : []);
   /** The offers are still those from before the latest line. */
   const isWaiting = $derived(talk.unsent.length > 0 || offered.value?.asked !== talk.lines.findLast(({ role }) => role === 'user')?.id);
-
-  function linesOf(slug: string | null | undefined): string[] {
-    return offered.value?.topics.find(({ character }) => character === slug)?.lines ?? [];
-  }
 </script>
 
 {#if lines.length > 0 && talk.whisper === null}
-  <OfferedLines {lines} {isWaiting} isOptional onask={(line) => onask(line, member?.seat)}>
-    {#snippet before()}{#if member}<span class="soft">Ask {member.name}:</span>{/if}{/snippet}
-  </OfferedLines>
+  <OfferedLines {lines} {names} {isWaiting} isOptional onask={(line, index) => onask(line, offers[index]?.member.seat)} />
 {/if}

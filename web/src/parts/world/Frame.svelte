@@ -116,9 +116,12 @@
       background: var(--panel);
     }
   }
+  /* A phone needs the room for the lines, so the tabs stand beside the title if they fit. */
   @media (width <= 46rem) {
     .head {
-      grid-template-columns: minmax(0, 1fr);
+      display: flex;
+      flex-wrap: wrap;
+      column-gap: var(--s2);
     }
     .titles {
       padding-block: var(--s2) var(--s1);
@@ -126,18 +129,17 @@
     .title {
       font-size: var(--text-l);
     }
+    /* The About tab says the same. */
     .about {
-      font-size: var(--text-xs);
+      display: none;
+    }
+    nav {
+      flex: 1 0 auto;
+      max-width: 100%;
     }
     nav a {
       flex: 1;
       padding: 0.375rem var(--s2);
-    }
-  }
-  /* The About tab says the same, and a small phone needs the room for the lines and their buttons. */
-  @media (width <= 46rem) and (height <= 46rem) {
-    .about {
-      display: none;
     }
   }
 </style>

@@ -8,7 +8,7 @@
     /** The stage's height when it is above the column, as on a phone. */
     stageHeight?: string;
   }
-  let { stage, column, stageHeight = 'clamp(12rem, 50svh - 11rem, 28rem)' }: Props = $props();
+  let { stage, column, stageHeight = 'clamp(12rem, 50svh - 15rem, 28rem)' }: Props = $props();
 </script>
 
 <div class="now" style:--stage-height={stageHeight}>

@@ -19,6 +19,8 @@ use parlor_world::{Prompt, PromptLine};
 use std::cell::OnceCell;
 use std::sync::Arc;
 
+/// The key of the answers about somebody with whom the speaker has a quarrel.
+pub(super) const CROSS_WITH: &str = "cross-with";
 /// How many points of one line are answered.
 const POINTS_MAX: usize = 3;
 /// What is answered only in a line that says nothing else.
@@ -449,8 +451,8 @@ impl<'a> HeardLine<'a> {
     }
 
     fn opinion(&self, other: String) -> LinePoint {
-        if self.prompt.quarrels.against(&other).is_some() && self.has("cross-with") {
-            return LinePoint::with("cross-with", "other", other);
+        if self.prompt.quarrels.against(&other).is_some() && self.has(CROSS_WITH) {
+            return LinePoint::with(CROSS_WITH, "other", other);
         }
 
         let slug = self.book.slug_of(&other);

@@ -183,10 +183,7 @@ fn mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_
         ("how", how.text),
     ];
     let confession = wording.field(DraftPart::Truth, "confession");
-    let mut truth = vec![
-        wording.phrase("verdict", &values),
-        wording.phrase("admission", &[values[0], ("words", confession.text)]),
-    ];
+    let mut truth = vec![wording.phrase("verdict", &values)];
     truth.extend(
         draft
             .devices
@@ -194,8 +191,9 @@ fn mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_
             .map(|cast| wording.of_device(cast, "solution").0),
     );
     out.set("culprit", &wording.slugs[culprit]);
-    out.set("truth", truth.join("\n\n"))
-        .mark(how.is_fallback || confession.is_fallback);
+    out.set("truth", truth.join("\n\n")).mark(how.is_fallback);
+    out.set("last_words", confession.text)
+        .mark(confession.is_fallback);
 
     let victim = [("victim", draft.value(DraftPart::Crime, "victim"))];
     for (question, ids) in [

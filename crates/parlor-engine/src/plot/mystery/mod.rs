@@ -3,8 +3,8 @@
 //! A player has moves that can't be misread: the exact text of one or two notes, and that of an offered question.
 //! Any other line is matched by its words.
 //!
-//! Either way, the suspect tells a fact that is new to the player, or has a [`ReactionKind`], so
-//! nothing is told twice.
+//! Either way, the suspect tells a fact that is new to the player, repeats one that was asked for again, or has a
+//! [`ReactionKind`].
 
 mod accusation;
 mod contradiction;
@@ -33,6 +33,12 @@ pub(super) enum SuspectAnswer<'a> {
         known: KnownFact,
         /// True if the line is a move that can't be misread.
         is_owed: bool,
+    },
+    /// The line asks for a fact that the player has heard.
+    Repeats {
+        known: KnownFact,
+        /// True if the player has heard it from this suspect.
+        is_own: bool,
     },
     Reacts(SuspectReaction<'a>),
     /// The line asks about another character, and about nothing else.
@@ -94,7 +100,7 @@ impl<'a> Interview<'a, '_> {
         }
         match self.by_words(line, inquiry) {
             answer @ Some(SuspectAnswer::Tells { .. }) => answer,
-            _ if !offered.is_empty() => Some(self.nothing_new(offered.iter()).into()),
+            _ if !offered.is_empty() => Some(self.asked_again(offered.first())),
             answer => answer,
         }
     }
@@ -147,7 +153,7 @@ impl<'a> Interview<'a, '_> {
             let has_more = match &answer {
                 SuspectAnswer::Tells { .. } => true,
                 SuspectAnswer::Reacts(reaction) => reaction.reply.is_some(),
-                SuspectAnswer::Introduces(_) => false,
+                SuspectAnswer::Repeats { .. } | SuspectAnswer::Introduces(_) => false,
             };
             let is_used_up = best.is_some_and(|(_, known)| !self.is_news(known));
             if has_more || !(has_own_answer || is_question && is_used_up) {
@@ -159,8 +165,7 @@ impl<'a> Interview<'a, '_> {
         }
 
         if best.is_some() || inquiry.asks_for_any_news() {
-            let asked = firsthand.iter().map(|(_, known)| known);
-            return Some(self.nothing_new(asked).into());
+            return Some(self.asked_again(best.map(|(_, known)| known)));
         }
         self.asked_about(line, inquiry)
             .map(SuspectAnswer::Introduces)
@@ -184,12 +189,14 @@ impl<'a> Interview<'a, '_> {
         questions.any(|question| Quotations::is_quoted(question, line))
     }
 
-    /// The reaction to a question about facts that the player has all heard.
-    fn nothing_new<'k>(self, asked: impl Iterator<Item = &'k KnownFact>) -> ReactionKind {
-        let mut asked = asked.peekable();
-        match asked.peek().is_none() || asked.any(|known| self.has_told(&known.fact)) {
-            true => ReactionKind::NothingNew,
-            false => ReactionKind::Witnessed,
+    /// The answer to a question that has nothing new left. `asked` is the fact that it asks for most clearly.
+    fn asked_again(self, asked: Option<&KnownFact>) -> SuspectAnswer<'a> {
+        match asked.filter(|known| !self.is_news(known)) {
+            Some(known) => SuspectAnswer::Repeats {
+                known: known.clone(),
+                is_own: self.has_told(&known.fact),
+            },
+            None => ReactionKind::NothingNew.into(),
         }
     }
 

@@ -99,7 +99,9 @@ impl OpenTopics<'_> {
         };
         match interview.answer(line, &Inquiry::of(line, mind))? {
             SuspectAnswer::Tells { known, .. } => Some(known),
-            SuspectAnswer::Reacts(_) | SuspectAnswer::Introduces(_) => None,
+            SuspectAnswer::Repeats { .. }
+            | SuspectAnswer::Reacts(_)
+            | SuspectAnswer::Introduces(_) => None,
         }
     }
 

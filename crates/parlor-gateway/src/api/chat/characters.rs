@@ -58,6 +58,11 @@ pub(crate) struct GalleryCharacter {
     /// What they say first, to the caller; null if they wait to be spoken to.
     #[schema(required = true)]
     greeting: Option<String>,
+    /// What they say first instead, in a talk that is begun with `welcome`. Omitted if they have a `greeting`, or nothing
+    /// to say.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    hello: Option<String>,
     /// All that a talk with them can open with.
     greetings: Vec<NumberedGreeting>,
     /// Further greetings for a room with several characters, which opens with the first of them unless another is chosen.
@@ -184,6 +189,7 @@ impl GalleryCharacter {
             likes: character.likes.clone(),
             catchphrases: character.catchphrases.clone(),
             greeting: character.first_words(&greeted, moment),
+            hello: world.hello_to(character, &greeted, moment),
             greetings,
             group_greetings,
             visibility: character.visibility,
@@ -209,6 +215,7 @@ impl GalleryCharacter {
         let texts = greetings
             .chain(others)
             .chain(&self.greeting)
+            .chain(&self.hello)
             .chain(&self.about);
         texts
             .map(|text| size_of::<NumberedGreeting>() + text.len())

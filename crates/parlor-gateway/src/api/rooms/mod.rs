@@ -57,7 +57,10 @@ pub(crate) async fn make_room(
         (None, Some(id), None) => {
             let viewer = Viewer::from(person);
             let conversation = app.conversation(&viewer, ConversationId(id)).await?;
-            RoomCast::Conversation(Box::new(conversation))
+            RoomCast::Conversation {
+                conversation: Box::new(conversation),
+                through: request.through,
+            }
         }
         (None, None, Some(place)) => RoomCast::Place(place),
         _ => return Err(TalkError::NoCast.into()),

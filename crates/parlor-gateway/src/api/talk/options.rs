@@ -32,6 +32,7 @@ macro_rules! choices {
                 ..TalkChange::default()
             },
             is_blank: $request.blank.unwrap_or_default(),
+            wants_welcome: $request.welcome.unwrap_or_default(),
         })
     };
 }
@@ -73,6 +74,8 @@ pub(crate) struct NewSession {
     title: Option<String>,
     /// The `number` of one of the `greetings` of the character, or a text of your own. Defaults to 0.
     greeting: Option<GreetingChoice>,
+    /// True: a character who has no greeting opens with their `hello`.
+    welcome: Option<bool>,
     /// An author's note, which a language model is given with every line.
     #[schema(max_length = 2000)]
     note: Option<String>,
@@ -111,6 +114,9 @@ pub(crate) struct RoomRequest {
     pub(crate) characters: Option<Vec<String>>,
     /// Join those who talk in this conversation.
     pub(crate) conversation: Option<Uuid>,
+    /// With `conversation`: the `order` of the last line that you have read. The room goes on from there. Default: the
+    /// latest line.
+    pub(crate) through: Option<u32>,
     /// Join those who are at the place of this slug.
     pub(crate) place: Option<String>,
     /// Slug of the world, if several could be meant.
@@ -120,6 +126,9 @@ pub(crate) struct RoomRequest {
     title: Option<String>,
     /// The `number` of one of the `greetings` of the first character, or a text of your own. Defaults to 0.
     greeting: Option<GreetingChoice>,
+    /// True: where you join in, one character greets you with a line. Elsewhere, a first character who has no greeting
+    /// opens with their `hello`.
+    welcome: Option<bool>,
     /// An author's note, which a language model is given with every line.
     #[schema(max_length = 2000)]
     note: Option<String>,

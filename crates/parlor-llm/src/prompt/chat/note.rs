@@ -258,6 +258,9 @@ impl ChatLayout<'_> {
                     "Some time has passed, and now you write to {whom} first. They have asked for it: \"{reason}\""
                 ))
             }
+            ChatTask::Welcome => Some(format!(
+                "You notice that {whom} has just joined you. Greet them in one or two sentences, and draw them in."
+            )),
             // Having the model repeat the last word is the only way to tell whether the reply stopped inside that word.
             ChatTask::Continue if last.is_some_and(stops_at_word) => Some(
                 "Go on with your last reply. Begin with its last word, written in full, and repeat nothing else."

@@ -16,6 +16,8 @@ pub struct MysteryVerdict {
     pub culprit: String,
     /// What really happened.
     pub truth: String,
+    /// What the culprit has to say to it, if the mystery has such a line.
+    pub last_words: Option<String>,
 }
 
 impl ParlorPerson {
@@ -56,6 +58,7 @@ impl ParlorPerson {
                 .map_or(mystery.culprit.as_str(), |one| &one.name)
                 .to_owned(),
             truth: mystery.truth.clone(),
+            last_words: mystery.last_words.clone(),
         })
     }
 }

@@ -255,9 +255,14 @@ impl Responder {
         let reader = HistoryReader::of(runtime, me, 1).await;
         let dialect = runtime.dialect_of(me);
         let is_slow = reader.is_model() || dialect.is_some_and(|dialect| dialect.is_slow());
+        // Only the stored session has the greeting, which the first answer must not repeat.
+        let is_first = said.order == 1;
         SpeakerKind {
             reader,
-            needs_memories: is_slow || has_facts || needs_memories(runtime, me, &said.content),
+            needs_memories: is_slow
+                || has_facts
+                || is_first
+                || needs_memories(runtime, me, &said.content),
             is_slow,
         }
     }

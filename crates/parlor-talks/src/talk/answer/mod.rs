@@ -91,7 +91,7 @@ impl Answerer {
             .lines
             .extract_if(.., |line| line.is_narration())
             .collect();
-        if matches!(context.turn.task, ChatTask::CheckIn(_)) {
+        if context.turn.task.is_unprompted() {
             history.care = LineCare::graver(history.care, self.running_care(context).await?);
         }
 
@@ -215,8 +215,8 @@ impl Answerer {
         Ok(())
     }
 
-    /// The care that the person addressed needs because of any of their talks. A check-in answers no line, so it can't
-    /// take this from a line's mark.
+    /// The care that the person addressed needs because of any of their talks. An unprompted line answers none, so it
+    /// can't take this from a line's mark.
     async fn running_care(&self, context: &TurnContext<'_>) -> PortResult<Option<LineCare>> {
         let Some(account) = context.account_at(context.turn.to) else {
             return Ok(None);

@@ -54,11 +54,14 @@ impl PreparedAnswer {
         chat_model(&self.runtime, &self.prompt.speaker)
     }
 
-    /// False if a script speaks, and can't tell what the latest line of this person means.
-    pub(crate) fn understands(&self, person: &Name) -> bool {
+    /// False if a script speaks, and either can't tell what the latest line of this person means, or has nothing to say on
+    /// the subject.
+    pub(crate) fn has_side_remark(&self, person: &Name) -> bool {
         let dialect = self.runtime.dialect_of(&self.prompt.speaker);
         self.model().is_some()
-            || dialect.is_none_or(|dialect| dialect.understands(&self.prompt, person))
+            || dialect.is_some_and(|script| {
+                script.understands(&self.prompt, person) && script.matches_subject(&self.prompt)
+            })
     }
 
     /// True if a script speaks, and its answer would be marked as unmatched.

@@ -5,7 +5,7 @@ use parlor_engine::rooms::RoomRules;
 use parlor_memory::turn::{TalkHistory, TurnContext, character_at};
 use parlor_model::talks::story_date::StoryCalendar;
 use parlor_model::talks::talk::{SeatNumber, TalkLine};
-use parlor_model::{ChatTask, Dice, Name, SpeakerRole};
+use parlor_model::{Dice, Name, SpeakerRole};
 use parlor_runtime::WorldRuntime;
 use parlor_world::prompt::PromptPersona;
 use parlor_world::{Character, Prompt, Purpose, World};
@@ -73,7 +73,7 @@ pub(super) fn complete(
     prompt.topic = state.topic.clone();
     prompt.place = state.place.clone();
     prompt.note = state.place.as_ref().map(|at| format!("The place: {at}."));
-    if matches!(context.turn.task, ChatTask::CheckIn(_)) {
+    if context.turn.task.is_unprompted() {
         prompt.purpose = Purpose::Open;
         prompt.leave_answered();
     }

@@ -7,7 +7,7 @@ pub(super) use self::prompt::filter_of;
 
 use super::answer::Answerer;
 use crate::talk::parts::TalkParts;
-use parlor_model::talks::talk::{RoomTurn, Talk};
+use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, Talk};
 use parlor_ports::PortResult;
 use parlor_ports::store::TalkStore;
 use parlor_services::completion::CompletionError;
@@ -84,7 +84,8 @@ impl TurnWriter<'_> {
         };
 
         // A model takes its time, and the person may have refused gossip meanwhile.
-        if !is_scripted && self.is_withheld(room, turn).await? {
+        let is_empty_gossip = turn.kind == RoomTurnKind::Gossip && said.marks.fallback;
+        if is_empty_gossip || self.is_withheld(room, turn).await? {
             return Ok(TurnEnd::Void);
         }
         Ok(TurnEnd::Said(TurnWords {

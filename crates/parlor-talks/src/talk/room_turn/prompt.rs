@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 impl TurnWriter<'_> {
     /// The prompt for a turn, and how private it is. `None` if the turn is not to be taken: a member or a line that it
-    /// needs is gone, the next turn covers it, or it would add nothing to a line that a script has not understood.
+    /// needs is gone, the next turn covers it, or a script would only fill the silence.
     pub(super) async fn prepare(
         &self,
         room: &Talk,
@@ -34,9 +34,14 @@ impl TurnWriter<'_> {
         if has_model && Meanwhile::of(room, turn).interruption("").is_some() {
             return Ok(None);
         }
+        // A script never repeats a person's words, so it has nothing to pass on.
+        if !has_model && turn.kind == RoomTurnKind::Gossip {
+            return Ok(None);
+        }
+
         let store = &**self.store();
         let mut last = None;
-        if !matches!(turn.task, ChatTask::CheckIn(_)) {
+        if !turn.task.is_unprompted() {
             let cause = store.room_line(room.id, turn.cause).await?;
             let Some(cause) = cause.filter(|cause| context.is_own_memory(cause)) else {
                 return Ok(None);
@@ -161,11 +166,11 @@ fn turn_context<'a>(
     })
 }
 
-/// False just after something painful, and after a line of `person` that a script has not understood. The rules plan
-/// no banter for a line that is painful when it is said, but a line can become so by an edit.
+/// False just after something painful, and where a script has no fitting remark. The rules plan no banter for a line that
+/// is painful when it is said, but a line can become so by an edit.
 fn may_banter(prepared: &PreparedAnswer, person: &Name) -> bool {
     let prompt = &prepared.prompt;
     !prompt.crisis.is_mentioned()
         && matches!(prompt.tact, Tact::Usual)
-        && prepared.understands(person)
+        && prepared.has_side_remark(person)
 }

@@ -91,6 +91,10 @@ struct CaseVerdict {
     evidence: Vec<JudgedEvidence>,
     /// What really happened.
     truth: String,
+    /// What the culprit has to say to it; omitted if the mystery has no such line.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    last_words: Option<String>,
     /// All secrets of the world file.
     secrets: Vec<SecretTrail>,
 }
@@ -226,6 +230,7 @@ impl CaseVerdict {
             solved: case.is_solved(mystery),
             evidence,
             truth: mystery.truth.clone(),
+            last_words: mystery.last_words.clone(),
             secrets: secrets.collect(),
         }
     }

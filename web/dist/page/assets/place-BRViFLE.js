@@ -1,0 +1,1 @@
+import{Pt as e}from"./index-BA3PFpX9.js";var t=e(()=>({left:null}));export{t};

@@ -1,1 +1,0 @@
-import{Pt as e}from"./index-dUaqvlgI.js";var t=e(()=>({left:null}));export{t};
