@@ -13,6 +13,7 @@ mod hoarding;
 mod hop;
 mod journeys;
 mod llm;
+mod load_command;
 mod logging_model;
 mod memory;
 mod metrics;
@@ -55,6 +56,8 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 /// What can be measured.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Item {
+    /// Messages per second as `parlor load` reports them, on the embedded default and with --split
+    Load,
     /// Messages per second on RabbitMQ and PostgreSQL
     Throughput,
     /// From hearing a line to the answer being heard
@@ -326,6 +329,7 @@ async fn measure(
         Item::Neighbour => neighbour::measure(setting, report).await,
         Item::Dialects => dialects::measure(setting, report),
         Item::Start => start::measure(setting, report).await,
+        Item::Load => load_command::measure(setting, report).await,
         Item::Embedded => embedded::measure(setting, report).await,
         Item::Llm => llm::measure(setting, report).await,
         Item::Streaming => streaming::measure(setting, report, options.streams.into()).await,

@@ -178,14 +178,16 @@ const PEERS: [Peer; 7] = [
         "across",
         Place::Across,
     ),
-    peer(
-        "agentscope 2.0.10, Redis bus",
-        "agentscope2",
-        "agentscope_bus.py",
-        "across",
-        Place::Across,
-    ),
+    AGENTSCOPE_ON_REDIS,
 ];
+
+const AGENTSCOPE_ON_REDIS: Peer = peer(
+    "agentscope 2.0.10, Redis bus",
+    "agentscope2",
+    "agentscope_bus.py",
+    "across",
+    Place::Across,
+);
 
 /// What a program reports.
 #[derive(Deserialize)]
@@ -236,6 +238,13 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         compare(report, &ours, &peers);
     }
     Ok(())
+}
+
+/// Measures the messages per second of the fastest peer across processes.
+pub(crate) async fn agentscope_on_redis() -> anyhow::Result<f64> {
+    let environment = installed(AGENTSCOPE_ON_REDIS.environment)?;
+    let peers = environment.parent().context("a peer is inside a folder")?;
+    AGENTSCOPE_ON_REDIS.messages_per_s(peers).await
 }
 
 /// Reports the rates of all rounds, and their ratios round by round.

@@ -15,6 +15,7 @@ use parlor_sandbox::{Scenario, ServerProcess, load, scenario};
 use parlor_store_postgres::{PostgresOptions, PostgresStore};
 use parlor_world::World;
 use sqlx::{AssertSqlSafe, Connection as _, PgConnection};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::sync::Arc;
@@ -213,6 +214,17 @@ impl Setting {
         play: &Stageplay,
         house: House,
     ) -> anyhow::Result<RunningServer> {
+        let (server, _) = self.up_with_address(servers, play, house).await?;
+        Ok(server)
+    }
+
+    /// Like [`Self::up`], and also returns the gateway's address.
+    pub(crate) async fn up_with_address(
+        &self,
+        servers: &Servers,
+        play: &Stageplay,
+        house: House,
+    ) -> anyhow::Result<(RunningServer, SocketAddr)> {
         let mut args = up_args(play);
         args.extend(["--bus".into(), servers.bus_url()]);
         args.extend(["--store".into(), servers.postgres_url.clone()]);
@@ -225,17 +237,19 @@ impl Setting {
 
         let dir = play.dir.path();
         let mut server = ServerProcess::start_with(&self.program, &args, dir, house.variables())?;
+        let is_split = house != House::OneProcess;
+        let mut gateway = None;
         for _ in 0..lines {
-            match house {
-                House::OneProcess => server.line(|line| address_in(line).is_some()).await?,
-                House::Split | House::SplitWithChains | House::WorkersWithChains => {
-                    server
-                        .line(|line| line.contains(" ready on http://"))
-                        .await?
-                }
-            };
+            let (line, _) = server
+                .line(|line| {
+                    address_in(line).is_some() && (!is_split || line.contains(" ready on "))
+                })
+                .await?;
+            if !is_split || line.starts_with("[gateway]") {
+                gateway = address_in(&line);
+            }
         }
-        Ok(server.drain())
+        Ok((server.drain(), gateway.context("no gateway has started")?))
     }
 }
 

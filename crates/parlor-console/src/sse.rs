@@ -15,16 +15,21 @@ pub struct SseEvent {
 /// Parses an event stream (WHATWG HTML, "Server-sent events").
 #[derive(Default)]
 pub struct SseParser {
+    /// The line that has not ended yet.
     buffer: Vec<u8>,
     event: SseEvent,
 }
 
 impl SseParser {
     pub fn feed(&mut self, chunk: &[u8]) -> anyhow::Result<Vec<SseEvent>> {
-        self.buffer.extend_from_slice(chunk);
         let mut events = Vec::new();
-        while let Some(end) = self.buffer.iter().position(|b| *b == b'\n') {
-            let line: Vec<u8> = self.buffer.drain(..=end).collect();
+        for part in chunk.split_inclusive(|byte| *byte == b'\n') {
+            self.buffer.extend_from_slice(part);
+            if !part.ends_with(b"\n") {
+                break;
+            }
+
+            let line = std::mem::take(&mut self.buffer);
             let line = String::from_utf8_lossy(&line);
             let line = line.trim_end_matches(['\r', '\n']);
             if line.is_empty() {

@@ -6,10 +6,12 @@ use crate::error::{is_disconnect, port_error};
 use crate::pooler::{self, Connector};
 use crate::recent::Recent;
 use crate::spare::SpareConnections;
+use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_model::Clock;
 use parlor_model::files::encoding;
 use parlor_model::text::percent_decoded;
+use parlor_ports::batcher::Batcher;
 use parlor_ports::faults::FaultSwitches;
 use parlor_ports::store::Store;
 use parlor_ports::{PortError, PortResult};
@@ -64,6 +66,13 @@ impl Default for PostgresOptions {
     }
 }
 
+/// A request's use of an idempotency key.
+pub(crate) struct KeyUse {
+    pub(crate) key: String,
+    pub(crate) digest: String,
+    pub(crate) at: DateTime<Utc>,
+}
+
 /// A store in PostgreSQL (13 or later). Cheap to clone: the clones share their connections.
 #[derive(Clone)]
 pub struct PostgresStore {
@@ -75,6 +84,7 @@ pub struct PostgresStore {
     pub(crate) schema: Option<Arc<str>>,
     pub(crate) recent: Arc<Recent>,
     pub(crate) bundles: Arc<Bundles>,
+    pub(crate) key_uses: Arc<Batcher<KeyUse, String>>,
     pub(crate) faults: Option<Arc<FaultSwitches>>,
     answer_timeout: Duration,
     connector: Arc<Connector>,
@@ -110,6 +120,7 @@ impl PostgresStore {
             schema: options.schema.map(Into::into),
             recent: Arc::default(),
             bundles: Arc::default(),
+            key_uses: Arc::default(),
             faults: None,
             answer_timeout: options.answer_timeout,
             connector: Arc::new(connector),

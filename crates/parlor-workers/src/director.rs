@@ -1,5 +1,6 @@
 //! Carries out what people ask for: start, close, pause, resume.
 
+use crate::opening_writer::OpeningWriter;
 use crate::relay::RelayHandle;
 use crate::step::StepRunner;
 use crate::step::root_span::RootSpan;
@@ -17,6 +18,7 @@ use parlor_model::{
     NewTravelRun, RunId, Slug,
 };
 use parlor_ports::PortResult;
+use parlor_ports::batcher::Batcher;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::CommitOutcome;
 use parlor_ports::stored_enum::StoredEnum;
@@ -34,11 +36,25 @@ use uuid::Uuid;
 pub struct WorldDirector {
     runner: Arc<StepRunner>,
     relay: RelayHandle,
+    openings: Arc<Batcher<Effects, CommitOutcome>>,
 }
 
 impl WorldDirector {
     pub fn new(runner: Arc<StepRunner>, relay: RelayHandle) -> Self {
-        Self { runner, relay }
+        Self {
+            runner,
+            relay,
+            openings: Arc::default(),
+        }
+    }
+
+    /// Commits an opening and sends its outbox rows. It is stale if the conversation exists already.
+    async fn open(&self, opening: Effects) -> PortResult<CommitOutcome> {
+        let writer = OpeningWriter {
+            runner: self.runner.clone(),
+            relay: self.relay.clone(),
+        };
+        self.openings.write(writer, opening).await
     }
 
     async fn begin(&self, run: NewTravelRun) -> Result<RunId, DirectorError> {
@@ -272,7 +288,7 @@ impl Director for WorldDirector {
 
         let sends = opened.effects.sends.clone();
         let span = RootSpan::begin(&self.runner);
-        let conversation = if self.commit(opened.effects).await? {
+        let conversation = if self.open(opened.effects).await? == CommitOutcome::Applied {
             metrics::counter!(metric::CONVERSATIONS_OPENED).increment(1);
             let trace = opened.conversation.id.0;
             span.started("start conversation", world, trace, &sends);

@@ -12,6 +12,7 @@ pub mod director;
 pub mod first_lines;
 pub mod indexer;
 pub mod jobs;
+mod opening_writer;
 pub mod play;
 pub mod presence;
 pub mod prompt_preview;

@@ -7,30 +7,17 @@ use crate::decode::decode;
 use crate::ledger::Ledger;
 use crate::parameter::query;
 use crate::row::first;
-use crate::store::PostgresStore;
+use crate::store::{KeyUse, PostgresStore};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::server::{ServerReport, ServerWarning};
-use parlor_ports::store::{KEY_LIFE, StoreAdmin, StoreIdentity};
+use parlor_ports::store::{StoreAdmin, StoreIdentity};
 use parlor_ports::store_size::StoreSize;
 use sqlx::{AssertSqlSafe, Error};
 use std::collections::{BTreeSet, HashSet};
 use std::time::Duration;
-
-/// $1 key, $2 digest, $3 now. Keys used before $4 have expired; each call deletes a few of them.
-const REMEMBER_SQL: &str = "
-WITH forgotten AS (
-    DELETE FROM idempotency_keys WHERE key IN (
-        SELECT key FROM idempotency_keys WHERE used_at < $4 AND key <> $1
-        ORDER BY used_at LIMIT 100 FOR UPDATE SKIP LOCKED)
-)
-INSERT INTO idempotency_keys AS k (key, digest, used_at) VALUES ($1, $2, $3)
-ON CONFLICT (key) DO UPDATE SET
-    digest = CASE WHEN k.used_at < $4 THEN excluded.digest ELSE k.digest END,
-    used_at = CASE WHEN k.used_at < $4 THEN excluded.used_at ELSE k.used_at END
-RETURNING digest";
 
 /// Returns no row if nothing changes.
 const PAUSE_SQL: &str = "
@@ -203,9 +190,12 @@ impl StoreAdmin for PostgresStore {
         digest: &str,
         now: DateTime<Utc>,
     ) -> PortResult<String> {
-        let remember = query!(REMEMBER_SQL, key, digest, now, now - KEY_LIFE);
-        self.one_row("can't remember an idempotency key", remember, first)
-            .await
+        let used = KeyUse {
+            key: key.to_owned(),
+            digest: digest.to_owned(),
+            at: now,
+        };
+        self.key_uses.write(self.clone(), used).await
     }
 
     async fn close(&self) {

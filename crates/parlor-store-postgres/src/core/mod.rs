@@ -6,6 +6,7 @@ pub(crate) mod batch;
 pub(crate) mod changes;
 pub(crate) mod conversations;
 mod holdup;
+pub(crate) mod idempotency;
 pub(crate) mod inspect;
 pub(crate) mod outbox;
 pub(crate) mod pacing;

@@ -154,6 +154,18 @@ pub async fn a_key_used_by_many_at_once_has_one_digest(store: Arc<dyn Store>) {
     );
 }
 
+/// Each of the keys that arrive together keeps its own digest.
+pub async fn keys_used_at_once_keep_their_own_digests(store: Arc<dyn Store>) {
+    // They are not in the order of the keys.
+    let keys = ["b", "c", "a", "b"];
+    let uses = keys.map(async |key| store.remember_key(key, &key.to_uppercase(), at(1)).await);
+
+    let digests = futures::future::try_join_all(uses)
+        .await
+        .expect("keys can be remembered");
+    assert_eq!(digests, ["B", "C", "A", "B"]);
+}
+
 /// The store answers a ping and has a name.
 pub async fn it_answers_a_ping(store: Arc<dyn Store>) {
     assert_eq!(store.ping().await, Ok(()));

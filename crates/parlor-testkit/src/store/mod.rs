@@ -385,6 +385,7 @@ macro_rules! store_passing_conformance {
             a_key_remembers_its_first_digest
             a_key_is_forgotten_after_a_day
             a_key_used_by_many_at_once_has_one_digest
+            keys_used_at_once_keep_their_own_digests
             it_answers_a_ping
             a_pace_is_kept_and_logged_once
             scenes_tell_of_a_pace

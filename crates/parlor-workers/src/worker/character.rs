@@ -5,6 +5,7 @@ use crate::relay::RelayHandle;
 use crate::step::{
     BatchItem, DeferredStep, PreparedStep, StepBatch, StepResult, StepRunner, unknown_character,
 };
+use crate::worker::gathering::{BatchGuard, Gathering};
 use crate::worker::slow::SlowPath;
 use parlor_model::{Envelope, EventId, OutboxRow, Slug};
 use parlor_ports::bus::{Bus, Delivery, Settler, SubscribeOptions, Subscription, Verdict};
@@ -28,7 +29,7 @@ pub struct Concurrency {
     /// Maximum number of deliveries in one batch, which takes whatever is waiting. Larger batches cost less per message
     /// but make the first one wait longer.
     pub batch_max: usize,
-    /// Batches in flight at once: while one waits for its commit, another loads.
+    /// Batches in flight at once: while a full one waits for its commit, another loads.
     pub lanes: usize,
     /// Maximum number of slow lines (a language model's) that are generated concurrently. A world with a slow dialect
     /// may have this many additional unsettled deliveries.
@@ -224,6 +225,7 @@ async fn dispatch_batches(
     let lanes = Arc::new(Semaphore::new(load.lanes.max(1)));
     let tasks = TaskTracker::new();
     let mut not_before = Instant::now();
+    let mut gathering = Gathering::default();
 
     let ended = loop {
         let permit = tokio::select! {
@@ -236,6 +238,7 @@ async fn dispatch_batches(
                 if !load.apart.is_zero() {
                     tokio::time::sleep_until(not_before).await;
                 }
+                gathering.wait().await;
                 subscription.next(load.batch_max.max(1)).await
             } => deliveries,
         };
@@ -243,10 +246,11 @@ async fn dispatch_batches(
 
         match deliveries {
             Ok(deliveries) => {
+                let guard = gathering.begin_batch(deliveries.len(), load.batch_max);
                 let lane = lane.clone();
                 let slow = slow.clone();
                 tasks.spawn(async move {
-                    lane.handle(deliveries, &slow).await;
+                    lane.handle(deliveries, &slow, guard).await;
                     drop(permit);
                 });
             }
@@ -284,7 +288,7 @@ impl Lane {
     }
 
     /// Takes a batch of deliveries through the whole step. Slow lines are handed to the slow path after the commit.
-    async fn handle(&self, deliveries: Vec<Delivery>, slow: &SlowPath) {
+    async fn handle(&self, deliveries: Vec<Delivery>, slow: &SlowPath, mut guard: BatchGuard) {
         let (events, unsettled) = self.consume(deliveries).await;
         let mut batch = StepBatch::load(&self.runner, &events, self.chain).await;
         while let Some(decided) = batch.decide().await {
@@ -292,6 +296,8 @@ impl Lane {
             batch.settle(spoken).await;
         }
         let (rows, verdicts) = unsettled.finish(batch.commit().await, slow);
+        guard.committed();
+
         self.relay.send(rows).await;
         self.acknowledge(verdicts).await;
     }

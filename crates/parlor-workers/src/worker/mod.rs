@@ -2,5 +2,6 @@
 
 pub mod cast;
 pub mod character;
+mod gathering;
 pub mod place;
 pub mod slow;

@@ -22,7 +22,7 @@ pub(super) struct ReaderCounters {
     pub(super) events: AtomicU64,
     /// Readers whose stream ended early.
     pub(super) lost: AtomicU64,
-    /// The ids of the conversations that the first reader saw end.
+    /// The ids of the conversations that the first reader saw end, and that have not been counted yet.
     ended: Mutex<HashSet<String>>,
 }
 
@@ -68,12 +68,21 @@ impl ReaderPool {
 
     /// Waits until the `started` conversations are over, or `patience` runs out. Returns how many are over.
     pub(super) async fn until_over(&self, started: &HashSet<String>, patience: Duration) -> u64 {
-        let over = || started.intersection(&self.counters.ended.lock()).count();
+        let mut active = started.clone();
         let mut changed = self.changed.clone();
-        let all_over = async { while over() < started.len() && changed.changed().await.is_ok() {} };
+        let all_over = async {
+            loop {
+                for id in self.counters.ended.lock().drain() {
+                    active.remove(&id);
+                }
+                if active.is_empty() || changed.changed().await.is_err() {
+                    break;
+                }
+            }
+        };
         // After a timeout the count is simply lower.
         let _ = tokio::time::timeout(patience, all_over).await;
-        over() as u64
+        (started.len() - active.len()) as u64
     }
 }
 
