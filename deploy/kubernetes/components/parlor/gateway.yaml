@@ -55,7 +55,7 @@ spec:
               cpu: 200m
               memory: 96Mi
             limits:
-              memory: 1280Mi
+              memory: 1Gi
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
