@@ -3,7 +3,7 @@
 //! An upload first arrives, within its sender's share. Only then does it wait for a turn to be parsed, so a slow
 //! connection keeps no turn from anybody. Small and large files have separate memory.
 
-use crate::admission::release_slot;
+use crate::admission::{StorageCheck, release_slot};
 use crate::auth::Person;
 use crate::bodies::{BLOCK_BYTES, BodyLimit, BodyMemory};
 use crate::extract::{is_json, json_of_body, media_type, parse_object};
@@ -151,6 +151,7 @@ pub(crate) async fn receive_upload(
         .get()
         .cloned()
         .ok_or_else(Problem::internal)?;
+    let storage = request.extensions().get::<StorageCheck>().cloned();
     let is_small = declared.upper().unwrap_or(limit.bytes_max as u64) <= SMALL_BYTES_MAX as u64;
     let (files, part) = if is_small {
         (&memory.small_files, 1)
@@ -162,6 +163,10 @@ pub(crate) async fn receive_upload(
     let body = files.receive(request.into_body(), limit).await?;
 
     let active = share.active.clone().acquire_owned().await;
+    if let Some(storage) = storage {
+        storage.admit_upload(body.bytes).await?;
+    }
+
     let turn = UploadTurn {
         memory,
         turn: None,

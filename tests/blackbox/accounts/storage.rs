@@ -1,7 +1,8 @@
 //! All that an account stores counts towards its quota.
 
 use crate::with_model::{ModelChat, text};
-use parlor_blackbox::hoarders::chat_of_lines;
+use futures::future::join_all;
+use parlor_blackbox::hoarders::{chat_of_lines, pictured_card};
 use parlor_blackbox::{Answer, Api, Setting, Signed, Socket};
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -180,6 +181,37 @@ async fn administrators_and_people_on_the_servers_own_machine_have_no_quota() {
     import(&chat, &ann, true).await.expect(201);
     let listed = chat.scratch.parlor(&["account", "list"]).await;
     assert!(listed.out.contains("  stores 2 MiB  "), "{}", listed.out);
+}
+
+#[tokio::test]
+async fn uploads_that_are_sent_at_once_exceed_the_quota_only_by_the_last_one() {
+    let settings = format!("ops = \"off\"\n{ONE_MIB}");
+    let chat = ModelChat::start(Setting::Embedded, &settings, |world| world).await;
+    let ann = Signed::up(&chat.api, "ann").await;
+
+    let mut uploads = Vec::new();
+    for number in 0..20 {
+        let name = json!({ "name": format!("Me {number}") });
+        let persona = chat
+            .ask(&ann.token, Method::POST, "/me/personas", name)
+            .await
+            .expect(201);
+        let path = format!("/me/personas/{}/picture", text(&persona["id"]));
+        let upload = chat
+            .api
+            .request(Method::PUT, &path)
+            .bearer_auth(&ann.token)
+            .body(pictured_card(number, 64, 600_000));
+        uploads.push(upload);
+    }
+
+    let mut statuses: Vec<_> = join_all(uploads.into_iter().map(Api::send))
+        .await
+        .iter()
+        .map(|answer| answer.status.as_u16())
+        .collect();
+    statuses.sort_unstable();
+    assert_eq!(statuses, [&[204; 2][..], &[409; 18]].concat());
 }
 
 #[tokio::test]

@@ -62,7 +62,7 @@ pub(super) fn card(number: usize) -> Value {
 }
 
 /// A card in a PNG of about this size, whose picture is a square with this side.
-pub(super) fn pictured_card(number: usize, side: u32, bytes: usize) -> Vec<u8> {
+pub fn pictured_card(number: usize, side: u32, bytes: usize) -> Vec<u8> {
     let mut pixels = ZlibEncoder::new(Vec::new(), Compression::fast());
     let row = vec![0; 1 + 4 * side as usize];
     for _ in 0..side {

@@ -3,7 +3,7 @@
 
 mod files;
 
-pub use files::{chat_of_lines, swelling_greeting};
+pub use files::{chat_of_lines, pictured_card, swelling_greeting};
 
 use crate::{Api, Signed};
 use futures::{StreamExt, stream};

@@ -60,6 +60,21 @@ struct AdmittedPerson {
 #[derive(Clone, Copy)]
 pub(crate) struct LimitedRead;
 
+/// Lets an upload check for room again when it has waited for its sender's earlier ones, which may have used that room up.
+/// [`require_storage`] adds it to the request's extensions.
+#[derive(Clone)]
+pub(crate) struct StorageCheck {
+    admission: Arc<AccountGate>,
+    account: Uuid,
+}
+
+impl StorageCheck {
+    pub(crate) async fn admit_upload(&self, bytes: usize) -> Result<(), TalkError> {
+        let storage = self.admission.talks.storage();
+        Ok(storage.admit_upload(self.account, bytes as u64).await?)
+    }
+}
+
 impl AccountGate {
     pub(crate) fn new(auth: Auth, talks: Talks, ops: Ops, allowed_hosts: &[String]) -> Self {
         Self {
@@ -160,7 +175,7 @@ fn too_many_requests() -> Problem {
 /// have it, because [`Talks`] checks those itself, and adds help to a refusal.
 pub(crate) async fn require_storage(
     State(admission): State<Arc<AccountGate>>,
-    request: Request,
+    mut request: Request,
     next: Next,
 ) -> Result<Response, Problem> {
     if let Some(&person) = request.extensions().get::<AdmittedPerson>()
@@ -169,6 +184,10 @@ pub(crate) async fn require_storage(
         // Only a part of a large body may be stored, and its own limit may refuse it, so its size is counted later.
         let admitted = admission.talks.storage().admit(person.account, 0).await;
         admitted.map_err(TalkError::from)?;
+        request.extensions_mut().insert(StorageCheck {
+            admission: admission.clone(),
+            account: person.account,
+        });
 
         let body_bytes = request.body().size_hint().exact().unwrap_or(u64::MAX);
         let response = next.run(request).await;

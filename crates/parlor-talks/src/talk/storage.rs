@@ -8,6 +8,7 @@ use parlor_ports::store::Store;
 use parlor_ports::store_size::StoreSize;
 use parlor_services::talk::error::StorageShortage;
 use std::collections::{HashMap, HashSet};
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -79,18 +80,35 @@ impl StorageQuota {
     /// Checks that an account may store this many more bytes. If the store can't tell, the write is admitted, and meets
     /// the same outage with its own retries and message.
     pub async fn admit(&self, account: Uuid, bytes: u64) -> Result<(), StorageShortage> {
-        if self.disk_has_room(bytes).await == Ok(false) {
+        self.admit_between(account, bytes..=bytes).await
+    }
+
+    /// Like [`Self::admit`] for a file, of which any part may be stored. The disk needs room for all of it, and the account
+    /// must not be full yet.
+    pub async fn admit_upload(&self, account: Uuid, bytes: u64) -> Result<(), StorageShortage> {
+        self.admit_between(account, 0..=bytes).await
+    }
+
+    async fn admit_between(
+        &self,
+        account: Uuid,
+        bytes: RangeInclusive<u64>,
+    ) -> Result<(), StorageShortage> {
+        let (bytes_min, bytes_max) = bytes.into_inner();
+        if self.disk_has_room(bytes_max).await == Ok(false) {
             return Err(StorageShortage::Disk);
         }
 
-        match self.quota_bytes {
-            Some(quota_bytes)
-                if self.account_has_room(account, bytes, quota_bytes).await == Ok(false) =>
-            {
-                Err(StorageShortage::Account { quota_bytes })
-            }
-            _ => Ok(()),
+        let Some(quota_bytes) = self.quota_bytes else {
+            return Ok(());
+        };
+        if self.is_operator(account) || self.spend(account, bytes_max + BYTES_PER_WRITE) {
+            return Ok(());
         }
+        if self.account_has_room(account, bytes_min, quota_bytes).await == Ok(false) {
+            return Err(StorageShortage::Account { quota_bytes });
+        }
+        Ok(())
     }
 
     /// Counts bytes whose number was not known when their write was admitted.
@@ -129,16 +147,13 @@ impl StorageQuota {
         Ok(has_room)
     }
 
+    /// Measures what an account stores, and renews its allowance.
     async fn account_has_room(
         &self,
         account: Uuid,
         bytes: u64,
         quota_bytes: u64,
     ) -> PortResult<bool> {
-        if self.is_operator(account) || self.spend(account, bytes + BYTES_PER_WRITE) {
-            return Ok(true);
-        }
-
         let stored = self.store.stored_bytes(account).await?;
         let free_bytes = match quota_bytes.checked_sub(stored + bytes) {
             Some(free_bytes) => free_bytes,
