@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, doWithLast, fromMenu, goTo, lines, newcomer, press, say, sitDown } from './guest.mjs';
+import { answered, doWithLast, fromMenu, goTo, lines, newcomer, openSeats, press, say, setTable, sitDown } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until } from './support.mjs';
 
 const SIZES = [
@@ -258,4 +258,31 @@ test('a group chat opens as a room, where its hidden line can be restored', asyn
   await say(page, 'Ines, what did he say?');
   await until('the restored line in a prompt', () => prompts.some((prompt) => prompt.includes('The code is Quince.')));
   await end(page);
+});
+
+test('a shared story keeps the answers that were given while the guest was on the way', async () => {
+  const ann = await newcomer(browser, server, { viewport: SIZES[1] });
+  await sitDown(ann);
+  await say(ann, 'I keep a newt.');
+  await answered(ann, 1);
+  await setTable(ann, 'Tony Stark');
+  await say(ann, 'How is my newt?');
+  await answered(ann, 1);
+
+  await openSeats(ann);
+  await press(ann, 'Share the story');
+  const link = await ann.getByLabel('Invitation link').inputValue();
+  await press(ann, 'Close');
+  replies.push('It has moved to the cellar.');
+  await say(ann, 'And where is my newt?');
+  await answered(ann, 2);
+
+  const shared = ann.waitForResponse((response) => response.request().method() === 'PATCH');
+  const bob = await newcomer(browser, server, { viewport: SIZES[1] });
+  await bob.goto(link);
+  await shared;
+  await say(bob, 'What have I missed?');
+  const prompt = await until('the guest is answered', () => prompts.find((one) => one.includes('What have I missed?')));
+  assert.match(prompt, /It has moved to the cellar/);
+  await Promise.all([ann, bob].map((page) => page.context().close()));
 });

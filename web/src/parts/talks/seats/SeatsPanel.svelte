@@ -33,10 +33,6 @@
   // A script never brings up what a guest has missed, so without a model only a former chat has something to share.
   const hasStory = $derived(talk.lines.some(({ role }) => role === 'user') && (room.share_story === false || Boolean(worlds.hosting(room.world)?.model)));
 
-  function shareStory(isShared: boolean): Promise<void> {
-    return talk.change({ share_story: isShared, share_answers: isShared });
-  }
-
   /** A chat that has just become a room opens this panel for its invitation. */
   function showIfNew(section: HTMLElement): void {
     if (untrack(() => talk.wasChat)) section.scrollIntoView({ block: 'end' });
@@ -85,9 +81,9 @@
         label="Share the earlier lines"
         isOn={room.share_story}
         meaning={room.share_story
-          ? 'Everybody who has a seat, or gets one, can read what was said before others joined, and your note shapes the answers to them.'
-          : 'Lets the others read what was said before others joined, and lets the characters talk about it, about your note and about their answers so far. What you share can’t be taken back.'}
-        save={(isShared: boolean) => (isShared ? shareStory(true) : talk.change({ share_story: false }))}
+          ? 'Your note shapes the answers to everybody. If this began as a chat, each person and character who has a seat, or gets one, learns that chat.'
+          : 'Lets the characters talk about your note and their answers so far. If this began as a chat, each person and character here learns that chat, which can’t be taken back.'}
+        save={(isShared: boolean) => talk.change(isShared ? { share_story: true, share_answers: true } : { share_story: false })}
       />
     </section>
   {/if}
@@ -100,7 +96,7 @@
   {#if room.is_owner}
     <section {@attach showIfNew}>
       <h3>Invite people</h3>
-      <Invitation room={room.id} isOut={room.has_invitation} share={hasStory ? shareStory : null} onchange={(isOut) => (talk.room = { ...room, has_invitation: isOut })} />
+      <Invitation room={room.id} isOut={room.has_invitation} share={hasStory ? (isShared) => talk.shareStory(isShared) : null} onchange={(isOut) => (talk.room = { ...room, has_invitation: isOut })} />
     </section>
   {:else}
     <!-- The owner finds these among the talk's settings. -->

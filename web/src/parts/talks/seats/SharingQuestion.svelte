@@ -25,8 +25,8 @@
 <div class="question" role="group" aria-labelledby={id}>
   <p {id}><strong>Before you invite somebody: share the story so far?</strong></p>
   <p class="soft">
-    If you share it, the characters keep their earlier answers and your author’s note, and may repeat what those say about your other talks. If this began
-    as a chat, everybody here can read that too, and that can’t be taken back.
+    If you share it, the characters keep your author’s note and all that they have said by the time your guest comes, and may repeat what those say about your other talks.
+    If this began as a chat, your guest and all characters here learn that chat, which can’t be taken back.
   </p>
   <p class="soft">If you don’t, they go without these while your guest listens. <strong>Either way, they may repeat what you have said aloud at the table.</strong></p>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}

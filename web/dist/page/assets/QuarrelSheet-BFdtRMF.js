@@ -1,1 +1,0 @@
-import"./index-BA3PFpX9.js";import{t}from"./Sheet-dUsyPae.js";import{t as e}from"./QuarrelList-DNIVe_l.js";function n(n,r){t(n,{title:`Who is cross with whom`,about:`Whoever is wronged stays cross until there is an apology.`,get onclose(){return r.onclose},children:(t,n)=>{e(t,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};

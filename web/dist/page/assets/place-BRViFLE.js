@@ -1,1 +1,0 @@
-import{Pt as e}from"./index-BA3PFpX9.js";var t=e(()=>({left:null}));export{t};

@@ -1,0 +1,1 @@
+import{Pt as e}from"./index-CRBndsFL.js";var t=e(()=>({left:null}));export{t};
