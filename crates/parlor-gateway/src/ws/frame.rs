@@ -137,7 +137,7 @@ pub(crate) fn state_in_words(state: AnswerState) -> String {
         }
         AnswerState::Unavailable => "The model can't be reached. Try again in a moment.",
         AnswerState::OutOfBudget => {
-            "The budget for the model is spent. Try again tomorrow, or ask whoever runs this server."
+            "The budget for the model is spent until midnight UTC. Try again then, or ask whoever runs this server."
         }
         AnswerState::BadKey => {
             "The key for the model is wrong or missing. Whoever runs this server has to enter one that the provider accepts."

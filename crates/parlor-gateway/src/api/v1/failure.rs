@@ -87,7 +87,7 @@ fn no_words(character: &str, cause: &PortError) -> Problem {
     }
     let seconds = cause.retry_after().unwrap_or_default().as_secs().max(1);
     let remedy = match cause.state() {
-        AnswerState::OutOfBudget => "the budget for its model is spent; try again tomorrow",
+        AnswerState::OutOfBudget => "the budget for its model is spent until midnight UTC",
         AnswerState::TooSlow => "its model is too slow; raise the server's llm_timeout",
         AnswerState::BadKey => {
             "the key for its model is wrong or missing; give the server one that the provider accepts"
