@@ -125,17 +125,20 @@ impl Card {
         MacroAllowance::of(sizes.sum())
     }
 
-    /// The JSON of all that makes up the character. Unlike the whole card, it stays the same when a program marks the card
-    /// as a favourite, or notes when it was last used.
-    pub fn essence(&self) -> String {
-        let mut essence = self.data.clone().take_only(&USED_MEMBERS);
-        if let Some(mut extensions) = self.data.object("extensions") {
-            essence.put(
-                "extensions",
-                &extensions.take_only(&["depth_prompt", "world"]),
-            );
-        }
-        essence.to_json()
+    /// The texts that make up the character, with its lorebook and the name of the one that it links to. They stay the same
+    /// when another program saves the card again, which adds empty members and may change the endings of lines.
+    pub fn essence(&self) -> Vec<String> {
+        let fields = self.fields();
+        let extensions = self.data.object("extensions").unwrap_or_default();
+        let book = self.data.object("character_book").unwrap_or_default();
+
+        [&fields.name, &extensions.text("world"), &book.to_json()]
+            .into_iter()
+            .chain(&fields.nickname)
+            .map(String::as_str)
+            .chain(fields.spoken_texts())
+            .map(|text| text.replace('\r', ""))
+            .collect()
     }
 
     /// The card with only the members that a character in a cast reads, so that it takes no more memory than their text. It

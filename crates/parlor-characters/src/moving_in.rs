@@ -19,8 +19,10 @@ impl Characters {
         lorebook: Option<Lorebook>,
     ) -> Result<AddedCharacter, CharacterError> {
         let picture = card.picture().map(|picture| picture.bytes());
-        let digest = ImportDigest::of("card")
-            .and(card.essence())
+        let digest = card
+            .essence()
+            .iter()
+            .fold(ImportDigest::of("card"), ImportDigest::and)
             .and(picture.unwrap_or_default());
         if let Some(id) = self.imports.imported_as(owner.account, digest).await?
             && let Some(saved) = self.own_character(owner.account, id).await

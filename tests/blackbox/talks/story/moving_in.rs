@@ -130,19 +130,25 @@ async fn a_card_gets_its_lorebook_and_is_recognised_after_an_edit() {
     let book = json!({ "entries": { "0": { "key": ["cove"], "content": "The cove floods." } } })
         .to_string();
     let with_book = format!("/api/characters/add-card?lorebook_bytes={}", book.len());
-    let card = |is_favourite: bool| {
-        let data = json!({ "name": "Orla", "description": "An innkeeper.", "extensions": { "world": "Coast", "fav": is_favourite } });
-        json!({ "spec": "chara_card_v2", "data": data }).to_string()
-    };
+    let card = json!({ "spec": "chara_card_v2", "data": {
+        "name": "Orla", "description": "An innkeeper.\r\nShe is tired.", "extensions": { "world": "Coast" },
+    } })
+    .to_string();
+    // SillyTavern fills in its defaults when it first saves a card, for example because a new chat begins.
+    let saved_again = json!({ "spec": "chara_card_v2", "data": {
+        "name": "Orla", "description": "An innkeeper.\nShe is tired.", "scenario": "", "tags": [],
+        "extensions": { "fav": true, "world": "Coast", "depth_prompt": { "prompt": "", "depth": 4, "role": "system" } },
+    } })
+    .to_string();
 
     for (name, had_card_before) in [("Ann", false), ("Ben", true)] {
         let who = Guest::up(&chat.api, name).await;
         if had_card_before {
-            upload(&chat, &who, "/api/characters/add-card", card(false))
+            upload(&chat, &who, "/api/characters/add-card", card.clone())
                 .await
                 .expect(200);
         }
-        let added = upload(&chat, &who, &with_book, card(false) + &book)
+        let added = upload(&chat, &who, &with_book, card.clone() + &book)
             .await
             .expect(200);
         assert_eq!(added["is_new"], !had_card_before);
@@ -157,7 +163,7 @@ async fn a_card_gets_its_lorebook_and_is_recognised_after_an_edit() {
         .await
         .expect(200);
 
-        let again = upload(&chat, &who, &with_book, card(true) + &book)
+        let again = upload(&chat, &who, &with_book, saved_again.clone() + &book)
             .await
             .expect(200);
         assert_eq!(again["character"]["id"], id);
@@ -167,6 +173,10 @@ async fn a_card_gets_its_lorebook_and_is_recognised_after_an_edit() {
             prompt.contains("A pirate.") && prompt.contains("The cove floods."),
             "{prompt}"
         );
+
+        let rewritten = saved_again.replace("tired", "awake");
+        let other = upload(&chat, &who, &with_book, rewritten + &book).await;
+        assert_eq!(other.expect(200)["is_new"], true);
     }
 }
 
