@@ -45,6 +45,12 @@ async fn a_chat_keeps_its_title_and_dates_stays_apart_and_is_imported_once_while
     assert_eq!(session["title"], "The wedding");
     assert_eq!(session["created_at"], "2021-03-04T10:00:00Z");
     assert_eq!(session["updated_at"], "2021-03-05T10:00:00Z");
+    let found = ann.ask(&chat.api, Method::GET, "/me/search?q=king", Value::Null);
+    assert_eq!(
+        found.await.expect(200)["lines"][0]["at"],
+        "2021-03-04T10:00:00Z"
+    );
+
     let other = Screen::begin(&chat, &ann, "sessions", &["orla"], json!({})).await;
     assert!(
         !other

@@ -163,7 +163,7 @@ impl TalkSearch<'_> {
             let lines = lines.await?;
             before = lines.first().map_or(0, |line| line.order);
             for line in lines.into_iter().rev() {
-                at = line.at;
+                at = line.said_at();
                 if self.matches(&line.text) {
                     self.add(FoundTalkLine::of(talk, line));
                 }
@@ -191,8 +191,8 @@ impl FoundTalkLine {
             order: line.order,
             role: line.role,
             speaker: speaker.to_string(),
+            at: line.said_at(),
             content: line.text,
-            at: line.at,
         }
     }
 }
