@@ -185,6 +185,12 @@ test('older talks stay in the list when something is said, and empty ones hide n
   await answered(page, 1);
   assert.equal(await talks.getByText('The second').count(), 1);
   assert.equal(await talks.getByRole('button', { name: 'Older talks' }).count(), 0);
+
+  // A search finds a talk that the list has not shown yet.
+  await page.reload();
+  await talks.getByText('The first').waitFor();
+  await talks.getByRole('searchbox').fill('second');
+  await talks.getByText('The second').waitFor();
   await page.context().close();
 });
 

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
   import { closedWorlds } from '../../lib/talks/closed.svelte';
@@ -16,6 +17,12 @@
   const list = $derived(talkList());
   const closed = $derived(closedWorlds().all?.filter(({ name }) => list.all.some(({ world, isClosed }) => isClosed && world === name)));
   const found = $derived(list.all.filter(({ name, title }) => matches(typed, name, title)));
+  const isSearching = $derived(typed.trim() !== '');
+
+  // The titles are matched here, so a search needs the older talks too.
+  $effect(() => {
+    if (isSearching) untrack(() => void list.loadAll());
+  });
 </script>
 
 <aside class="talks" aria-labelledby="talks-title">
@@ -28,7 +35,7 @@
       <p class="soft none">None yet. A talk is kept here once you have said something.</p>
     {/if}
     <TalkList talks={found} {current} />
-    {#if typed.trim() !== ''}
+    {#if isSearching}
       <p class="none"><a href={to.search(typed.trim())}>Look for “<bdi>{typed.trim()}</bdi>” in all lines</a></p>
     {/if}
     {#if list.hasOlder}<button type="button" class="button small" onclick={() => list.loadOlder()}>Older talks</button>{/if}

@@ -1,0 +1,1 @@
+import{Pt as e}from"./index-BBW4zgS8.js";var t=e(()=>({left:null}));export{t};

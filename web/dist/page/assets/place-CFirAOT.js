@@ -1,1 +1,0 @@
-import{Pt as e}from"./index-CRBndsFL.js";var t=e(()=>({left:null}));export{t};
