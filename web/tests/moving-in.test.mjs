@@ -22,6 +22,7 @@ const FILES = {
   },
   'data/default-user/User Avatars/vex.png': card('Picture', [10, 90, 200]),
   'data/default-user/context/Blank.json': { name: SECRET },
+  'data/default-user/context/Default.json': { name: SECRET },
   'data/default-user/characters/Amy.png': card('Amy', [200, 60, 60], undefined, { extensions: { world: 'Côte' } }),
   'data/default-user/characters/Bram.png': card('Bram', [60, 200, 60]),
   'data/default-user/worlds/Côte.json': { entries: { 0: { key: ['cove'], content: 'The cove floods.' } } },
@@ -73,6 +74,7 @@ test('a folder brings cards, lorebooks, chats and personas once, and a phone wri
   const failures = await page.getByRole('list', { name: 'Not imported' }).innerText();
   assert.match(failures, /damaged.*Torn\.jsonl/s);
   assert.match(failures, /not in the folder.*Orphan\.jsonl/s);
+  assert.match(await page.locator('summary', { hasText: 'Left out' }).innerText(), /4 files/);
 
   const sent = (await page.evaluate(() => window.sent)).join();
   assert.match(sent, /The cove floods/);

@@ -12,6 +12,8 @@ export interface ImportResult extends StepResult {
   path: string;
   /** Null for a file that is not imported by itself. */
   kind: ImportKind | null;
+  /** How many files it stands for, if it is a folder. */
+  files?: number;
 }
 
 /** One thing to import. Sending it again does no harm. */

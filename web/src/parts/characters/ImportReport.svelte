@@ -9,6 +9,7 @@
   const total = $derived(results.length + waiting.length);
 
   const having = (wanted: ImportResult['outcome']): ImportResult[] => results.filter(({ outcome }) => outcome === wanted);
+  const filesIn = (some: readonly ImportResult[]): number => some.reduce((sum, { files = 1 }) => sum + files, 0);
 
   /** A large collection has the same note for many files. */
   function pathsByNote(some: readonly ImportResult[]): Map<string, string[]> {
@@ -26,7 +27,7 @@
 
 {#snippet group(title: string, some: readonly ImportResult[], isOpen = false)}
   {#if some.length > 0}
-    <Fold {title} aside={plural(some.length, 'file')} {isOpen}>
+    <Fold {title} aside={plural(filesIn(some), 'file')} {isOpen}>
       <ul class="notes" aria-label={title}>
         {#each pathsByNote(some) as [note, paths] (note)}
           <!-- svelte-ignore a11y_no_noninteractive_tabindex -->

@@ -14,6 +14,7 @@ import { stemOf, type TavernFolder } from './folder';
 import { linkedLorebook, readGroup, readPersonas, type TavernGroup, type TavernPersona } from './readers';
 
 const PERSONA_CHARS_MAX = 4_000;
+const UNUSED = 'Parlor has no use for presets, themes, expressions, backups and keys. They have not left this browser.';
 
 interface FoundChat {
   picked: PickedFile;
@@ -52,7 +53,7 @@ export class TavernMove implements ImportPlan {
     return [
       ...this.#unsent,
       ...unnamed.map(([, { path }]) => unsent(path, 'No imported card names these lorebooks. You can add one to a character, under Lorebook in its editor.')),
-      ...[...others].map(([name, files]) => unsent(files > 1 ? `${name} (${plural(files, 'file')})` : name, 'Parlor has no use for presets, themes, expressions, backups and keys. They have not left this browser.')),
+      ...[...others].map(([name, files]) => ({ ...unsent(files > 1 ? `${name} (${plural(files, 'file')})` : name, UNUSED), files })),
     ];
   }
 

@@ -1,1 +1,0 @@
-import"./index-BBW4zgS8.js";import{t}from"./Sheet-DwO9M4G.js";import{t as e}from"./QuarrelList-CSAu0f8.js";function n(n,r){t(n,{title:`Who is cross with whom`,about:`Whoever is wronged stays cross until there is an apology.`,get onclose(){return r.onclose},children:(t,n)=>{e(t,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};

@@ -1,1 +1,0 @@
-import{Pt as e}from"./index-BBW4zgS8.js";var t=e(()=>({left:null}));export{t};

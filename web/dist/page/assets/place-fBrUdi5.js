@@ -1,0 +1,1 @@
+import{Pt as e}from"./index-fv5mt6DW.js";var t=e(()=>({left:null}));export{t};
