@@ -61,6 +61,32 @@ test('a visitor sees the cast, starts a conversation and reads it in one place, 
   await page.context().close();
 });
 
+test('a visitor reads the conversation that they have started at once, even if its events come late', async () => {
+  await quiet();
+  const page = await visit(browser, server.url);
+  await page.addInitScript(() => {
+    const { addEventListener } = EventSource.prototype;
+    EventSource.prototype.addEventListener = function (name, listener) {
+      addEventListener.call(this, name, (event) => setTimeout(listener, 1_000, event));
+    };
+  });
+  await page.reload();
+  await live(page);
+  await server.start({ from: 'joey', to: 'chandler', topic: 'a sandwich' });
+  await page.locator('.passage', { hasText: 'a sandwich' }).waitFor();
+
+  // The server has not written the first line yet when the page asks for it.
+  await page.route('**/api/conversations/*/messages*', (route) => route.fulfill({ json: { items: [] } }));
+  await page.getByRole('button', { name: 'Start a conversation' }).click();
+  await page.getByLabel('About what').fill('a stolen umbrella');
+  await page.getByRole('button', { name: 'Start', exact: true }).click();
+  await page.locator('.passage', { hasText: 'a stolen umbrella' }).waitFor();
+
+  const interrupted = await page.locator('.passage', { hasText: 'about a sandwich' }).locator('.line').count();
+  assert.ok(interrupted < 10, 'the earlier conversation was not read to its end first');
+  await page.context().close();
+});
+
 test('where nobody talks the last conversation is played again and marked so, until somebody does', async () => {
   await quiet();
   const page = await visit(browser, server.url);

@@ -77,7 +77,8 @@ export class LiveWorld {
 
   /** Reads this conversation now, from its beginning. */
   async listenTo(id: string): Promise<void> {
-    const lines = await fetchLines(id).catch(() => []);
+    // The reader waits for a first line only if it knows that the conversation is open, and that event may come later.
+    const [lines] = await Promise.all([fetchLines(id).catch(() => []), this.#note(id)]);
     if (!this.#isGone) this.reader.turnTo(id, lines);
   }
 
@@ -119,7 +120,7 @@ export class LiveWorld {
     const wasRead = ({ conversationId }: Message): boolean => conversationId === last?.conversationId;
     if (replay !== null) await this.#play(replay);
     else if (last) {
-      this.#note(last.conversationId);
+      void this.#note(last.conversationId);
       this.reader.show(last.conversationId, latest.filter(wasRead));
     }
     const early = this.#early ?? [];
@@ -131,7 +132,7 @@ export class LiveWorld {
   /** A conversation may have begun and ended during a gap in the events. Then only its lines tell of it. */
   #fillGap(latest: readonly Message[]): void {
     const missed = latest.filter(({ id }) => !this.#before.has(id));
-    for (const id of new Set(missed.map(({ conversationId }) => conversationId))) this.#note(id);
+    for (const id of new Set(missed.map(({ conversationId }) => conversationId))) void this.#note(id);
     for (const message of missed) this.#hear(message);
   }
 
@@ -160,22 +161,20 @@ export class LiveWorld {
   async #play(id: string): Promise<void> {
     const lines = await fetchLines(id).catch(() => []);
     if (this.#isGone || lines.length === 0 || !this.reader.isIdle) return;
-    this.#note(id);
+    void this.#note(id);
     this.reader.replay(id, lines);
   }
 
   /** This conversation is being read, so its heading is needed. */
-  #note(id: string): void {
+  async #note(id: string): Promise<void> {
     this.#read.add(id);
     if (this.#known.has(id)) return;
-    fetchConversation(id).then(
-      (conversation) => {
-        if (!this.#known.has(id)) this.#known.set(id, conversation);
-        this.#learnt += 1;
-      },
-      // On failure, its lines still show who is talking.
-      () => undefined,
-    );
+
+    // On failure, its lines still show who is talking.
+    const conversation = await fetchConversation(id).catch(() => null);
+    if (conversation === null) return;
+    if (!this.#known.has(id)) this.#known.set(id, conversation);
+    this.#learnt += 1;
   }
 
   #take(happenings: readonly Happening[]): void {

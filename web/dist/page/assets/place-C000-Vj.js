@@ -1,0 +1,1 @@
+import{Pt as e}from"./index-DeOzK7p3.js";var t=e(()=>({left:null}));export{t};

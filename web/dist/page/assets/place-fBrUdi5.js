@@ -1,1 +1,0 @@
-import{Pt as e}from"./index-fv5mt6DW.js";var t=e(()=>({left:null}));export{t};
