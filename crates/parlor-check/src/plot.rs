@@ -10,7 +10,7 @@ use super::cast::CheckedCast;
 use super::context::CheckContext;
 use parlor_crisis::CrisisHelp;
 use parlor_model::FactId;
-use parlor_model::talks::plot::{CastCircle, CircleMember, ValueRules};
+use parlor_model::talks::plot::{ActionValueRule, CastCircle, CircleMember, ValueRules};
 use parlor_model::talks::story_date::StoryDate;
 use parlor_model::text::spelling::{shorten, suggest};
 use parlor_ranking::TermRun;
@@ -65,12 +65,20 @@ pub(super) fn check(
     facts.extend(phrases, check.facts().into_iter().map(Arc::new));
     let values = check.values();
     let actions = check.actions();
-    let conditions = actions
+    let rules_of_actions = actions
         .iter()
-        .map(|action| (action.name.clone(), action.only_if.values.clone()));
+        .zip(&file.actions)
+        .map(|(action, table)| {
+            let rule = ActionValueRule {
+                conditions: action.only_if.values.clone(),
+                stops_at_bounds: table.stop_at_bounds,
+            };
+            (action.name.clone(), rule)
+        })
+        .collect();
     WorldPlot {
         facts,
-        values: ValueRules::new(values, conditions.collect()),
+        values: ValueRules::new(values, rules_of_actions),
         actions,
         mystery: file
             .mystery

@@ -42,7 +42,7 @@ impl PlotCheck<'_> {
 
         let only_if = table.only_if.as_ref();
         let only_if = only_if.map(|condition| self.condition(condition, &format!("{at}/only_if")));
-        let change = self.action_change(&table.change, &parameters, &format!("{at}/change"));
+        let change = self.action_change(table, &parameters, &format!("{at}/change"));
         let mut action = WorldAction {
             name: table.name.clone(),
             description: table.description.clone(),

@@ -4,9 +4,10 @@ use super::PlotCheck;
 use super::values::{WIDER_BOUNDS, pointer};
 use parlor_model::talks::plot::StoryValue;
 use parlor_model::text::spelling::shorten;
+use parlor_world::plot::tables::WorldActionTable;
 use parlor_world::plot::{ActionChange, ChangeAmount};
 use serde::Deserialize;
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 const AMOUNT_HELP: &str = "write the whole number that is added to it, such as -2, or { argument = \"count\", times = -2 }";
 
@@ -21,11 +22,11 @@ impl PlotCheck<'_> {
     /// `parameters` is the schema of the action's arguments.
     pub(super) fn action_change(
         &self,
-        written: &Map<String, Value>,
+        action: &WorldActionTable,
         parameters: &Value,
         at: &str,
     ) -> ActionChange {
-        let amounts = written.iter().filter_map(|(name, written)| {
+        let amounts = action.change.iter().filter_map(|(name, written)| {
             let amount = self.amount(name, written, parameters, &pointer(at, name))?;
             Some((name.clone(), amount))
         });
@@ -35,6 +36,7 @@ impl PlotCheck<'_> {
             let bounds = self.bounds_of(&name);
             if let StoryValue::Number(by) = smallest
                 && by.unsigned_abs() > bounds.end().abs_diff(*bounds.start())
+                && !action.stop_at_bounds
                 && !self.file.values[&name].stop_at_bounds
             {
                 let message = format!("this change would always break a bound of '{name}'");

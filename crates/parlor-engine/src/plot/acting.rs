@@ -48,7 +48,7 @@ impl ActionOffer {
         for action in own.cloned() {
             match plot
                 .values
-                .changed(&asker.values, &action.change.smallest())
+                .changed(&action.name, &asker.values, &action.change.smallest())
             {
                 _ if !asker.meets(&action.only_if) => offer.unearned.push(action),
                 Ok(_) => offer.open.push(action),
@@ -65,7 +65,7 @@ impl ActionOffer {
         rule: &'a ActionRule,
     ) -> Option<RuleOutcome<'a>> {
         let change = action.change.with_arguments(&rule.arguments);
-        match self.rules.changed(&self.values, &change) {
+        match self.rules.changed(&action.name, &self.values, &change) {
             Ok(_) => Some(RuleOutcome::Takes(action, rule)),
             Err(_) => rule.refuses.as_deref().map(RuleOutcome::Refuses),
         }

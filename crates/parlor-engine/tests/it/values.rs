@@ -240,6 +240,7 @@ fn a_value_that_a_changed_file_has_left_beyond_its_bound_can_only_move_towards_i
 
     let add = |coins| {
         rules.changed(
+            "sell",
             &values,
             &[("coins".to_owned(), StoryValue::Number(coins))].into(),
         )
@@ -314,4 +315,21 @@ fn a_value_can_stop_at_its_bounds_and_undoing_returns_what_was_applied() {
     assert_eq!(purse.now()["health"], 100);
     purse.edit(&cure, &LineEdit::Delete);
     assert_eq!(purse.now()["health"], 70);
+}
+
+#[test]
+fn a_fine_can_take_all_that_is_left_of_the_money_with_which_a_purchase_is_refused() {
+    let mut purse = Purse::with_rules(
+        "values.coins = { start = 6, min = 0, max = 10 }
+         actions = [{ name = 'fine', description = 'Fine.', change.coins = -40, stop_at_bounds = true }]",
+    );
+    let price = [("coins".to_owned(), StoryValue::Number(-7))].into();
+    let values = purse.values.current(&purse.rules);
+    assert!(purse.rules.changed("sell", &values, &price).is_err());
+
+    purse.action = "fine";
+    let fine = purse.say(json!({"coins": -40}));
+    assert_eq!(purse.now()["coins"], 0);
+    purse.edit(&fine, &LineEdit::Delete);
+    assert_eq!(purse.now()["coins"], 6);
 }

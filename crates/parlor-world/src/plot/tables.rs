@@ -83,7 +83,8 @@ pub struct ValueTable {
     /// The most that a number can be. Default: no bound.
     #[schemars(with = "i64", range(min = -STORY_NUMBER_MAX, max = STORY_NUMBER_MAX))]
     pub max: Option<i64>,
-    /// Whether a change stops at min and max, as healing stops at full health. Otherwise the action is refused.
+    /// Whether every change stops at min and max, as healing stops at full health. Otherwise the action is refused. Don't
+    /// set it for money, or a player can buy what they can't afford.
     pub stop_at_bounds: bool,
     /// Whose prompts have it: characters, groups or places. Default: everybody.
     #[schemars(with = "Vec<String>", length(max = 1000))]
@@ -136,6 +137,8 @@ pub struct WorldActionTable {
     /// set. { argument = "count", times = -5 } adds an integer argument, multiplied by a constant. The action isn't offered
     /// while that would break a bound.
     pub change: Map<String, Value>,
+    /// Whether this action's change stops at the bounds of the values, as a fine takes all that a player has.
+    pub stop_at_bounds: bool,
     /// When a character takes the action if no language model speaks. The rule with the longest phrase in the person's
     /// line wins.
     #[schemars(length(max = 100))]

@@ -30,7 +30,7 @@
     <Field pointer="{at}/description" label="Description" kind="text" isRequired />
     <Names pointer="{at}/by" label="Taken by" options={forms.audiences} everybody="Everybody may take it" hint="" />
 
-    <ValueChanges pointer="{at}/change" />
+    <ValueChanges action={at} />
     <Condition pointer="{at}/only_if" title="When it may be taken" />
     <Fold title="Rules for scripts" pointers={[rules]}>
       <p class="editor-lead">They decide when no language model speaks. Parameters and arguments are edited in the text.</p>

@@ -5,14 +5,17 @@
   import Flag from './Flag.svelte';
   import Fold from './Fold.svelte';
   import Group from './Group.svelte';
+  import Switch from './Switch.svelte';
 
   // What an action does to the player's values.
-  let { pointer }: { pointer: string } = $props();
+  let { action }: { action: string } = $props();
 
   const forms = getForms();
+  const pointer = $derived(`${action}/change`);
+  const stopping = $derived(`${action}/stop_at_bounds`);
 </script>
 
-<Fold title="What it changes" pointers={[pointer]}>
+<Fold title="What it changes" pointers={[pointer, stopping]}>
   <Group {pointer}>
     {#each forms.values as { name, isFlag } (name)}
       {const at = $derived(below(pointer, name))}
@@ -30,4 +33,7 @@
       <p class="editor-lead">The world has no values yet. Add some under Values.</p>
     {/each}
   </Group>
+  {#if forms.values.some(({ isFlag }) => !isFlag)}
+    <Switch pointer={stopping} label="It stops at the bounds" hint="As a fine takes all that a player has. Otherwise the action is refused." />
+  {/if}
 </Fold>

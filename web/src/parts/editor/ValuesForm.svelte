@@ -44,7 +44,7 @@
             <Field pointer="{at}/min" label="At least" kind="number" hint="" />
             <Field pointer="{at}/max" label="At most" kind="number" hint="" />
           </div>
-          <Switch pointer="{at}/stop_at_bounds" label="Changes stop at these bounds" hint="As healing stops at full health. Otherwise the action is refused." />
+          <Switch pointer="{at}/stop_at_bounds" label="Changes stop at these bounds" hint="As healing stops at full health. Not for money, which would then buy anything." />
         {/if}
         <Names pointer="{at}/known_by" label="Known by" options={forms.audiences} everybody="Every character knows it" hint="" />
         <Switch pointer="{at}/hide_from_player" label="It is hidden from the player" hint="" />

@@ -121,6 +121,7 @@ impl<'a> ActionChoice<'a> {
             .try_fold(plot.values.all.clone(), |values, chosen| {
                 rules.allow(&chosen.action.name, &values)?;
                 rules.changed(
+                    &chosen.action.name,
                     &values,
                     &chosen.action.change.with_arguments(&chosen.arguments),
                 )

@@ -13,7 +13,9 @@ pub use self::playthrough::{
     PlaythroughFact, PlaythroughFull,
 };
 pub use self::posted::{FACT_CHARS_MAX, FACTS_MAX, FactPoster, PostedFact};
-pub use self::value_rules::{BrokenBound, ValueCondition, ValueConditions, ValueRule, ValueRules};
+pub use self::value_rules::{
+    ActionValueRule, BrokenBound, ValueCondition, ValueConditions, ValueRule, ValueRules,
+};
 pub use crate::talks::session::line_plot::{
     DeclaredChange, LinePlot, PlotMark, TakenAction, Telling,
 };

@@ -148,7 +148,12 @@ impl PlayerValues {
         for (action, at, change) in taken {
             let values = after.current(rules);
             rules.allow(&action.name, &values)?;
-            after.count(action, at, rules.applied(&values, change), rules);
+            after.count(
+                action,
+                at,
+                rules.applied(&action.name, &values, change),
+                rules,
+            );
         }
 
         rules.check(&self.current(rules), &after.current(rules))?;

@@ -29,12 +29,20 @@ pub enum ValueCondition {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ValueConditions(pub Vec<(String, ValueCondition)>);
 
+/// What an action says about values, besides its change.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ActionValueRule {
+    /// The part of its `only_if` that is about values.
+    pub conditions: ValueConditions,
+    /// True if its change stops at the bounds of every value, as a fine does.
+    pub stops_at_bounds: bool,
+}
+
 /// All that limits a player's values in one world. Cheap to clone.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ValueRules {
     by_name: Arc<BTreeMap<String, ValueRule>>,
-    /// What the `only_if` of each action says about values.
-    by_action: Arc<BTreeMap<String, ValueConditions>>,
+    by_action: Arc<BTreeMap<String, ActionValueRule>>,
 }
 
 /// The reason why a change is refused: a value's bound, or an action's condition. Its text is for the player, so it says
@@ -71,7 +79,7 @@ impl ValueConditions {
 impl ValueRules {
     pub fn new(
         by_name: BTreeMap<String, ValueRule>,
-        by_action: BTreeMap<String, ValueConditions>,
+        by_action: BTreeMap<String, ActionValueRule>,
     ) -> Self {
         Self {
             by_name: Arc::new(by_name),
@@ -102,18 +110,19 @@ impl ValueRules {
     /// # Errors
     /// Fails with the first value that doesn't.
     pub fn allow(&self, action: &str, values: &ValueMap) -> Result<(), BrokenBound> {
-        let conditions = self.by_action.get(action);
-        let Some(name) = conditions.and_then(|conditions| conditions.first_unmet(values)) else {
-            return Ok(());
-        };
-        Err(self.refusal(name, format!("{name} no longer allows the action {action}")))
+        self.by_action
+            .get(action)
+            .and_then(|rule| rule.conditions.first_unmet(values))
+            .map_or(Ok(()), |name| {
+                Err(self.refusal(name, format!("{name} no longer allows the action {action}")))
+            })
     }
 
     /// True if an action's `only_if` says something about values.
     pub fn has_condition(&self, action: &str) -> bool {
         self.by_action
             .get(action)
-            .is_some_and(|conditions| !conditions.0.is_empty())
+            .is_some_and(|rule| !rule.conditions.0.is_empty())
     }
 
     pub(super) fn refusal(&self, name: &str, reason: String) -> BrokenBound {
@@ -124,10 +133,18 @@ impl ValueRules {
         }
     }
 
-    /// The part of a change that takes effect. It is less than the whole where a value stops at a bound.
-    pub fn applied(&self, values: &ValueMap, change: &ValueMap) -> ValueMap {
+    /// The part of an action's change that takes effect. It is less than the whole where it stops at a bound.
+    pub fn applied(&self, action: &str, values: &ValueMap, change: &ValueMap) -> ValueMap {
+        let action_stops = self
+            .by_action
+            .get(action)
+            .is_some_and(|rule| rule.stops_at_bounds);
+
         let mut applied = change.clone();
-        for (name, rule) in self.iter().filter(|(_, rule)| rule.stops_at_bounds) {
+        for (name, rule) in self
+            .iter()
+            .filter(|(_, rule)| action_stops || rule.stops_at_bounds)
+        {
             if let (Some(&StoryValue::Number(was)), Some(StoryValue::Number(by))) =
                 (values.get(name), applied.get_mut(name))
             {
@@ -141,8 +158,13 @@ impl ValueRules {
     ///
     /// # Errors
     /// Fails if the change breaks a bound.
-    pub fn changed(&self, values: &ValueMap, change: &ValueMap) -> Result<ValueMap, BrokenBound> {
-        let change = self.applied(values, change);
+    pub fn changed(
+        &self,
+        action: &str,
+        values: &ValueMap,
+        change: &ValueMap,
+    ) -> Result<ValueMap, BrokenBound> {
+        let change = self.applied(action, values, change);
         let mut changed = values.clone();
         for (name, value) in &mut changed {
             *value = change.get(name).map_or(*value, |by| value.after(*by));
