@@ -1,8 +1,7 @@
 //! What an English-speaking world says where its author has written no answer.
 
 /// The answer to `not-sure`, in a world of any language.
-pub(super) const NOT_SURE: &str =
-    "If you have told me, I didn't understand it. Will you tell me again?";
+pub(super) const NOT_SURE: &str = "If you have told me, I'm afraid I didn't understand it.";
 
 /// The answer to `take-care`.
 pub(super) const TAKE_CARE: &str = "Please take good care. Thanks for talking.";
