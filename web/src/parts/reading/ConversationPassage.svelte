@@ -86,6 +86,9 @@
   }
   /* On a phone, the stage above shows the topic, and the heading must not cover the lines. */
   @media (width <= 46rem) {
+    .title:not(:has(.mark)) {
+      position: static;
+    }
     a {
       overflow: hidden;
       text-overflow: ellipsis;
