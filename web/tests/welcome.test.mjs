@@ -26,6 +26,7 @@ test('Home leaves a third of a phone to the lines, and joining in goes on from t
   await page.locator('.transcript .line').nth(1).waitFor();
   const { height } = await page.getByRole('log').boundingBox();
   assert.ok(height >= 664 / 3, `${height} px`);
+  assert.equal(await page.locator('.passage .title').last().evaluate((title) => getComputedStyle(title).position), 'static', 'no heading covers the lines');
   assert.deepEqual(await faultsOf(page, 'home-small-phone'), []);
 
   // Lines keep appearing, so the last one is noted in the same moment as the click.
@@ -60,6 +61,29 @@ test('Home leaves a third of a phone to the lines, and joining in goes on from t
   }
   assert.deepEqual(page.faults, []);
   await page.context().close();
+});
+
+test('joining in at a place begins with the scene that was read there', async () => {
+  const castle = await Server.start(['hogwarts'], [], QUIET);
+  const page = await visit(browser, castle.url, PHONE);
+  try {
+    // The place of the last scene may have emptied, and the button then leads to another one.
+    const scene = await until('a scene at a place where somebody has stayed', () =>
+      page.evaluate(() => {
+        const read = [...document.querySelectorAll('.transcript .scene')].at(-1);
+        const link = read && document.querySelector(`.foot a[aria-label="Join in at ${read.querySelector('h2').textContent}"]`);
+        link?.click();
+        return link && read.querySelector('.what').textContent;
+      }),
+    );
+    await page.waitForURL(/\/rooms\//);
+    await page.locator('li.line.said[id] .from').waitFor();
+    assert.ok((await page.locator('li.line').first().innerText()).includes(scene), scene);
+    assert.deepEqual(page.faults, []);
+  } finally {
+    await page.context().close();
+    await castle.end();
+  }
 });
 
 test('a bundled character speaks first in a new chat, and Talks shows the latest line under the title', async () => {

@@ -26,6 +26,8 @@ pub struct NewRoom {
 pub struct JoinedTalk {
     pub place: Option<String>,
     pub topic: Option<String>,
+    /// What has just happened at the place, and when.
+    pub scene: Option<(String, DateTime<Utc>)>,
     /// The latest lines: the speaker's index in [`NewRoom::characters`], the text and the time.
     pub lines: Vec<(usize, String, DateTime<Utc>)>,
     /// The person's other companions, who may be told of it.

@@ -48,15 +48,35 @@ drink = ["Bo, is there any tea?"]
 home = ["Bo, do I live here?"]
 "#;
 
-async fn kitchen() -> (TempDir, Server, Api) {
+/// A run has a single move, after which somebody is left in each room.
+const HOUSE: &str = r#"
+world = { name = "house", access = "open" }
+routing = { inbox = "place", queue = "{place}", key = "{place}" }
+places = [{ name = "Attic" }, { name = "Cellar" }]
+characters = [
+    { name = "Ada", place = "attic" },
+    { name = "Bo", place = "attic" },
+    { name = "Cy", place = "cellar" },
+    { name = "Di", place = "cellar" },
+]
+
+[mechanics.rooms]
+
+[mechanics.travel]
+groups = 1
+group_max = 1
+max_moves = 1
+"#;
+
+async fn started(world: &str) -> (TempDir, Server, Api) {
     let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("kitchen.toml");
-    std::fs::write(&file, KITCHEN).unwrap();
+    let file = folder.path().join("world.toml");
+    std::fs::write(&file, world).unwrap();
 
     let mut up = parlor_blackbox::command(folder.path());
-    up.args(["up", "kitchen.toml", "--no-start", "--quiet", "--pace=0"])
+    up.args(["up", "world.toml", "--no-start", "--quiet", "--pace=0"])
         .args(["--listen=127.0.0.1:0", "--data-dir=."]);
-    let mut server = Server::start("kitchen", up);
+    let mut server = Server::start("world", up);
     let api = server.ready().await.api().await;
     (folder, server, api)
 }
@@ -111,6 +131,35 @@ async fn the_table_begins_where_the_visitor_stopped_reading_and_greets_them_if_a
 }
 
 #[tokio::test]
+async fn a_table_at_a_place_begins_with_the_scene_that_was_read_there_and_with_no_other() {
+    let (dir, _server, api) = started(HOUSE).await;
+    let ann = Guest::up(&api, "Ann").await;
+    api.post("/api/worlds/house/runs").await.expect(202);
+
+    let latest_move =
+        || async { api.get("/api/worlds/house/moves").await.expect(200)["items"][0].clone() };
+    until("somebody has moved", || async {
+        latest_move().await["state"] == "arrived"
+    })
+    .await;
+    let read = latest_move().await;
+
+    let there = json!({ "place": read["fromSlug"], "scene": read["id"], "welcome": true });
+    let there = ann.make(&api, there).await;
+    let elsewhere = json!({ "place": read["toSlug"], "scene": read["id"] });
+    let elsewhere = ann.make(&api, elsewhere).await;
+    until_no_turn_is_pending(dir.path()).await;
+
+    let [scene, welcome] = &ann.list(&api, &there, "messages").await[..] else {
+        panic!("the room should have the scene and a welcome")
+    };
+    assert_eq!(scene["content"], read["scene"]);
+    assert_eq!(scene["narration"], true);
+    assert_eq!(welcome["to"], json!(["Ann"]));
+    assert!(ann.list(&api, &elsewhere, "messages").await.is_empty());
+}
+
+#[tokio::test]
 async fn a_model_writes_the_welcome_and_finds_it_in_the_next_prompt() {
     let house = Gossips::start(Setting::Embedded, "", "lines_max = 1").await;
     let ann = Guest::up(&house.api, "Ann").await;
@@ -148,7 +197,7 @@ async fn a_model_writes_the_welcome_and_finds_it_in_the_next_prompt() {
 
 #[tokio::test]
 async fn a_chat_opens_with_the_characters_hello_only_if_asked() {
-    let (_dir, _server, api) = kitchen().await;
+    let (_dir, _server, api) = started(KITCHEN).await;
     let ann = Guest::up(&api, "Ann").await;
     let ada = ann.0.get(&api, "/api/characters/id/ada").await.expect(200);
     assert_eq!(
@@ -182,7 +231,7 @@ async fn a_chat_opens_with_the_characters_hello_only_if_asked() {
 
 #[tokio::test]
 async fn a_script_remarks_only_on_a_subject_and_passes_nothing_on() {
-    let (dir, _server, api) = kitchen().await;
+    let (dir, _server, api) = started(KITCHEN).await;
     let ann = Guest::up(&api, "Ann").await;
     let conversation = api
         .start("kitchen", &json!({ "from": "ada", "to": "bo" }))

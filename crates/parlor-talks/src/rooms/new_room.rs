@@ -70,7 +70,7 @@ impl RoomHost {
     }
 }
 
-/// Fills a new room from the conversation that its owner is joining. Returns the room's first lines.
+/// Fills a new room from the conversation or the place that its owner is joining. Returns the room's first lines.
 pub(super) fn join_in(room: &mut Talk, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<TalkLine> {
     let audience: Vec<_> = room.members.iter().map(|member| member.seat).collect();
     for (companion, name) in talk.companions {
@@ -79,6 +79,15 @@ pub(super) fn join_in(room: &mut Talk, seats: &[SeatNumber], talk: JoinedTalk) -
     (room.state.joined_in, room.state.place, room.state.topic) = (true, talk.place, talk.topic);
 
     let mut lines = Vec::new();
+    if let Some((text, at)) = talk.scene {
+        room.state.lines += 1;
+        lines.push(TalkLine {
+            order: room.state.lines,
+            audience: audience.clone(),
+            ..TalkLine::narration(MessageId::derive(room.id.0, "scene"), text, at)
+        });
+    }
+
     for (speaker, text, at) in talk.lines {
         let Some(seat) = seats.get(speaker) else {
             continue;

@@ -2,11 +2,15 @@
 
 use crate::error::{excerpt, unknown_character};
 use crate::{CastView, Talks};
+use chrono::{DateTime, Utc};
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::Rooms;
 use parlor_model::talks::talk::{RoomCharacter, TalkSetup};
-use parlor_model::{AccountId, Companion, Conversation, Message, MessageKind, MoveState, Name};
+use parlor_model::{
+    AccountId, Companion, Conversation, EventId, Message, MessageKind, MoveState, Name,
+};
 use parlor_ports::store::MessageCursor;
+use parlor_ports::travel::RunFilter;
 use parlor_services::rooms::{JoinedTalk, NewRoom};
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_world::{Access, Character, Place, World};
@@ -18,6 +22,8 @@ use uuid::Uuid;
 const JOINED_LINES: u32 = 10;
 /// Maximum number of characters considered at a place.
 const CROWD_MAX: u32 = 200;
+/// A scene that is older than this many others of its world no longer opens a room.
+const SCENES_SEARCHED: u32 = 200;
 
 type NamedCharacter = (RoomCharacter, Name);
 
@@ -31,8 +37,12 @@ pub enum RoomCast {
         /// The order of the last line that the person has read. `None` stands for the latest.
         through: Option<u32>,
     },
-    /// Those who are at the place with this slug.
-    Place(String),
+    /// Those who are at a place.
+    Place {
+        slug: String,
+        /// The move whose scene the person has just read.
+        scene: Option<EventId>,
+    },
 }
 
 /// Finds the characters that a person may share a room with.
@@ -65,7 +75,7 @@ impl<'a> RoomPlanner<'a> {
                 conversation,
                 through,
             } => self.at_conversation(*conversation, through).await,
-            RoomCast::Place(place) => self.at_place(&worlds, &place).await,
+            RoomCast::Place { slug, scene } => self.at_place(&worlds, &slug, scene).await,
         }
     }
 
@@ -312,7 +322,12 @@ impl<'a> RoomPlanner<'a> {
         ))
     }
 
-    async fn at_place(&self, worlds: &[Arc<World>], slug: &str) -> TalkResult<NewRoom> {
+    async fn at_place(
+        &self,
+        worlds: &[Arc<World>],
+        slug: &str,
+        scene: Option<EventId>,
+    ) -> TalkResult<NewRoom> {
         let (world, place) = find_place(worlds, slug)?;
         if world.access != Access::Open {
             return Err(TalkError::AdminsOnly(world.name.clone()));
@@ -335,11 +350,45 @@ impl<'a> RoomPlanner<'a> {
             .take(rooms_of(world)?.characters_max)
             .map(of_cast)
             .collect();
+
+        let scene = match scene {
+            Some(id) => self.scene_at(world, place, id).await?,
+            None => None,
+        };
         let talk = JoinedTalk {
             place: Some(place.name.to_string()),
+            scene,
             ..JoinedTalk::default()
         };
         joined(world, characters, talk)
+    }
+
+    /// The text and time of a move's scene, if it is among the latest that took place here.
+    async fn scene_at(
+        &self,
+        world: &World,
+        place: &Place,
+        id: EventId,
+    ) -> TalkResult<Option<(String, DateTime<Utc>)>> {
+        let latest = self
+            .talks
+            .store
+            .scene_moves(&world.name, RunFilter::Latest, None, SCENES_SEARCHED)
+            .await?;
+
+        Ok(latest
+            .items
+            .into_iter()
+            .find(|read| read.id == id)
+            .filter(|read| {
+                read.from
+                    .as_ref()
+                    .is_some_and(|from| from.slug == place.slug)
+            })
+            .map(|read| match read.outcome() {
+                Some(outcome) => (format!("{} {outcome}", read.incident.text), read.sent_at),
+                None => (read.incident.text, read.sent_at),
+            }))
     }
 }
 

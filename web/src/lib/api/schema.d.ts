@@ -9003,6 +9003,12 @@ export interface components {
             /** @description Join those who are at the place of this slug. */
             place?: string | null;
             reply_length?: components["schemas"]["ReplyLengthName"] | null;
+            /**
+             * Format: uuid
+             * @description With `place`: the `id` of the move whose scene you have just read. The room begins with that scene, if it took
+             *     place there and is among the world's latest 200.
+             */
+            scene?: string | null;
             /** @description True: it recalls no other talk, and is recalled in none. This can be changed later. */
             separate?: boolean | null;
             /**

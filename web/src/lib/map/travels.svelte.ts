@@ -5,6 +5,7 @@ import { describeError } from '../api/plain';
 import { events } from '../live/events.svelte';
 import type { Happening, Move } from '../live/happening';
 import { Reader } from '../reading/reader.svelte';
+import type { JoinTarget } from '../talks/target';
 import { fetchScenes, look } from '../world/questions';
 import { askPlaces, type Place } from './places';
 
@@ -73,6 +74,12 @@ export class Travels {
     void this.load();
     void this.#arrive();
     this.#asking = setInterval(() => void this.load(), ASK_EVERY_MS);
+  }
+
+  /** Joining in at a place begins with the last scene that the user has read there. */
+  joinTarget(place: string): JoinTarget {
+    const scene = this.reader.passages.flatMap(({ lines }) => lines).findLast(({ move }) => move.fromSlug === place);
+    return scene ? { world: this.world, place, scene: scene.move.id } : { world: this.world, place };
   }
 
   leave(): void {

@@ -169,7 +169,7 @@ describe('a line that is being continued', () => {
 });
 
 describe('beginning a talk', () => {
-  it.each([{ world: 'a&b', place: 'library' }, { world: 'a&b', with: 'ross' }, { conversation: 'one' }])('happens once per button press, and never from a URL alone: %j', (target) => {
+  it.each([{ world: 'a&b', place: 'library' }, { world: 'a&b', place: 'hut', scene: 'two' }, { world: 'a&b', with: 'ross' }, { conversation: 'one' }])('happens once per button press, and never from a URL alone: %j', (target) => {
     expect(targetOf(new URL(pathOf(target, 'a&b'), 'http://parlor.test').searchParams)).toEqual(target);
     expect(takePress(target)).toBe(false);
     press(target);

@@ -2,8 +2,8 @@
 
 import { to, withQuery } from '../route';
 
-/** `through` is the order of the last line that the user has read. */
-export type JoinTarget = { conversation: string; through?: number } | { world: string; place: string };
+/** `through` is the order of the last line that the user has read, and `scene` the id of the last move read at the place. */
+export type JoinTarget = { conversation: string; through?: number } | { world: string; place: string; scene?: string };
 /** `with` is the slug of a character. */
 export type Target = JoinTarget | { world: string; with: string };
 
@@ -17,10 +17,10 @@ export function pathOf(target: Target, world: string): string {
 }
 
 export function targetOf(query: URLSearchParams): Target | null {
-  const [conversation, world, place, slug] = ['conversation', 'world', 'place', 'with'].map((key) => query.get(key));
+  const [conversation, world, place, scene, slug] = ['conversation', 'world', 'place', 'scene', 'with'].map((key) => query.get(key));
   const through = Number(query.get('through'));
   if (conversation) return Number.isInteger(through) && through > 0 ? { conversation, through } : { conversation };
-  if (world && place) return { world, place };
+  if (world && place) return scene ? { world, place, scene } : { world, place };
   return world && slug ? { world, with: slug } : null;
 }
 

@@ -62,7 +62,7 @@
         {#if nobody || world.mayOperate}
           <button type="button" class={['button', { primary: nobody }]} onclick={begin}>{nobody ? 'Set out' : 'Start over'}</button>
         {/if}
-        {#if meeting}<JoinIn world={world.name} target={{ world: world.name, place: meeting.slug }} where="at {meeting.place}" look="primary" />{/if}
+        {#if meeting}<JoinIn world={world.name} target={travels.joinTarget(meeting.slug)} where="at {meeting.place}" look="primary" />{/if}
       {/snippet}
     </Column>
   {/snippet}

@@ -48,7 +48,7 @@
         {const site = $derived(sites.get(place.slug))}
         {#if site}
           <li style:left="{site.x - width / 2}px" style:top="{site.y - mark * 0.7}px">
-            <PlaceMark {world} {place} here={(hasFaces && travels.at.get(place.slug)) || []} {side} {mark} {facesMax} {width} isTold={told === place.slug} />
+            <PlaceMark {world} {place} target={travels.joinTarget(place.slug)} here={(hasFaces && travels.at.get(place.slug)) || []} {side} {mark} {facesMax} {width} isTold={told === place.slug} />
           </li>
         {/if}
       {/each}

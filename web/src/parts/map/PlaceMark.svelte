@@ -4,6 +4,7 @@
   import { landmarkOf } from '../../lib/map/landmarks';
   import type { Place } from '../../lib/map/places';
   import type { Guest } from '../../lib/map/travels.svelte';
+  import type { JoinTarget } from '../../lib/talks/target';
   import JoinIn from '../talks/JoinIn.svelte';
   import Speaks from '../world/Speaks.svelte';
   import Landmark from './Landmark.svelte';
@@ -12,6 +13,7 @@
   interface Props {
     world: string;
     place: Place;
+    target: JoinTarget;
     here: readonly Guest[];
     /** Side of a face, in pixels. */
     side: number;
@@ -24,7 +26,7 @@
     /** Its scene is being read. */
     isTold: boolean;
   }
-  let { world, place, here, side, facesMax, width, mark, isTold }: Props = $props();
+  let { world, place, target, here, side, facesMax, width, mark, isTold }: Props = $props();
 
   /** A narrower place has no room for the Join in button, which the column also offers. */
   const JOINED_FROM_PX = 170;
@@ -48,7 +50,7 @@
   <span class="drawing"><Landmark kind={landmarkOf(place.place, place.about)} />{#if isTold}<Speaks />{/if}</span>
   <h2 class={['two-lines', { told: isTold }]} title={place.about}>{place.place}</h2>
   {#if width >= JOINED_FROM_PX && place.up && here.some(({ outside }) => !outside)}
-    <JoinIn {world} target={{ world, place: place.slug }} where="at {place.place}" look="tiny" />
+    <JoinIn {world} {target} where="at {place.place}" look="tiny" />
   {/if}
   {#if !place.up}
     <p class="shut">Closed{waiting > 0 ? `, ${plural(waiting, 'message')} waiting` : ''}</p>

@@ -23,7 +23,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_macros::operation;
-use parlor_model::ConversationId;
+use parlor_model::{ConversationId, EventId};
 use parlor_ports::talks::TalkSelection;
 use parlor_services::rooms::ROOMS_LISTED_MAX;
 use parlor_services::talk::error::TalkError;
@@ -62,7 +62,10 @@ pub(crate) async fn make_room(
                 through: request.through,
             }
         }
-        (None, None, Some(place)) => RoomCast::Place(place),
+        (None, None, Some(slug)) => RoomCast::Place {
+            slug,
+            scene: request.scene.map(EventId),
+        },
         _ => return Err(TalkError::NoCast.into()),
     };
 

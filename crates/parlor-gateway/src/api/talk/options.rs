@@ -119,6 +119,9 @@ pub(crate) struct RoomRequest {
     pub(crate) through: Option<u32>,
     /// Join those who are at the place of this slug.
     pub(crate) place: Option<String>,
+    /// With `place`: the `id` of the move whose scene you have just read. The room begins with that scene, if it took
+    /// place there and is among the world's latest 200.
+    pub(crate) scene: Option<Uuid>,
     /// Slug of the world, if several could be meant.
     pub(crate) world: Option<String>,
     /// The title shown in lists. Defaults to the names of the characters.

@@ -1,1 +1,0 @@
-import"./index-DeOzK7p3.js";import{t}from"./Sheet-D7ODADW.js";import{t as e}from"./QuarrelList-DTcXxUL.js";function n(n,r){t(n,{title:`Who is cross with whom`,about:`Whoever is wronged stays cross until there is an apology.`,get onclose(){return r.onclose},children:(t,n)=>{e(t,{get quarrels(){return r.quarrels}})},$$slots:{default:!0}})}export{n as default};

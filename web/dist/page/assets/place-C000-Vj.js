@@ -1,1 +1,0 @@
-import{Pt as e}from"./index-DeOzK7p3.js";var t=e(()=>({left:null}));export{t};

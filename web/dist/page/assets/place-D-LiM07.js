@@ -1,0 +1,1 @@
+import{Pt as e}from"./index-DVZ_qa17.js";var t=e(()=>({left:null}));export{t};
