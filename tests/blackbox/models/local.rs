@@ -398,6 +398,38 @@ async fn a_small_model_chooses_its_action_first_and_is_told_whether_it_is_done()
 }
 
 #[tokio::test]
+async fn a_small_model_is_asked_for_the_amount_in_the_words_of_the_latest_order() {
+    const PELTS: &str = r#"
+        [[actions]]
+        name = "buy_pelts"
+        description = "Buy pelts from the traveller."
+        parameters = { required = ["count"], properties.count = { type = "integer", minimum = 1 } }
+        change.coins = { argument = "count", times = 5 }
+    "#;
+    let folder = tempfile::tempdir().unwrap();
+    let world = folder.path().join("tavern.toml");
+    std::fs::write(&world, std::fs::read_to_string(TAVERN).unwrap() + PELTS).unwrap();
+
+    let local = LocalModel::start(world.to_str().unwrap(), &[]).await;
+    local.provider.reply_with(|asked| match &asked.schema {
+        Some(_)
+            if asked
+                .user
+                .ends_with("the line \"Two 'fine' pelts.\" ask for?]") =>
+        {
+            json!({ "count": 2 }).to_string()
+        }
+        Some(_) => json!({ "kind": "order", "action": "buy_pelts" }).to_string(),
+        None if asked.user.contains("Does the reply confirm") => "no".to_owned(),
+        None => "Ten coins.".to_owned(),
+    });
+    let talk = local.begin(&["maud"]).await;
+
+    let (said, _) = local.say(&talk, "Two \"fine\" pelts.").await;
+    assert_eq!(said["values"]["coins"], 16, "{said}");
+}
+
+#[tokio::test]
 async fn whether_a_fact_was_told_is_asked_at_the_end_of_the_talk() {
     const REPLY: &str = "I talk about money only after two ales.";
     let local = LocalModel::start(TAVERN, &[]).await;

@@ -87,10 +87,7 @@ impl Call<'_> {
             .as_object()
             .is_some_and(|fields| !fields.is_empty())
         {
-            let question = format!(
-                "Don't reply yet. You do this now: {}\nGive its details in JSON that fits this schema: {}",
-                action.description, action.parameters
-            );
+            let question = question_of_arguments(of_line, action);
             arguments = self.json(prompt, &question, &action.parameters).await?;
         }
         let call = ToolCall {
@@ -186,7 +183,7 @@ fn question(prompt: &Prompt, actions: &[&WorldAction]) -> String {
             "order",
         ),
     };
-    let quote = data::line(head(line, QUOTE_TOKENS_MAX)).replace('"', "'");
+    let quote = quoted(line);
     let list: String = actions
         .iter()
         .map(|action| format!("- {}: {}\n", action.name, action.description))
@@ -195,6 +192,26 @@ fn question(prompt: &Prompt, actions: &[&WorldAction]) -> String {
         "Don't reply yet. {kinds}What kind of line is \"{quote}\"? And which action does it {verb}, if any?\n\
          - {NO_ACTION}\n{list}Answer in JSON."
     )
+}
+
+/// It ends with the order itself, or the model repeats the amount of an earlier one.
+fn question_of_arguments(prompt: &Prompt, action: &WorldAction) -> String {
+    let question = format!(
+        "Don't reply yet. You do this now: {}\nGive its details in JSON that fits this schema: {}",
+        action.description, action.parameters
+    );
+    match prompt.heard() {
+        Some(order) if prompt.event().is_none() => format!(
+            "{question}\nThis is a new order. What does the line \"{}\" ask for?",
+            quoted(&order.text)
+        ),
+        _ => question,
+    }
+}
+
+/// The beginning of a line, made safe to stand between quotation marks in a note.
+fn quoted(line: &str) -> String {
+    data::line(head(line, QUOTE_TOKENS_MAX)).replace('"', "'")
 }
 
 /// The kind of line comes first, because the model names an action for nearly any line that mentions its subject.
