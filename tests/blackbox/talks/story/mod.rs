@@ -1,6 +1,7 @@
 //! The model gets the story that the screen shows.
 
 mod both_kinds;
+mod busy_day;
 mod files;
 mod filters;
 mod long;

@@ -183,15 +183,22 @@ impl ChatLayout<'_> {
         let memories = &self.chat.memories;
         let half = self.memory_share() / 2;
         let standing = estimate(&self.summary()) + tokens_of(&memories.standing);
-        let matches = if self.is_asked() { BEST_MATCHES } else { 0 };
-        let evidence = tokens_of(memories.relevant.iter().take(matches));
         let (earlier, meanwhile) = self.witnessed();
         let own_life = [self.recollections(), meanwhile, vec![earlier]].concat();
 
-        match standing.min(half) + evidence.min(half) + estimate(&own_life.concat()) {
+        match standing.min(half) + self.evidence_tokens() + estimate(&own_life.concat()) {
             0 => 0,
             tokens => (tokens + HEADINGS_TOKENS).min(self.memory_share()),
         }
+    }
+
+    /// The tokens of the best matches for a question, up to half of the memories' share. A remark has none.
+    fn evidence_tokens(&self) -> usize {
+        if !self.is_asked() {
+            return 0;
+        }
+        tokens_of(self.chat.memories.relevant.iter().take(BEST_MATCHES))
+            .min(self.memory_share() / 2)
     }
 
     /// Returns the tokens that the context has free for memories next to a history of this many tokens.
@@ -334,8 +341,11 @@ impl ChatLayout<'_> {
             !memories.whole.is_empty() && may_fit && standing.fill(&memories.whole, left);
         if !is_whole {
             standing = DatedLines::new(self);
-            let standing_room = self.standing_room(estimate(&summary));
-            standing.fill(&memories.standing, standing_room.min(left));
+            // After a busy day of the character's own, the standing lines would leave a question no evidence.
+            let standing_room = self
+                .standing_room(estimate(&summary))
+                .min(left.saturating_sub(self.evidence_tokens()));
+            standing.fill(&memories.standing, standing_room);
 
             // A long line may appear twice, because a different part of it may be relevant.
             let mut placed: HashSet<_> = standing
