@@ -7,6 +7,7 @@ use anyhow::Context;
 use chrono::{DateTime, Utc};
 use parlor_model::Clock;
 use parlor_sandbox::Spread;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -155,12 +156,6 @@ impl Report {
         }
     }
 
-    /// Reads what [`Self::write`] has written.
-    fn read(path: &Path) -> anyhow::Result<Self> {
-        let read = || anyhow::Ok(serde_json::from_slice(&std::fs::read(path)?)?);
-        read().with_context(|| format!("'{}' can't be read", path.display()))
-    }
-
     /// Adds a figure, and prints it so that a long run can be followed.
     pub(crate) fn add(&mut self, figure: Figure) {
         println!("{}", row(&figure));
@@ -172,8 +167,7 @@ impl Report {
     /// # Errors
     /// The file can't be written.
     pub(crate) fn write(&self, path: &Path) -> anyhow::Result<()> {
-        let json = serde_json::to_string_pretty(self)? + "\n";
-        std::fs::write(path, json).with_context(|| format!("'{}' can't be written", path.display()))
+        write_json(path, self)
     }
 
     /// Every figure with its spread, and then the tables of the README.
@@ -188,8 +182,20 @@ impl Report {
             // Writing to a string can't fail.
             let _ = writeln!(text, "{}", row(figure));
         }
-        text + "\n" + &tables::render(&self.figures)
+        text + "\n" + &tables::render(&[&self.figures])
     }
+}
+
+fn read_json<T: DeserializeOwned>(path: &Path) -> anyhow::Result<T> {
+    std::fs::read(path)
+        .map_err(anyhow::Error::from)
+        .and_then(|bytes| Ok(serde_json::from_slice(&bytes)?))
+        .with_context(|| format!("'{}' can't be read", path.display()))
+}
+
+fn write_json(path: &Path, value: &impl Serialize) -> anyhow::Result<()> {
+    let json = serde_json::to_string_pretty(value)? + "\n";
+    std::fs::write(path, json).with_context(|| format!("'{}' can't be written", path.display()))
 }
 
 fn row(figure: &Figure) -> String {

@@ -9,24 +9,37 @@ const HEADING: &str = "### ";
 const TABLE_HEAD: &str = "| figure | Parlor | peer or bare baseline | ratio | target | item |\n\
                           | --- | ---: | --- | ---: | --- | --- |\n";
 
-/// Renders the rows whose main figure was measured, and leaves out the sections that have none.
-pub(super) fn render(figures: &[Figure]) -> String {
+/// Renders the rows whose main figure was measured, and leaves out the sections that have none. Each row takes all its
+/// figures from the first of the runs that has measured it.
+pub(super) fn render(runs: &[&[Figure]]) -> String {
     let sections = TEMPLATE.split(HEADING).filter_map(|section| {
         let (heading, rows) = section.split_once("\n\n")?;
-        let rows: Vec<_> = rows.lines().filter_map(|line| row(line, figures)).collect();
+        let rows: Vec<_> = rows
+            .lines()
+            .filter_map(|line| runs.iter().find_map(|figures| row(line, figures)))
+            .collect();
         (!rows.is_empty())
             .then(|| format!("{HEADING}{heading}\n\n{TABLE_HEAD}{}\n", rows.join("\n")))
     });
     sections.collect::<Vec<_>>().join("\n")
 }
 
-/// The items of which no row was measured, as the tables' last column names them.
-pub(super) fn items_left_out(figures: &[Figure]) -> Vec<&'static str> {
-    let rows = || TEMPLATE.lines().filter(|line| line.starts_with('|'));
-    let measured = rows().filter(|line| row(line, figures).is_some());
-    let measured: BTreeSet<_> = measured.filter_map(item_of).collect();
-    let all: BTreeSet<_> = rows().filter_map(item_of).collect();
-    all.difference(&measured).copied().collect()
+/// The items that have a row which this run has measured, and none of the `newer` runs.
+pub(super) fn items_shown_from(figures: &[Figure], newer: &[&[Figure]]) -> BTreeSet<&'static str> {
+    row_templates()
+        .filter(|line| row(line, figures).is_some())
+        .filter(|line| newer.iter().all(|newer| row(line, newer).is_none()))
+        .filter_map(item_of)
+        .collect()
+}
+
+/// All items, as the tables' last column names them.
+pub(super) fn items() -> BTreeSet<&'static str> {
+    row_templates().filter_map(item_of).collect()
+}
+
+fn row_templates() -> impl Iterator<Item = &'static str> {
+    TEMPLATE.lines().filter(|line| line.starts_with('|'))
 }
 
 fn item_of(row: &str) -> Option<&str> {
@@ -83,22 +96,10 @@ mod tests {
             Figure::new("bare process: parlor --version", "ms", spread(&[7.5])),
         ];
         let row = "| start to the first line | 400 ms | `parlor --version`: 7.50 ms |  | ≤ 300 ms: missed | `start` |";
-        assert_eq!(Vec::from_iter(render(&figures).lines().skip(4)), [row]);
-        assert!(render(&figures[..1]).contains("`: not measured"));
-        assert_eq!(render(&figures[1..]), "");
-    }
+        assert_eq!(Vec::from_iter(render(&[&figures]).lines().skip(4)), [row]);
+        assert_eq!(render(&[&figures[1..]]), "");
 
-    #[test]
-    fn only_unmeasured_benchmarks_are_listed_as_left_out() {
-        let figures = [Figure::new(
-            "start to first character line",
-            "ms",
-            spread(&[90.0]),
-        )];
-        let left_out = items_left_out(&figures);
-        assert!(
-            left_out.contains(&"`embedded`") && !left_out.contains(&"`start`"),
-            "{left_out:?}"
-        );
+        // A row is never completed from an older run, whose machine may have been quicker.
+        assert!(render(&[&figures[..1], &figures]).contains("`: not measured"));
     }
 }

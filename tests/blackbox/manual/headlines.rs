@@ -6,11 +6,11 @@ use std::path::Path;
 const CLAIMS: [(&str, &str); 2] = [
     (
         "stores # messages a second on the embedded default",
-        "`parlor load` on the embedded default",
+        "the Friends by `parlor load`, on the embedded default",
     ),
     (
         "`--split` stores # with every line on the broker",
-        "`parlor load` with `--split`, every line on RabbitMQ",
+        "the Friends by `parlor load`, with `--split`",
     ),
 ];
 
