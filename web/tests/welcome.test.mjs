@@ -78,7 +78,7 @@ test('joining in at a place begins with the scene that was read there', async ()
     );
     await page.waitForURL(/\/rooms\//);
     await page.locator('li.line.said[id] .from').waitFor();
-    assert.ok((await page.locator('li.line').first().innerText()).includes(scene), scene);
+    assert.equal(await page.getByRole('log').getByText(scene).count(), 1, scene);
     assert.deepEqual(page.faults, []);
   } finally {
     await page.context().close();
