@@ -97,7 +97,7 @@ fn the_log_is_read_by_index_from_a_position() {
     );
     assert_indexed(
         &changes::happenings_query(),
-        "SEARCH h USING INTEGER PRIMARY KEY (rowid>?)",
+        "SEARCH h USING INTEGER PRIMARY KEY (rowid>? AND rowid<?)",
     );
 }
 

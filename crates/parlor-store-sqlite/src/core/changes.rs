@@ -28,7 +28,7 @@ pub(crate) fn messages_query() -> String {
     )
 }
 
-/// Happenings after a position, except those whose conversation or move has been removed. The world's name is in its
+/// Happenings between two positions, except those whose conversation or move has been removed. The world's name is in its
 /// usual column even if there is no conversation.
 pub(crate) fn happenings_query() -> String {
     format!(
@@ -38,7 +38,7 @@ pub(crate) fn happenings_query() -> String {
          CROSS JOIN worlds AS w ON w.id = h.world
          LEFT JOIN conversations AS c ON c.seq = h.conversation
          LEFT JOIN moves AS v ON v.id = h.move
-         WHERE h.seq > ?1 AND c.seq IS h.conversation
+         WHERE h.seq > ?1 AND h.seq < ?3 AND c.seq IS h.conversation
             AND (h.kind <> {MOVED} OR ifnull(h.moved, v.data) IS NOT NULL)
          ORDER BY h.seq LIMIT ?2"
     )
@@ -76,10 +76,22 @@ impl Changes for SqliteStore {
 
 /// Both queries run in one snapshot, so neither returns anything later than the other could see.
 fn changes(conn: &Connection, after: i64, limit: u32) -> Result<Vec<Change>> {
+    let page_size = usize::try_from(limit).unwrap_or(usize::MAX);
     let mut changes = conn.rows(&messages_query(), params![after, limit], message)?;
-    changes.extend(conn.rows(&happenings_query(), params![after, limit], happening)?);
+
+    // If messages fill the page, a happening after the last of them would be decoded only to be cut off.
+    let before = changes
+        .last()
+        .filter(|_| changes.len() == page_size)
+        .map_or(i64::MAX, |last| last.cursor.major);
+    changes.extend(conn.rows(
+        &happenings_query(),
+        params![after, limit, before],
+        happening,
+    )?);
+
     changes.sort_unstable_by_key(|change| change.cursor);
-    changes.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
+    changes.truncate(page_size);
     Ok(changes)
 }
 
