@@ -29,8 +29,9 @@ impl SseParser {
                 break;
             }
 
-            let line = std::mem::take(&mut self.buffer);
-            let line = String::from_utf8_lossy(&line);
+            // `from_utf8_lossy` alone is several times slower on valid text.
+            let line = String::from_utf8(std::mem::take(&mut self.buffer))
+                .unwrap_or_else(|error| error.into_utf8_lossy());
             let line = line.trim_end_matches(['\r', '\n']);
             if line.is_empty() {
                 let event = std::mem::take(&mut self.event);
