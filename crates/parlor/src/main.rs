@@ -145,7 +145,7 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
         Command::Lesson(args) => parlor_lesson::run(&config()?, args).await,
         Command::Load(args) => {
             version::note_quick_build();
-            commands::load::run(&args, &url_of(&args.server)).await
+            commands::load::run(&args, flags, &url_of(&args.server)).await
         }
         Command::Migrate(args) => commands::migrate::run(&config()?, args).await,
         Command::New(args) if args.draft.from.is_some() => {

@@ -29,19 +29,23 @@ async fn a_load_test_reports_its_results() {
 }
 
 #[tokio::test]
-async fn a_load_test_of_an_unknown_world_fails_and_says_so() {
+async fn a_load_test_explains_an_unknown_world_and_a_misplaced_pace() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let server = scratch.up(&["--quiet"]).await;
     let url = server.address().await;
     let mut load = command(&scratch.dir());
     load.args(["load", "--json", "--url", &url, "--world=nowhere"])
-        .args(["--conversations=3"]);
+        .args(["--conversations=3", "--pace=0"]);
     let failed = ended(load).await;
     assert_ne!(failed.code, Some(0));
+    let worlds = format!(
+        "no world 'nowhere' on this server; it has: {}",
+        scratch.world.name
+    );
+    assert!(failed.err.contains(&worlds), "{}", failed.err);
     assert!(
-        failed.out.contains("404 unknown_world") || failed.err.contains("404"),
-        "{}{}",
-        failed.out,
+        failed.err.contains("--pace has no effect"),
+        "{}",
         failed.err
     );
 }

@@ -11,6 +11,7 @@ use parlor_console::ExitStatus;
 use parlor_console::http::{client_for, is_this_machine};
 use parlor_console::output::say;
 use parlor_runtime::ids::random_id;
+use parlor_server::flags::{ServerArgs, SettingsArgs};
 use readers::ReaderPool;
 use report::LoadCounters;
 use reqwest::{Client, Url};
@@ -26,7 +27,7 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(30);
 #[derive(Debug, Args)]
 pub(crate) struct LoadArgs {
     #[command(flatten)]
-    pub(crate) server: parlor_server::flags::ServerArgs,
+    pub(crate) server: ServerArgs,
     /// The world in which to start conversations
     #[arg(long, default_value = DEFAULT_WORLD)]
     world: String,
@@ -62,7 +63,11 @@ pub(crate) struct LoadArgs {
 }
 
 /// Runs the load test. The exit status shows problems if a request failed or a conversation did not end.
-pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus> {
+pub(crate) async fn run(
+    args: &LoadArgs,
+    settings: &SettingsArgs,
+    url: &str,
+) -> anyhow::Result<ExitStatus> {
     let base: Url = url
         .parse()
         .with_context(|| format!("'{url}' is not a URL"))?;
@@ -70,6 +75,12 @@ pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus
         bail!(
             "{base} is not this machine. Load costs its owner money and may take it down: if that is \
              you, add --yes-i-own-this"
+        );
+    }
+
+    if settings.pace.is_some() {
+        eprintln!(
+            "warning: --pace has no effect here: start the server with it, as in  parlor up --pace 0"
         );
     }
 

@@ -52,8 +52,12 @@ impl ReaderPool {
                 .send()
                 .await
                 .with_context(|| format!("no server answers at {base}"))?;
-            if !answer.status().is_success() {
-                bail!("reader {n} is refused: {}", answer.status());
+            let status = answer.status();
+            if !status.is_success() {
+                // A proxy's refusal may not be JSON.
+                let problem: Value = answer.json().await.unwrap_or_default();
+                let detail = problem["detail"].as_str().unwrap_or("no reason given");
+                bail!("the live events are refused with {status}: {detail}");
             }
             let first = (n == 0).then(|| change.clone());
             readers.spawn(read(answer, counters.clone(), first));

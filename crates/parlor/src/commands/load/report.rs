@@ -100,10 +100,10 @@ impl LoadReport {
             self.messages, self.messages_per_second
         ))?;
         say(&format!(
-            "answers        p50 {p50:.1} ms, p95 {p95:.1} ms, p99 {p99:.1} ms, at most {max:.1} ms"
+            "start requests p50 {p50:.1} ms, p95 {p95:.1} ms, p99 {p99:.1} ms, at most {max:.1} ms"
         ))?;
         say(&format!(
-            "live events    {} given, {} readers lost",
+            "live events    {} received, {} readers cut off",
             self.events, self.readers_lost
         ))?;
         for (reason, count) in &self.failures {
