@@ -192,7 +192,10 @@ async fn a_gossip_keeps_the_news_for_the_whole_thread() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 1.0).await;
     voiced(&scratch);
     let world = std::fs::read_to_string(&scratch.world.source).unwrap();
-    std::fs::write(&scratch.world.source, world.replace("max = 10", "max = 4")).unwrap();
+    // Chandler would otherwise overhear the news himself, and rightly remember it.
+    let asides = "[mechanics.aside]\nby = \"chandler\"\nprobability = 0.25\n";
+    let world = world.replace(asides, "").replace("max = 10", "max = 4");
+    std::fs::write(&scratch.world.source, world).unwrap();
     let server = scratch.up(&["--pace", "0", &llm_flag(&provider)]).await;
     let api = server.api().await;
     let wish = json!({ "from": "ross", "to": "rachel", "message": SPILL });
@@ -212,7 +215,8 @@ async fn a_gossip_keeps_the_news_for_the_whole_thread() {
         let gossip = prompts_of(&provider, confidant)
             .into_iter()
             .filter(|prompt| prompt.contains("You talk to Rachel"));
-        assert!(!String::from_iter(gossip).contains(SPILL));
+        let gossip = String::from_iter(gossip);
+        assert!(!gossip.contains(SPILL), "{gossip}");
     }
 }
 
