@@ -3,7 +3,7 @@
 use crate::accounts::guests::bundled;
 use crate::talks::rooms::Guest;
 use crate::with_model::text;
-use parlor_fake_provider::FakeProvider;
+use parlor_fake_provider::{FAKE_KEY, FakeProvider};
 use parlor_llm::Provider;
 use reqwest::Method;
 use serde_json::json;
@@ -26,6 +26,7 @@ async fn a_question_gets_its_evidence_after_a_busy_day_among_the_characters() {
     let llm = provider.spec(Provider::OpenAi, "large").to_string();
     let settings = [
         ("PARLOR_LLM", &*llm),
+        ("OPENAI_API_KEY", FAKE_KEY),
         ("PARLOR_LIMITS__LINES_PER_MINUTE", "1000"),
     ];
     let (_dir, _server, api) = bundled(world.to_str().unwrap(), &settings).await;

@@ -342,9 +342,13 @@ impl ChatLayout<'_> {
         if !is_whole {
             standing = DatedLines::new(self);
             // After a busy day of the character's own, the standing lines would leave a question no evidence.
+            let reserved = match self.evidence_tokens() {
+                0 => 0,
+                evidence => evidence + HEADINGS_TOKENS,
+            };
             let standing_room = self
                 .standing_room(estimate(&summary))
-                .min(left.saturating_sub(self.evidence_tokens()));
+                .min(left.saturating_sub(reserved));
             standing.fill(&memories.standing, standing_room);
 
             // A long line may appear twice, because a different part of it may be relevant.
