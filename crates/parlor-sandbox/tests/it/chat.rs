@@ -293,6 +293,8 @@ async fn what_was_said_before_a_crash_is_answered_after_it() {
         say(&server, &tab, n, &format!("line {n}")).await.unwrap();
     }
     server.tasks.shutdown().await;
+    // The tasks that the roles have spawned outlive them, but a crashed process writes nothing more.
+    server.store.close().await;
 
     // Nothing is left but the store.
     let cache: Arc<dyn Cache> = Arc::new(MemoryCache::default());
