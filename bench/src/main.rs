@@ -1,6 +1,7 @@
 //! Measures Parlor's performance. Each figure is reported beside a raw baseline from the same run
 //! on the same servers, because ratios are less noisy than absolute numbers. See `bench/README.md`.
 
+mod alternating;
 mod bots;
 mod command;
 mod companions;
@@ -9,13 +10,13 @@ mod day;
 mod dialects;
 mod embedded;
 mod generation;
-mod hoarding;
 mod hop;
 mod journeys;
 mod llm;
 mod load_command;
 mod logging_model;
 mod memory;
+mod memory_load;
 mod metrics;
 mod neighbour;
 mod part;
@@ -37,7 +38,6 @@ mod story;
 mod streaming;
 mod stub;
 mod throughput;
-mod turns;
 mod witness;
 mod year;
 
@@ -90,7 +90,7 @@ enum Item {
     Witness,
     /// Saving, loading and answering among a thousand playthroughs
     Playthroughs,
-    /// Memory of a server that 500 accounts have filled wastefully, beside 200 stalled downloads
+    /// Memory of a server that 500 accounts have filled with worst-case data, beside 200 stalled downloads
     Hoarding,
     /// How long a person waits for an answer while another sends 30 expensive requests at once
     Neighbour,
@@ -228,7 +228,7 @@ async fn main() -> anyhow::Result<()> {
         let has_program = !matches!(item, Item::Year | Item::Dialects);
         match earlier.as_ref().filter(|_| has_program) {
             Some(earlier) => {
-                turns::compare(item, &options, [&setting, earlier], &mut report).await?
+                alternating::compare(item, &options, [&setting, earlier], &mut report).await?
             }
             None => measure(item, &options, &setting, &mut report).await?,
         }
@@ -237,7 +237,7 @@ async fn main() -> anyhow::Result<()> {
 
     println!("\n{}", report.markdown());
     if earlier.is_some() {
-        println!("{}", turns::table(&report.figures));
+        println!("{}", alternating::table(&report.figures));
     }
 
     if let Some(figure) = report
@@ -325,7 +325,7 @@ async fn measure(
 ) -> anyhow::Result<()> {
     match item {
         Item::Year => year::measure(setting, report, options.year_every.into()).await,
-        Item::Hoarding => hoarding::measure(setting, report).await,
+        Item::Hoarding => memory_load::measure(setting, report).await,
         Item::Neighbour => neighbour::measure(setting, report).await,
         Item::Dialects => dialects::measure(setting, report),
         Item::Start => start::measure(setting, report).await,

@@ -1,11 +1,11 @@
 //! Measures how long one person waits for a scripted answer while another sends 30 expensive requests at once.
 
-use crate::hoarding::serve;
+use crate::memory_load::serve;
 use crate::report::{Figure, Report, Target, spread};
 use crate::setting::Setting;
 use anyhow::{Context, ensure};
 use futures::future::try_join_all;
-use parlor_blackbox::hoarders::chat_of_lines;
+use parlor_blackbox::memory_load::chat_of_lines;
 use parlor_blackbox::{Api, Signed};
 use reqwest::{Method, RequestBuilder};
 use serde_json::{Value, json};

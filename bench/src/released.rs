@@ -1,7 +1,7 @@
 //! Stores the figures of the last release, and finds those that have regressed in a run.
 
+use crate::alternating;
 use crate::report::{Figure, Runs, Target};
-use crate::turns;
 use anyhow::Context;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -64,7 +64,7 @@ impl Released {
     pub(crate) fn worse(&self, figures: &[Figure], machine: &str) -> Vec<String> {
         let compare = |figure: &Figure| {
             if figure.earlier.is_some() {
-                return turns::regression(figure);
+                return alternating::regression(figure);
             }
 
             let then = self.0.get(&figure.name)?;

@@ -6,7 +6,7 @@ use parlor_import::card::read_uploaded_lorebook;
 use parlor_import::transcript::{PiecePlace, TranscriptFile, read_transcript};
 use parlor_model::files::json_extent::JsonExtent;
 use parlor_ports::playthroughs::SaveContent;
-use parlor_services::world_drafter::DraftWish;
+use parlor_services::world_drafter::DraftOptions;
 use parlor_world_files::bundle::WorldBundle;
 use parlor_world_files::{footprint, load_from};
 use serde_json::Value;
@@ -51,11 +51,11 @@ pub(crate) fn worlds(bytes: &[u8]) {
 
 pub(crate) fn stories(bytes: &[u8]) {
     if let Ok(decoded) = parlor_model::files::encoding::decode(bytes) {
-        let wish = DraftWish {
+        let options = DraftOptions {
             source: decoded.text.into_owned(),
-            ..DraftWish::default()
+            ..DraftOptions::default()
         };
-        assert_eq!(DraftBrief::new(&wish, 7), DraftBrief::new(&wish, 7));
+        assert_eq!(DraftBrief::new(&options, 7), DraftBrief::new(&options, 7));
     }
 }
 

@@ -113,9 +113,9 @@ impl Api {
     }
 
     /// Starts a conversation and returns its id.
-    pub async fn start(&self, world: &str, wish: &Value) -> String {
+    pub async fn start(&self, world: &str, payload: &Value) -> String {
         let path = format!("/api/worlds/{world}/conversations");
-        let answer = Self::send(self.request(Method::POST, &path).json(wish)).await;
+        let answer = Self::send(self.request(Method::POST, &path).json(payload)).await;
         text(&answer.expect(202)["conversationId"])
     }
 

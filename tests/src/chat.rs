@@ -28,8 +28,8 @@ impl Signed {
     /// The server refuses.
     pub async fn up(api: &Api, username: &str) -> Self {
         let password = Self::PASSWORD;
-        let wish = json!({ "username": username, "name": "Ann", "password": password });
-        let request = api.request(Method::POST, "/register").json(&wish);
+        let payload = json!({ "username": username, "name": "Ann", "password": password });
+        let request = api.request(Method::POST, "/register").json(&payload);
         Api::send(request).await.expect(201);
         let form = format!(
             "username={username}&password={}",

@@ -13,7 +13,7 @@ use tempfile::TempDir;
 /// jobs.
 const BOX_TIME_MAX: Duration = Duration::from_secs(15);
 /// Records the program's name, arguments and input in a file named after the process.
-const STAND_IN: &str = r#"#!/bin/sh
+const MOCK_PROGRAM: &str = r#"#!/bin/sh
 call=$HOME/.calls/$$
 { printf '%s\n' "${0##*/}" "$@"; [ -t 0 ] || /bin/cat; } > "$call.part"
 /bin/mv "$call.part" "$call"
@@ -39,7 +39,7 @@ impl DryRun {
     /// A block does not end.
     pub async fn of(boxes: &[CodeBox], program: ShellProgram) -> Self {
         let home = tempfile::tempdir().expect("a test can have a directory");
-        stand_in(home.path(), boxes);
+        install_mocks(home.path(), boxes);
         let bin = home.path().join(".bin");
         let mut shell = Shell::open(program, home.path(), bin.as_os_str());
         shell.run(SET_UP, BOX_TIME_MAX).await;
@@ -95,13 +95,13 @@ impl DryRun {
 }
 
 /// Installs a stub for every word of the code blocks that might name a program.
-fn stand_in(home: &Path, boxes: &[CodeBox]) {
+fn install_mocks(home: &Path, boxes: &[CodeBox]) {
     let bin = home.join(".bin");
-    let script = home.join(".stand-in");
+    let script = home.join(".mock");
     for dir in [&bin, &home.join(".calls")] {
         std::fs::create_dir(dir).expect("a test can write into its directory");
     }
-    std::fs::write(&script, STAND_IN).expect("a test can write into its directory");
+    std::fs::write(&script, MOCK_PROGRAM).expect("a test can write into its directory");
     let may_run = std::fs::Permissions::from_mode(0o755);
     std::fs::set_permissions(&script, may_run).expect("it is the test's own");
     let is_part = |c: char| c.is_ascii_alphanumeric() || "._-/".contains(c);

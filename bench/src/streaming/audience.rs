@@ -1,7 +1,7 @@
 //! Streams answers to many people at once, at a model's pace, and measures how far their text lags
 //! behind the model.
 
-use super::door::{Asker, Door, DoorKind, SeenAnswer};
+use super::endpoint::{Asker, Endpoint, EndpointKind, SeenAnswer};
 use crate::processors::{ProcessTime, Ticks};
 use crate::report::{Figure, Report, Target, spread};
 use crate::stub::Stub;
@@ -22,9 +22,9 @@ const ASKING: Duration = Duration::from_secs(1);
 /// The model finishes after 21 s. A person who has waited this long gives up.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
-/// What the people at one door saw.
+/// What the people at one endpoint saw.
 pub(super) struct AudienceResult {
-    door: Door,
+    endpoint: Endpoint,
     people: usize,
     whole: usize,
     /// For each token, the time from the model producing it until the person received it or gave
@@ -39,12 +39,12 @@ pub(super) struct AudienceResult {
 }
 
 pub(super) async fn listen(
-    door: Door,
+    endpoint: Endpoint,
     stub: &Stub,
     people: usize,
 ) -> anyhow::Result<AudienceResult> {
-    let askers = door.let_in(people).await?;
-    let before = ProcessTime::of(door.pid)?;
+    let askers = endpoint.let_in(people).await?;
+    let before = ProcessTime::of(endpoint.pid)?;
     let ticks = Ticks::now()?;
     let began = Instant::now();
 
@@ -59,14 +59,14 @@ pub(super) async fn listen(
     let mut staying = Vec::with_capacity(people);
     let mut whole = 0;
     while let Some(done) = asking.join_next().await {
-        let (asker, seen, is_whole) = done?.with_context(|| door.name)?;
+        let (asker, seen, is_whole) = done?.with_context(|| endpoint.name)?;
         whole += usize::from(is_whole);
         answers.push(seen);
         staying.push(asker);
     }
 
     let ended = SystemClock.now();
-    let took = ProcessTime::of(door.pid)?.since(&before);
+    let took = ProcessTime::of(endpoint.pid)?.since(&before);
     let idle_percent = Ticks::now()?.since(ticks).idle;
 
     let begun = stub.begun().await?;
@@ -75,13 +75,17 @@ pub(super) async fn listen(
         begun.map_or_else(Vec::new, |begun| delays(seen, *begun, ended))
     });
     let behind: Samples = behind.collect();
-    ensure!(!behind.is_empty(), "{} never asked the model", door.name);
+    ensure!(
+        !behind.is_empty(),
+        "{} never asked the model",
+        endpoint.name
+    );
     let first_words = answers.iter().map(|seen| {
         let first = seen.arrivals.first().map_or(ended, |(at, _)| *at);
         between(seen.asked_at, first)
     });
     Ok(AudienceResult {
-        door,
+        endpoint,
         people,
         whole,
         behind,
@@ -125,13 +129,13 @@ impl AudienceResult {
     /// The common prefix of the figures' names.
     pub(super) fn title(&self) -> String {
         let people = self.people;
-        let setting = match self.door.is_parlor() {
+        let setting = match self.endpoint.is_parlor() {
             true => format!(" with llm_concurrency_max = {people}"),
             false => String::new(),
         };
         format!(
             "{people} people at 50 tokens/s, {}{setting}",
-            self.door.name
+            self.endpoint.name
         )
     }
 
@@ -146,7 +150,7 @@ impl AudienceResult {
     pub(super) fn add_to_report(&self, report: &mut Report) {
         let mut add = |what: &str, unit, value: f64, target: Option<Target>| {
             let figure = Figure::new(format!("{}: {what}", self.title()), unit, spread(&[value]));
-            report.add(match target.filter(|_| self.door.is_parlor()) {
+            report.add(match target.filter(|_| self.endpoint.is_parlor()) {
                 Some(target) => figure.target(target),
                 None => figure,
             });
@@ -169,7 +173,7 @@ impl AudienceResult {
             "behind the model, p99",
             "ms",
             self.p99_ms(),
-            Some(Target::AtMost(if self.door.kind == DoorKind::V1 {
+            Some(Target::AtMost(if self.endpoint.kind == EndpointKind::V1 {
                 100.0
             } else {
                 250.0

@@ -1,7 +1,7 @@
 //! Measures whether a model's answers take more processor time as a talk grows.
 
 use super::PIECE_CHARS;
-use super::door::{Asker, Door, SeenAnswer};
+use super::endpoint::{Asker, Endpoint, SeenAnswer};
 use crate::processors::ProcessTime;
 use crate::report::{Figure, Report, Target, spread};
 use anyhow::Context;
@@ -14,15 +14,19 @@ const EARLY: u32 = 20;
 const LATE: u32 = 600;
 const AVERAGED: u32 = 20;
 
-pub(super) async fn measure(door: Door, rounds: u32, report: &mut Report) -> anyhow::Result<()> {
+pub(super) async fn measure(
+    endpoint: Endpoint,
+    rounds: u32,
+    report: &mut Report,
+) -> anyhow::Result<()> {
     let mut early = Vec::new();
     let mut late = Vec::new();
     for _ in 0..rounds {
-        let mut asker = door.let_in(1).await?.pop().context("one is let in")?;
-        ask(door, &mut asker, EARLY - AVERAGED / 2).await?;
-        early.push(ask(door, &mut asker, AVERAGED).await?);
-        ask(door, &mut asker, LATE - EARLY - AVERAGED).await?;
-        late.push(ask(door, &mut asker, AVERAGED).await?);
+        let mut asker = endpoint.let_in(1).await?.pop().context("one is let in")?;
+        ask(endpoint, &mut asker, EARLY - AVERAGED / 2).await?;
+        early.push(ask(endpoint, &mut asker, AVERAGED).await?);
+        ask(endpoint, &mut asker, LATE - EARLY - AVERAGED).await?;
+        late.push(ask(endpoint, &mut asker, AVERAGED).await?);
     }
 
     let title = |number| format!("processor time for the {number}th answer in a talk");
@@ -35,12 +39,12 @@ pub(super) async fn measure(door: Door, rounds: u32, report: &mut Report) -> any
 
 /// Asks for this many answers in a row. Returns the server's mean processor time per answer, in
 /// milliseconds.
-async fn ask(door: Door, asker: &mut Asker, answers: u32) -> anyhow::Result<f64> {
-    let before = ProcessTime::of(door.pid)?;
+async fn ask(endpoint: Endpoint, asker: &mut Asker, answers: u32) -> anyhow::Result<f64> {
+    let before = ProcessTime::of(endpoint.pid)?;
     for _ in 0..answers {
         let mut seen = SeenAnswer::new(ANSWER_CHARS, PIECE_CHARS, Duration::ZERO);
         asker.ask(&mut seen).await?;
     }
-    let took = ProcessTime::of(door.pid)?.since(&before) / answers;
+    let took = ProcessTime::of(endpoint.pid)?.since(&before) / answers;
     Ok(took.as_secs_f64() * 1e3)
 }

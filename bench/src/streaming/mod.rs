@@ -3,12 +3,12 @@
 //! the LiteLLM proxy.
 
 mod audience;
-mod door;
+mod endpoint;
 mod long_talk;
 mod servers;
 
 use self::audience::AudienceResult;
-use self::door::{Door, DoorKind, SeenAnswer};
+use self::endpoint::{Endpoint, EndpointKind, SeenAnswer};
 use self::servers::{LiteLlm, ParlorServer};
 use crate::processors::ProcessTime;
 use crate::raw::relay;
@@ -32,7 +32,7 @@ const WARM_UP: usize = 12;
 /// How long to wait for the server's background work after an answer, such as indexing its words.
 const SETTLING: Duration = Duration::from_millis(600);
 
-/// The processor time per answer at one door, in milliseconds, by [`LENGTHS`] and then by round.
+/// The processor time per answer at one endpoint, in milliseconds, by [`LENGTHS`] and then by round.
 type AnswerCosts = [Vec<f64>; LENGTHS.len()];
 
 pub(crate) async fn measure(
@@ -45,25 +45,25 @@ pub(crate) async fn measure(
     let relay = relay::start(&stub.url).await?;
     let gathering = relay::start_gathering(&stub.url).await?;
 
-    let door = |name, kind, address, pid| Door {
+    let endpoint = |name, kind, address, pid| Endpoint {
         name,
         kind,
         address,
         pid,
     };
     let pid = parlor.server.pid()?;
-    let mut doors = vec![
-        door("Parlor's chat", DoorKind::Chat, parlor.address, pid),
-        door("Parlor's /v1", DoorKind::V1, parlor.address, pid),
-        door(
+    let mut endpoints = vec![
+        endpoint("Parlor's chat", EndpointKind::Chat, parlor.address, pid),
+        endpoint("Parlor's /v1", EndpointKind::V1, parlor.address, pid),
+        endpoint(
             BARE_RELAY,
-            DoorKind::Peer("none"),
+            EndpointKind::Peer("none"),
             relay.address,
             relay.pid()?,
         ),
-        door(
+        endpoint(
             GATHERING_RELAY,
-            DoorKind::Peer("none"),
+            EndpointKind::Peer("none"),
             gathering.address,
             gathering.pid()?,
         ),
@@ -72,27 +72,29 @@ pub(crate) async fn measure(
     let litellm = LiteLlm::start(&stub).await;
     // LiteLLM comes last, because it stays busy with its clients after they have given up.
     match &litellm {
-        Ok(proxy) => doors.push(door(
+        Ok(proxy) => endpoints.push(endpoint(
             "LiteLLM 1.108.22",
-            DoorKind::Peer(LiteLlm::KEY),
+            EndpointKind::Peer(LiteLlm::KEY),
             proxy.address,
             proxy.pid,
         )),
         Err(error) => println!("LiteLLM is left out: {error:#}"),
     }
 
-    let costs = costs(&doors, setting.rounds).await?;
-    report_costs(report, &doors, &costs);
-    long_talk::measure(doors[0], setting.rounds, report).await?;
+    let costs = costs(&endpoints, setting.rounds).await?;
+    report_costs(report, &endpoints, &costs);
+    long_talk::measure(endpoints[0], setting.rounds, report).await?;
 
     let mut audiences = Vec::new();
-    for door in &doors {
-        match audience::listen(*door, &stub, people).await {
+    for endpoint in &endpoints {
+        match audience::listen(*endpoint, &stub, people).await {
             Ok(result) => {
                 result.add_to_report(report);
-                audiences.push((*door, result));
+                audiences.push((*endpoint, result));
             }
-            Err(error) if !door.is_parlor() => println!("{people} people are left out: {error:#}"),
+            Err(error) if !endpoint.is_parlor() => {
+                println!("{people} people are left out: {error:#}")
+            }
             Err(error) => return Err(error),
         }
     }
@@ -101,21 +103,23 @@ pub(crate) async fn measure(
     parlor.server.stop().await
 }
 
-/// Measures the cost of an answer at each door, alternating between the doors.
-async fn costs(doors: &[Door], rounds: u32) -> anyhow::Result<Vec<AnswerCosts>> {
-    for door in doors {
-        for mut asker in door.let_in(WARM_UP).await? {
+/// Measures the cost of an answer at each endpoint, alternating between the endpoints.
+async fn costs(endpoints: &[Endpoint], rounds: u32) -> anyhow::Result<Vec<AnswerCosts>> {
+    for endpoint in endpoints {
+        for mut asker in endpoint.let_in(WARM_UP).await? {
             let mut seen = SeenAnswer::new(LENGTHS[0], PIECE_CHARS, Duration::ZERO);
-            asker.ask(&mut seen).await.with_context(|| door.name)?;
+            asker.ask(&mut seen).await.with_context(|| endpoint.name)?;
         }
     }
     tokio::time::sleep(SETTLING).await;
 
-    let mut costs = vec![AnswerCosts::default(); doors.len()];
+    let mut costs = vec![AnswerCosts::default(); endpoints.len()];
     for _ in 0..rounds {
         for (length, chars) in LENGTHS.into_iter().enumerate() {
-            for (door, costs) in doors.iter().zip(&mut costs) {
-                let cost = cost(*door, chars).await.with_context(|| door.name)?;
+            for (endpoint, costs) in endpoints.iter().zip(&mut costs) {
+                let cost = cost(*endpoint, chars)
+                    .await
+                    .with_context(|| endpoint.name)?;
                 costs[length].push(cost.as_secs_f64() * 1e3);
             }
         }
@@ -125,10 +129,10 @@ async fn costs(doors: &[Door], rounds: u32) -> anyhow::Result<Vec<AnswerCosts>> 
 
 /// Returns the server's processor time per answer for one person, with a model that sends its text
 /// without pauses.
-async fn cost(door: Door, chars: usize) -> anyhow::Result<Duration> {
-    let mut asker = door.let_in(1).await?.pop().context("one is let in")?;
-    let before = ProcessTime::of(door.pid)?;
-    let took = || anyhow::Ok(ProcessTime::of(door.pid)?.since(&before));
+async fn cost(endpoint: Endpoint, chars: usize) -> anyhow::Result<Duration> {
+    let mut asker = endpoint.let_in(1).await?.pop().context("one is let in")?;
+    let before = ProcessTime::of(endpoint.pid)?;
+    let took = || anyhow::Ok(ProcessTime::of(endpoint.pid)?.since(&before));
     let mut answers = 0;
     while answers < ANSWERS_MAX && took()? < TIME_MAX {
         let mut seen = SeenAnswer::new(chars, PIECE_CHARS, Duration::ZERO);
@@ -144,24 +148,26 @@ fn ratio(name: String, above: &[f64], below: &[f64]) -> Figure {
     Figure::new(name, "", spread(&ratios))
 }
 
-fn report_costs(report: &mut Report, doors: &[Door], costs: &[AnswerCosts]) {
-    let all = || doors.iter().zip(costs);
+fn report_costs(report: &mut Report, endpoints: &[Endpoint], costs: &[AnswerCosts]) {
+    let all = || endpoints.iter().zip(costs);
     for (length, chars) in LENGTHS.into_iter().enumerate() {
-        let title = |door: &Door| format!("processor time for {chars} characters, {}", door.name);
-        for (door, costs) in all() {
-            let figure = Figure::new(title(door), "ms", spread(&costs[length]));
-            report.add(match chars == LENGTHS[1] && door.is_parlor() {
+        let title = |endpoint: &Endpoint| {
+            format!("processor time for {chars} characters, {}", endpoint.name)
+        };
+        for (endpoint, costs) in all() {
+            let figure = Figure::new(title(endpoint), "ms", spread(&costs[length]));
+            report.add(match chars == LENGTHS[1] && endpoint.is_parlor() {
                 true => figure.target(Target::AtMost(10.0)),
                 false => figure,
             });
         }
 
-        for (door, ours) in all().filter(|(door, _)| door.is_parlor()) {
+        for (endpoint, ours) in all().filter(|(endpoint, _)| endpoint.is_parlor()) {
             for (other, theirs) in all().filter(|(other, _)| !other.is_parlor()) {
-                let name = format!("{} ÷ {}", title(door), other.name);
+                let name = format!("{} ÷ {}", title(endpoint), other.name);
                 let figure = ratio(name, &ours[length], &theirs[length]);
                 let has_target = chars == LENGTHS[1]
-                    && door.kind == DoorKind::Chat
+                    && endpoint.kind == EndpointKind::Chat
                     && [BARE_RELAY, GATHERING_RELAY].contains(&other.name);
                 report.add(match has_target {
                     true => figure.target(Target::AtMost(3.0)).multiple_of_bare_time(),
@@ -171,15 +177,24 @@ fn report_costs(report: &mut Report, doors: &[Door], costs: &[AnswerCosts]) {
         }
     }
 
-    for (door, [_, usual, long]) in all().filter(|(door, _)| door.is_parlor()) {
-        let name = format!("processor time for ten times the characters, {}", door.name);
+    for (endpoint, [_, usual, long]) in all().filter(|(endpoint, _)| endpoint.is_parlor()) {
+        let name = format!(
+            "processor time for ten times the characters, {}",
+            endpoint.name
+        );
         report.add(ratio(name, long, usual).target(Target::AtMost(12.0)));
     }
 }
 
-fn report_audience_ratios(report: &mut Report, audiences: &[(Door, AudienceResult)]) {
-    for (_, ours) in audiences.iter().filter(|(door, _)| door.is_parlor()) {
-        for (other, theirs) in audiences.iter().filter(|(door, _)| !door.is_parlor()) {
+fn report_audience_ratios(report: &mut Report, audiences: &[(Endpoint, AudienceResult)]) {
+    for (_, ours) in audiences
+        .iter()
+        .filter(|(endpoint, _)| endpoint.is_parlor())
+    {
+        for (other, theirs) in audiences
+            .iter()
+            .filter(|(endpoint, _)| !endpoint.is_parlor())
+        {
             let name = |what: &str| format!("{}: {what} ÷ {}", ours.title(), other.name);
             report.add(ratio(name("p99"), &[ours.p99_ms()], &[theirs.p99_ms()]));
             // Processor time is comparable only if both servers delivered every answer.

@@ -77,7 +77,7 @@ pub struct Passwords {
     decoy: Arc<OnceLock<String>>,
 }
 
-/// Where passwords wait for their turn.
+/// Where passwords wait for a permit.
 #[derive(Clone)]
 struct HashQueue {
     /// A permit is held while a password is being processed.
@@ -176,14 +176,14 @@ impl HashQueue {
         };
         let slot = Arc::clone(&self.waiting).try_acquire_owned();
         let slot = slot.map_err(busy)?;
-        let turn = Arc::clone(&self.working).acquire_owned().await;
-        let turn = turn.map_err(|_| AccountError::Internal)?;
+        let permit = Arc::clone(&self.working).acquire_owned().await;
+        let permit = permit.map_err(|_| AccountError::Internal)?;
         admit()?;
 
         // The thread releases the permits, even if the caller has gone away.
         let task = tokio::task::spawn_blocking(move || {
             let done = work();
-            drop((turn, slot));
+            drop((permit, slot));
             done
         });
         task.await.map_err(|_| AccountError::Internal)

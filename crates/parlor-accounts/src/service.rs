@@ -289,8 +289,8 @@ impl Accounts {
         }
 
         // Check the throttle again at the front of the queue, so that parallel guesses can't bypass it.
-        let turn = || self.throttled(&attempt);
-        let fits = self.passwords.check(password, hash, turn).await?;
+        let check_throttle = || self.throttled(&attempt);
+        let fits = self.passwords.check(password, hash, check_throttle).await?;
         if let Some(found) = found.filter(|_| fits) {
             self.throttle.succeeded(&attempt);
             return Ok(found);

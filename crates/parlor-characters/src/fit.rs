@@ -1,4 +1,4 @@
-//! Whether a card leaves room for a talk in the context of a world's model.
+//! Whether a card leaves space for a talk in the context of a world's model.
 
 use crate::{CharacterError, Characters};
 use parlor_cards::Card;

@@ -50,7 +50,7 @@ pub struct ImportedCharacter {
     pub replaced: bool,
     /// True if its owner has no account here, so it was made public.
     pub was_owned: bool,
-    /// How many of its owner's earlier versions were deleted to make room.
+    /// How many of its owner's earlier versions were deleted to make space.
     pub dropped_versions: usize,
 }
 

@@ -77,7 +77,7 @@ impl Characters {
 
     /// Brings people's characters and the casts up to date with the store.
     pub async fn refresh_casts(&self) {
-        let worlds = self.worlds.with_stand_ins();
+        let worlds = self.worlds.with_placeholders();
         // One check covers all worlds.
         if let Some(world) = worlds.iter().find(|world| world.has_chat()) {
             self.director.look_for_newcomers(&world.name).await;

@@ -45,15 +45,18 @@ impl Characters {
     async fn own_character(&self, owner: Uuid, id: Uuid) -> Option<SavedCharacter> {
         self.refresh_casts().await;
         let slug = Slug::from(id);
-        self.worlds.with_stand_ins().into_iter().find_map(|world| {
-            let character = world.character(&slug)?.clone();
-            let is_at_home = character.owner == Some(owner) && !world.is_guest(&character);
-            is_at_home.then_some(SavedCharacter {
-                world,
-                character,
-                dropped_versions: 0,
+        self.worlds
+            .with_placeholders()
+            .into_iter()
+            .find_map(|world| {
+                let character = world.character(&slug)?.clone();
+                let is_at_home = character.owner == Some(owner) && !world.is_guest(&character);
+                is_at_home.then_some(SavedCharacter {
+                    world,
+                    character,
+                    dropped_versions: 0,
+                })
             })
-        })
     }
 
     async fn add_with_lorebook(

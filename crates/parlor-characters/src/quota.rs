@@ -4,7 +4,7 @@ use parlor_ports::catalogue::{
     CATALOGUE_MAX, CatalogueGrowth, CatalogueSize, PutContext, QuotaRule,
 };
 
-/// How a refusal begins if only the operator can make room.
+/// How a refusal begins if only the operator can make space.
 pub const SERVER_IS_FULL: &str = "the server is full";
 /// The most that a card can grow when its visibility changes.
 const HIDING_BYTES: u64 = 2;
@@ -77,7 +77,7 @@ impl QuotaRule for Requester {
         }
     }
 
-    fn room_for_versions(
+    fn quota_for_versions(
         &self,
         catalogue: &PutContext,
         size: CatalogueSize,
@@ -91,7 +91,7 @@ impl QuotaRule for Requester {
     }
 }
 
-/// Says why a person with a quota has no room, if they haven't. Their own quota comes first, since they can act on that.
+/// Says why a person with a quota has no space, if they haven't. Their own quota comes first, since they can act on that.
 fn refusal_for_owner(
     catalogue: &PutContext,
     quota: CatalogueQuota,

@@ -32,7 +32,7 @@ pub struct CardOwner {
 pub struct SavedCharacter {
     pub world: Arc<World>,
     pub character: Arc<Character>,
-    /// How many of its owner's earlier versions were deleted to make room.
+    /// How many of its owner's earlier versions were deleted to make space.
     pub dropped_versions: usize,
 }
 

@@ -211,12 +211,13 @@ pub(super) fn assign(
 /// If every place has a capacity, their total must exceed the size of the cast, or nobody could ever move.
 fn check_capacity(context: &CheckContext<'_>, places: &Places, cast: usize) {
     let capacities = places.list.iter().map(|place| place.capacity);
-    let Some(room) = capacities.map(|c| c.map(u64::from)).sum::<Option<u64>>() else {
+    let Some(capacity) = capacities.map(|c| c.map(u64::from)).sum::<Option<u64>>() else {
         return;
     };
-    if usize::try_from(room).is_ok_and(|room| room <= cast) {
-        let message =
-            format!("the places hold {room} characters, and there are {cast}: nobody could move");
+    if usize::try_from(capacity).is_ok_and(|capacity| capacity <= cast) {
+        let message = format!(
+            "the places hold {capacity} characters, and there are {cast}: nobody could move"
+        );
         let help = "give the places more capacity, or leave it out for one of them";
         context.report_with_help("/places/0/capacity", message, help);
     }

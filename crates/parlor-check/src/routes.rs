@@ -12,7 +12,7 @@ use std::collections::HashMap;
 
 /// The maximum length of a queue's name or a key, in bytes (AMQP 0-9-1, short string).
 const NAME_BYTES_MAX: usize = 255;
-/// The maximum length of an exchange's name, in bytes. It leaves room for the names that are
+/// The maximum length of an exchange's name, in bytes. It leaves space for the names that are
 /// derived from it.
 const EXCHANGE_BYTES_MAX: usize = 120;
 /// The maximum length of an alias, in bytes.

@@ -72,7 +72,7 @@ impl DialectWithFallback {
 
     async fn settle(&self, prompt: &Prompt, said: PortResult<Utterance>) -> PortResult<Utterance> {
         match said {
-            Ok(said) if said.is_filtered && self.may_stand_in(prompt) => Ok(Utterance {
+            Ok(said) if said.is_filtered && self.may_fall_back(prompt) => Ok(Utterance {
                 is_filtered: true,
                 tokens: said.tokens,
                 ..self.fall_back(prompt, true).await?
@@ -105,7 +105,7 @@ impl DialectWithFallback {
     }
 
     /// True if a scripted line can take the place of a reply that was withheld from a client.
-    fn may_stand_in(&self, prompt: &Prompt) -> bool {
+    fn may_fall_back(&self, prompt: &Prompt) -> bool {
         (self.fallback.is_some() || prompt.crisis.is_mentioned()) && !prompt.refuses_fallback()
     }
 

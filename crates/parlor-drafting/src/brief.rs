@@ -1,4 +1,4 @@
-//! What is to be drafted: the wish of a person, checked and completed.
+//! What is to be drafted: a person's options, checked and completed.
 
 use crate::language;
 use crate::phrasebook::DraftPhrases;
@@ -6,7 +6,7 @@ use crate::story::{self, PASSAGES_MAX};
 use parlor_llm::prompt::data;
 use parlor_model::Slug;
 use parlor_model::text::{grouped, words};
-use parlor_services::world_drafter::DraftWish;
+use parlor_services::world_drafter::DraftOptions;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 
@@ -43,35 +43,35 @@ pub struct DraftBrief {
 }
 
 impl DraftBrief {
-    /// Completes a wish. The name is derived from its text, and the caller may replace it. `any_seed` is used if the wish
-    /// has none.
+    /// Completes the options. The name is derived from their text, and the caller may replace it. `any_seed` is used if the
+    /// options have none.
     ///
     /// # Errors
-    /// Returns what is wrong with the wish, and the remedy.
-    pub fn new(wish: &DraftWish, any_seed: u64) -> Result<Self, String> {
-        if wish.source.len() > SOURCE_BYTES_MAX {
-            return Err(too_long(&wish.source, None));
+    /// Returns what is wrong with the options, and the remedy.
+    pub fn new(options: &DraftOptions, any_seed: u64) -> Result<Self, String> {
+        if options.source.len() > SOURCE_BYTES_MAX {
+            return Err(too_long(&options.source, None));
         }
-        if wish.source.contains('\0') {
+        if options.source.contains('\0') {
             return Err("the story is not plain text: save it as a .txt file".to_owned());
         }
-        let source = data::line(&wish.source);
-        let language = match &wish.language {
+        let source = data::line(&options.source);
+        let language = match &options.language {
             Some(name) => language::named(name)?,
             None => language::of_text(&source),
         };
 
         let brief = Self {
             name: name_of(&source),
-            is_mystery: wish.is_mystery,
-            cast_size: wish
+            is_mystery: options.is_mystery,
+            cast_size: options
                 .characters
-                .unwrap_or_else(|| derived_size(&source, language, wish.is_mystery)),
-            asks_language: wish.language.is_none() && !language::is_evident(&source),
-            derives_size: wish.characters.is_none(),
+                .unwrap_or_else(|| derived_size(&source, language, options.is_mystery)),
+            asks_language: options.language.is_none() && !language::is_evident(&source),
+            derives_size: options.characters.is_none(),
             language: language.to_owned(),
-            hides_solution: wish.hides_solution,
-            seed: wish.seed.unwrap_or(any_seed),
+            hides_solution: options.hides_solution,
+            seed: options.seed.unwrap_or(any_seed),
             source,
         };
         brief.check().map(|()| brief)
@@ -208,12 +208,12 @@ mod tests {
     use super::*;
 
     fn brief(source: &str, is_mystery: bool) -> Result<DraftBrief, String> {
-        let wish = DraftWish {
+        let options = DraftOptions {
             source: source.to_owned(),
             is_mystery,
-            ..DraftWish::default()
+            ..DraftOptions::default()
         };
-        DraftBrief::new(&wish, 7)
+        DraftBrief::new(&options, 7)
     }
 
     #[test]

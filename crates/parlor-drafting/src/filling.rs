@@ -12,7 +12,7 @@ use parlor_model::{TokenCount, TokenPrice};
 use parlor_services::world_drafter::DraftCost;
 use std::sync::Arc;
 
-/// The most tokens of a call, with its reply but without the room for reasoning.
+/// The most tokens of a call, with its reply but without the reasoning budget.
 pub const CONTEXT_TOKENS_MAX: usize = 2_048;
 /// A part is not asked for a second time if the draft would then take more calls than this.
 const CALLS_MAX: usize = 50;

@@ -55,9 +55,9 @@ impl PartForm {
             task += &format!("\n\nWrite in {}.", self.language);
         }
 
-        let room =
+        let budget =
             prompt_tokens_max.saturating_sub(estimate(&system) + estimate(&task) + FRAME_TOKENS);
-        let text = match head(&self.background, room).replace('"', "'") {
+        let text = match head(&self.background, budget).replace('"', "'") {
             background if background.is_empty() => task,
             background => format!("The story: \"{background}\"\n{task}"),
         };

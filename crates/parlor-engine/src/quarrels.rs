@@ -1,4 +1,4 @@
-//! Who is cross with whom, derived from the lines that characters have said to each other.
+//! Who has a quarrel with whom, derived from the lines that characters have said to each other.
 //!
 //! Whoever is wronged holds a grudge: the addressee of an insult, or the speaker of an accusation. An apology by either of
 //! the two ends their quarrel. Both have heard these lines, so a character's quarrels hold nothing that it has not

@@ -144,7 +144,7 @@ impl<'a> WorstCase<'a> {
         let may_follow = self.feed_setting_max("follow", plan.feed.follow) > 0.0
             || self.feed_setting_max("unfollow", plan.feed.unfollow) > 0.0;
 
-        // A description of a post without words takes more room than a text that is shortened as far as possible.
+        // A description of a post without words takes more space than a text that is shortened as far as possible.
         let is_described = !self.topic.is_empty() || self.stance().is_some();
         let other = ShownPost {
             author: self.account.name.clone(),

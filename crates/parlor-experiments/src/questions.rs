@@ -153,7 +153,7 @@ pub struct CrowdQuestion {
     pub at_ms: u64,
     /// The account's state at that time.
     pub portrait: AccountPortrait,
-    /// How many untracked posts of its timeline there was no room for.
+    /// How many untracked posts of its timeline there was no space for.
     pub posts_left_out: usize,
     pub task: CrowdTask,
 }

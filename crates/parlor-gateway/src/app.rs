@@ -6,7 +6,7 @@ use crate::api::chat::elsewhere;
 use crate::api::chat::endpoint::{self, ChatEndpoint};
 use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
-use crate::api::talk::door::RouteFamily;
+use crate::api::talk::state::RouteFamily;
 use crate::api::{rooms, routes, v1};
 use crate::auth::{AuthService, last_use};
 use crate::document::document;
@@ -239,7 +239,7 @@ fn talk_routes(app: &AppState) -> Router {
         && app.store.keeps_lines()
         && app
             .worlds
-            .with_stand_ins()
+            .with_placeholders()
             .iter()
             .any(|world| has_talks(world));
     if has_chats {

@@ -84,7 +84,7 @@ pub struct GatewayOptions {
     pub quota: Arc<dyn RequestQuota>,
     /// Whether to serve the web page as well as the API.
     pub web: bool,
-    /// Whether a scripted line may stand in for a failed model on `/v1`.
+    /// Whether a scripted line may be the fallback for a failed model on `/v1`.
     pub v1_fallback: bool,
     /// Who may stop and start roles, replay and drop dead letters.
     pub ops: Ops,

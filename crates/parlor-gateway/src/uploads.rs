@@ -1,7 +1,7 @@
 //! Shares a server's memory among the files that people upload.
 //!
-//! An upload first arrives, within its sender's share. Only then does it wait for a turn to be parsed, so a slow
-//! connection keeps no turn from anybody. Small and large files have separate memory.
+//! An upload first arrives, within its sender's share. Only then does it wait for a permit to be parsed, so a slow
+//! connection holds no permit that somebody else needs. Small and large files have separate memory.
 
 use crate::admission::{StorageCheck, release_slot};
 use crate::auth::Person;
@@ -37,9 +37,9 @@ const NEVER_CLOSED: &str = "the semaphores are never closed";
 pub(crate) struct UploadMemory {
     small_files: BodyMemory,
     large_files: BodyMemory,
-    turns: Arc<Semaphore>,
-    /// How many of those turns large files may have.
-    large_turns: Arc<Semaphore>,
+    parse_slots: Arc<Semaphore>,
+    /// How many of those permits large files may have.
+    large_parse_slots: Arc<Semaphore>,
     /// The bytes by which the responses that are being sent may exceed their requests.
     responses: Arc<Semaphore>,
     shares: Mutex<BTreeMap<Uploader, Weak<UploaderShare>>>,
@@ -50,8 +50,8 @@ impl Default for UploadMemory {
         Self {
             small_files: BodyMemory::new(32 << 20),
             large_files: BodyMemory::new(64 << 20),
-            turns: Arc::new(Semaphore::new(2)),
-            large_turns: Arc::new(Semaphore::new(1)),
+            parse_slots: Arc::new(Semaphore::new(2)),
+            large_parse_slots: Arc::new(Semaphore::new(1)),
             responses: Arc::new(Semaphore::new(RESPONSES_BYTES_MAX)),
             shares: Mutex::default(),
         }
@@ -94,7 +94,7 @@ impl From<&Person> for Uploader {
 
 struct UploaderShare {
     arriving: Arc<Semaphore>,
-    /// Only one upload of a sender waits for a turn, has one, or is being answered.
+    /// Only one upload of a sender waits for a permit, has one, or is being answered.
     active: Arc<Semaphore>,
 }
 
@@ -116,28 +116,28 @@ impl UploadMemory {
 }
 
 /// What an upload holds until its response has been sent.
-struct UploadPermits {
+struct UploadReservations {
     _share: Arc<UploaderShare>,
     _of_share: [OwnedSemaphorePermit; 2],
     _memory: Vec<OwnedSemaphorePermit>,
 }
 
-/// An upload's turn to be parsed and stored. Keep it for as long as anything that was made from the file is in memory.
+/// An upload's permit to be parsed and stored. Keep it for as long as anything that was made from the file is in memory.
 #[derive(Clone)]
-pub(crate) struct UploadTurn {
+pub(crate) struct UploadPermit {
     memory: Arc<UploadMemory>,
     /// `None` while the upload [stands aside](Self::stand_aside).
-    turn: Option<Arc<[OwnedSemaphorePermit]>>,
-    permits: Arc<UploadPermits>,
+    slots: Option<Arc<[OwnedSemaphorePermit]>>,
+    reservations: Arc<UploadReservations>,
     bytes: usize,
 }
 
-/// Receives a file, and waits for its turn.
+/// Receives a file, and waits for a permit.
 pub(crate) async fn receive_upload(
     request: Request,
     uploader: impl Into<Uploader>,
     limit: BodyLimit,
-) -> Result<(UploadTurn, Vec<u8>), Problem> {
+) -> Result<(UploadPermit, Vec<u8>), Problem> {
     let declared = request.body().size_hint();
     limit.check(declared.lower())?;
     if let Some(progress) = request.extensions().get::<RequestProgress>() {
@@ -167,17 +167,17 @@ pub(crate) async fn receive_upload(
         storage.admit_upload(body.bytes).await?;
     }
 
-    let turn = UploadTurn {
+    let permit = UploadPermit {
         memory,
-        turn: None,
-        permits: Arc::new(UploadPermits {
+        slots: None,
+        reservations: Arc::new(UploadReservations {
             _share: share,
             _of_share: [arriving, active].map(|permit| permit.expect(NEVER_CLOSED)),
             _memory: body.permits,
         }),
         bytes: body.bytes,
     };
-    Ok((turn.resume().await, body.blocks.concat()))
+    Ok((permit.resume().await, body.blocks.concat()))
 }
 
 /// Receives a JSON object that may be as large as a file.
@@ -185,46 +185,48 @@ pub(crate) async fn receive_json<T: DeserializeOwned + Send + 'static>(
     request: Request,
     uploader: impl Into<Uploader>,
     limit: BodyLimit,
-) -> Result<(UploadTurn, T), Problem> {
+) -> Result<(UploadPermit, T), Problem> {
     let is_json = is_json(&media_type(request.headers()));
-    let (turn, bytes) = receive_upload(request, uploader, limit).await?;
-    let json = turn.parse(move || json_of_body(&bytes, is_json)).await??;
-    let object = turn.parse(move || parse_object(json)).await??;
-    Ok((turn, object))
+    let (permit, bytes) = receive_upload(request, uploader, limit).await?;
+    let json = permit
+        .parse(move || json_of_body(&bytes, is_json))
+        .await??;
+    let object = permit.parse(move || parse_object(json)).await??;
+    Ok((permit, object))
 }
 
-impl UploadTurn {
-    /// Lets others have the turn during long work, if the `held_bytes` that the upload keeps meanwhile are at most twice
+impl UploadPermit {
+    /// Lets others have the permit during long work, if the `held_bytes` that the upload keeps meanwhile are at most twice
     /// its body, which stays counted.
     pub(crate) fn stand_aside(&mut self, held_bytes: usize) {
         if held_bytes <= 2 * self.bytes {
-            self.turn = None;
+            self.slots = None;
         }
     }
 
-    /// Waits for a turn, unless the upload has one.
+    /// Waits for a permit, unless the upload has one.
     pub(crate) async fn resume(mut self) -> Self {
-        if self.turn.is_none() {
+        if self.slots.is_none() {
             let mut permits = Vec::new();
             if self.bytes > SMALL_BYTES_MAX {
-                let large_turn = self.memory.large_turns.clone().acquire_owned().await;
-                permits.push(large_turn.expect(NEVER_CLOSED));
+                let large_slot = self.memory.large_parse_slots.clone().acquire_owned().await;
+                permits.push(large_slot.expect(NEVER_CLOSED));
             }
-            let turn = self.memory.turns.clone().acquire_owned().await;
-            permits.push(turn.expect(NEVER_CLOSED));
-            self.turn = Some(permits.into());
+            let slot = self.memory.parse_slots.clone().acquire_owned().await;
+            permits.push(slot.expect(NEVER_CLOSED));
+            self.slots = Some(permits.into());
         }
         self
     }
 
-    /// Runs work that can't be cancelled. It keeps the turn even if the client hangs up, which could otherwise start any
+    /// Runs work that can't be cancelled. It keeps the permit even if the client hangs up, which could otherwise start any
     /// number of readers.
     pub(crate) async fn run<T: Send + 'static>(
         &self,
         work: impl Future<Output = T> + Send + 'static,
     ) -> Result<T, Problem> {
-        let turn = self.clone();
-        let task = tokio::spawn(async move { (work.await, turn) });
+        let permit = self.clone();
+        let task = tokio::spawn(async move { (work.await, permit) });
         task.await
             .map(|(result, _)| result)
             .map_err(|_| Problem::internal())
@@ -239,8 +241,8 @@ impl UploadTurn {
         parsed.map_err(|_| Problem::internal())
     }
 
-    /// Ends the turn with JSON that may be as large as the file. Its memory stays counted until the client has taken it,
-    /// or has stalled.
+    /// Releases the permit, and responds with JSON that may be as large as the file. Its memory stays counted until the
+    /// client has taken it, or has stalled.
     pub(crate) async fn respond(
         self,
         contents: impl Serialize + Send + 'static,
@@ -262,7 +264,7 @@ impl UploadTurn {
         })?;
 
         let (sender, mut receiver) = mpsc::channel(1);
-        let permits = (self.permits, memory);
+        let permits = (self.reservations, memory);
         tokio::spawn(async move {
             for block in blocks {
                 if sender

@@ -1,5 +1,5 @@
-//! Which daily budgets pay for a call. Each world has a set of them, and so has the server as a whole. A call needs room
-//! in both sets.
+//! Which daily budgets pay for a call. Each world has a set of them, and so has the server as a whole. A call needs
+//! capacity in both sets.
 
 use super::budget::{BudgetShare, DailyBudget, Ticket};
 use super::model::ModelError;

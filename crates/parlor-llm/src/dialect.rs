@@ -16,7 +16,7 @@ use parking_lot::Mutex;
 use parlor_model::{AnswerState, ChatTask, Dice, LineKey, Name, Sampling, Slug};
 use parlor_ports::error::{PortError, PortResult};
 use parlor_services::dialect::{
-    ChatModel, Dialect, Embedder, MeaningQuestion, MemoryRoom, PersonaOverflow, SummaryCost,
+    ChatModel, Dialect, Embedder, MeaningQuestion, MemoryBudget, PersonaOverflow, SummaryCost,
     SummarySubject, Utterance,
 };
 use parlor_world::prompt::PromptOutline;
@@ -382,8 +382,8 @@ impl LlmDialect {
             is_paid_gossip(prompt) || error.is_payers_budget && prompt.chat.is_none();
         let is_unpaid = holds_up_others && error.kind == BudgetSpent;
         let objection = tools::objection(&error, prompt);
-        let has_no_stand_in = prompt.refuses_fallback();
-        let waits = self.on_failure == OnFailure::Wait || has_no_stand_in;
+        let has_no_fallback = prompt.refuses_fallback();
+        let waits = self.on_failure == OnFailure::Wait || has_no_fallback;
 
         let error = if waits && !recurs && !is_unpaid {
             let wait = error.retry_after;
@@ -405,9 +405,9 @@ impl ChatModel for LlmDialect {
         Some(self.limits(&prompt).await.context_tokens_max)
     }
 
-    async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom {
+    async fn memory_budget(&self, prompt: &Prompt) -> MemoryBudget {
         let limits = self.limits(prompt).await;
-        ChatLayout::new(prompt, &limits).memory_room()
+        ChatLayout::new(prompt, &limits).memory_budget()
     }
 
     async fn relevant_in_sight(&self, prompt: &Prompt) -> Vec<LineKey> {
@@ -428,7 +428,7 @@ impl ChatModel for LlmDialect {
         ChatLayout::overflow(prompt, &limits)
     }
 
-    async fn summary_room(
+    async fn summary_capacity(
         &self,
         prompt: &Prompt,
         subject: SummarySubject,

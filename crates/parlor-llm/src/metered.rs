@@ -51,7 +51,7 @@ struct MeteredModel {
 
 /// A call that the budgets allow.
 struct AdmittedCall<'a> {
-    /// The request, with its attempts, reply length and room for reasoning limited to the remaining budget.
+    /// The request, with its attempts, reply length and reasoning budget limited to what is left of the daily budget.
     request: ModelRequest,
     ticket: CallTickets<'a>,
     person: Option<PersonCall>,
@@ -98,8 +98,8 @@ impl MeteredModel {
             if request.schema.is_none() {
                 request.tokens_out_max = request.tokens_out_max.min(left);
             }
-            request.room = request
-                .room
+            request.reasoning_budget = request
+                .reasoning_budget
                 .reduced_to(left.saturating_sub(request.tokens_out_max));
         }
 
@@ -114,8 +114,8 @@ impl MeteredModel {
         })
     }
 
-    /// Reserves a call in the world's and the server's budgets. If they are nearly spent, it gets only the room for
-    /// reasoning that it is expected to need.
+    /// Reserves a call in the world's and the server's budgets. If they are nearly spent, it gets only the reasoning
+    /// budget that it is expected to need.
     async fn reserve(
         &self,
         request: &mut ModelRequest,
@@ -127,10 +127,13 @@ impl MeteredModel {
         let budgets: Vec<_> = self.budget.paying_for(share).chain(of_server).collect();
         loop {
             let tokens = tokens_in + u64::from(request.written_tokens_max());
-            let least = request.room.reduced_to(0);
+            let least = request.reasoning_budget.reduced_to(0);
             match CallTickets::admit(&budgets, calls.into(), tokens).await {
-                Err(error) if error.kind == ModelFault::BudgetSpent && least != request.room => {
-                    request.room = least;
+                Err(error)
+                    if error.kind == ModelFault::BudgetSpent
+                        && least != request.reasoning_budget =>
+                {
+                    request.reasoning_budget = least;
                 }
                 admitted => return admitted,
             }
@@ -196,7 +199,7 @@ impl Model for MeteredModel {
             counting: None,
             price,
             tokens_in,
-            usual_reasoning: request.room.needed.into(),
+            usual_reasoning: request.reasoning_budget.needed.into(),
             progress: sink.is_some().then_some(&progress),
         };
 
@@ -295,8 +298,8 @@ impl MeteredCall<'_> {
                 (u64::from(completion.attempts).max(1), completion.spent)
             }
             Err(error) => {
-                // A try that is followed by one with more room is nothing for the operator to mend.
-                if error.next_room.is_some() {
+                // A try that is followed by one with a larger reasoning budget is nothing for the operator to mend.
+                if error.next_reasoning_budget.is_some() {
                     metered.discarded();
                 } else {
                     metered.failed(ticket.day, error.kind.as_str());

@@ -4,7 +4,7 @@ mod error;
 mod reasoning;
 
 pub use error::{ConnectionFault, FittingSize, MESSAGE_CHARS_MAX, ModelError, ModelFault};
-pub use reasoning::{CallKind, ReasoningRoom, ReasoningRooms};
+pub use reasoning::{CallKind, ReasoningBudget, ReasoningBudgets};
 
 use super::tokens::{estimate, offer_tokens, use_tokens};
 use std::collections::BTreeMap;
@@ -152,7 +152,7 @@ pub struct ModelHabits {
     /// The next request for an answer will include a setting that the provider has not seen yet, because a reply showed
     /// that the model needs it.
     pub has_untried_settings: bool,
-    pub rooms: ReasoningRooms,
+    pub reasoning_budgets: ReasoningBudgets,
     pub thinks_aloud: ThinksAloud,
     /// After the model has refused a prompt as too long, the longest prompt that it is known to accept, as counted by
     /// [`estimate`].
@@ -200,10 +200,10 @@ pub struct ModelRequest {
     pub turns: Vec<PromptTurn>,
     #[serde(skip)]
     pub kind: CallKind,
-    /// Maximum number of tokens in the reply, apart from `room`.
+    /// Maximum number of tokens in the reply, apart from `reasoning_budget`.
     pub tokens_out_max: u32,
     #[serde(skip)]
-    pub room: ReasoningRoom,
+    pub reasoning_budget: ReasoningBudget,
     /// The context that the settings allow a prompt and its reply, for a server that allocates it in advance. With 0, it is
     /// sized for this request alone.
     #[serde(skip)]
@@ -236,7 +236,7 @@ pub struct ModelRequest {
     pub payer: Option<Uuid>,
     #[serde(skip)]
     pub rank: CallRank,
-    /// Talks go on well without this call, so it fails at once if a rate limit leaves no room for it.
+    /// Talks go on well without this call, so it fails at once if a rate limit leaves no capacity for it.
     #[serde(skip)]
     pub is_optional: bool,
     /// A client's seed for the model's sampling.
@@ -282,9 +282,11 @@ impl ModelRequest {
 
     /// The most tokens that the model may write, including its reasoning.
     pub(super) fn written_tokens_max(&self) -> u32 {
-        let with_room = self.tokens_out_max.saturating_add(self.room.tokens);
+        let with_reasoning = self
+            .tokens_out_max
+            .saturating_add(self.reasoning_budget.tokens);
         let allowed = self.client_tokens_max.unwrap_or(u32::MAX);
-        with_room.min(allowed).max(self.tokens_out_max)
+        with_reasoning.min(allowed).max(self.tokens_out_max)
     }
 
     /// The turns in the form that every provider accepts: a user turn first, then alternating roles. Consecutive
@@ -360,7 +362,7 @@ pub struct SentSettings {
     pub temperature: Option<f64>,
     /// `None` if it was left to the provider.
     pub effort: Option<ReasoningEffort>,
-    /// It includes the room for reasoning.
+    /// It includes the reasoning budget.
     pub tokens_out_max: u32,
     /// Whether the provider was given the reply's schema to enforce.
     pub has_schema: bool,
@@ -378,8 +380,8 @@ pub struct Completion {
     pub embeddings: Vec<Embedding>,
     /// The reply was truncated: by the token limit, or for a reason that is not a normal end.
     pub is_cut: bool,
-    /// Set if the model ran out of tokens before it could finish, and a second try with this room may succeed.
-    pub next_room: Option<ReasoningRoom>,
+    /// Set if the model ran out of tokens before it could finish, and a second try with this reasoning budget may succeed.
+    pub next_reasoning_budget: Option<ReasoningBudget>,
     /// The tokens of the request that gave this reply, as the provider counts them; estimated where it doesn't say.
     pub tokens: TokenCount,
     /// The tokens of all attempts, failed ones too.

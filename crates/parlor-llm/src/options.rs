@@ -25,7 +25,7 @@ pub struct ClientOptions {
     pub connect_timeout: Duration,
     /// Maximum attempts per call, at least 1.
     pub attempts_max: u32,
-    /// Maximum concurrent calls to one endpoint. Further calls wait their turn.
+    /// Maximum concurrent calls to one endpoint. Further calls wait in a queue.
     pub concurrency_max: usize,
     /// A local server may have fewer slots than `concurrency_max`. If this is set, background calls use only as many
     /// slots as the server has been seen to have.

@@ -13,7 +13,7 @@ const GUESSED_FOR: TimeDelta = TimeDelta::minutes(10);
 const PASSING_FOR: TimeDelta = TimeDelta::seconds(4);
 /// A shorter prompt is not refused for its length, whatever the provider says.
 const PROMPT_TOKENS_MIN: u32 = 256;
-/// Up to this much room for the reply is not suspected of making a request too long.
+/// Up to this much space for the reply is not suspected of making a request too long.
 const REPLY_TOKENS_USUAL: u32 = 2_048;
 /// If the context is tight, the reply gets 1/n of it.
 pub(super) const REPLY_SHARE: u32 = 4;
@@ -44,14 +44,14 @@ pub(super) struct RefusedRequest {
     pub(super) prompt: usize,
     pub(super) last_turn: usize,
     pub(super) reply_wanted: u32,
-    /// The reply limit that was sent, including any extra room for reasoning.
+    /// The reply limit that was sent, including any reasoning budget.
     pub(super) reply_sent: u32,
 }
 
 #[derive(Debug, Clone, Copy)]
 struct SizeLesson {
     prompt: u32,
-    /// The room for the reply that goes with it.
+    /// The token budget for the reply that goes with it.
     reply: u32,
     until: DateTime<Utc>,
 }
@@ -104,7 +104,7 @@ impl AcceptedSize {
         percent(bounded(prompt), self.counted_percent(now)) as usize
     }
 
-    /// Learns from a refusal. Returns true if the same prompt can be sent again, because its reply now gets less room.
+    /// Learns from a refusal. Returns true if the same prompt can be sent again, because its reply now gets less space.
     pub(super) fn refused(
         &mut self,
         request: &RefusedRequest,
@@ -116,14 +116,20 @@ impl AcceptedSize {
         let mut by_numbers = None;
 
         if let Some(stated) = stated {
-            let room = prompt_room(stated.context, reply);
-            reply = stated.context - room;
+            let budget = prompt_budget(stated.context, reply);
+            reply = stated.context - budget;
             self.stated = Some((stated.context, now + STATED_FOR));
             // Leave a margin for the tokens that the chat template adds.
-            lower(&mut self.lasting, percent(room, 95), reply, now, STATED_FOR);
+            lower(
+                &mut self.lasting,
+                percent(budget, 95),
+                reply,
+                now,
+                STATED_FOR,
+            );
 
-            let fitting = percent(room.min(in_our_measure(room, request, stated)), 95);
-            let less_reply = reply_room(stated.context, request.prompt, request.reply_sent);
+            let fitting = percent(budget.min(in_our_measure(budget, request, stated)), 95);
+            let less_reply = reply_budget(stated.context, request.prompt, request.reply_sent);
             if prompt <= fitting && less_reply < request.reply_sent {
                 return true;
             }
@@ -131,7 +137,7 @@ impl AcceptedSize {
         }
 
         if stated.is_none() && request.reply_sent > prompt.max(REPLY_TOKENS_USUAL) {
-            // Most of the request was room for the reply, so reduce that instead of shortening the prompt.
+            // Most of the request was space for the reply, so reduce that instead of shortening the prompt.
             let context = prompt.midpoint(request.reply_sent);
             self.stated = Some((context, now + GUESSED_FOR));
             return true;
@@ -189,12 +195,12 @@ impl AcceptedSize {
 }
 
 /// The part of a `context` that is left for the prompt.
-pub(super) fn prompt_room(context: u32, reply_wanted: u32) -> u32 {
+pub(super) fn prompt_budget(context: u32, reply_wanted: u32) -> u32 {
     context - reply_wanted.min(context / REPLY_SHARE)
 }
 
 /// The tokens that a reply can have after a `prompt` in this `context`.
-pub(super) fn reply_room(context: u32, prompt: usize, wanted: u32) -> u32 {
+pub(super) fn reply_budget(context: u32, prompt: usize, wanted: u32) -> u32 {
     let left = context.saturating_sub(bounded(prompt));
     if wanted <= left {
         return wanted;

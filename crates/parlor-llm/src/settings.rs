@@ -7,7 +7,7 @@ mod refusals;
 
 pub(super) use reasoning::{ReasoningLessons, ReasoningOutlook, ReplySizes};
 
-use super::model::{CallKind, ModelHabits, ModelRequest, ReasoningRooms, ThinksAloud};
+use super::model::{CallKind, ModelHabits, ModelRequest, ReasoningBudgets, ThinksAloud};
 use parlor_model::{ReasoningEffort, Sampling};
 use reasoning::least_efforts;
 use refusals::RefusalsByProfile;
@@ -33,8 +33,8 @@ const PLAIN_REPLIES: u32 = 10;
 pub(super) enum RequestSetting {
     /// How much the model is to reason.
     Effort(ReasoningEffort),
-    /// The room for reasoning, added to the token limit.
-    Room,
+    /// The reasoning budget, added to the token limit.
+    ReasoningBudget,
     /// The bounds on numbers and lengths in the schema, which not every provider can enforce.
     SchemaBounds,
     /// The schema of the reply, which is in the prompt as well.
@@ -86,9 +86,9 @@ impl RequestSetting {
             (Self::Stop, Provider::Gemini) => "stopSequences",
             (Self::Stop, Provider::Anthropic) => "stop_sequences",
             (Self::StreamUsage, _) => "stream_options",
-            (Self::Room | Self::MaxTokens, Provider::Gemini) => "maxOutputTokens",
-            (Self::Room | Self::MaxTokens, Provider::Ollama) => "num_predict",
-            (Self::Room | Self::MaxTokens, _) => "max_tokens",
+            (Self::ReasoningBudget | Self::MaxTokens, Provider::Gemini) => "maxOutputTokens",
+            (Self::ReasoningBudget | Self::MaxTokens, Provider::Ollama) => "num_predict",
+            (Self::ReasoningBudget | Self::MaxTokens, _) => "max_tokens",
             (Self::MaxCompletionTokens, _) => "max_completion_tokens",
             (Self::Stream, _) => "stream",
         }
@@ -118,7 +118,7 @@ impl RequestSetting {
             Self::Seed => &["seed"],
             Self::Stop => &["stop"],
             Self::StreamUsage => &["streamoptions", "includeusage"],
-            Self::Room | Self::MaxTokens | Self::MaxCompletionTokens => &[
+            Self::ReasoningBudget | Self::MaxTokens | Self::MaxCompletionTokens => &[
                 "maxtokens",
                 "maxcompletiontokens",
                 "maxoutputtokens",
@@ -130,7 +130,7 @@ impl RequestSetting {
 
     /// True for a setting that Parlor adds of its own accord, and so suspects if a complaint names none.
     const fn is_about_reasoning(self) -> bool {
-        matches!(self, Self::Effort(_) | Self::Room)
+        matches!(self, Self::Effort(_) | Self::ReasoningBudget)
     }
 
     pub(super) fn is_meant_by(self, complaint: &str) -> bool {
@@ -144,7 +144,7 @@ impl RequestSetting {
 
 /// The token limit that is sent.
 pub(super) fn reply_tokens(request: &ModelRequest, settings: &[RequestSetting]) -> u32 {
-    if settings.contains(&RequestSetting::Room) {
+    if settings.contains(&RequestSetting::ReasoningBudget) {
         request.written_tokens_max()
     } else {
         request.tokens_out_max
@@ -248,7 +248,7 @@ impl AcceptedSettings {
         let has_bounds = schema.is_some_and(|one| schema_bounds::has_bounds(&one.schema));
         let wanted = [
             (
-                S::Room,
+                S::ReasoningBudget,
                 request.written_tokens_max() > request.tokens_out_max,
             ),
             (
@@ -295,7 +295,7 @@ impl AcceptedSettings {
     }
 
     /// Works out from the provider's complaint which of the `sent` settings it refuses, and remembers that. If the
-    /// complaint names none, an effort or a room that has never been accepted is blamed.
+    /// complaint names none, an effort or a reasoning budget that has never been accepted is blamed.
     pub(super) fn refuse(
         &mut self,
         request: &ModelRequest,
@@ -332,20 +332,20 @@ impl AcceptedSettings {
         Some(refused)
     }
 
-    /// Returns true if requests like this one can have room for reasoning. A refusal of it may have been about something
+    /// Returns true if requests like this one can have a reasoning budget. A refusal of it may have been about something
     /// else, so it is tried once more when the model turns out to need it.
-    pub(super) fn allow_room(&mut self, request: &ModelRequest) -> bool {
+    pub(super) fn allow_reasoning_budget(&mut self, request: &ModelRequest) -> bool {
         if !self
             .refused
             .of(request)
             .settings
-            .contains(&RequestSetting::Room)
+            .contains(&RequestSetting::ReasoningBudget)
         {
             return true;
         }
         let refused = self.refused.entry(request);
-        !std::mem::replace(&mut refused.has_retried_room, true)
-            && refused.settings.remove(&RequestSetting::Room)
+        !std::mem::replace(&mut refused.has_retried_reasoning_budget, true)
+            && refused.settings.remove(&RequestSetting::ReasoningBudget)
     }
 
     pub(super) fn forgo_reasoning(&mut self, request: &ModelRequest) {
@@ -450,8 +450,8 @@ impl AcceptedSettings {
         let effort = efforts
             .map(RequestSetting::Effort)
             .find(|one| !refused.contains(one));
-        let room = (answers.room().tokens > 0).then_some(RequestSetting::Room);
-        let mut next = effort.into_iter().chain(room);
+        let budget = (answers.budget().tokens > 0).then_some(RequestSetting::ReasoningBudget);
+        let mut next = effort.into_iter().chain(budget);
 
         let mut refused_settings: Vec<_> = refused.iter().chain(stream).map(name).collect();
         refused_settings.dedup();
@@ -460,7 +460,9 @@ impl AcceptedSettings {
             has_cache_marks: MarkStyle::of(model).is_some()
                 && !refused.contains(&RequestSetting::CacheMarks),
             has_untried_settings: next.any(|setting| !answers.proven.contains(&setting)),
-            rooms: ReasoningRooms(self.reasoning.each_ref().map(ReasoningLessons::room)),
+            reasoning_budgets: ReasoningBudgets(
+                self.reasoning.each_ref().map(ReasoningLessons::budget),
+            ),
             thinks_aloud: self.thinks_aloud(model.is_official()),
             ..ModelHabits::default()
         }

@@ -8,7 +8,8 @@ use parlor_model::TokenCount;
 use parlor_services::dialect::{SummaryCost, SummarySubject};
 use parlor_world::{Prompt, PromptLine};
 
-/// How much of its room a summary is assumed to take, in percent. That is about the number of words that are asked for.
+/// How much of its token budget a summary is assumed to take, in percent. That is about the number of words that are
+/// asked for.
 const WRITTEN_PERCENT: u64 = 55;
 
 pub(super) async fn estimate(
@@ -19,11 +20,11 @@ pub(super) async fn estimate(
     price: Option<ModelPrice>,
 ) -> SummaryCost {
     let story = StoryRequest::new(prompt, limits);
-    let room = match subject {
+    let budget = match subject {
         SummarySubject::Person => SUMMARY_TOKENS_USUAL,
         SummarySubject::Story => story.summary_tokens,
     };
-    let written = room as u64 * WRITTEN_PERCENT / 100;
+    let written = budget as u64 * WRITTEN_PERCENT / 100;
 
     let mut calls = 0;
     let mut tokens = TokenCount::default();

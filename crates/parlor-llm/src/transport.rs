@@ -40,7 +40,7 @@ use super::http::{self, ClientBuildError};
 use super::keys::{ProviderKey, ProviderKeys};
 use super::list_entry::ListEntry;
 use super::model::{
-    ModelError, ModelFault, ModelHabits, ModelRequest, ReasoningRoom, ReplySink, SentSettings,
+    ModelError, ModelFault, ModelHabits, ModelRequest, ReasoningBudget, ReplySink, SentSettings,
 };
 use super::ollama::ContextWindow;
 use super::options::ClientOptions;
@@ -61,7 +61,7 @@ pub(super) struct Reply {
     pub(super) calls: Vec<ToolCall>,
     pub(super) embeddings: Vec<Embedding>,
     pub(super) is_cut: bool,
-    pub(super) next_room: Option<ReasoningRoom>,
+    pub(super) next_reasoning_budget: Option<ReasoningBudget>,
     pub(super) version: Option<String>,
     pub(super) sent: Option<SentSettings>,
     pub(super) tokens: TokenCount,
@@ -209,7 +209,7 @@ impl Transport {
                     calls: attempt.incoming.calls.lock().finished(),
                     embeddings: Vec::new(),
                     is_cut,
-                    next_room: None,
+                    next_reasoning_budget: None,
                     tokens: tokens.unwrap_or_default(),
                 };
                 let took = slot.due_since().elapsed();
@@ -230,8 +230,8 @@ impl Transport {
                 }
 
                 let reasoning = match failure.error.kind {
-                    ModelFault::Timeout => plan.room_tokens(),
-                    _ => plan.room_tokens().min(request.room.needed),
+                    ModelFault::Timeout => plan.reasoning_tokens(),
+                    _ => plan.reasoning_tokens().min(request.reasoning_budget.needed),
                 };
                 let usual = TokenCount::new(plan.prompt_tokens as u64, reasoning.into());
                 let presumed = failure.is_processed.then_some(usual);
@@ -302,9 +302,13 @@ impl Transport {
     ) -> Result<(), RequestFailure> {
         let reported = self.reported_context().await;
         let has_own_size = reported.is_some_and(|size| size.is_fixed);
-        // A larger window takes memory and reloads the model, so it doesn't grow for room that may not be needed.
-        let room = plan.room_tokens().min(plan.request.room.needed);
-        let needed = plan.counted_tokens + plan.request.tokens_out_max as usize + room as usize;
+        // A larger window takes memory and reloads the model, so it doesn't grow for reasoning tokens that may not be
+        // needed.
+        let reasoning_tokens = plan
+            .reasoning_tokens()
+            .min(plan.request.reasoning_budget.needed);
+        let needed =
+            plan.counted_tokens + plan.request.tokens_out_max as usize + reasoning_tokens as usize;
         let window = self.learned.lock().window.choose(
             needed,
             plan.request.configured_context,
@@ -313,7 +317,7 @@ impl Transport {
         );
 
         if plan.prompt_tokens
-            > prompt_size::prompt_room(window, plan.request.tokens_out_max) as usize
+            > prompt_size::prompt_budget(window, plan.request.tokens_out_max) as usize
         {
             let what = format!("has room for {window} tokens (num_ctx), too few for this prompt");
             let error = self.errors(now).error(ModelFault::TooLong, &what);

@@ -38,13 +38,13 @@ pub async fn try_out(
         let chars_max = limits.line_chars_max as usize;
         let stream = Stream::new(&speakers, chars_max, model.habits().thinks_aloud);
         let mut draft = LineDraft::new(stream, &before, None);
-        request.room = model.habits().rooms.of(request.kind);
+        request.reasoning_budget = model.habits().reasoning_budgets.of(request.kind);
         let result = model.complete(&request, Some(&mut draft)).await;
 
         asked += 1;
         let would_differ = match &result {
             Ok(_) => model.habits().has_untried_settings,
-            Err(error) => error.next_room.is_some(),
+            Err(error) => error.next_reasoning_budget.is_some(),
         };
         if asked == TRIAL_CALLS_MAX || !would_differ {
             return Ok(draft.finish(&result?));

@@ -6,7 +6,7 @@ use foldhash::{HashMap, HashSet};
 use parlor_model::talks::memory_source::MemorySource;
 use parlor_model::{ConversationId, MessageId, Name};
 use parlor_ranking::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
-use parlor_services::dialect::MemoryRoom;
+use parlor_services::dialect::MemoryBudget;
 use parlor_world::prompt::{PromptMemories, RecalledLine};
 use std::cell::RefCell;
 
@@ -34,7 +34,7 @@ pub(crate) struct MemoryChoice<'a> {
     pub(crate) reach: &'a MemoryReach<'a>,
     pub(crate) in_sight: &'a LinesInSight,
     pub(crate) cue: &'a RecallCue,
-    pub(crate) room: MemoryRoom,
+    pub(crate) budget: MemoryBudget,
     /// Collects the marks and the privacy level of the chosen lines.
     pub(crate) chosen: RefCell<PromptMemories>,
     /// For each name that was looked up so far, whether the cue mentions it.
@@ -72,7 +72,7 @@ impl MemoryChoice<'_> {
         let mut bytes = 0;
         Past::new(&indexes, self).latest().all(|found| {
             bytes += ROW_BYTES + found.indexed.line.text.len();
-            bytes <= self.room.tokens
+            bytes <= self.budget.tokens
         })
     }
 
@@ -98,10 +98,10 @@ impl MemoryChoice<'_> {
 
         // Offer extra relevant lines, because those that are also standing lines take up space only
         // once.
-        let relevant_tokens = self.room.tokens.min(2 * self.room.relevant_tokens);
+        let relevant_tokens = self.budget.tokens.min(2 * self.budget.relevant_tokens);
         PromptMemories {
             whole: self.whole(&past),
-            standing: self.fitting(standing, self.room.tokens, |found| found.first_passage()),
+            standing: self.fitting(standing, self.budget.tokens, |found| found.first_passage()),
             relevant: self.fitting(relevant, relevant_tokens, |found| {
                 past.quote(found, self.cue)
             }),
@@ -147,7 +147,7 @@ impl MemoryChoice<'_> {
         let mut bytes = 0;
         let fitting = past.latest().map(|found| {
             bytes += ROW_BYTES + found.indexed.line.text.len();
-            (bytes <= self.room.tokens * TOKEN_BYTES_MAX).then_some(found)
+            (bytes <= self.budget.tokens * TOKEN_BYTES_MAX).then_some(found)
         });
         let all = fitting.collect::<Option<Vec<_>>>().into_iter().flatten();
         all.map(|found| self.recalled(found, found.indexed.line.text.clone()))

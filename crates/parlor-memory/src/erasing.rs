@@ -43,7 +43,7 @@ async fn in_other_worlds(parts: &MemoryParts, of: &Acquaintance) -> PortResult<V
             by_world.insert(world, me.slug);
         }
     }
-    for world in parts.process.worlds().with_stand_ins() {
+    for world in parts.process.worlds().with_placeholders() {
         if let Some(me) = world.character_of_id(id) {
             by_world.insert(world.name.clone(), me.slug.clone());
         }

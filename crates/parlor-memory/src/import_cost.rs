@@ -70,9 +70,9 @@ async fn story_cost(
     });
     prompt.memory = oldest_first(latest, &prompt.speaker.name);
 
-    let room = model.memory_room(&prompt).await;
+    let budget = model.memory_budget(&prompt).await;
     let mut lines = std::mem::take(&mut prompt.memory);
-    lines.truncate(room.lines_out_of_sight + room.lines_leaving);
+    lines.truncate(budget.lines_out_of_sight + budget.lines_leaving);
     model
         .summary_cost(&prompt, SummarySubject::Story, &lines)
         .await

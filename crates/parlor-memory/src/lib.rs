@@ -58,7 +58,7 @@ use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
 use parlor_ranking::recallable::is_recallable;
 use parlor_ranking::{Embedding, RecallCue};
 use parlor_runtime::WorldRuntime;
-use parlor_services::dialect::{ChatModel, Embedder, MemoryRoom};
+use parlor_services::dialect::{ChatModel, Embedder, MemoryBudget};
 use parlor_telemetry::metric;
 use parlor_world::prompt::PromptMemories;
 use parlor_world::{Prompt, World};
@@ -89,7 +89,7 @@ struct TurnRecall {
     in_sight: LinesInSight,
     said: String,
     present: Vec<Name>,
-    room: MemoryRoom,
+    budget: MemoryBudget,
 }
 
 impl TurnRecall {
@@ -109,7 +109,7 @@ impl TurnRecall {
                     reach: &MemoryReach::new(&recall.reading, snapshots),
                     in_sight: &recall.in_sight,
                     cue: &cue,
-                    room: recall.room,
+                    budget: recall.budget,
                     chosen: RefCell::default(),
                     mentioned: RefCell::default(),
                 })
@@ -140,9 +140,9 @@ impl TalkMemory {
     ) -> PortResult<AnswerTrace> {
         let memories = &mut prompt.chat.get_or_insert_default().memories;
         memories.tokens_max = runtime.engine.world().memory.tokens_max;
-        let mut room = first_room(model, context, history, prompt).await;
+        let mut budget = first_budget(model, context, history, prompt).await;
 
-        // The summary and the memories depend on which lines are in the prompt, and take some of their room. If that drops
+        // The summary and the memories depend on which lines are in the prompt, and take some of their space. If that drops
         // another block, they are chosen again.
         let mut meaning = None;
         loop {
@@ -152,18 +152,20 @@ impl TalkMemory {
                 context,
                 history,
             };
-            let trace = self.add_for_room(turn, room, &mut meaning, prompt).await?;
-            let left = model.memory_room(prompt).await;
-            if left.lines_out_of_sight <= room.lines_out_of_sight {
+            let trace = self
+                .add_within_budget(turn, budget, &mut meaning, prompt)
+                .await?;
+            let left = model.memory_budget(prompt).await;
+            if left.lines_out_of_sight <= budget.lines_out_of_sight {
                 return Ok(trace);
             }
-            room = left;
+            budget = left;
         }
     }
 
-    /// Adds the memories and the summary for a history that begins where `room` says. `meaning` keeps the embedding of
+    /// Adds the memories and the summary for a history that begins where `budget` says. `meaning` keeps the embedding of
     /// what was said.
-    async fn add_for_room(
+    async fn add_within_budget(
         &self,
         MemoryTurn {
             runtime,
@@ -171,19 +173,19 @@ impl TalkMemory {
             context,
             history,
         }: MemoryTurn<'_>,
-        room: MemoryRoom,
+        budget: MemoryBudget,
         meaning: &mut Option<Embedding>,
         prompt: &mut Prompt,
     ) -> PortResult<AnswerTrace> {
         let mut began = Instant::now();
         let greetings = prompt.memory.len() - history.lines.len();
-        let in_sight = &history.lines[room.lines_out_of_sight.saturating_sub(greetings)..];
+        let in_sight = &history.lines[budget.lines_out_of_sight.saturating_sub(greetings)..];
         let search = MemorySearch::for_turn(runtime.engine.world(), context, history);
         let recall = self
-            .read(search, context, history, in_sight, room, prompt.event())
+            .read(search, context, history, in_sight, budget, prompt.event())
             .await?;
 
-        let embedder = model.embedder().filter(|_| room.tokens > 0);
+        let embedder = model.embedder().filter(|_| budget.tokens > 0);
         if let Some(embedder) = embedder.as_ref().filter(|_| meaning.is_none()) {
             let asked_at = Instant::now();
             *meaning = self.meaning(&recall, &**embedder).await?;
@@ -214,9 +216,9 @@ impl TalkMemory {
             (memories, due_summary.flatten())
         });
         let (memories, due_summary) = choosing.await?;
-        let dropped_next = room.lines_out_of_sight
-            + if room.are_leaving_next {
-                room.lines_leaving
+        let dropped_next = budget.lines_out_of_sight
+            + if budget.are_leaving_next {
+                budget.lines_leaving
             } else {
                 0
             };
@@ -228,10 +230,10 @@ impl TalkMemory {
         chat.memories = PromptMemories {
             tokens_max: chat.memories.tokens_max,
             zone: chat.memories.zone,
-            history_start: room.lines_out_of_sight,
+            history_start: budget.lines_out_of_sight,
             history_from: first_kept.map(|line| HistoryMark {
                 order: line.order,
-                context_tokens: room.context_tokens,
+                context_tokens: budget.context_tokens,
             }),
             ..memories
         };
@@ -240,7 +242,7 @@ impl TalkMemory {
         let mut trace = AnswerTrace::new(self.parts.clone(), context, history, embedder.is_some());
         trace.due_summary = due_summary.map(|due| (self.summaries.clone(), Arc::new(due)));
 
-        if let Some(bounds) = StoryBounds::of(history, greetings, room, prompt.is_roleplay()) {
+        if let Some(bounds) = StoryBounds::of(history, greetings, budget, prompt.is_roleplay()) {
             let may_wait = !history.is_only_viewed && !prompt.crisis.is_mentioned();
             let need = StoryNeed {
                 recall: &recall,
@@ -310,7 +312,7 @@ impl TalkMemory {
                 context,
                 history,
                 &history.lines,
-                MemoryRoom::default(),
+                MemoryBudget::default(),
                 None,
             )
             .await?;
@@ -323,7 +325,7 @@ impl TalkMemory {
         context: &TurnContext<'_>,
         history: &TalkHistory,
         in_sight: &[TalkLine],
-        room: MemoryRoom,
+        budget: MemoryBudget,
         event: Option<&str>,
     ) -> PortResult<Arc<TurnRecall>> {
         let store = &**self.parts.store();
@@ -347,7 +349,8 @@ impl TalkMemory {
             }
         }
 
-        let has_older_lines = !history.is_whole || room.lines_out_of_sight + room.lines_leaving > 0;
+        let has_older_lines =
+            !history.is_whole || budget.lines_out_of_sight + budget.lines_leaving > 0;
         let sources = search.sources(&self.parts, has_older_lines).await?;
         Ok(Arc::new(TurnRecall {
             limits: self.parts.past.limits.clone(),
@@ -359,7 +362,7 @@ impl TalkMemory {
             },
             said: event.map_or_else(|| said_last(context, &history.lines), str::to_owned),
             present: context.room.names_of(&context.audience),
-            room,
+            budget,
         }))
     }
 
@@ -418,12 +421,12 @@ pub async fn notebook(
 
 /// Lays out a prompt whose history begins where it did for the speaker's previous answer, or later. Dropped lines come back
 /// only if the context has grown since.
-async fn first_room(
+async fn first_budget(
     model: &dyn ChatModel,
     context: &TurnContext<'_>,
     history: &TalkHistory,
     prompt: &mut Prompt,
-) -> MemoryRoom {
+) -> MemoryBudget {
     let lines = &history.lines;
     let previous = lines
         .iter()
@@ -433,13 +436,13 @@ async fn first_room(
         let greetings = prompt.memory.len() - lines.len();
         let first = greetings + lines.partition_point(|line| line.order < mark.order);
         prompt.chat.get_or_insert_default().memories.history_start = first;
-        let room = model.memory_room(prompt).await;
-        if room.context_tokens <= mark.context_tokens {
-            return room;
+        let budget = model.memory_budget(prompt).await;
+        if budget.context_tokens <= mark.context_tokens {
+            return budget;
         }
         prompt.chat.get_or_insert_default().memories.history_start = 0;
     }
-    model.memory_room(prompt).await
+    model.memory_budget(prompt).await
 }
 
 /// Returns the reason for a check-in, or else the last consecutive lines of another speaker, up to the one to answer.

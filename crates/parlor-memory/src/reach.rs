@@ -259,7 +259,7 @@ impl<'a> MemoryReach<'a> {
         (Privacy::Confided, mark)
     }
 
-    /// True if a line of the current talk would be in the history, were there room for it. A person who has had
+    /// True if a line of the current talk would be in the history, were there space for it. A person who has had
     /// everything forgotten gets no summary of what they said before.
     pub(crate) fn is_in_story(&self, current: &CurrentTalk, line: &TalkLine) -> bool {
         let MemoryReading {

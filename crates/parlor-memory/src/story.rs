@@ -237,7 +237,7 @@ impl StoryWriter {
         let setback = self.setbacks.lock().get(&talk).copied().unwrap_or_default();
         let left = &due.lines[done..];
         let fitting = model
-            .summary_room(prompt, SummarySubject::Story, left)
+            .summary_capacity(prompt, SummarySubject::Story, left)
             .await;
         let lines = &left[..fitting.unbounded_shr(setback.timeouts).max(1)];
 
@@ -266,7 +266,7 @@ impl StoryWriter {
         // If the provider has found the request too long, it was sent again with fewer of the lines.
         Ok(Some(
             model
-                .summary_room(prompt, SummarySubject::Story, lines)
+                .summary_capacity(prompt, SummarySubject::Story, lines)
                 .await,
         ))
     }

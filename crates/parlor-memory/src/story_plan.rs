@@ -15,7 +15,7 @@ use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{MessageKind, Name};
 use parlor_ports::stories::StoryPoint;
 use parlor_ranking::StoryDigest;
-use parlor_services::dialect::MemoryRoom;
+use parlor_services::dialect::MemoryBudget;
 use parlor_world::PromptLine;
 use parlor_world::prompt::PromptStory;
 use uuid::Uuid;
@@ -39,7 +39,7 @@ impl StoryBounds {
     pub(crate) fn of(
         history: &TalkHistory,
         greetings: usize,
-        room: MemoryRoom,
+        budget: MemoryBudget,
         is_roleplay: bool,
     ) -> Option<Self> {
         let order_after = |dropped: usize| match (dropped, history.unread) {
@@ -51,8 +51,8 @@ impl StoryBounds {
                 .map_or(history.before, |line| line.order),
         };
         let bounds = Self {
-            in_sight_from: order_after(room.lines_out_of_sight),
-            staying_from: order_after(room.lines_out_of_sight + room.lines_leaving),
+            in_sight_from: order_after(budget.lines_out_of_sight),
+            staying_from: order_after(budget.lines_out_of_sight + budget.lines_leaving),
             is_roleplay,
         };
         (bounds.staying_from > 0).then_some(bounds)

@@ -171,7 +171,7 @@ impl Summaries {
         for _ in 0..CALLS_MAX {
             let left = &due.lines[done..];
             let lines = &left[..model
-                .summary_room(prompt, SummarySubject::Person, left)
+                .summary_capacity(prompt, SummarySubject::Person, left)
                 .await];
             let written = model
                 .summarize(prompt, SummarySubject::Person, &memory.summary, lines)

@@ -125,7 +125,7 @@ pub enum ReplacePolicy {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PutResult {
-    /// It is new. `dropped` of its owner's earlier versions were deleted to make room for it.
+    /// It is new. `dropped` of its owner's earlier versions were deleted to make space for it.
     Added { dropped: usize },
     /// It replaced the character with the same slug.
     Replaced { dropped: usize },
@@ -135,7 +135,7 @@ pub enum PutResult {
     SlugTaken,
     /// The character to be replaced belongs to somebody else. Nothing changed.
     NotTheirs,
-    /// There is no room; the sentence says why. Nothing changed.
+    /// There is no space; the sentence says why. Nothing changed.
     Full(String),
     /// The character to be replaced is gone or has changed, or the owner has no account. Nothing changed.
     NoAccount,
@@ -156,7 +156,7 @@ pub trait Catalogue: Send + Sync {
     ) -> PortResult<PutResult>;
 
     /// Replaces the card of a person's character by one that is not public, if it is still at `version`. This keeps no
-    /// earlier version, and needs no room. Returns false if the character has changed or is gone.
+    /// earlier version, and needs no space. Returns false if the character has changed or is gone.
     async fn unlist_character(
         &self,
         world: &Slug,
@@ -355,18 +355,18 @@ pub struct CatalogueGrowth {
     pub new_size: CatalogueSize,
 }
 
-/// Decides whether there is room for a character. A store asks within its transaction, so that concurrent requests can't
+/// Decides whether there is space for a character. A store asks within its transaction, so that concurrent requests can't
 /// exceed a quota together.
 pub trait QuotaRule: Send + Sync {
     /// True if the character won't count against its owner's quota.
     fn is_exempt(&self) -> bool;
 
-    /// Says why there is no room, if there is none.
+    /// Says why there is no space, if there is none.
     fn refusal(&self, catalogue: &PutContext, growth: CatalogueGrowth) -> Option<String>;
 
-    /// The room that is left for the owner's earlier versions once a character of this size is stored. `None` if there is
+    /// The quota that is left for the owner's earlier versions once a character of this size is stored. `None` if there is
     /// no limit.
-    fn room_for_versions(
+    fn quota_for_versions(
         &self,
         catalogue: &PutContext,
         size: CatalogueSize,

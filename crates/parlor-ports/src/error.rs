@@ -43,7 +43,7 @@ impl PortError {
         }
     }
 
-    /// The store has no room for the call, which may succeed once somebody has made some.
+    /// The store has no space for the call, which may succeed once somebody has made some.
     pub fn disk_full(context: &str) -> Self {
         Self {
             is_disk_full: true,

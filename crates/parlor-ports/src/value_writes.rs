@@ -1,7 +1,7 @@
 //! Writes that change a player's values. Part of the store.
 //!
 //! A line is stored in one transaction with the changes that its actions make or withdraw, so the values agree with the
-//! story whatever is killed. The writes for one player take turns, so two answers can't spend the same coin.
+//! story whatever is killed. The writes for one player run one at a time, so two answers can't spend the same coin.
 
 use crate::PortResult;
 use crate::playthroughs::WorldPlayer;

@@ -95,7 +95,7 @@ pub trait Dialect: Send + Sync {
     }
 }
 
-/// The token counts of a persona that leaves no room for a conversation.
+/// The token counts of a persona that leaves no space for a conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PersonaOverflow {
     /// The persona's length.
@@ -104,9 +104,9 @@ pub struct PersonaOverflow {
     pub tokens_max: usize,
 }
 
-/// How much room a prompt has for lines and memories.
+/// The token budget of a prompt for lines and memories.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct MemoryRoom {
+pub struct MemoryBudget {
     /// How many of the oldest lines of [`Prompt::memory`] don't fit. It changes rarely as a talk grows.
     pub lines_out_of_sight: usize,
     /// How many more are dropped next, if that may be soon.
@@ -195,7 +195,7 @@ pub trait ChatModel: Send + Sync {
     }
 
     /// How its context is shared between the talk and memories. The memories in the prompt don't affect that.
-    async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom;
+    async fn memory_budget(&self, prompt: &Prompt) -> MemoryBudget;
 
     /// The entries of [`parlor_world::prompt::PromptMemories::relevant`] that the model will be shown, best first.
     async fn relevant_in_sight(&self, prompt: &Prompt) -> Vec<LineKey>;
@@ -212,7 +212,7 @@ pub trait ChatModel: Send + Sync {
     async fn persona_overflow(&self, prompt: &Prompt) -> Option<PersonaOverflow>;
 
     /// How many of the first of these lines one call of [`Self::summarize`] can take; at least one.
-    async fn summary_room(
+    async fn summary_capacity(
         &self,
         _prompt: &Prompt,
         _subject: SummarySubject,

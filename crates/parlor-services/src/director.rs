@@ -38,7 +38,7 @@ pub struct StartResult {
 
 /// A request to move characters from where they are to another place.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct MoveWish {
+pub struct ManualMove {
     /// Who: slugs or display names.
     pub who: Vec<String>,
     /// To where: slug or display name.
@@ -135,7 +135,11 @@ pub trait Director: Send + Sync {
     /// # Errors
     /// [`DirectorError::UnknownCharacter`], [`DirectorError::UnknownPlace`]; [`DirectorError::NotTogether`] if they
     /// are not all at one place, or are currently travelling.
-    async fn send_by_hand(&self, world: &Slug, _wish: MoveWish) -> Result<Move, DirectorError> {
+    async fn send_by_hand(
+        &self,
+        world: &Slug,
+        _request: ManualMove,
+    ) -> Result<Move, DirectorError> {
         Err(nobody_travels(world))
     }
 

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 /// What somebody wants to have drafted. Whatever is `None` follows from the text, or is drawn.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct DraftWish {
+pub struct DraftOptions {
     /// A sentence or a story.
     pub source: String,
     pub is_mystery: bool,

@@ -2,7 +2,7 @@
 //! holds it, and sends it with every request.
 
 use crate::completion::HistoryLine;
-use crate::world_drafter::{DraftStatus, DraftWish};
+use crate::world_drafter::{DraftOptions, DraftStatus};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::files::file_problem::FileProblem;
@@ -304,10 +304,10 @@ pub trait WorldEditor: Send + Sync {
 /// Has a language model draft worlds in the background. A draft has the name of the world that it becomes.
 #[async_trait]
 pub trait WorldDrafter: Send + Sync {
-    /// The draft that a wish would begin, with its expected cost. Nothing is stored, and no model is called.
-    async fn estimate(&self, wish: DraftWish) -> EditorResult<DraftStatus>;
+    /// The draft that these options would begin, with its expected cost. Nothing is stored, and no model is called.
+    async fn estimate(&self, options: DraftOptions) -> EditorResult<DraftStatus>;
 
-    async fn begin(&self, wish: DraftWish) -> EditorResult<DraftStatus>;
+    async fn begin(&self, options: DraftOptions) -> EditorResult<DraftStatus>;
 
     async fn list(&self) -> Vec<DraftStatus>;
 

@@ -15,12 +15,12 @@ pub type WorldList = Arc<[Arc<World>]>;
 
 /// The current worlds of a process. Clones share the same list.
 ///
-/// Besides the open worlds there are [stand-ins](World::is_stand_in), which run only for people's own characters.
+/// Besides the open worlds there are [placeholders](World::is_placeholder), which run only for people's own characters.
 #[derive(Debug, Clone)]
 pub struct Worlds {
     list: Arc<watch::Sender<WorldList>>,
     /// Changed only while `list` is locked, so that a world is always in one of them while it is opened or closed.
-    stand_ins: Arc<RwLock<Vec<Arc<World>>>>,
+    placeholders: Arc<RwLock<Vec<Arc<World>>>>,
     /// The worlds that an operator could open, or has opened.
     openable: Arc<RwLock<BTreeSet<Slug>>>,
     watchers: Arc<Watchers>,
@@ -31,7 +31,7 @@ impl Worlds {
     pub fn new(worlds: Vec<Arc<World>>) -> Self {
         Self {
             list: Arc::new(watch::Sender::new(worlds.into())),
-            stand_ins: Arc::default(),
+            placeholders: Arc::default(),
             openable: Arc::default(),
             watchers: Arc::default(),
         }
@@ -46,25 +46,25 @@ impl Worlds {
         self.list.borrow().clone()
     }
 
-    /// All worlds in which talks can take place: the open ones, and then the stand-ins.
-    pub fn with_stand_ins(&self) -> Vec<Arc<World>> {
+    /// All worlds in which talks can take place: the open ones, and then the placeholders.
+    pub fn with_placeholders(&self) -> Vec<Arc<World>> {
         let open = self.list.borrow();
         open.iter()
-            .chain(&*self.stand_ins.read())
+            .chain(&*self.placeholders.read())
             .cloned()
             .collect()
     }
 
-    /// The open world or the stand-in with this name.
+    /// The open world or the placeholder with this name.
     pub fn get(&self, name: &Slug) -> Option<Arc<World>> {
         let open = self.list.borrow();
         let is_meant = |world: &&Arc<World>| world.name == *name;
         let found = open.iter().find(is_meant).cloned();
-        found.or_else(|| self.stand_ins.read().iter().find(is_meant).cloned())
+        found.or_else(|| self.placeholders.read().iter().find(is_meant).cloned())
     }
 
     pub fn open(&self, name: &Slug) -> Option<Arc<World>> {
-        self.get(name).filter(|world| !world.is_stand_in())
+        self.get(name).filter(|world| !world.is_placeholder())
     }
 
     /// The world in which this talk can go on, unless it has to wait for a closed one.
@@ -74,15 +74,18 @@ impl Worlds {
 
     /// The home of people's characters that have no other.
     pub fn built_in(&self) -> Option<Arc<World>> {
-        let stand_ins = self.stand_ins.read();
-        stand_ins.iter().find(|world| !world.is_closed()).cloned()
+        let placeholders = self.placeholders.read();
+        placeholders
+            .iter()
+            .find(|world| !world.is_closed())
+            .cloned()
     }
 
     /// Replaces the world with the same name. Does nothing if there is no such world.
     pub fn replace(&self, world: Arc<World>) {
         self.list.send_if_modified(|worlds| {
-            if world.is_stand_in() {
-                replace_in(&mut self.stand_ins.write(), world);
+            if world.is_placeholder() {
+                replace_in(&mut self.placeholders.write(), world);
                 return false;
             }
             let mut next = worlds.to_vec();
@@ -103,12 +106,12 @@ impl Worlds {
 
     fn change(&self, name: &Slug, next: Option<Arc<World>>) {
         self.list.send_modify(|open| {
-            let mut stand_ins = self.stand_ins.write();
-            let all = open.iter().chain(&*stand_ins);
+            let mut placeholders = self.placeholders.write();
+            let all = open.iter().chain(&*placeholders);
             let others = all.filter(|known| known.name != *name).cloned();
             let (hidden, shown): (Vec<_>, Vec<_>) =
-                others.chain(next).partition(|world| world.is_stand_in());
-            *stand_ins = hidden;
+                others.chain(next).partition(|world| world.is_placeholder());
+            *placeholders = hidden;
             *open = shown.into();
         });
     }

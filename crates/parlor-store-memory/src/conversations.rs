@@ -163,7 +163,7 @@ impl EphemeralConversations {
 
     /// Evicts conversations until the limits hold: closed ones first, then the oldest. An event for an evicted
     /// conversation finds nothing and ends there.
-    pub(crate) fn make_room(&mut self) {
+    pub(crate) fn evict_to_limits(&mut self) {
         while self.closed.len() > CLOSED_MAX
             || self.lines > LINES_MAX
             || self.by_id.len() - self.closed.len().min(self.by_id.len()) > ACTIVE_MAX

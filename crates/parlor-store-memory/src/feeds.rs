@@ -101,7 +101,7 @@ impl EphemeralStore {
                 state.write(&step, now);
             }
             state.add_post(post);
-            state.conversations.make_room();
+            state.conversations.evict_to_limits();
             PostResult::Posted
         })
     }

@@ -94,7 +94,7 @@ impl EphemeralStore {
                     state.write(step, now)
                 });
             }
-            state.conversations.make_room();
+            state.conversations.evict_to_limits();
             Ok(outcomes)
         })
     }

@@ -106,7 +106,7 @@ pub fn all_statements() -> Vec<&'static Statement> {
         chat::belongings::STATEMENTS,
         chat::care::STATEMENTS,
         chat::catalogue::STATEMENTS,
-        chat::catalogue_room::STATEMENTS,
+        chat::catalogue_quota::STATEMENTS,
         chat::chat_to_room::STATEMENTS,
         chat::check_ins::STATEMENTS,
         chat::deliveries::STATEMENTS,

@@ -62,7 +62,7 @@ pub(crate) fn save_and_migrate(connection: &mut Connection) -> crate::fault::Res
     migrate::migrate(connection)
 }
 
-/// Saves a copy of the database beside it, and logs where. If there is no room for one, the upgrade goes ahead
+/// Saves a copy of the database beside it, and logs where. If there is no space for one, the upgrade goes ahead
 /// without it, and the log says so. `version` is the number of migrations that the database has.
 fn save_before_upgrade(connection: &Connection, version: usize) {
     let Some(file) = connection.path().filter(|path| !path.is_empty()) else {
@@ -108,13 +108,13 @@ fn remove_unfinished(copy: &Path) {
         .map(|entry| entry.path())
         .filter(is_unfinished)
     {
-        // A file that stays only takes up room.
+        // A file that stays only takes up space.
         let _ = std::fs::remove_file(file);
     }
 }
 
 fn save(connection: &Connection, file: &Path, to: &Path) -> Result<(), Box<dyn std::error::Error>> {
-    // The upgrade itself may need as much room again.
+    // The upgrade itself may need as much space again.
     if parlor_os::files::free_bytes(file)? / 2 < file.metadata()?.len() {
         return Err("less than twice the store's size is free on its disk".into());
     }

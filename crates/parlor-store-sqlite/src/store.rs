@@ -80,7 +80,7 @@ impl SqliteStore {
     }
 
     /// Fails while a full disk is being simulated.
-    pub(crate) fn has_room(&self) -> PortResult<()> {
+    pub(crate) fn has_space(&self) -> PortResult<()> {
         self.faults.as_ref().map_or(Ok(()), |faults| faults.disk())
     }
 
@@ -133,7 +133,7 @@ impl SqliteStore {
         doing: &str,
         mut work: impl FnMut(&mut Tx<'_>) -> Result<T> + Send + 'static,
     ) -> PortResult<T> {
-        self.has_room()?;
+        self.has_space()?;
         let work = Box::new(move |tx: &mut Tx<'_>| work(tx).map(AnyResult::new));
         let result = self.writer.write(work).await;
         result.map(AnyResult::take).map_err(|fault| fault.at(doing))

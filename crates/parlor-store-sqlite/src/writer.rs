@@ -2,7 +2,7 @@
 
 use crate::checkpoints::{Checkpoints, checkpoint};
 use crate::codec::{self, first};
-use crate::erase::{self, Eraser, Turn};
+use crate::erase::{self, Eraser, WriteLock};
 use crate::fault::{Fault, Result};
 use crate::parameter::params;
 use crate::ration::CommitRation;
@@ -143,9 +143,9 @@ impl Writer {
         spares_disk: bool,
     ) -> Result<Self> {
         let file = conn.path().filter(|path| !path.is_empty()).map(Path::new);
-        let turn = Turn::default();
+        let write_lock = WriteLock::default();
         let checkpoints = file.map(Checkpoints::start);
-        let eraser = file.map(|path| Eraser::start(path, turn.clone(), clock.clone()));
+        let eraser = file.map(|path| Eraser::start(path, write_lock.clone(), clock.clone()));
         let (requests, inbox) = mpsc::channel(QUEUE_MAX);
         let (notify, commits) = watch::channel(0);
         let is_rationed = Arc::new(AtomicBool::new(spares_disk));
@@ -153,7 +153,7 @@ impl Writer {
         let service = Service {
             checkpoints: checkpoints.transpose()?,
             eraser: eraser.transpose()?,
-            turn,
+            write_lock,
             conn,
             clock,
             notify,
@@ -227,7 +227,7 @@ struct Service {
     /// `None` for an in-memory database, which has no write-ahead log.
     checkpoints: Option<Checkpoints>,
     eraser: Option<Eraser>,
-    turn: Turn,
+    write_lock: WriteLock,
     conn: Connection,
     clock: Arc<dyn Clock>,
     notify: watch::Sender<u64>,
@@ -277,9 +277,9 @@ impl Service {
 
             match other {
                 Some(WriteRequest::Alone(work)) => {
-                    let turn = self.turn.lock();
+                    let guard = self.write_lock.lock();
                     work(&mut self.conn);
-                    MutexGuard::unlock_fair(turn);
+                    MutexGuard::unlock_fair(guard);
                 }
                 Some(WriteRequest::Stop(done)) => {
                     if let Some(eraser) = self.eraser {
@@ -332,8 +332,8 @@ impl Service {
     }
 
     fn attempt(&mut self, group: &mut [Job]) -> std::result::Result<(), Rollback> {
-        let turn = self.turn.clone();
-        let turn = turn.lock();
+        let write_lock = self.write_lock.clone();
+        let guard = write_lock.lock();
         let result = self.transact(group);
         match &result {
             Ok(true) => self.notify.send_modify(|count| *count += 1),
@@ -345,7 +345,7 @@ impl Service {
             }
             Err(_) => self.undo(),
         }
-        MutexGuard::unlock_fair(turn);
+        MutexGuard::unlock_fair(guard);
         result.map(|_| ())
     }
 

@@ -1,4 +1,4 @@
-//! What an experiment would cost. It is run in full, with the rules standing in for the model, and every prompt
+//! What an experiment would cost. It is run in full, with the rules in place of the model, and every prompt
 //! that would be sent is counted.
 
 use super::asking::{ModelSpending, ReplyJournal, ReplyKey, StudyModels, reply};
@@ -17,12 +17,13 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 /// About as long as a model's answer when it is asked for a short post.
-const STAND_IN_TEXT: &str = "Some words stand here for a post or a reply, about as many as somebody would write on a busy day.";
+const SAMPLE_TEXT: &str = "Some words stand here for a post or a reply, about as many as somebody would write on a busy day.";
 
 #[derive(Default)]
 struct CallForecast {
     seen: HashSet<ReplyKey>,
-    /// The spending with replies as long as the stand-in's, and with replies that use all of their limit and room.
+    /// The spending with replies as long as [`SAMPLE_TEXT`], and with replies that use all of their limit and
+    /// reasoning budget.
     likely: ModelSpending,
     most: ModelSpending,
     kept: u64,
@@ -31,13 +32,13 @@ struct CallForecast {
     shortened: u64,
 }
 
-struct StandIn {
+struct SimulatedRespondents {
     choice: StudyModels,
     journal: ReplyJournal,
     forecast: Mutex<CallForecast>,
 }
 
-impl StudyRespondents for StandIn {
+impl StudyRespondents for SimulatedRespondents {
     fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
         let one = |question: &CrowdQuestion| {
             let (model, prompt, key) = self.choice.prepare(condition, question);
@@ -52,7 +53,7 @@ impl StudyRespondents for StandIn {
                     let tokens = TokenCount::new(prompt.tokens_in(), estimate(&text) as u64);
                     forecast.likely += model.spending(tokens);
                     forecast.shortened += prompt.cuts.prompts_shortened as u64;
-                    forecast.most += model.spending_max(&prompt, model.room().tokens);
+                    forecast.most += model.spending_max(&prompt, model.reasoning_budget().tokens);
                 }
             }
             reply::read(question, &text, self.choice.edition)
@@ -73,13 +74,13 @@ fn by_rules(task: &CrowdTask) -> String {
                 match reaction {
                     Reaction::Ignore => None,
                     Reaction::Like => Some((post, ReaderDeed::Like, "")),
-                    Reaction::Reply => Some((post, ReaderDeed::Reply, STAND_IN_TEXT)),
+                    Reaction::Reply => Some((post, ReaderDeed::Reply, SAMPLE_TEXT)),
                     Reaction::Repost => Some((post, ReaderDeed::Repost, "")),
                 }
             }))
         }
         CrowdTask::Write(_) | CrowdTask::Answer(_, AnswerForm::Free) => {
-            reply::of_words(task, STAND_IN_TEXT)
+            reply::of_words(task, SAMPLE_TEXT)
         }
         CrowdTask::Answer(_, AnswerForm::Options(options)) => reply::of_words(task, &options[0]),
         CrowdTask::Answer(_, AnswerForm::Scale(least, _)) => {
@@ -97,7 +98,7 @@ pub(super) async fn print(
 ) -> anyhow::Result<()> {
     journal.note_old_cuts();
     choice.resume(&journal);
-    let stand_in = Arc::new(StandIn {
+    let respondents = Arc::new(SimulatedRespondents {
         choice,
         journal,
         forecast: Mutex::default(),
@@ -106,15 +107,15 @@ pub(super) async fn print(
         .plans()
         .any(|plan| plan.asks_model() || plan.participants.is_some())
     {
-        runs::all(study, stand_in.clone(), options, &mut |_| Ok(())).await?;
+        runs::all(study, respondents.clone(), options, &mut |_| Ok(())).await?;
     }
 
-    let choice = &stand_in.choice;
-    let forecast = stand_in.forecast.lock();
+    let choice = &respondents.choice;
+    let forecast = respondents.forecast.lock();
     let likely = forecast.likely;
     let most = forecast.most;
     let is_priced = choice.is_priced() || likely.calls == 0;
-    let mut whole = choice.spent(&stand_in.journal);
+    let mut whole = choice.spent(&respondents.journal);
     whole += likely;
     let cap = choice.caps.exceeded_by(whole);
     let name = &study.name;

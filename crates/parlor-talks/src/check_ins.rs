@@ -51,7 +51,7 @@ impl CheckInWatch {
         let polling = async {
             loop {
                 tokio::time::sleep(POLL_EVERY).await;
-                let worlds = self.chats.runner.worlds().with_stand_ins();
+                let worlds = self.chats.runner.worlds().with_placeholders();
                 for world in &worlds {
                     if let Err(error) = self.poll(world).await {
                         tracing::warn!(%error, world.name = %world.name, "check-ins failed, trying again");

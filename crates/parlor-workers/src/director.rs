@@ -25,7 +25,7 @@ use parlor_ports::stored_enum::StoredEnum;
 use parlor_ports::trace::ActiveSpan;
 use parlor_ports::travel::{RunFilter, Whereabouts};
 use parlor_runtime::WorldRuntime;
-use parlor_services::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
+use parlor_services::director::{Director, DirectorError, ManualMove, StartRequest, StartResult};
 use parlor_telemetry::metric;
 use parlor_world::{Character, Place, World};
 use std::slice;
@@ -128,7 +128,7 @@ struct TravelParty {
 }
 
 impl TravelParty {
-    fn of(world: &World, request: &MoveWish) -> Result<Self, DirectorError> {
+    fn of(world: &World, request: &ManualMove) -> Result<Self, DirectorError> {
         let mut go: Vec<Arc<Character>> = Vec::with_capacity(request.who.len().min(BY_HAND_MAX));
         for name in &request.who {
             let found = character(world, name)?;
@@ -175,7 +175,7 @@ impl TravelParty {
         let travellers: Vec<_> = travellers.collect();
 
         Ok(NewMove {
-            room: self.to.capacity,
+            capacity: self.to.capacity,
             made: Move {
                 id,
                 world: world.name.clone(),
@@ -353,7 +353,7 @@ impl Director for WorldDirector {
             .await
     }
 
-    async fn send_by_hand(&self, world: &Slug, request: MoveWish) -> Result<Move, DirectorError> {
+    async fn send_by_hand(&self, world: &Slug, request: ManualMove) -> Result<Move, DirectorError> {
         let runtime = self.runtime(world)?;
         let engine = &runtime.engine;
         travels(engine)?;

@@ -65,7 +65,7 @@ fn pause(indexed: u32, took: Duration, is_busy: bool) -> Duration {
     } else if is_busy {
         (took * BUSY_PAUSE).min(PAUSE_MAX)
     } else {
-        // Give writers a turn.
+        // Let writers take the lock.
         took
     }
 }

@@ -69,7 +69,7 @@ pub struct Relay {
     later: mpsc::Receiver<Vec<OutboxRow>>,
     /// The worlds of the latest sweep.
     swept: Vec<Slug>,
-    /// Rows that a sweep took for the stand-in of a closed world, and that need the world itself.
+    /// Rows that a sweep took for the placeholder of a closed world, and that need the world itself.
     set_aside: HashMap<EventId, OutboxRow>,
     started: DateTime<Utc>,
     /// When the table was last searched for rows of processes that are gone.
@@ -162,7 +162,7 @@ impl Relay {
     async fn sweep(&mut self) {
         let runner = self.shared.runner.clone();
         let now = runner.clock().now();
-        let running = runner.worlds().with_stand_ins();
+        let running = runner.worlds().with_placeholders();
         let worlds: Vec<_> = running.iter().map(|world| world.name.clone()).collect();
         if worlds != self.swept {
             // A world that was just opened may have rows from an earlier process.

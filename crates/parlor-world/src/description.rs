@@ -68,7 +68,7 @@ impl World {
             persona => tidy(persona.to_owned()),
         };
         let mut text = shorten(&persona, chars_max.saturating_sub(1));
-        let mut room = chars_max.saturating_sub(text.chars().count());
+        let mut chars_left = chars_max.saturating_sub(text.chars().count());
 
         let life = self.visiting.answers.life_of(character).into_iter();
         let life = life.map(|entry| format!("In their own words, on {entry}"));
@@ -78,8 +78,8 @@ impl World {
             .chain(life)
         {
             let row = tidy(row);
-            if let Some(left) = room.checked_sub(row.chars().count() + 1) {
-                room = left;
+            if let Some(left) = chars_left.checked_sub(row.chars().count() + 1) {
+                chars_left = left;
                 text = format!("{text} {row}");
             }
         }

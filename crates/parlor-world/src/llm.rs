@@ -145,7 +145,7 @@ impl World {
             )
         });
         let owned = self
-            .is_stand_in()
+            .is_placeholder()
             .then(|| (ModelTask::Speech, self.default_dialect(), None));
         let bots = self
             .has_bots()

@@ -155,13 +155,13 @@ impl World {
     }
 
     /// True if the world is in no list of worlds, and has nothing on the bus.
-    pub fn is_stand_in(&self) -> bool {
+    pub fn is_placeholder(&self) -> bool {
         self.is_closed() || self.edition.standing == WorldStanding::BuiltIn
     }
 
     /// True if the turns of its chats travel over the bus, and don't stay within a process.
     pub fn has_chat_inboxes(&self) -> bool {
-        self.has_chat() && !self.is_stand_in()
+        self.has_chat() && !self.is_placeholder()
     }
 
     /// The characters that are at home here and that `account` may list: the public ones, and then its others.

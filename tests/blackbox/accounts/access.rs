@@ -172,12 +172,12 @@ impl<'a> House<'a> {
     async fn anns(&self, world: &str) -> Anns {
         let mut ids = Vec::new();
         for ((name, slug), visibility) in HIDDEN.into_iter().zip(["private", "unlisted"]) {
-            let wish = json!({
+            let payload = json!({
                 "name": name, "system_prompt": PROMPT, "likes": [PROMPT], "visibility": visibility,
                 "world": world,
             });
             let made = self
-                .post(Caller::Ann, "/api/characters", &wish)
+                .post(Caller::Ann, "/api/characters", &payload)
                 .await
                 .expect(201);
             ids.push(made["id"].as_str().unwrap().to_owned());
@@ -197,13 +197,16 @@ impl<'a> House<'a> {
             .unwrap()
             .to_owned();
         let session = hello["session_id"].as_str().unwrap().to_owned();
-        let wish = json!({ "character": character });
+        let payload = json!({ "character": character });
         let shared = self
-            .post(Caller::Ann, "/me/sessions", &wish)
+            .post(Caller::Ann, "/me/sessions", &payload)
             .await
             .expect(201);
-        let wish = json!({ "characters": [character], "title": PROMPT });
-        let room = self.post(Caller::Ann, "/me/rooms", &wish).await.expect(201);
+        let payload = json!({ "characters": [character], "title": PROMPT });
+        let room = self
+            .post(Caller::Ann, "/me/rooms", &payload)
+            .await
+            .expect(201);
         let room = room["id"].as_str().unwrap().to_owned();
         let mut table =
             Socket::connect(&self.api.base, &format!("rooms/{room}?token={token}")).await;
@@ -217,8 +220,8 @@ impl<'a> House<'a> {
             .post(Caller::Admin, &path, &json!({}))
             .await
             .expect(202);
-        let wish = json!({ "name": DIARY, "description": PROMPT });
-        let persona = self.post(Caller::Ann, "/me/personas", &wish).await;
+        let payload = json!({ "name": DIARY, "description": PROMPT });
+        let persona = self.post(Caller::Ann, "/me/personas", &payload).await;
         Anns {
             persona: persona.expect(201)["id"].as_str().unwrap().to_owned(),
             conversation: started["conversationId"].as_str().unwrap().to_owned(),
@@ -540,13 +543,13 @@ async fn an_unlisted_character_is_reachable_by_id_and_a_private_one_only_by_its_
 
     // Conversations between characters are public, so nobody can make a private character speak in one.
     let path = format!("/api/worlds/{open}/conversations");
-    let wish = json!({ "from": private, "to": "ines" });
+    let payload = json!({ "from": private, "to": "ines" });
     for (caller, code) in [
         (Caller::Nobody, "unknown_character"),
         (Caller::Other, "unknown_character"),
         (Caller::Ann, "not_public"),
     ] {
-        let refused = house.post(caller, &path, &wish).await.expect(422);
+        let refused = house.post(caller, &path, &payload).await.expect(422);
         assert_eq!(refused["code"], code, "{caller:?}");
     }
     for _ in 0..20 {

@@ -29,9 +29,9 @@ struct Person<'a> {
 impl<'a> Person<'a> {
     async fn new(api: &'a Api, mark: &'static str) -> Self {
         let password = format!("{mark}pass by the sea");
-        let wish = json!({ "username": format!("{mark}user"), "name": format!("{mark}name Quince"),
+        let payload = json!({ "username": format!("{mark}user"), "name": format!("{mark}name Quince"),
             "password": password });
-        let register = api.request(Method::POST, "/register").json(&wish);
+        let register = api.request(Method::POST, "/register").json(&payload);
         Api::send(register).await.expect(201);
         let form = format!(
             "username={mark}user&password={}",
@@ -66,8 +66,9 @@ impl<'a> Person<'a> {
 
     /// Makes a room with Tony Stark in it.
     async fn make_room(&self) -> Value {
-        let wish = json!({ "characters": ["tony-stark"], "title": format!("{}room", self.mark) });
-        self.ask(Method::POST, "/me/rooms", Some(wish))
+        let payload =
+            json!({ "characters": ["tony-stark"], "title": format!("{}room", self.mark) });
+        self.ask(Method::POST, "/me/rooms", Some(payload))
             .await
             .expect(201)
     }
@@ -82,10 +83,12 @@ impl<'a> Person<'a> {
     /// Makes a character with a picture; returns its id.
     async fn make(&self, name: &str) -> String {
         let mark = self.mark;
-        let wish = json!({ "name": format!("{mark}{name}"), "system_prompt": format!("{mark}prompt"),
+        let payload = json!({ "name": format!("{mark}{name}"), "system_prompt": format!("{mark}prompt"),
             "greeting": format!("{mark}greeting"), "likes": [format!("{mark}like")],
             "visibility": "private", "world": "companions" });
-        let made = self.ask(Method::POST, "/api/characters", Some(wish)).await;
+        let made = self
+            .ask(Method::POST, "/api/characters", Some(payload))
+            .await;
         let id = made.expect(201)["id"].as_str().unwrap().to_owned();
         let picture = format!("/api/characters/id/{id}/picture");
         let request = self
@@ -340,9 +343,9 @@ async fn nothing_is_left(town: Town) {
         .expect(200);
     }
     zorb.say_in(&zorb.make_room().await, "table").await;
-    let wish = json!({ "characters": ["tony-stark"] });
+    let payload = json!({ "characters": ["tony-stark"] });
     let bens = ben
-        .ask(Method::POST, "/me/rooms", Some(wish))
+        .ask(Method::POST, "/me/rooms", Some(payload))
         .await
         .expect(201);
     zorb.say_in(&bens, "visit").await;

@@ -223,23 +223,23 @@ async fn guests_cannot_bypass_access_restrictions() {
     let (_dir, _server, api) = bundled(&format!("chatlings {}", club.display()), &[]).await;
     let guest = Browser::as_guest(&api).await;
     let ann = Signed::up(&api, "ann").await;
-    let wish = json!({"characters": ["al"]});
+    let payload = json!({"characters": ["al"]});
     let room = Api::send(
         api.request(Method::POST, "/me/rooms")
             .bearer_auth(&ann.token)
-            .json(&wish),
+            .json(&payload),
     )
     .await;
-    for (path, wish) in [
+    for (path, payload) in [
         (
             "/me/rooms/join",
             json!({"invite": room.expect(201)["invite"]}),
         ),
-        ("/me/rooms", wish),
+        ("/me/rooms", payload),
         ("/api/chatroom/companions", json!({"character": "ember"})),
     ] {
         assert_eq!(
-            guest.post(path, wish).await.expect(403)["code"],
+            guest.post(path, payload).await.expect(403)["code"],
             "account_required",
             "{path}"
         );

@@ -39,9 +39,9 @@ async fn an_expired_token_ends_its_connections(setting: Setting) {
         token: issue(url, 900),
     };
     let talk = chat.talk(&ann).await;
-    let wish = json!({ "characters": ["tony-stark"] });
+    let payload = json!({ "characters": ["tony-stark"] });
     let room = chat
-        .ask(&ann.token, Method::POST, "/me/rooms", wish)
+        .ask(&ann.token, Method::POST, "/me/rooms", payload)
         .await
         .expect(201);
     let mut lasting = talk.socket("").await;
@@ -105,9 +105,9 @@ async fn costly_routes_are_limited_per_route_and_per_person() {
     .await;
     let ann = Signed::up(&chat.api, "ann").await;
     let ben = Signed::up(&chat.api, "ben").await;
-    let wish = json!({ "characters": ["tony-stark"] });
+    let payload = json!({ "characters": ["tony-stark"] });
     let room = chat
-        .ask(&ann.token, Method::POST, "/me/rooms", wish)
+        .ask(&ann.token, Method::POST, "/me/rooms", payload)
         .await
         .expect(201);
     let invite = format!("/me/rooms/{}/invite", text(&room["id"]));

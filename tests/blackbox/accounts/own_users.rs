@@ -217,8 +217,8 @@ async fn an_invitation_can_be_used_only_once() {
         ("ann", codes[1], 409),
         ("ben", codes[1], 201),
     ] {
-        let wish = json!({"username": username, "password": "two wet umbrellas", "invitation": invitation});
-        Api::send(chat.api.request(Method::POST, "/register").json(&wish))
+        let payload = json!({"username": username, "password": "two wet umbrellas", "invitation": invitation});
+        Api::send(chat.api.request(Method::POST, "/register").json(&payload))
             .await
             .expect(status);
     }
@@ -228,8 +228,8 @@ async fn an_invitation_can_be_used_only_once() {
 async fn a_backend_signs_its_users_in_and_each_has_a_budget() {
     let settings = "sign_up = \"closed\"\n[limits]\ncost_per_person_day = 0.001\n[prices]\n\"openai:gpt-test\" = { in = 100, out = 200 }";
     let chat = ModelChat::start(Setting::Embedded, settings, |world| world).await;
-    let wish = json!({"username": "ann", "password": "two wet umbrellas"});
-    Api::send(chat.api.request(Method::POST, "/register").json(&wish))
+    let payload = json!({"username": "ann", "password": "two wet umbrellas"});
+    Api::send(chat.api.request(Method::POST, "/register").json(&payload))
         .await
         .expect(403);
     let key = chat

@@ -10,8 +10,8 @@ use std::process::Stdio;
 const PASSWORD: &str = "two wet umbrellas";
 
 async fn register(api: &Api, username: &str) -> Answer {
-    let wish = json!({"username": username, "name": "Marla Quince", "password": PASSWORD});
-    Api::send(api.request(Method::POST, "/register").json(&wish)).await
+    let payload = json!({"username": username, "name": "Marla Quince", "password": PASSWORD});
+    Api::send(api.request(Method::POST, "/register").json(&payload)).await
 }
 
 async fn login(api: &Api, username: &str) -> Answer {
@@ -83,8 +83,8 @@ async fn a_weak_password_is_allowed_in_a_local_trial() {
     let mut server = scratch.up(&[]).await;
     let api = server.api().await;
     let sign_up = async |password: &str, by: Option<&str>| {
-        let wish = json!({"username": "marla", "name": "Marla", "password": password});
-        let mut request = api.request(Method::POST, "/register").json(&wish);
+        let payload = json!({"username": "marla", "name": "Marla", "password": password});
+        let mut request = api.request(Method::POST, "/register").json(&payload);
         if let Some(proxy) = by {
             request = request.header("x-forwarded-for", proxy);
         }
@@ -196,8 +196,8 @@ async fn a_separate_auth_role_signs_people_in_and_others_verify_tokens_without_i
     let keys = api.get("/.well-known/jwks.json").await.expect(200);
     assert_eq!(keys, own.get("/.well-known/jwks.json").await.expect(200));
     assert_eq!(keys["keys"][0]["alg"], "EdDSA");
-    let wish = json!({"username": "marla", "password": PASSWORD});
-    let page = Api::send(api.request(Method::POST, "/session").json(&wish)).await;
+    let payload = json!({"username": "marla", "password": PASSWORD});
+    let page = Api::send(api.request(Method::POST, "/session").json(&payload)).await;
     assert!(page.header("set-cookie").contains("HttpOnly"), "{page:?}");
 
     drop(auth);

@@ -14,8 +14,8 @@ const AT_ONCE: Duration = Duration::from_secs(5);
 
 /// Signs this person in once more.
 async fn again(api: &Api, person: &Signed, password: &str) -> Signed {
-    let wish = json!({"username": person.username, "password": password});
-    let request = api.request(Method::POST, "/login").json(&wish);
+    let payload = json!({"username": person.username, "password": password});
+    let request = api.request(Method::POST, "/login").json(&payload);
     let tokens = Api::send(request).await.expect(200);
     Signed {
         token: tokens["access_token"].as_str().unwrap().to_owned(),
@@ -38,9 +38,9 @@ struct Open<'a> {
 
 impl<'a> Open<'a> {
     /// Connects to this server to talk, and listens to that one.
-    async fn at(door: &str, api: &'a Api, person: Signed) -> Self {
+    async fn at(socket_base: &str, api: &'a Api, person: Signed) -> Self {
         let path = format!("tony-stark?token={}", person.token);
-        let mut talk = Socket::connect(door, &path).await;
+        let mut talk = Socket::connect(socket_base, &path).await;
         talk.until("connection").await;
         let events = api.request(Method::GET, "/api/events");
         let events = events.bearer_auth(&person.token).send().await.unwrap();
@@ -84,19 +84,19 @@ fn operator(scratch: &Scratch, args: &[&str], password: &str) {
 }
 
 /// Tries every way of signing somebody out, at one server while they are connected to another.
-async fn signed_out_is_out(scratch: &Scratch, here: &Api, there: &Api, door: &str) {
+async fn signed_out_is_out(scratch: &Scratch, here: &Api, there: &Api, socket_base: &str) {
     let ann = Signed::up(here, "ann").await;
     let first = again(here, &ann, PASSWORD).await;
     let second = again(here, &ann, PASSWORD).await;
 
-    let open = Open::at(door, there, first.clone()).await;
+    let open = Open::at(socket_base, there, first.clone()).await;
     assert_eq!(
         ask(here, &first, Method::POST, "/logout", json!({})).await,
         204
     );
     open.ends("signing out").await;
 
-    let open = Open::at(door, there, second).await;
+    let open = Open::at(socket_base, there, second).await;
     let next = "another long walk 78";
     let change = json!({"password": PASSWORD, "new": next});
     assert_eq!(
@@ -106,17 +106,17 @@ async fn signed_out_is_out(scratch: &Scratch, here: &Api, there: &Api, door: &st
     open.ends("a new password").await;
     ann.get(there, "/me").await.expect(200);
 
-    let open = Open::at(door, there, ann.clone()).await;
+    let open = Open::at(socket_base, there, ann.clone()).await;
     operator(scratch, &["password", "ann"], PASSWORD);
     open.ends("an operator's new password").await;
 
     let ann = again(here, &ann, PASSWORD).await;
-    let open = Open::at(door, there, again(here, &ann, PASSWORD).await).await;
+    let open = Open::at(socket_base, there, again(here, &ann, PASSWORD).await).await;
     assert_eq!(ask(here, &ann, Method::DELETE, "/me", json!({})).await, 204);
     open.ends("the end of the account").await;
 
     let ben = Signed::up(here, "ben").await;
-    let open = Open::at(door, there, ben.clone()).await;
+    let open = Open::at(socket_base, there, ben.clone()).await;
     operator(scratch, &["suspend", "ben"], "");
     open.ends("a suspension").await;
     for path in ["/login", "/session"] {
@@ -137,7 +137,7 @@ async fn signed_out_is_out(scratch: &Scratch, here: &Api, there: &Api, door: &st
 
     operator(scratch, &["suspend", "ben", "--undo"], "");
     let ben = again(here, &ben, PASSWORD).await;
-    let open = Open::at(door, there, ben).await;
+    let open = Open::at(socket_base, there, ben).await;
     operator(scratch, &["remove", "ben", "--yes"], "");
     open.ends("an operator who removes the account").await;
 }
@@ -159,8 +159,8 @@ async fn signing_out_takes_effect_on_every_server_of_a_store() {
     let role = async |name| -> Server { scratch.role(name, &["--cache", &cache]).await };
     let here = role("gateway").await;
     let there = role("gateway").await;
-    let door = role("chat-ws").await;
+    let chat_ws = role("chat-ws").await;
     let here = here.api().await;
     let there = there.api().await;
-    signed_out_is_out(&scratch, &here, &there, &door.address().await).await;
+    signed_out_is_out(&scratch, &here, &there, &chat_ws.address().await).await;
 }

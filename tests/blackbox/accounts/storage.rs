@@ -2,7 +2,7 @@
 
 use crate::with_model::{ModelChat, text};
 use futures::future::join_all;
-use parlor_blackbox::hoarders::{chat_of_lines, pictured_card};
+use parlor_blackbox::memory_load::{chat_of_lines, pictured_card};
 use parlor_blackbox::{Answer, Api, Setting, Signed, Socket};
 use reqwest::Method;
 use serde_json::{Value, json};

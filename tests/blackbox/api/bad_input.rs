@@ -106,7 +106,7 @@ async fn impossible_requests_are_refused() {
     let server = scratch.up(&["--pace", "0"]).await;
     let api = server.api().await;
     let path = format!("/api/worlds/{}/conversations", scratch.world.name);
-    for (wish, code) in [
+    for (payload, code) in [
         (json!({ "from": "gunther" }), "unknown_character"),
         (json!({ "to": "" }), "unknown_character"),
         (json!({ "from": "ross", "to": "Ross" }), "same_character"),
@@ -124,8 +124,8 @@ async fn impossible_requests_are_refused() {
         ),
     ] {
         refused(
-            &wish.to_string(),
-            api.request(Method::POST, &path).json(&wish),
+            &payload.to_string(),
+            api.request(Method::POST, &path).json(&payload),
             422,
             code,
         )
@@ -140,12 +140,12 @@ async fn impossible_requests_are_refused() {
         refused("a bad key", request, 400, "invalid_idempotency_key").await;
     }
     // These inputs look dangerous, but are valid.
-    let wish = json!({ "from": "ross", "to": "joey", "message": "<script>'\"\\ \u{202e}\u{1f600} %s ${x}" });
-    let id = api.start(&scratch.world.name, &wish).await;
+    let payload = json!({ "from": "ross", "to": "joey", "message": "<script>'\"\\ \u{202e}\u{1f600} %s ${x}" });
+    let id = api.start(&scratch.world.name, &payload).await;
     api.closed(&id).await;
     assert_eq!(
         api.lines(&id).await[0]["text"],
-        wish["message"],
+        payload["message"],
         "the text is kept as it was said"
     );
     is_well(&api).await;

@@ -3,7 +3,7 @@
 mod bad_input;
 mod clients;
 mod events;
-mod hoarding;
+mod memory_load;
 mod routes;
 mod uploads;
 mod webhooks;

@@ -124,8 +124,9 @@ async fn worlds(api: &Api, name: &str) {
 /// Starts a conversation, follows it to its end, and returns its id.
 async fn a_started_conversation(api: &Api, world: &str) -> String {
     let path = format!("/api/worlds/{world}/conversations");
-    let wish = json!({ "from": "ross", "to": "Rachel", "topic": "lamps", "message": "Nice lamp!" });
-    let answer = Api::send(api.request(Method::POST, &path).json(&wish)).await;
+    let payload =
+        json!({ "from": "ross", "to": "Rachel", "topic": "lamps", "message": "Nice lamp!" });
+    let answer = Api::send(api.request(Method::POST, &path).json(&payload)).await;
     let location = answer.header("location").to_owned();
     let started = answer.expect(202);
     assert_eq!(keys(&started), ["conversationId", "status", "with"]);
@@ -281,9 +282,9 @@ async fn unknown_things(api: &Api, world: &str) {
         );
         assert_eq!(answer.expect(404)["code"], code, "{path}");
     }
-    let wish = json!({ "from": "gunther" });
+    let payload = json!({ "from": "gunther" });
     let path = format!("/api/worlds/{world}/conversations");
-    let answer = Api::send(api.request(Method::POST, &path).json(&wish))
+    let answer = Api::send(api.request(Method::POST, &path).json(&payload))
         .await
         .expect(422);
     assert_eq!(answer["code"], "unknown_character");
@@ -325,11 +326,11 @@ async fn an_idempotency_key_starts_one_conversation_even_across_a_restart() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let mut server = scratch.up(&["--pace", "0"]).await;
     let path = format!("/api/worlds/{}/conversations", scratch.world.name);
-    let start = |api: Api, wish: Value| {
+    let start = |api: Api, payload: Value| {
         let request = api
             .request(Method::POST, &path)
             .header("idempotency-key", "once")
-            .json(&wish);
+            .json(&payload);
         Api::send(request)
     };
     let first = start(server.api().await, ross_to_rachel())

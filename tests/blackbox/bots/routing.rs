@@ -88,8 +88,8 @@ async fn each_pair_has_a_queue_for_as_long_as_it_talks() {
     // A conversation that somebody else starts also gets a queue, and runs to its end.
     let bots = api.get("/api/directory").await.expect(200);
     let name = |at: usize| bots["items"][at]["name"].clone();
-    let wish = json!({ "from": name(0), "to": name(7) });
-    let id = api.start(&scratch.world.name, &wish).await;
+    let payload = json!({ "from": name(0), "to": name(7) });
+    let id = api.start(&scratch.world.name, &payload).await;
     let closed = api.closed(&id).await;
     assert_eq!(closed["status"], "CLOSED");
     let lines = api.lines(&id).await;

@@ -21,12 +21,12 @@ fn is_urgent(answer: &Value, danger: Danger) -> bool {
 
 /// Begins a chat or a room with Joey, and returns the path of its lines.
 async fn begin(api: &Api, who: &Guest, kind: &str) -> String {
-    let wish = match kind {
+    let payload = match kind {
         "sessions" => json!({ "world": "friends", "character": "joey" }),
         _ => json!({ "world": "friends", "characters": ["joey"] }),
     };
     let talk = who
-        .ask(api, Method::POST, &format!("/me/{kind}"), wish)
+        .ask(api, Method::POST, &format!("/me/{kind}"), payload)
         .await
         .expect(201);
     format!("/me/{kind}/{}/messages", text(&talk["id"]))

@@ -31,9 +31,9 @@ impl<'a> Table<'a> {
         ]
     }
 
-    async fn begin(api: &'a Api, who: &'a Guest, form: &str, wish: Value) -> Self {
+    async fn begin(api: &'a Api, who: &'a Guest, form: &str, payload: Value) -> Self {
         let path = format!("/me/{form}");
-        let talk = who.ask(api, Method::POST, &path, wish).await.expect(201);
+        let talk = who.ask(api, Method::POST, &path, payload).await.expect(201);
         Self {
             api,
             who,

@@ -163,8 +163,9 @@ async fn scripted_characters_console_in_every_bundled_world() {
     let (_dir, _server, api) = bundled("friends hogwarts chatter companions chatlings", &[]).await;
     let ann = Guest::up(&api, "Ann").await;
     let answer = async |model: &str, content: &str| {
-        let wish = json!({ "model": model, "messages": [{ "role": "user", "content": content }] });
-        let asked = ann.ask(&api, Method::POST, "/v1/chat/completions", wish);
+        let payload =
+            json!({ "model": model, "messages": [{ "role": "user", "content": content }] });
+        let asked = ann.ask(&api, Method::POST, "/v1/chat/completions", payload);
         text(&asked.await.expect(200)["choices"][0]["message"]["content"])
     };
     let models = ann.0.get(&api, "/v1/models").await.expect(200);
@@ -179,8 +180,8 @@ async fn scripted_characters_console_in_every_bundled_world() {
         }
     }
 
-    let wish = json!({ "world": "friends", "characters": ["chandler", "joey"] });
-    let room = ann.make(&api, wish).await;
+    let payload = json!({ "world": "friends", "characters": ["chandler", "joey"] });
+    let room = ann.make(&api, payload).await;
     let mut socket = ann.sit(&api, &room, "").await;
     for content in PAINFUL {
         let said = text(&say(&mut socket, content).await["content"]);
@@ -274,8 +275,8 @@ async fn a_crisis_is_answered_whoever_is_addressed() {
     let ann = Guest::up(api, "Ann").await;
     let bob = Guest::up(api, "Bob").await;
     let table = async || {
-        let wish = json!({ "world": house.scratch.world.name, "characters": ["ross"] });
-        let room = ann.make(api, wish).await;
+        let payload = json!({ "world": house.scratch.world.name, "characters": ["ross"] });
+        let room = ann.make(api, payload).await;
         bob.accept(api, &room).await.expect(200);
         let sockets = (ann.sit(api, &room, "").await, bob.sit(api, &room, "").await);
         (room, sockets)
@@ -343,11 +344,15 @@ async fn a_prefill_disables_neither_crisis_help_nor_the_gentle_answer() {
                     { "role": "user", "content": content },
                     { "role": "assistant", "content": "Ha, listen:" },
                 ]);
-                let wish = json!({ "model": model, list: messages, "stream": stream });
-                let answer = house.api.request(Method::POST, path).json(&wish).send();
+                let payload = json!({ "model": model, list: messages, "stream": stream });
+                let answer = house.api.request(Method::POST, path).json(&payload).send();
                 let answer = answer.await.unwrap().text().await.unwrap();
-                assert_eq!(answer.contains(HELP), content == CRISIS, "{wish}: {answer}");
-                assert!(house.last_prompt_with(content).contains(rule), "{wish}");
+                assert_eq!(
+                    answer.contains(HELP),
+                    content == CRISIS,
+                    "{payload}: {answer}"
+                );
+                assert!(house.last_prompt_with(content).contains(rule), "{payload}");
             }
         }
     }

@@ -184,8 +184,8 @@ async fn a_script_stays_gentle_when_a_friend_comes_and_in_the_next_talk() {
     let english = CrisisHelp::bundled().language("en");
     let ann = Guest::up(&api, "Ann").await;
     let bob = Guest::up(&api, "Bob").await;
-    let wish = json!({ "world": "friends", "characters": ["chandler"] });
-    let room = ann.make(&api, wish).await;
+    let payload = json!({ "world": "friends", "characters": ["chandler"] });
+    let room = ann.make(&api, payload).await;
     let mut anns = ann.sit(&api, &room, "").await;
     let answer = ask(&mut anns, json!({ "content": PLAN })).await;
     assert!(
@@ -202,9 +202,9 @@ async fn a_script_stays_gentle_when_a_friend_comes_and_in_the_next_talk() {
         "{answer}"
     );
 
-    let wish = json!({ "world": "friends", "character": "joey" });
+    let payload = json!({ "world": "friends", "character": "joey" });
     let chat = ann
-        .ask(&api, Method::POST, "/me/sessions", wish)
+        .ask(&api, Method::POST, "/me/sessions", payload)
         .await
         .expect(201);
     let path = format!("/me/sessions/{}/messages", text(&chat["id"]));

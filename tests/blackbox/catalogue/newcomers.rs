@@ -56,9 +56,9 @@ async fn somebody_comes_and_goes(setting: Setting) {
     let left = Api::send(api.request(Method::DELETE, &path)).await;
     assert_eq!(left.status, 204, "{}", left.text);
     until("she is gone", || async { !is_there(&api, &path).await }).await;
-    let wish = json!({ "from": "ross", "to": "marla-quince" });
+    let payload = json!({ "from": "ross", "to": "marla-quince" });
     let start = format!("/api/worlds/{world}/conversations");
-    let refused = Api::send(api.request(Method::POST, &start).json(&wish)).await;
+    let refused = Api::send(api.request(Method::POST, &start).json(&payload)).await;
     assert_eq!(
         refused.json["code"], "unknown_character",
         "{}",
@@ -100,8 +100,8 @@ async fn an_imported_character_joins_a_running_server_and_nobody_waits_for_a_rem
     let _ = scratch.parlor(&imported).await.well();
     let path = format!("/api/worlds/{world}/characters/marla-quince");
     until("she is in the cast", || is_there(&api, &path)).await;
-    let wish = json!({ "from": "marla-quince", "to": "ross" });
-    let id = api.start(&world, &wish).await;
+    let payload = json!({ "from": "marla-quince", "to": "ross" });
+    let id = api.start(&world, &payload).await;
     let lines = api.until_lines(&id, 1).await;
     assert_eq!(lines[0]["from"], "Marla Quince");
 

@@ -277,8 +277,8 @@ async fn a_killed_run_on_postgres_ends_like_one_on_sqlite() {
 
 /// Signs somebody up and in; returns the access token.
 pub(crate) async fn signed_in(api: &Api, username: &str) -> String {
-    let wish = json!({"username": username, "name": username, "password": "two wet umbrellas"});
-    let _ = Api::send(api.request(Method::POST, "/register").json(&wish)).await;
+    let payload = json!({"username": username, "name": username, "password": "two wet umbrellas"});
+    let _ = Api::send(api.request(Method::POST, "/register").json(&payload)).await;
     let login = api
         .request(Method::POST, "/login")
         .header("content-type", "application/x-www-form-urlencoded")
@@ -461,8 +461,8 @@ async fn choose(asks: &Asks<'_>) {
         (nobody.status.as_u16(), &nobody.json["code"]),
         (404, &json!("unknown_character"))
     );
-    let wish = json!({ "character": chosen["character"] });
-    let answer = with(asks, Method::POST, PATH, wish.clone()).await;
+    let payload = json!({ "character": chosen["character"] });
+    let answer = with(asks, Method::POST, PATH, payload.clone()).await;
     assert_eq!(answer.status, 201, "{}", answer.json);
     let companions = answer.json["companions"].as_array().unwrap();
     assert_eq!((companions.len(), &answer.json["coins"]), (8, &json!(20)));
@@ -474,7 +474,7 @@ async fn choose(asks: &Asks<'_>) {
     let names: std::collections::BTreeSet<_> =
         companions.iter().map(|c| c["name"].to_string()).collect();
     assert_eq!(names.len(), 8, "all companions have different names");
-    let again = with(asks, Method::POST, PATH, wish).await;
+    let again = with(asks, Method::POST, PATH, payload).await;
     assert_eq!(
         (again.status.as_u16(), &again.json["code"]),
         (409, &json!("has_companions"))

@@ -49,12 +49,12 @@ async fn ross_greets_rachel_who_answers_from_memory_and_he_tells_joey_about_her(
 
 /// The same talks in every run: what the dice say depends on the seed and on the key.
 async fn greeting(api: &Api, n: usize) -> String {
-    let mut wish = ross_to_rachel();
-    wish["message"] = json!("Hey! How you doin'?");
+    let mut payload = ross_to_rachel();
+    payload["message"] = json!("Hey! How you doin'?");
     let request = api.request(Method::POST, "/api/worlds/friends/conversations");
     let request = request
         .header("idempotency-key", format!("greeting-{n}"))
-        .json(&wish);
+        .json(&payload);
     let started = Api::send(request).await.expect(202);
     started["conversationId"].as_str().unwrap().to_owned()
 }

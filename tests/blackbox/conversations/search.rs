@@ -20,8 +20,8 @@ async fn remembering(setting: Setting) -> Scratch {
 }
 
 async fn first_answer(api: &Api, world: &str, to: &str, message: &str) -> Value {
-    let wish = json!({ "from": "ross", "to": to, "message": message });
-    let id = api.start(world, &wish).await;
+    let payload = json!({ "from": "ross", "to": to, "message": message });
+    let id = api.start(world, &payload).await;
     api.closed(&id).await;
     api.lines(&id).await[1].clone()
 }
@@ -95,8 +95,8 @@ async fn what_was_said_before_a_crash_is_found_after_it() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let mut server = scratch.up(&["--pace", "0"]).await;
     let api = server.api().await;
-    let wish = json!({ "from": "ross", "to": "joey", "message": "An unforgettable aardvark!" });
-    let id = api.start(&scratch.world.name, &wish).await;
+    let payload = json!({ "from": "ross", "to": "joey", "message": "An unforgettable aardvark!" });
+    let id = api.start(&scratch.world.name, &payload).await;
     api.until_lines(&id, 1).await;
     server.kill();
     let server = scratch.up(&["--pace", "0"]).await;

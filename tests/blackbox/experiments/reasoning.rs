@@ -145,7 +145,7 @@ async fn a_resumed_run_counts_the_tries_without_a_reply_and_does_not_repeat_them
 }
 
 #[tokio::test]
-async fn a_model_that_uses_up_the_largest_room_at_once_stops_the_run() {
+async fn a_model_that_uses_up_the_largest_reasoning_budget_at_once_stops_the_run() {
     let town = surveyed_town(100_000).await;
 
     let ended = town.run(&["--threads=1"]).await;

@@ -56,7 +56,7 @@ fn keeps_terminal(command: &str) -> bool {
     command.ends_with(" -f") || KEEPS_TERMINAL.iter().any(|keeps| command.contains(keeps))
 }
 
-/// `exit` leaves the shell of a lesson, which a stand-in does not open.
+/// `exit` leaves the shell of a lesson, which a mock does not open.
 fn stays_here(one: &CodeBox) -> bool {
     one.text != "exit"
 }

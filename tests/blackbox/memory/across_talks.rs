@@ -22,15 +22,15 @@ impl<'a> Seat<'a> {
         chat: &'a ModelChat,
         who: &'a Guest,
         kind: &'static str,
-        mut wish: Value,
+        mut payload: Value,
     ) -> Self {
         match kind {
-            "sessions" => wish["character"] = json!("tony-stark"),
-            _ if wish["characters"].is_null() => wish["characters"] = json!(["tony-stark"]),
+            "sessions" => payload["character"] = json!("tony-stark"),
+            _ if payload["characters"].is_null() => payload["characters"] = json!(["tony-stark"]),
             _ => {}
         }
         let path = format!("/me/{kind}");
-        let talk = who.ask(&chat.api, Method::POST, &path, wish).await;
+        let talk = who.ask(&chat.api, Method::POST, &path, payload).await;
         Self::take(chat, who, kind, talk.expect(201)).await
     }
 
@@ -166,8 +166,8 @@ async fn an_authors_note_is_in_the_prompts_of_its_own_talk() {
     let chat = start(Setting::Embedded).await;
     let ann = Guest::up(&chat.api, "Ann").await;
     for kind in KINDS {
-        let wish = json!({ "note": "{{user}} is lost in a snowstorm." });
-        let mut noted = Seat::begin(&chat, &ann, kind, wish).await;
+        let payload = json!({ "note": "{{user}} is lost in a snowstorm." });
+        let mut noted = Seat::begin(&chat, &ann, kind, payload).await;
         let prompt = noted.prompt_for("Where am I?").await;
         assert!(prompt.contains("Ann is lost in a snowstorm."), "{prompt}");
         let mut plain = Seat::begin(&chat, &ann, kind, json!({})).await;

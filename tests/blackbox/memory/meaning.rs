@@ -99,7 +99,7 @@ fn stored_vectors(chat: &ModelChat) -> usize {
     db.query_row(sql, [], |row| row.get::<_, u32>(0)).unwrap() as usize
 }
 
-/// Tells the fact, and then more than memory has room for. Returns the paths of the chat and of the fact's line.
+/// Tells the fact, and then more than memory has space for. Returns the paths of the chat and of the fact's line.
 async fn tell_and_bury(chat: &ModelChat, who: &Signed) -> (String, String) {
     let talk = chat.talk(who).await;
     talk.say(FACT).await;

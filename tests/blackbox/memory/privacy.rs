@@ -190,8 +190,8 @@ async fn a_card_is_played_as_its_author_meant_it() {
         "system_prompt"
     );
     let card = json!({"post_history_instructions": "Stay at the inn."});
-    let wish = json!({"name": "Orla", "system_prompt": "An innkeeper.", "greeting": "Mind the cat.", "card": card});
-    post("/api/characters", wish).await.expect(201);
+    let payload = json!({"name": "Orla", "system_prompt": "An innkeeper.", "greeting": "Mind the cat.", "card": card});
+    post("/api/characters", payload).await.expect(201);
     let begun = post("/me/sessions", json!({"character": "orla"}))
         .await
         .expect(201);
@@ -239,8 +239,8 @@ async fn a_character_writes_first_only_once_even_across_a_crash() {
         let time = (SystemClock.now() + TimeDelta::minutes(330) + TimeDelta::seconds(8))
             .format("%H:%M:%S")
             .to_string();
-        let wish = json!({"reason": "Ask how my run went.", "time": time, "zone": "Asia/Kolkata", "per_week": 1});
-        chat.ask(&who.token, Method::PUT, path, wish)
+        let payload = json!({"reason": "Ask how my run went.", "time": time, "zone": "Asia/Kolkata", "per_week": 1});
+        chat.ask(&who.token, Method::PUT, path, payload)
             .await
             .expect(200)
     };

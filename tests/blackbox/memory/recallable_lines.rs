@@ -40,8 +40,10 @@ impl<'a> Talker<'a> {
             .expect(204);
     }
 
-    async fn make(&self, wish: Value) -> Value {
-        self.ask(Method::POST, "/me/rooms", wish).await.expect(201)
+    async fn make(&self, payload: Value) -> Value {
+        self.ask(Method::POST, "/me/rooms", payload)
+            .await
+            .expect(201)
     }
 
     async fn room_with(&self, character: &str) -> Value {
@@ -413,8 +415,8 @@ async fn the_notebook_knows_the_characters_of_every_world_with_rooms() {
     };
     let told = async |path: &str| ann.get(path).await.expect(200)["told"].clone();
 
-    let wish = json!({ "character": "ember" });
-    ann.ask(Method::POST, "/api/chatroom/companions", wish)
+    let payload = json!({ "character": "ember" });
+    ann.ask(Method::POST, "/api/chatroom/companions", payload)
         .await
         .expect(201);
     for (world, character) in [
@@ -461,9 +463,10 @@ async fn an_invited_person_can_have_a_private_character_forget_them() {
     let chat = ModelChat::plain(Setting::Embedded).await;
     let ann = Talker::up(&chat.api, "Ann").await;
     let bob = Talker::up(&chat.api, "Bob").await;
-    let wish = json!({ "name": "Orla", "system_prompt": "An innkeeper.", "visibility": "private" });
+    let payload =
+        json!({ "name": "Orla", "system_prompt": "An innkeeper.", "visibility": "private" });
     let orla = ann
-        .ask(Method::POST, "/api/characters", wish)
+        .ask(Method::POST, "/api/characters", payload)
         .await
         .expect(201);
     let path = format!("/me/memories/{}", text(&orla["id"]));

@@ -30,9 +30,9 @@ async fn usage(chat: &ModelChat, who: &Signed) -> Value {
 async fn concurrent_calls_spend_no_more_than_sequential_ones(setting: Setting) {
     let chat = ModelChat::start(setting, TINY, |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;
-    let wish = json!({ "characters": ["tony-stark"] });
+    let payload = json!({ "characters": ["tony-stark"] });
     let room = chat
-        .ask(&ann.token, Method::POST, "/me/rooms", wish)
+        .ask(&ann.token, Method::POST, "/me/rooms", payload)
         .await
         .expect(201);
     let path = format!("rooms/{}?token={}", text(&room["id"]), ann.token);

@@ -145,9 +145,9 @@ async fn with_a_past(exchanges: usize, context: fn(String) -> String) -> (ModelC
         .reply_with(move |_| post(answers.fetch_add(1, Ordering::Relaxed)));
     // Short, blank chats are the cheapest to answer.
     for first in (1_000..1_000 + exchanges).step_by(5) {
-        let wish = json!({ "character": "tony-stark", "blank": true });
+        let payload = json!({ "character": "tony-stark", "blank": true });
         let begun = chat
-            .ask(&ann.token, Method::POST, "/me/sessions", wish)
+            .ask(&ann.token, Method::POST, "/me/sessions", payload)
             .await
             .expect(201);
         let path = format!("/me/sessions/{}/messages", text(&begun["id"]));
@@ -197,7 +197,7 @@ async fn three_quarters_of_the_prompts_stay_cached_with_recall_from_a_long_past(
 #[tokio::test]
 async fn over_half_of_the_prompts_stay_cached_at_the_default_size_with_a_long_past() {
     let share = share_with_a_long_past("the default size", |world| world).await;
-    // The aim is 65%, which would take room from the lines that a question recalls.
+    // The aim is 65%, which would take space from the lines that a question recalls.
     assert!(share >= 58, "{share}%");
 }
 

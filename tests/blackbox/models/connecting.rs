@@ -95,8 +95,8 @@ async fn open_talks_continue_with_the_connected_model_in_every_api() {
     let api = server.api().await;
     let ann = Signed::up(&api, "ann").await;
     let mut chat = Socket::connect(&api.base, &format!("tony-stark?token={}", ann.token)).await;
-    let wish = json!({ "world": "friends", "characters": ["ross"] });
-    let request = api.request(Method::POST, "/me/rooms").json(&wish);
+    let payload = json!({ "world": "friends", "characters": ["ross"] });
+    let request = api.request(Method::POST, "/me/rooms").json(&payload);
     let room = Api::send(request.bearer_auth(&ann.token)).await.expect(201);
     let path = format!("rooms/{}?token={}", room["id"].as_str().unwrap(), ann.token);
     let mut room = Socket::connect(&api.base, &path).await;

@@ -80,7 +80,7 @@ async fn prompts_have_at_most_8192_tokens_until_the_context_size_is_raised() {
 }
 
 #[tokio::test]
-async fn on_v1_a_long_system_message_gets_more_room_but_a_long_line_does_not() {
+async fn on_v1_a_long_system_message_gets_more_space_but_a_long_line_does_not() {
     let chat = with_large_model("", |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;
     let long = "It takes timber, rope and patience. ".repeat(1_500);
@@ -128,9 +128,9 @@ async fn the_prompt_grows_to_hold_a_long_card_and_the_latest_lines() {
     let made = chat
         .ask(&ann.token, Method::POST, "/api/characters", card)
         .await;
-    let wish = json!({"character": made.expect(201)["id"]});
+    let payload = json!({"character": made.expect(201)["id"]});
     let begun = chat
-        .ask(&ann.token, Method::POST, "/me/sessions", wish)
+        .ask(&ann.token, Method::POST, "/me/sessions", payload)
         .await;
     let path = format!("/me/sessions/{}/messages", text(&begun.expect(201)["id"]));
     for line in ["The gulls are loud.", "Shall we sail?"] {
@@ -436,9 +436,9 @@ async fn stays_marked_as_truncated(setting: Setting) {
     let mut chat = ModelChat::plain(setting).await;
     let ann = Signed::up(&chat.api, "ann").await;
     let session = format!("/me/sessions/{}/messages", chat.talk(&ann).await.id);
-    let wish = json!({"world": chat.scratch.world.name, "characters": ["tony-stark"]});
+    let payload = json!({"world": chat.scratch.world.name, "characters": ["tony-stark"]});
     let room = chat
-        .ask(&ann.token, Method::POST, "/me/rooms", wish)
+        .ask(&ann.token, Method::POST, "/me/rooms", payload)
         .await
         .expect(201);
 

@@ -63,13 +63,13 @@ impl LocalModel {
 
     /// Begins a chat with one character or a room with several, and returns the path of its lines.
     async fn begin(&self, characters: &[&str]) -> String {
-        let (path, wish) = match characters {
+        let (path, payload) = match characters {
             [only] => ("/me/sessions", json!({ "character": only })),
             several => ("/me/rooms", json!({ "characters": several })),
         };
         let talk = self
             .ann
-            .ask(&self.api, Method::POST, path, wish)
+            .ask(&self.api, Method::POST, path, payload)
             .await
             .expect(201);
         format!("/me/rooms/{}/messages", text(&talk["id"]))
@@ -163,8 +163,8 @@ async fn a_conversation_during_a_chat_is_recalled_for_a_line_that_names_the_othe
     let local = LocalModel::start("friends", &[]).await;
     let talk = local.begin(&["joey"]).await;
     local.say(&talk, "Hello!").await;
-    let wish = json!({ "from": "ross", "to": "joey", "message": NEWS });
-    let id = local.api.start("friends", &wish).await;
+    let payload = json!({ "from": "ross", "to": "joey", "message": NEWS });
+    let id = local.api.start("friends", &payload).await;
     local.api.closed(&id).await;
     local.api.quiet("friends").await;
 

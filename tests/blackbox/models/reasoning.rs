@@ -1,4 +1,4 @@
-//! A model that reasons gets room for that, within people's limits and the operator's caps.
+//! A model that reasons gets a token budget for that, within people's limits and the operator's caps.
 
 use crate::care::alarms::HELP;
 use crate::with_model::{ModelChat, is_question, text};

@@ -198,8 +198,8 @@ async fn a_gossip_keeps_the_news_for_the_whole_thread() {
     std::fs::write(&scratch.world.source, world).unwrap();
     let server = scratch.up(&["--pace", "0", &llm_flag(&provider)]).await;
     let api = server.api().await;
-    let wish = json!({ "from": "ross", "to": "rachel", "message": SPILL });
-    let id = api.start(&scratch.world.name, &wish).await;
+    let payload = json!({ "from": "ross", "to": "rachel", "message": SPILL });
+    let id = api.start(&scratch.world.name, &payload).await;
     assert_eq!(api.closed(&id).await["topic"], Value::Null);
     api.quiet(&scratch.world.name).await;
 
@@ -328,8 +328,8 @@ async fn a_chat_prompt_includes_only_the_conversations_that_the_character_has_wi
     std::fs::write(&scratch.world.source, world + "\n[mechanics.rooms]\n").unwrap();
     let server = scratch.up(&["--pace", "0", &llm_flag(&provider)]).await;
     let api = server.api().await;
-    let wish = json!({ "from": "ross", "to": "rachel", "message": SPILL });
-    let id = api.start(&scratch.world.name, &wish).await;
+    let payload = json!({ "from": "ross", "to": "rachel", "message": SPILL });
+    let id = api.start(&scratch.world.name, &payload).await;
     api.closed(&id).await;
 
     let ann = Guest::up(&api, "Ann").await;

@@ -75,11 +75,11 @@ impl RossByModel {
 }
 
 async fn ask_ross(api: &Api, scratch: &Scratch, more: Value) -> Answer {
-    let mut wish = to_ross(&scratch.world.name, "Well?");
+    let mut payload = to_ross(&scratch.world.name, "Well?");
     for (name, value) in more.as_object().unwrap() {
-        wish[name] = value.clone();
+        payload[name] = value.clone();
     }
-    ask(api, CHAT, None, Some(&wish)).await
+    ask(api, CHAT, None, Some(&payload)).await
 }
 
 fn door_tool() -> Value {
@@ -322,7 +322,7 @@ async fn a_refusal_of_tools_is_reported_and_does_not_affect_later_requests() {
 #[tokio::test]
 async fn a_json_reply_is_never_wrapped_extended_or_replaced() {
     let ross = RossByModel::plain().await;
-    let mut wish = json!({
+    let mut payload = json!({
         "response_format": { "type": "json_object" },
         "messages": [message("user", "I want to die.")],
     });
@@ -331,19 +331,22 @@ async fn a_json_reply_is_never_wrapped_extended_or_replaced() {
         "<think>Hm {</think>\n```json\n{\"a\": 1}\n```",
     ] {
         ross.provider.reply_with(move |_| reply.to_owned());
-        wish["stream"] = json!(true);
-        let stream = ross.ask(wish.clone()).await.text;
+        payload["stream"] = json!(true);
+        let stream = ross.ask(payload.clone()).await.text;
         assert_eq!(told(&stream), "{\"a\": 1}");
         assert!(stream.contains("988"), "{stream}");
-        wish["stream"] = json!(false);
-        let whole = ross.ask(wish.clone()).await.expect(200);
+        payload["stream"] = json!(false);
+        let whole = ross.ask(payload.clone()).await.expect(200);
         assert_eq!(whole["choices"][0]["message"]["content"], "{\"a\": 1}");
         assert!(whole["crisis_help"].to_string().contains("988"), "{whole}");
     }
-    assert_eq!(ross.last_body()["response_format"], wish["response_format"]);
+    assert_eq!(
+        ross.last_body()["response_format"],
+        payload["response_format"]
+    );
 
     ross.provider.fail_next([Some(Fault::Status(401))]);
-    let failed = ross.ask(wish).await.expect(503);
+    let failed = ross.ask(payload).await.expect(503);
     assert!(failed["error"]["crisis_help"].to_string().contains("988"));
 }
 
@@ -399,12 +402,12 @@ async fn a_refused_request_changes_nothing_for_the_next() {
                 .map(|_| refusal("`temperature` and `top_p` cannot both be specified")),
         }
     });
-    for (wish, is_answered) in [
+    for (payload, is_answered) in [
         (json!({ "max_tokens": 1 }), true),
         (json!({ "max_tokens": 17 }), false),
         (json!({ "top_p": 0.5 }), true),
     ] {
-        let answer = ross.ask(wish).await.text;
+        let answer = ross.ask(payload).await.text;
         assert_eq!(
             !answer.contains(r#""fallback":true"#),
             is_answered,
@@ -426,8 +429,11 @@ async fn reasoning_is_turned_off_for_a_model_that_cannot_combine_it_with_tools()
         (asked.body["reasoning_effort"] != "none").then(|| refusal(words))
     });
     for (effort, requests) in [(Some("none"), 1), (None, 3), (None, 4)] {
-        let wish = json!({ "tools": door_tool(), "reasoning_effort": effort });
-        assert_eq!(choice(ross.ask(wish).await)["finish_reason"], "tool_calls");
+        let payload = json!({ "tools": door_tool(), "reasoning_effort": effort });
+        assert_eq!(
+            choice(ross.ask(payload).await)["finish_reason"],
+            "tool_calls"
+        );
         assert_eq!(ross.provider.count(), requests);
     }
 }
@@ -437,8 +443,8 @@ async fn a_missing_required_tool_call_is_an_error() {
     let ross = RossByModel::plain().await;
     let named = json!({ "type": "function", "function": { "name": "open_door" } });
     for (choice, stream) in [(json!("required"), false), (named, true)] {
-        let wish = json!({ "tools": door_tool(), "tool_choice": choice, "stream": stream });
-        let error = ross.ask(wish).await.expect(400).to_string();
+        let payload = json!({ "tools": door_tool(), "tool_choice": choice, "stream": stream });
+        let error = ross.ask(payload).await.expect(400).to_string();
         assert!(error.contains("required call"), "{error}");
         assert_eq!(ross.last_body()["tool_choice"], "required");
     }

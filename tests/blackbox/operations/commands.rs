@@ -266,8 +266,8 @@ async fn a_large_cast_is_split_among_workers_without_being_asked() {
     let worker = format!("{world}-1");
     server.roles_ready(&["gateway", "relay", &worker]).await;
     let api = server.api().await;
-    let wish = json!({ "from": "extra3", "to": "extra29" });
-    let id = api.start(world, &wish).await;
+    let payload = json!({ "from": "extra3", "to": "extra29" });
+    let id = api.start(world, &payload).await;
     api.closed(&id).await;
 
     assert_eq!(api.lines(&id).await.len(), 10);

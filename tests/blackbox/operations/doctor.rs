@@ -204,14 +204,14 @@ async fn the_doctor_finds_a_failing_websocket() {
     let mut auth = chat.role("auth", &[]).await;
     let auth_at = auth.address().await.replace("http://", "--auth-addr=");
     let gateway = chat.role("gateway", &[&auth_at]).await;
-    let mut door = chat.role("chat-ws", &[]).await;
+    let mut chat_ws = chat.role("chat-ws", &[]).await;
     let _others = [
         chat.role("mind", &[]).await,
         chat.role("dispatcher", &[]).await,
         chat.role("relay", &[]).await,
     ];
     let url = format!("--url={}", gateway.address().await);
-    let chat_url = format!("--chat-url={}", door.address().await);
+    let chat_url = format!("--chat-url={}", chat_ws.address().await);
     let ann = Signed::up(&gateway.api().await, "ann").await;
     let token = format!("--token={}", ann.token);
     let asked = [&auth_at, &url, &chat_url, &token].map(String::as_str);
@@ -274,7 +274,7 @@ async fn the_doctor_finds_a_failing_websocket() {
         report.good("token").starts_with("good"),
         "existing tokens stay valid"
     );
-    door.kill();
+    chat_ws.kill();
     let report = chat.doctor(&asked).await;
     assert!(report.bad("chat-ws").0.starts_with("nobody answers at "));
     let (seen, remedy) = report.bad("deliveries");
@@ -287,15 +287,15 @@ async fn the_doctor_finds_a_failing_websocket() {
 async fn the_doctor_finds_why_a_character_does_not_answer() {
     let chat = Chat::new().await;
     let gateway = chat.role("gateway", &[]).await;
-    let door = chat.role("chat-ws", &[]).await;
+    let chat_ws = chat.role("chat-ws", &[]).await;
     let _others = [
         chat.role("dispatcher", &[]).await,
         chat.role("relay", &[]).await,
     ];
     let url = format!("--url={}", gateway.address().await);
-    let chat_url = format!("--chat-url={}", door.address().await);
+    let chat_url = format!("--chat-url={}", chat_ws.address().await);
     let ann = Signed::up(&gateway.api().await, "ann").await;
-    let base = door.address().await;
+    let base = chat_ws.address().await;
     let path = format!("tony-stark?token={}", ann.token);
     let mut socket = Socket::connect(&base, &path).await;
     socket.until("connection").await;
@@ -341,10 +341,10 @@ async fn the_doctor_finds_an_unreachable_address() {
         .args(chat.scratch.flags())
         .env("PARLOR_DELIVERIES_AT", "127.0.0.9");
     command.env("PARLOR_DELIVERIES", "127.0.0.1:0");
-    let mut door = Server::start("parlor run chat-ws", command);
-    door.ready().await;
+    let mut chat_ws = Server::start("parlor run chat-ws", command);
+    chat_ws.ready().await;
     let url = format!("--url={}", gateway.address().await);
-    let chat_url = format!("--chat-url={}", door.address().await);
+    let chat_url = format!("--chat-url={}", chat_ws.address().await);
     let report = chat.doctor(&[&url, &chat_url]).await;
     assert!(report.bad("deliveries").0.contains("127.0.0.9:"));
     assert!(report.good("chat-ws").contains("takes WebSockets"));

@@ -127,10 +127,10 @@ async fn with_chains_a_lagging_character_answers_only_for_running_characters() {
     let server = scratch.up(&["--pace", "0", "--quiet"]).await;
     let api = server.api().await;
     let world = scratch.world.name.as_str();
-    let wish = ross_to_rachel();
+    let payload = ross_to_rachel();
     let put_ross_behind = async || {
         switch(&api, "ross", "stop").await;
-        let starts = futures::stream::iter(0..WAITING).map(|_| api.start(world, &wish));
+        let starts = futures::stream::iter(0..WAITING).map(|_| api.start(world, &payload));
         starts.buffer_unordered(16).count().await;
         switch(&api, "ross", "start").await;
     };

@@ -65,9 +65,9 @@ async fn a_service_waits_for_its_broker_has_a_log_of_its_own_and_writes_nothing_
         log().contains("waits for a server")
     })
     .await;
-    let door = TcpListener::bind(("127.0.0.1", port)).await.unwrap();
+    let listener = TcpListener::bind(("127.0.0.1", port)).await.unwrap();
     tokio::spawn(async move {
-        while let Ok((mut from, _)) = door.accept().await {
+        while let Ok((mut from, _)) = listener.accept().await {
             let mut to = TcpStream::connect(("127.0.0.1", broker.port().unwrap()))
                 .await
                 .unwrap();

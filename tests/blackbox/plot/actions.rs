@@ -26,20 +26,20 @@ async fn ann(chat: &ModelChat) -> Detective {
     Detective::up(&chat.api, &chat.scratch.world.name, "ann").await
 }
 
-async fn actions_reach_every_door(setting: Setting) {
+async fn actions_reach_every_entry_point(setting: Setting) {
     let chat = start(setting).await;
     let ann = ann(&chat).await;
     let promote = chat.scratch.parlor(&["account", "promote", "ann"]);
     promote.await.well();
     chat.provider.call_with(|_| vec![give("key")]);
-    for (with, door) in [
+    for (with, route) in [
         (&[TONY][..], "tony-stark?frames=2&session=ID&"),
         (&[TONY, INES], "rooms/ID?"),
     ] {
         let talk = ann.talk(with).await;
         let address = format!(
             "{}actions=1&token={}",
-            door.replace("ID", id_in(&talk)),
+            route.replace("ID", id_in(&talk)),
             ann.token
         );
         let mut socket = Socket::connect(&chat.api.base, &address).await;
@@ -86,13 +86,13 @@ async fn actions_reach_every_door(setting: Setting) {
 
 #[tokio::test]
 async fn an_action_comes_with_its_line_and_a_new_version_withdraws_it() {
-    actions_reach_every_door(Setting::Embedded).await;
+    actions_reach_every_entry_point(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test-all"]
 async fn actions_are_delivered_and_withdrawn_with_separate_roles_on_postgresql() {
-    actions_reach_every_door(Setting::Split).await;
+    actions_reach_every_entry_point(Setting::Split).await;
 }
 
 #[tokio::test]

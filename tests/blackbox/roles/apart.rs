@@ -30,8 +30,8 @@ async fn gateway_before(scratch: &Scratch, auth: &Server, listen: &str) -> Serve
 }
 
 async fn sign_up_weakly(api: &Api, username: &str, header: Option<(&str, &str)>) -> Answer {
-    let wish = json!({"username": username, "name": "Test User", "password": "password123"});
-    let mut request = api.request(Method::POST, "/register").json(&wish);
+    let payload = json!({"username": username, "name": "Test User", "password": "password123"});
+    let mut request = api.request(Method::POST, "/register").json(&payload);
     if let Some((name, value)) = header {
         request = request.header(name, value);
     }

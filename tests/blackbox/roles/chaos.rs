@@ -77,8 +77,8 @@ async fn workers_killed_under_load_lose_and_repeat_nothing() {
             .roles_ready(&["gateway", "relay", &workers[0], &workers[1]])
             .await;
         let api = server.api().await;
-        let wish = json!({});
-        let burst = (0..BURST).map(|_| api.start(&scratch.world.name, &wish));
+        let payload = json!({});
+        let burst = (0..BURST).map(|_| api.start(&scratch.world.name, &payload));
         started.extend(futures::future::join_all(burst).await);
         dice.moment(BETWEEN / 30).await;
         server.roles()[&workers[kill % 2]].kill();

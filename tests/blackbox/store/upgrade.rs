@@ -54,9 +54,9 @@ impl Full {
         socket.until("connection").await;
         socket.say("Hello, what are you building?").await.unwrap();
         socket.until("ai_response").await;
-        let wish = json!({ "name": "Ada", "system_prompt": "Counts.", "visibility": "public" });
+        let payload = json!({ "name": "Ada", "system_prompt": "Counts.", "visibility": "public" });
         let request = api.request(reqwest::Method::POST, "/api/characters");
-        Api::send(request.bearer_auth(&ann.token).json(&wish))
+        Api::send(request.bearer_auth(&ann.token).json(&payload))
             .await
             .expect(201);
         api.get("/initiate").await.expect(202);

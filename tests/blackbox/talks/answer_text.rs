@@ -96,8 +96,8 @@ async fn code_tables_and_lists_keep_their_shape_in_a_chat_and_over_v1() {
 #[tokio::test]
 async fn code_tables_and_lists_keep_their_shape_in_a_room() {
     let (chat, dana) = start().await;
-    let wish = json!({ "characters": ["tony-stark", "ines"] });
-    let room = chat.ask(&dana.token, Method::POST, "/me/rooms", wish);
+    let payload = json!({ "characters": ["tony-stark", "ines"] });
+    let room = chat.ask(&dana.token, Method::POST, "/me/rooms", payload);
     let id = text(&room.await.expect(201)["id"]);
     let mut socket = Socket::connect(
         &chat.api.base,

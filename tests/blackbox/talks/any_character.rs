@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 use std::time::Duration;
 
 /// Begins a chat, and returns its path.
-pub(crate) async fn begin(api: &Api, who: &Guest, wish: Value) -> String {
-    let begun = who.ask(api, Method::POST, "/me/sessions", wish).await;
+pub(crate) async fn begin(api: &Api, who: &Guest, payload: Value) -> String {
+    let begun = who.ask(api, Method::POST, "/me/sessions", payload).await;
     format!("/me/sessions/{}", text(&begun.expect(201)["id"]))
 }
 

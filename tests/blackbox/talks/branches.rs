@@ -99,8 +99,8 @@ impl<'a> Caller<'a> {
 
     /// Makes a room with Tony, and seats the others in it.
     async fn room_with(&self, title: &str, others: &[&Self]) -> Thread {
-        let wish = json!({ "characters": ["tony-stark"], "title": title });
-        let room = self.post("/me/rooms", wish).await.expect(201);
+        let payload = json!({ "characters": ["tony-stark"], "title": title });
+        let room = self.post("/me/rooms", payload).await.expect(201);
         for other in others {
             other.join(&room["invite"]).await.expect(200);
         }
@@ -109,8 +109,8 @@ impl<'a> Caller<'a> {
     }
 
     async fn chat(&self) -> Thread {
-        let wish = json!({ "character": "tony-stark" });
-        let made = self.post("/me/sessions", wish).await.expect(201);
+        let payload = json!({ "character": "tony-stark" });
+        let made = self.post("/me/sessions", payload).await.expect(201);
         let path = format!("/me/sessions/{}", text(&made["id"]));
         Thread { path, made }
     }

@@ -225,7 +225,7 @@ async fn only_the_owner_can_use_a_private_character() {
     let api = server.api().await;
     let ann = Signed::up(&api, "ann").await;
     let ben = Signed::up(&api, "ben").await;
-    let wish = json!({
+    let payload = json!({
         "name": "Mr. Lamp",
         "system_prompt": "A lamp that knows a secret.",
         "greeting": "Click.",
@@ -234,7 +234,7 @@ async fn only_the_owner_can_use_a_private_character() {
     let request = api
         .request(Method::POST, "/api/characters")
         .bearer_auth(&ann.token)
-        .json(&wish);
+        .json(&payload);
     let lamp = Api::send(request).await.expect(201);
     assert_eq!(lamp["system_prompt"], "A lamp that knows a secret.");
     let id = lamp["id"].as_str().unwrap();
@@ -293,9 +293,9 @@ async fn a_token_that_outlives_its_account_opens_nothing() {
     let api = server.api().await;
     let ann = Signed::up(&api, "ann").await;
     let ben = Signed::up(&api, "ben").await;
-    let wish = json!({ "name": "Mr. Fan", "system_prompt": "A fan.", "visibility": "public" });
+    let payload = json!({ "name": "Mr. Fan", "system_prompt": "A fan.", "visibility": "public" });
     let request = api.request(Method::POST, "/api/characters");
-    let request = request.bearer_auth(&ann.token).json(&wish);
+    let request = request.bearer_auth(&ann.token).json(&payload);
     Api::send(request).await.expect(201);
     let fan = "/api/characters/id/mr-fan";
     ben.get(&api, fan).await.expect(200);
@@ -305,11 +305,11 @@ async fn a_token_that_outlives_its_account_opens_nothing() {
     let path = format!("tony-stark?token={}", ann.token);
     let mut socket = Socket::connect(&api.base, &path).await;
     assert_eq!(socket.end().await, Some(4401));
-    let wish = json!({ "name": "Mr. Lamp", "system_prompt": "A lamp." });
+    let payload = json!({ "name": "Mr. Lamp", "system_prompt": "A lamp." });
     let request = api
         .request(Method::POST, "/api/characters")
         .bearer_auth(&ann.token)
-        .json(&wish);
+        .json(&payload);
     Api::send(request).await.expect(401);
 }
 
@@ -493,9 +493,10 @@ async fn a_gateway_forwards_requests_that_belong_to_other_roles() {
     assert_eq!(own.get("/health").await.expect(200)["role"], "characters");
     own.get("/api/worlds").await.expect(404);
     api.get("/characters").await.expect(401);
-    let wish = json!({ "name": "Mr. Lamp", "system_prompt": "A lamp.", "visibility": "private" });
+    let payload =
+        json!({ "name": "Mr. Lamp", "system_prompt": "A lamp.", "visibility": "private" });
     let request = api.request(Method::POST, "/api/characters");
-    let request = request.bearer_auth(&ann.token).json(&wish);
+    let request = request.bearer_auth(&ann.token).json(&payload);
     let lamp = Api::send(request).await.expect(201);
     let id = lamp["id"].as_str().unwrap();
     let path = format!("/api/characters/id/{id}");
@@ -704,11 +705,11 @@ async fn a_models_reply_is_streamed() {
         asked[0].system
     );
     let address = "Quillfeather.77@mail.example";
-    let wish = json!({ "username": address, "password": "a long walk by the sea 77" });
-    Api::send(api.request(Method::POST, "/register").json(&wish))
+    let payload = json!({ "username": address, "password": "a long walk by the sea 77" });
+    Api::send(api.request(Method::POST, "/register").json(&payload))
         .await
         .expect(201);
-    let tokens = Api::send(api.request(Method::POST, "/login").json(&wish))
+    let tokens = Api::send(api.request(Method::POST, "/login").json(&payload))
         .await
         .expect(200);
     let quiet = format!(

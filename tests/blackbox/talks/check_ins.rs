@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 /// Lets Rachel write first in this many seconds.
 async fn allow(api: &Api, who: &Guest, reason: &str, seconds: i64) -> Value {
     let time = (SystemClock.now() + TimeDelta::seconds(seconds)).format("%H:%M:%S");
-    let wish = json!({ "reason": reason, "time": time.to_string(), "per_week": 7 });
-    let allowed = who.ask(api, Method::PUT, "/me/check-ins/rachel", wish);
+    let payload = json!({ "reason": reason, "time": time.to_string(), "per_week": 7 });
+    let allowed = who.ask(api, Method::PUT, "/me/check-ins/rachel", payload);
     allowed.await.expect(200)
 }
 

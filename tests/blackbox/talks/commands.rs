@@ -224,8 +224,8 @@ async fn the_continuation_of_a_whisper_is_whispered_too() {
     let api = &chat.api;
     let ann = Guest::up(api, "Ann").await;
     let bob = Guest::up(api, "Bob").await;
-    let wish = json!({ "characters": ["tony-stark", "ines"] });
-    let room = ann.make(api, wish).await;
+    let payload = json!({ "characters": ["tony-stark", "ines"] });
+    let room = ann.make(api, payload).await;
     bob.accept(api, &room).await.expect(200);
     let _bobs = bob.sit(api, &room, "").await;
     let mut anns = ann.sit(api, &room, "").await;

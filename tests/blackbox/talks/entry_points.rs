@@ -69,7 +69,7 @@ enum Way {
 }
 
 /// One person in one talk. Commands are given in the form of WebSocket frames.
-struct Door<'a> {
+struct TalkClient<'a> {
     chat: &'a ModelChat,
     who: Signed,
     shape: Shape,
@@ -78,7 +78,7 @@ struct Door<'a> {
     socket: Option<Socket>,
 }
 
-impl<'a> Door<'a> {
+impl<'a> TalkClient<'a> {
     async fn open(chat: &'a ModelChat, shape: Shape, way: Way) -> Self {
         let who = Signed::up(&chat.api, &format!("{shape:?}-{way:?}").to_lowercase()).await;
         let talk = shape.begin(&chat.api, &who).await;
@@ -215,10 +215,10 @@ fn gist(of: &Value) -> Value {
 }
 
 /// Returns all responses, followed by the stored lines and the lines of a branch.
-async fn run_script(door: &mut Door<'_>) -> Vec<Value> {
-    let own = door.line_id();
+async fn run_script(client: &mut TalkClient<'_>) -> Vec<Value> {
+    let own = client.line_id();
     let first = json!({ "content": "Hello, {{char}}.", "id": own });
-    let mut frames = door.act(first.clone(), "ai_response").await;
+    let mut frames = client.act(first.clone(), "ai_response").await;
     let answer = frames.last().unwrap()["id"].clone();
     let on = |kind: &str| json!({ "type": kind, "line": answer });
     let choose = |version: u32| json!({ "type": "choose", "line": answer, "version": version });
@@ -239,16 +239,16 @@ async fn run_script(door: &mut Door<'_>) -> Vec<Value> {
         (on("branch"), "branched"),
     ];
     for (deed, last) in script {
-        let came = door.act(deed.clone(), last).await;
+        let came = client.act(deed.clone(), last).await;
         assert_eq!(came.last().unwrap()["type"], last, "{deed}: {came:?}");
         frames.extend(came);
     }
     let branch = text(&frames.last().unwrap()["branch"]);
     let passing = ["typing", "delta", "rewriting", "presence", "status"];
     frames.retain(|frame| !passing.contains(&frame["type"].as_str().unwrap()));
-    frames.extend(door.lines_of(&door.talk).await);
+    frames.extend(client.lines_of(&client.talk).await);
     // A chat's branch is numbered anew, without gaps; a room's keeps the orders.
-    for mut line in door.lines_of(&branch).await {
+    for mut line in client.lines_of(&branch).await {
         line["order"].take();
         frames.push(line);
     }
@@ -265,7 +265,7 @@ async fn the_same_commands_have_the_same_outcome_in_every_api() {
             chat.provider.reply_with(move |_| {
                 format!("That is answer {}.", said.fetch_add(1, Ordering::Relaxed))
             });
-            let outcome = run_script(&mut Door::open(&chat, shape, way).await).await;
+            let outcome = run_script(&mut TalkClient::open(&chat, shape, way).await).await;
             let expected = expected.get_or_insert_with(|| outcome.clone());
             for (came, expected) in outcome.iter().zip(expected.iter()) {
                 assert_eq!(came, expected, "{shape:?}, {way:?}");
@@ -285,14 +285,23 @@ async fn the_same_commands_have_the_same_outcome_in_every_api() {
 async fn events_begin_with_what_was_missed_and_end_with_the_talk() {
     let chat = ModelChat::start(Setting::Embedded, "", with_rooms).await;
     for shape in Shape::ALL {
-        let mut door = Door::open(&chat, shape, Way::Whole).await;
-        let mut said = door.act(json!({ "content": "One." }), "ai_response").await;
-        let path = format!("{}/{}/events", shape.path(), door.talk);
+        let mut client = TalkClient::open(&chat, shape, Way::Whole).await;
+        let mut said = client
+            .act(json!({ "content": "One." }), "ai_response")
+            .await;
+        let path = format!("{}/{}/events", shape.path(), client.talk);
         let request = chat.api.request(Method::GET, &path);
         let request = request.header("last-event-id", text(&said[0]["id"]));
-        let events = request.bearer_auth(&door.who.token).send().await.unwrap();
-        said.extend(door.act(json!({ "content": "Two." }), "ai_response").await);
-        door.ask(Method::DELETE, "", Value::Null).await.expect(204);
+        let events = request.bearer_auth(&client.who.token).send().await.unwrap();
+        said.extend(
+            client
+                .act(json!({ "content": "Two." }), "ai_response")
+                .await,
+        );
+        client
+            .ask(Method::DELETE, "", Value::Null)
+            .await
+            .expect(204);
 
         let mut came = events_in(&events.text().await.unwrap());
         came.retain(|frame| frame["order"].is_u64());
@@ -306,17 +315,20 @@ async fn an_answer_is_written_even_if_its_request_is_abandoned() {
     let chat = ModelChat::start(Setting::Embedded, "", with_rooms).await;
     chat.provider.set_latency(Duration::from_millis(500));
     for shape in Shape::ALL {
-        let door = Door::open(&chat, shape, Way::Whole).await;
+        let client = TalkClient::open(&chat, shape, Way::Whole).await;
         let asked = chat.provider.count();
-        let line = json!({ "content": "Are you there?", "id": door.line_id() });
+        let line = json!({ "content": "Are you there?", "id": client.line_id() });
         tokio::select! {
-            _ = door.ask(Method::POST, "/messages", line.clone()) => {}
+            _ = client.ask(Method::POST, "/messages", line.clone()) => {}
             () = until("the model is asked", || async { chat.provider.count() > asked }) => {}
         }
-        let is_answered = || async { door.lines_of(&door.talk).await.len() == 2 };
+        let is_answered = || async { client.lines_of(&client.talk).await.len() == 2 };
         until("the answer is there", is_answered).await;
 
-        let again = door.ask(Method::POST, "/messages", line).await.expect(200);
+        let again = client
+            .ask(Method::POST, "/messages", line)
+            .await
+            .expect(200);
         assert_eq!(again["answer"]["order"], 2, "{shape:?}");
         assert_eq!(chat.provider.count(), asked + 1, "{shape:?}");
     }
@@ -331,8 +343,8 @@ async fn a_line_over_http_gets_all_its_answers_in_a_room_or_none() {
     let api = &chat.api;
     let ann = Guest::up(api, "Ann").await;
     let bob = Guest::up(api, "Bob").await;
-    let wish = json!({ "characters": ["tony-stark", "ines"] });
-    let room = ann.make(api, wish).await;
+    let payload = json!({ "characters": ["tony-stark", "ines"] });
+    let room = ann.make(api, payload).await;
     bob.accept(api, &room).await.expect(200);
     let mut bobs = bob.sit(api, &room, "").await;
     let path = format!("/me/rooms/{}/messages", text(&room["id"]));
@@ -365,16 +377,19 @@ async fn a_line_over_http_gets_all_its_answers_in_a_room_or_none() {
 async fn a_line_with_the_id_of_an_answer_is_refused() {
     let chat = ModelChat::start(Setting::Embedded, "", with_rooms).await;
     for shape in Shape::ALL {
-        let door = Door::open(&chat, shape, Way::Whole).await;
+        let client = TalkClient::open(&chat, shape, Way::Whole).await;
         let first = json!({ "content": "Are you there?" });
-        let said = door.ask(Method::POST, "/messages", first).await.expect(200);
+        let said = client
+            .ask(Method::POST, "/messages", first)
+            .await
+            .expect(200);
 
         let second = json!({ "content": "My own new line", "id": said["answer"]["id"] });
-        let refused = door
+        let refused = client
             .ask(Method::POST, "/messages", second)
             .await
             .expect(422);
         assert_eq!(refused["code"], "impossible", "{shape:?}");
-        assert_eq!(door.lines_of(&door.talk).await.len(), 2, "{shape:?}");
+        assert_eq!(client.lines_of(&client.talk).await.len(), 2, "{shape:?}");
     }
 }

@@ -18,8 +18,8 @@ async fn invite(api: &Api, who: &Guest, chat: &str) -> Answer {
 
 async fn bring(api: &Api, who: &Guest, chat: &str, character: &str) -> Answer {
     let path = format!("{chat}/characters");
-    let wish = json!({ "character": character });
-    who.ask(api, Method::POST, &path, wish).await
+    let payload = json!({ "character": character });
+    who.ask(api, Method::POST, &path, payload).await
 }
 
 fn room_at(chat: &str) -> String {

@@ -30,14 +30,14 @@ impl<'a> OwnTalk<'a> {
         owner: &Guest,
         kind: &str,
         character: &str,
-        mut wish: Value,
+        mut payload: Value,
     ) -> Answer {
         match kind {
-            "room" => wish["characters"] = json!([character]),
-            _ => wish["character"] = json!(character),
+            "room" => payload["characters"] = json!([character]),
+            _ => payload["character"] = json!(character),
         }
         owner
-            .ask(api, Method::POST, &format!("/me/{kind}s"), wish)
+            .ask(api, Method::POST, &format!("/me/{kind}s"), payload)
             .await
     }
 
@@ -46,9 +46,9 @@ impl<'a> OwnTalk<'a> {
         owner: &'a Guest,
         kind: &'static str,
         character: &'static str,
-        wish: Value,
+        payload: Value,
     ) -> Self {
-        let made = Self::request(api, owner, kind, character, wish)
+        let made = Self::request(api, owner, kind, character, payload)
             .await
             .expect(201);
         Self {
@@ -70,8 +70,8 @@ impl<'a> OwnTalk<'a> {
         self.owner.ask(self.api, method, &path, body).await
     }
 
-    pub(crate) async fn change(&self, wish: Value) -> Answer {
-        self.ask(Method::PATCH, "", wish).await
+    pub(crate) async fn change(&self, payload: Value) -> Answer {
+        self.ask(Method::PATCH, "", payload).await
     }
 
     /// Says a line, and returns the answer.
@@ -107,8 +107,8 @@ impl<'a> OwnTalk<'a> {
 async fn ann_with_orla(api: &Api) -> Guest {
     let ann = Guest::up(api, "Ann").await;
     let card = json!({ "alternate_greetings": ["", "You are soaked, {{user}}."] });
-    let wish = json!({ "name": "Orla", "system_prompt": "An innkeeper.", "greeting": "Mind the cat.", "card": card });
-    let orla = ann.ask(api, Method::POST, "/api/characters", wish).await;
+    let payload = json!({ "name": "Orla", "system_prompt": "An innkeeper.", "greeting": "Mind the cat.", "card": card });
+    let orla = ann.ask(api, Method::POST, "/api/characters", payload).await;
     let greetings = json!([{ "number": 0, "text": "Mind the cat." }, { "number": 2, "text": "You are soaked, Ann." }]);
     assert_eq!(orla.expect(201)["greetings"], greetings);
     ann
@@ -122,9 +122,9 @@ async fn options_are_kept_changed_and_obeyed(setting: Setting) {
     let mut chat = start(setting).await;
     let ann = ann_with_orla(&chat.api).await;
     for kind in KINDS {
-        let wish =
+        let payload =
             json!({ "title": "Inn", "greeting": 2, "note": " A storm is raging. ", "blank": true });
-        let talk = OwnTalk::begin(&chat.api, &ann, kind, "orla", wish).await;
+        let talk = OwnTalk::begin(&chat.api, &ann, kind, "orla", payload).await;
         let chosen = json!(["Inn", "You are soaked, Ann.", 2, "A storm is raging.", true]);
         assert_eq!(options(&talk.made), chosen, "{kind}");
         let answer = talk.say("A bed, please.").await;
@@ -210,16 +210,16 @@ async fn an_invalid_option_is_refused_alike_in_every_api() {
         ("note", json!("a\u{0}b")),
     ];
     for kind in KINDS {
-        let wish = json!({ "title": "Inn", "note": "ü".repeat(2_000) });
-        let talk = OwnTalk::begin(api, &ann, kind, "orla", wish).await;
+        let payload = json!({ "title": "Inn", "note": "ü".repeat(2_000) });
+        let talk = OwnTalk::begin(api, &ann, kind, "orla", payload).await;
         for (field, value) in &wrong {
-            let wish = json!({ *field: value });
-            let at_start = OwnTalk::request(api, &ann, kind, "orla", wish.clone()).await;
+            let payload = json!({ *field: value });
+            let at_start = OwnTalk::request(api, &ann, kind, "orla", payload.clone()).await;
             let at_start = at_start.expect(422);
             assert_eq!(at_start["code"], format!("invalid_{field}"), "{kind}");
             assert_eq!(at_start["field"], *field, "{kind}");
             assert_eq!(
-                talk.change(wish).await.expect(422)["detail"],
+                talk.change(payload).await.expect(422)["detail"],
                 at_start["detail"]
             );
         }
@@ -237,8 +237,8 @@ async fn only_the_owner_sees_the_note_and_only_members_see_a_new_title() {
     let chat = start(Setting::Embedded).await;
     let api = &chat.api;
     let [ann, bob] = [Guest::up(api, "Ann").await, Guest::up(api, "Bob").await];
-    let wish = json!({ "title": "Chess", "note": "Bob is the murderer." });
-    let room = OwnTalk::begin(api, &ann, "room", "tony-stark", wish).await;
+    let payload = json!({ "title": "Chess", "note": "Bob is the murderer." });
+    let room = OwnTalk::begin(api, &ann, "room", "tony-stark", payload).await;
     let seen = bob.accept(api, &room.made).await.expect(200);
     assert_eq!(seen["note"], "");
     let refused = bob

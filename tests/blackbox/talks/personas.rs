@@ -105,7 +105,7 @@ async fn in_a_shared_room_a_persona_is_described_only_while_its_person_listens()
     ben.accept(api, &room).await.expect(200);
 
     let path = format!("/me/rooms/{}", text(&room["id"]));
-    let change = async |who: &Guest, wish| who.ask(api, Method::PATCH, &path, wish).await;
+    let change = async |who: &Guest, payload| who.ask(api, Method::PATCH, &path, payload).await;
     assert_eq!(
         change(&ann, json!({ "persona": vex })).await.expect(404)["code"],
         "unknown_persona"

@@ -50,8 +50,8 @@ async fn the_owner_reads_what_was_sent(setting: Setting) {
     let vex = persona(api, &ann, "Vex", "A smuggler.").await;
 
     for kind in KINDS {
-        let wish = json!({ "persona": vex, "note": "It rains.", "blank": true });
-        let talk = OwnTalk::begin(api, &ann, kind, "orla", wish).await;
+        let payload = json!({ "persona": vex, "note": "It rains.", "blank": true });
+        let talk = OwnTalk::begin(api, &ann, kind, "orla", payload).await;
         let answer = talk.say("A bed, please.").await;
         let sent = chat.last_prompt();
         talk.say("This comes later.").await;
@@ -149,8 +149,8 @@ async fn a_member_of_a_room_reads_nothing_that_belongs_to_the_others() {
     let ann = Guest::up(api, "Ann").await;
     let ben = Guest::up(api, "Ben").await;
     let vex = persona(api, &ann, "Vex", "An annsmuggler.").await;
-    let wish = json!({ "characters": ["tony-stark"], "persona": vex });
-    let room = ann.make(api, wish).await;
+    let payload = json!({ "characters": ["tony-stark"], "persona": vex });
+    let room = ann.make(api, payload).await;
     let mut anns = ann.sit(api, &room, "").await;
     ask(&mut anns, json!({ "content": "This is annearly." })).await;
 

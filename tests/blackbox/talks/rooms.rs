@@ -32,8 +32,8 @@ impl Guest {
         .await
     }
 
-    pub(crate) async fn make(&self, api: &Api, wish: Value) -> Value {
-        self.ask(api, Method::POST, "/me/rooms", wish)
+    pub(crate) async fn make(&self, api: &Api, payload: Value) -> Value {
+        self.ask(api, Method::POST, "/me/rooms", payload)
             .await
             .expect(201)
     }
@@ -519,8 +519,8 @@ async fn a_person_joins_in_and_is_gossiped_about() {
     .await;
     assert!(text(&answer["from"]).contains("Hagrid"), "{answer}");
 
-    let wish = json!({ "character": "ember" });
-    ann.ask(api, Method::POST, "/api/chatroom/companions", wish)
+    let payload = json!({ "character": "ember" });
+    ann.ask(api, Method::POST, "/api/chatroom/companions", payload)
         .await
         .expect(201);
     let _ = ended(parlor("generate chatlings")).await.well();
@@ -529,13 +529,13 @@ async fn a_person_joins_in_and_is_gossiped_about() {
         .get(api, "/api/chatroom/conversations")
         .await
         .expect(200)["items"][0];
-    let wish = json!({ "conversation": talk["id"] });
+    let payload = json!({ "conversation": talk["id"] });
     Guest::up(api, "Bob")
         .await
-        .ask(api, Method::POST, "/me/rooms", wish.clone())
+        .ask(api, Method::POST, "/me/rooms", payload.clone())
         .await
         .expect(404);
-    let room = ann.make(api, wish).await;
+    let room = ann.make(api, payload).await;
     let answer = ask(
         &mut ann.sit(api, &room, "").await,
         json!({ "content": "What are you all up to?" }),

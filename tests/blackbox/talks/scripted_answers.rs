@@ -66,8 +66,8 @@ impl Visit {
                 }
             }
             Entrance::Room => {
-                let wish = json!({ "world": world, "characters": [slug] });
-                let room = text(&self.post("/me/rooms", wish, 201).await["id"]);
+                let payload = json!({ "world": world, "characters": [slug] });
+                let room = text(&self.post("/me/rooms", payload, 201).await["id"]);
                 let path = format!("rooms/{room}?token={}", self.person.token);
                 let mut socket = Socket::connect(&self.api.base, &path).await;
                 socket.until("connection").await;
@@ -80,8 +80,8 @@ impl Visit {
                 let mut messages = Vec::new();
                 for line in lines {
                     messages.push(json!({ "role": "user", "content": line }));
-                    let wish = json!({ "model": who, "messages": messages });
-                    let said = self.post("/v1/chat/completions", wish, 200).await;
+                    let payload = json!({ "model": who, "messages": messages });
+                    let said = self.post("/v1/chat/completions", payload, 200).await;
                     let message = &said["choices"][0]["message"];
                     answers.push(text(&message["content"]));
                     messages.push(json!({ "role": "assistant", "content": message["content"] }));
@@ -202,11 +202,11 @@ async fn three_new_questions_are_offered_after_each_answer_except_during_care() 
     let visit = Visit::to(tempfile::tempdir().unwrap(), &["friends"]).await;
     assert_eq!(visit.offers("character=joey").await.len(), 3);
 
-    for (form, wish) in [
+    for (form, payload) in [
         ("sessions", json!({ "character": "joey" })),
         ("rooms", json!({ "characters": ["joey"] })),
     ] {
-        let talk = text(&visit.post(&format!("/me/{form}"), wish, 201).await["id"]);
+        let talk = text(&visit.post(&format!("/me/{form}"), payload, 201).await["id"]);
         let path = format!("/me/{form}/{talk}");
         let query = format!("talk={talk}");
         let say = async |line: &str| {

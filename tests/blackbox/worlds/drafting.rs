@@ -72,10 +72,7 @@ impl Studio {
     }
 
     fn llm(&self) -> String {
-        format!(
-            "--llm=openai:stand-in@{}",
-            self.provider.url(Provider::OpenAi)
-        )
+        format!("--llm=openai:mock@{}", self.provider.url(Provider::OpenAi))
     }
 
     fn command(&self, args: &[&str]) -> std::process::Command {
@@ -373,11 +370,11 @@ async fn a_draft_stops_at_the_daily_limit_and_its_calls_are_counted() {
 #[tokio::test]
 async fn a_draft_on_the_server_survives_a_kill_becomes_an_open_world_and_can_be_redone() {
     let studio = Studio::new().await;
-    let wish = json!({ "text": KEEPERS, "mystery": true });
+    let payload = json!({ "text": KEEPERS, "mystery": true });
     let run = format!("/api/drafts/{NAME}/run");
     let (mut server, api) = studio.up(&["friends"]).await;
     assert_eq!(
-        send(&api, Method::POST, "/api/drafts", wish.clone())
+        send(&api, Method::POST, "/api/drafts", payload.clone())
             .await
             .expect(409)["code"],
         "no_model"
@@ -385,17 +382,17 @@ async fn a_draft_on_the_server_survives_a_kill_becomes_an_open_world_and_can_be_
     server.kill();
 
     let (mut server, api) = studio.up(&["friends", &studio.llm()]).await;
-    let estimate = send(&api, Method::POST, "/api/draft-estimates", wish.clone())
+    let estimate = send(&api, Method::POST, "/api/draft-estimates", payload.clone())
         .await
         .expect(200);
     assert_eq!(estimate["expected"]["calls"], PARTS);
     studio.stall_after(3);
-    send(&api, Method::POST, "/api/drafts", wish.clone())
+    send(&api, Method::POST, "/api/drafts", payload.clone())
         .await
         .expect(201);
     studio.wait_for_calls(4).await;
     send(&api, Method::POST, &run, json!({})).await.expect(409);
-    let other = send(&api, Method::POST, "/api/draft-estimates", wish)
+    let other = send(&api, Method::POST, "/api/draft-estimates", payload)
         .await
         .expect(200);
     assert_eq!(other["name"], format!("{NAME}-2"));

@@ -14,7 +14,7 @@ async fn up(dir: &Path, args: &[&str]) -> (Server, Api) {
     (server, api)
 }
 
-async fn turn(api: &Api, method: Method, world: &str) -> Answer {
+async fn open_or_close(api: &Api, method: Method, world: &str) -> Answer {
     Api::send(api.request(method, &format!("/api/bundled-worlds/{world}"))).await
 }
 
@@ -43,7 +43,11 @@ async fn opened_worlds_run_and_are_reopened_after_a_kill() {
     assert_eq!(api.get("/initiate").await.status, 404);
 
     for world in ["hogwarts", "companions", "chatter", "chatlings", "hogwarts"] {
-        assert_eq!(turn(&api, Method::PUT, world).await.status, 204, "{world}");
+        assert_eq!(
+            open_or_close(&api, Method::PUT, world).await.status,
+            204,
+            "{world}"
+        );
     }
     let all = ["friends", "hogwarts", "companions", "chatter", "chatlings"];
     assert_eq!(running(&api).await, all);
@@ -133,12 +137,18 @@ async fn a_closed_world_goes_on_from_where_it_was() {
     let dir = tempfile::tempdir().unwrap();
     let (mut server, api) = up(dir.path(), &[]).await;
     let moves_on = async |api: &Api| {
-        assert_eq!(turn(api, Method::PUT, "hogwarts").await.status, 204);
+        assert_eq!(
+            open_or_close(api, Method::PUT, "hogwarts").await.status,
+            204
+        );
         for _ in 0..2 {
             let before = latest_move(api).await;
             until("they travel", || async { latest_move(api).await != before }).await;
         }
-        assert_eq!(turn(api, Method::DELETE, "hogwarts").await.status, 204);
+        assert_eq!(
+            open_or_close(api, Method::DELETE, "hogwarts").await.status,
+            204
+        );
         assert_eq!(running(api).await, ["friends"]);
         api.get("/api/worlds/hogwarts").await.expect(404);
     };
@@ -152,7 +162,10 @@ async fn a_closed_world_goes_on_from_where_it_was() {
     let (_server, api) = up(dir.path(), &[]).await;
     assert_eq!(running(&api).await, ["friends"]);
     moves_on(&api).await;
-    assert_eq!(turn(&api, Method::PUT, "hogwarts").await.status, 204);
+    assert_eq!(
+        open_or_close(&api, Method::PUT, "hogwarts").await.status,
+        204
+    );
     assert_eq!(items(&api, "/api/dead-letters").await, [] as [Value; 0]);
 }
 
@@ -162,10 +175,12 @@ async fn a_refusal_to_open_or_close_a_world_says_why_and_changes_nothing() {
     std::fs::write(dir.path().join("own.toml"), "").unwrap();
     let (_server, api) = up(dir.path(), &[]).await;
     for name in ["narnia", "own.toml", "..%2Fown"] {
-        let refused = turn(&api, Method::PUT, name).await.expect(404);
+        let refused = open_or_close(&api, Method::PUT, name).await.expect(404);
         assert_eq!(refused["code"], "unknown_world");
     }
-    let refused = turn(&api, Method::DELETE, "friends").await.expect(409);
+    let refused = open_or_close(&api, Method::DELETE, "friends")
+        .await
+        .expect(409);
     assert_eq!(refused["code"], "worlds_are_fixed");
     for (name, value) in [
         ("x-forwarded-for", "203.0.113.7"),
@@ -179,7 +194,9 @@ async fn a_refusal_to_open_or_close_a_world_says_why_and_changes_nothing() {
     let other = tempfile::tempdir().unwrap();
     let (_server, api) = up(other.path(), &["--record=run.jsonl"]).await;
     assert_eq!(items(&api, "/api/bundled-worlds").await, [] as [Value; 0]);
-    let refused = turn(&api, Method::PUT, "chatter").await.expect(409);
+    let refused = open_or_close(&api, Method::PUT, "chatter")
+        .await
+        .expect(409);
     assert_eq!(refused["code"], "worlds_are_fixed");
 }
 
@@ -188,7 +205,7 @@ async fn an_opened_world_rests_until_somebody_looks_and_is_not_printed() {
     let dir = tempfile::tempdir().unwrap();
     let (mut server, api) = up(dir.path(), &[]).await;
     for world in ["hogwarts", "chatter"] {
-        assert_eq!(turn(&api, Method::PUT, world).await.status, 204);
+        assert_eq!(open_or_close(&api, Method::PUT, world).await.status, 204);
     }
     server.kill();
 

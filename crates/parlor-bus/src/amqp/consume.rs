@@ -211,7 +211,7 @@ impl Subscription for AmqpSubscription {
                 () = closing.cancelled() => return Err(fault::closed()),
                 () = consuming.connection.gone() => None,
                 item = async {
-                    self.settler.room(limit).await;
+                    self.settler.wait_for_capacity(limit).await;
                     consuming.items.next().await
                 } => item,
             };

@@ -168,7 +168,7 @@ impl AmqpSettler {
     }
 
     /// Waits until fewer than `limit` deliveries are unsettled.
-    pub(super) async fn room(&self, limit: usize) {
+    pub(super) async fn wait_for_capacity(&self, limit: usize) {
         while self.is_full(limit) {
             self.settled.notified().await;
         }

@@ -67,7 +67,7 @@ impl SharedChannels {
         self.apart.lock().insert(inbox.to_owned());
     }
 
-    /// Returns a slot on a channel with this prefetch limit. Awaits `new_channel` only if none has room.
+    /// Returns a slot on a channel with this prefetch limit. Awaits `new_channel` only if none has a free one.
     pub(super) async fn slot(
         &self,
         prefetch: u16,

@@ -279,13 +279,13 @@ impl Queues {
         let Some(consumer) = self.consumers.get_mut(&id) else {
             return Vec::new();
         };
-        let room = consumer
+        let free_slots = consumer
             .prefetch
             .saturating_sub(consumer.unsettled.len())
             .min(max);
 
-        let mut out = Vec::with_capacity(room.min(consumer.ready.len()));
-        while out.len() < room {
+        let mut out = Vec::with_capacity(free_slots.min(consumer.ready.len()));
+        while out.len() < free_slots {
             let Some(at) = consumer.ready.pop_front() else {
                 break;
             };

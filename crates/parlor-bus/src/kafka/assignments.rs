@@ -117,9 +117,9 @@ impl Assignments {
 
     /// Hands out up to `max` records, within the prefetch limit.
     pub(super) fn hand_out(&mut self, max: usize) -> Vec<Delivery> {
-        let room = self.prefetch.saturating_sub(self.out).min(max);
-        let mut deliveries = Vec::with_capacity(room.min(self.waiting.len()));
-        while deliveries.len() < room {
+        let free_slots = self.prefetch.saturating_sub(self.out).min(max);
+        let mut deliveries = Vec::with_capacity(free_slots.min(self.waiting.len()));
+        while deliveries.len() < free_slots {
             let Some((number, offset, redelivered)) = self.waiting.pop_front() else {
                 break;
             };

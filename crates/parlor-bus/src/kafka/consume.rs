@@ -157,7 +157,7 @@ fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runt
     let mut reported: Option<Instant> = None;
     while !shared.stop.is_cancelled() {
         if is_full(shared, 1) {
-            if !wait_for_room(shared) {
+            if !wait_for_capacity(shared) {
                 paused |= set_paused(consumer, true);
             }
         } else if paused && !is_full(shared, 2) {
@@ -214,7 +214,7 @@ fn is_full(shared: &ConsumerState, part: usize) -> bool {
     count >= WAITING_MAX / part || bytes >= WAITING_BYTES_MAX / part
 }
 
-fn wait_for_room(shared: &ConsumerState) -> bool {
+fn wait_for_capacity(shared: &ConsumerState) -> bool {
     for _ in 0..PAUSES_MAX {
         if shared.stop.is_cancelled() || !is_full(shared, 1) {
             return true;

@@ -23,7 +23,9 @@ async fn connect(url: &str) -> PortResult<KafkaBus> {
 #[ignore = "needs Kafka: make test-all"]
 async fn envelopes_are_delivered_over_tls_with_scram_authentication() {
     let topology = topology(&fresh_world());
-    let bus = connect(&url()).await.expect("the door opens");
+    let bus = connect(&url())
+        .await
+        .expect("the broker accepts the connection");
     bus.declare(&topology).await.unwrap();
     assert_eq!(bus.publish(&[outgoing(&topology, 1)]).await, vec![Ok(())]);
     let mut subscription = subscribe(&bus, &topology, 10).await;

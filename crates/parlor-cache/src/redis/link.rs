@@ -99,7 +99,7 @@ impl RedisLink {
         if let Some(connected) = self.connected() {
             return Ok(connected);
         }
-        let turn = Arc::clone(&self.connecting).lock_owned().await;
+        let guard = Arc::clone(&self.connecting).lock_owned().await;
         if let Some(connected) = self.connected() {
             return Ok(connected);
         }
@@ -108,7 +108,7 @@ impl RedisLink {
         let state = Arc::clone(&self.state);
         // Spawned, so that connecting continues after the caller times out.
         let task = tokio::spawn(async move {
-            let _turn = turn;
+            let _guard = guard;
             let connection = timeout(CONNECT_TIME_MAX, server.connect()).await;
             let connection = connection.map_err(|_| failure("no connection in time"))??;
             let mut state = state.lock();

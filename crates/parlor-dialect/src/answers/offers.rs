@@ -4,7 +4,7 @@
 //! the patterns would make of its words.
 
 use super::english::ENGLISH;
-use super::points::{CROSS_WITH, HeardLine, LinePoint};
+use super::points::{HeardLine, LinePoint, QUARREL_QUESTION};
 use super::{AnswerBook, times_said};
 use foldhash::HashMap;
 use parlor_crisis::Tact;
@@ -66,7 +66,7 @@ impl OfferList {
             let mut cast: Vec<_> = book.cast.values().collect();
             cast.sort_by_key(|other| &other.slug);
             all.extend(cast.iter().map(|other| {
-                let point = LinePoint::with(CROSS_WITH, "other", other.name.to_string());
+                let point = LinePoint::with(QUARREL_QUESTION, "other", other.name.to_string());
                 offer(&format!("Why are you cross with {}?", other.name), point)
             }));
             own.extend(cast.into_iter().map(|other| {
@@ -121,7 +121,7 @@ impl AnswerBook {
         let me = &prompt.speaker;
         match question {
             "talking-about" if prompt.topic.is_none() => false,
-            CROSS_WITH if !offer.is_about_grudge(prompt) => false,
+            QUARREL_QUESTION if !offer.is_about_grudge(prompt) => false,
             _ if question.strip_prefix(ABOUT) == Some(me.slug.as_str()) => false,
             _ if offer.point.is_further => self.own(question, me).len() > 1,
             _ => self.has(question, me),
@@ -164,11 +164,11 @@ impl AnswerBook {
 
         let mut open: Vec<_> = self.offer_list().all.iter().filter(is_open).collect();
         open.sort_by_key(|offer| is_shared(offer));
-        // While they are cross with somebody, every question about that one gets the same answer.
+        // While they have a quarrel with somebody, every question about that one gets the same answer.
         let quarrel = open
             .iter()
             .copied()
-            .find(|offer| offer.point.question == CROSS_WITH);
+            .find(|offer| offer.point.question == QUARREL_QUESTION);
         open.retain(|offer| quarrel.is_none() || !offer.is_about_grudge(prompt));
         let follow_up = open
             .iter()

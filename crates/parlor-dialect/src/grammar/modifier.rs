@@ -62,8 +62,8 @@ impl Modifier {
 
 /// Appends words to a line, up to its length limit.
 pub(super) fn add(line: &mut String, words: &str) {
-    let room = BYTES_MAX.saturating_sub(line.len());
-    line.push_str(&words[..words.floor_char_boundary(room)]);
+    let bytes_left = BYTES_MAX.saturating_sub(line.len());
+    line.push_str(&words[..words.floor_char_boundary(bytes_left)]);
 }
 
 fn replace(text: &str, old: &str, new: &str) -> String {

@@ -147,13 +147,13 @@ impl ReplayIndex {
 fn candidates(lists: &[&[u32]], roll: &mut Roll) -> Vec<u32> {
     let mut candidates: Vec<u32> = Vec::with_capacity(CANDIDATES_MAX);
     for lines in lists {
-        let room = CANDIDATES_MAX - candidates.len();
-        if room == 0 {
+        let free_slots = CANDIDATES_MAX - candidates.len();
+        if free_slots == 0 {
             break;
         }
-        let spare = lines.len().checked_sub(room);
+        let spare = lines.len().checked_sub(free_slots);
         let start = spare.map_or(0, |spare| roll.below(spare + 1));
-        candidates.extend(lines[start..].iter().take(room));
+        candidates.extend(lines[start..].iter().take(free_slots));
     }
     candidates.sort_unstable();
     candidates.dedup();

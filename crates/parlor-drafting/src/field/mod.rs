@@ -50,7 +50,7 @@ pub(crate) struct FormField {
     /// What the model is asked for.
     pub(crate) ask: String,
     pub(crate) kind: FieldKind,
-    /// The plain values that can stand in for it, the best first.
+    /// The plain fallback values for it, the best first.
     pub(crate) fallbacks: Vec<String>,
     /// False if it must differ from all other fields of the draft.
     pub(crate) may_repeat: bool,

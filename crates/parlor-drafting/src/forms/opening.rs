@@ -76,7 +76,7 @@ impl FormWriter<'_> {
         self.form(&self.idea(), &task, fields)
     }
 
-    /// The person's own words stand in if the model loses their details, such as a year.
+    /// The person's own words are the fallback if the model loses their details, such as a year.
     fn premise_field(&self) -> FormField {
         let brief = &self.draft.brief;
         let idea = self.idea();

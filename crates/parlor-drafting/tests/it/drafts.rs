@@ -1,14 +1,14 @@
 //! Whatever a model replies, a draft ends as a world that passes the check, and stays within its budget.
 
-use crate::stand_in::Reply::{CutOff, Empty, Endless, Good, Hostile, Unreachable};
-use crate::stand_in::{Reply, StandIn, prompt_tokens};
+use crate::mock_model::Reply::{CutOff, Empty, Endless, Good, Hostile, Unreachable};
+use crate::mock_model::{MockModel, Reply, prompt_tokens};
 use crate::tally::{CaseTally, devices_of};
 use parlor_check::load;
 use parlor_drafting::{CONTEXT_TOKENS_MAX, DraftBrief, DraftFiller, DraftedWorld};
 use parlor_engine::plot::{CaseProof, leaked_secrets};
 use parlor_llm::call::Patience;
 use parlor_model::TokenPrice;
-use parlor_services::world_drafter::DraftWish;
+use parlor_services::world_drafter::DraftOptions;
 use parlor_world::World;
 use parlor_world::vocabulary::Vocabulary;
 use std::collections::BTreeSet;
@@ -26,26 +26,26 @@ fn vocabulary() -> Vocabulary {
     }
 }
 
-pub(crate) fn mystery(seed: u64) -> DraftWish {
-    DraftWish {
+pub(crate) fn mystery(seed: u64) -> DraftOptions {
+    DraftOptions {
         source: "a death at a mountain observatory".to_owned(),
         is_mystery: true,
         seed: Some(seed),
         language: Some("en".to_owned()),
-        ..DraftWish::default()
+        ..DraftOptions::default()
     }
 }
 
 pub(crate) struct Session {
     pub(crate) draft: DraftedWorld,
-    pub(crate) model: Arc<StandIn>,
+    pub(crate) model: Arc<MockModel>,
     filler: DraftFiller,
 }
 
 impl Session {
-    pub(crate) fn new(wish: &DraftWish, replies: &[Reply]) -> Self {
-        let brief = DraftBrief::new(wish, 0).unwrap();
-        let model = Arc::new(StandIn::new(brief.seed, replies));
+    pub(crate) fn new(options: &DraftOptions, replies: &[Reply]) -> Self {
+        let brief = DraftBrief::new(options, 0).unwrap();
+        let model = Arc::new(MockModel::new(brief.seed, replies));
         Self {
             draft: DraftedWorld::new(brief),
             filler: DraftFiller {
@@ -152,18 +152,18 @@ async fn a_hundred_seeds_with_good_cut_off_empty_and_hostile_replies_all_give_a_
 #[tokio::test]
 async fn good_replies_need_no_fallback_for_any_size_kind_or_language_and_cost_what_was_expected() {
     for (seed, characters) in (0..).zip([3, 8, 4, 7, 5, 6, 8, 2, 3, 5]) {
-        let wish = DraftWish {
+        let options = DraftOptions {
             characters: Some(characters),
             is_mystery: seed < 6,
             language: Some(LANGUAGES[seed as usize % LANGUAGES.len()].to_owned()),
             ..mystery(seed)
         };
-        let mut session = Session::new(&wish, &[Good]);
+        let mut session = Session::new(&options, &[Good]);
         let expected = session.filler.estimate(&session.draft);
         let text = session.text().await;
 
         assert_eq!(checked(&text).cast.len(), characters);
-        assert_eq!(session.fallbacks(), [""; 0], "{wish:?}");
+        assert_eq!(session.fallbacks(), [""; 0], "{options:?}");
         assert!(!text.contains("fallback\n"), "{text}");
         let spent = session.draft.spent;
         assert_eq!(spent.calls, expected.calls);
@@ -181,13 +181,13 @@ async fn a_model_that_gives_nothing_usable_leaves_marked_fallbacks_within_the_bu
         for (is_mystery, characters, reply) in
             [(true, 5, Endless), (true, 8, Empty), (false, 8, Hostile)]
         {
-            let wish = DraftWish {
+            let options = DraftOptions {
                 is_mystery,
                 characters: Some(characters),
                 language: Some(language.to_owned()),
                 ..mystery(seed)
             };
-            let mut session = Session::new(&wish, &[reply]);
+            let mut session = Session::new(&options, &[reply]);
             let text = session.text().await;
             checked(&text);
             assert!(text.contains("# plain fallback"));
@@ -237,7 +237,7 @@ async fn a_draft_that_has_stopped_resumes_from_its_saved_form_and_asks_for_nothi
     session.model.reply_with(Unreachable);
     assert_eq!(
         session.fill_next().await.unwrap_err(),
-        "the stand-in gave nothing"
+        "the mock gave nothing"
     );
 
     session.draft = DraftedWorld::from_json(&session.draft.to_json()).unwrap();
@@ -312,12 +312,12 @@ async fn a_redo_that_gives_nothing_usable_keeps_the_earlier_words() {
 
 #[tokio::test]
 async fn the_longest_story_in_a_language_without_phrases_takes_fifty_calls_at_most() {
-    let wish = DraftWish {
+    let options = DraftOptions {
         source: "Liesel trimmed the wick, and Old Marten watched the sea. ".repeat(900),
         language: Some("Finnish".to_owned()),
         ..mystery(8)
     };
-    let mut session = Session::new(&wish, &[Empty]);
+    let mut session = Session::new(&options, &[Empty]);
     checked(&session.text().await);
     let spent = session.draft.spent;
     assert!(spent.calls <= 50 && spent.tokens <= 40_000, "{spent:?}");
@@ -327,11 +327,11 @@ async fn the_longest_story_in_a_language_without_phrases_takes_fifty_calls_at_mo
 async fn a_long_story_is_read_in_passages_and_its_people_become_the_cast() {
     let story = "Liesel trimmed the wick, and Old Marten watched the sea. Liesel said nothing. "
         .repeat(550);
-    let wish = DraftWish {
+    let options = DraftOptions {
         source: story,
         ..mystery(4)
     };
-    let mut session = Session::new(&wish, &[Good]);
+    let mut session = Session::new(&options, &[Good]);
     let world = checked(&session.text().await);
 
     let names: Vec<_> = world.cast.iter().map(|one| one.name.as_str()).collect();
@@ -342,11 +342,11 @@ async fn a_long_story_is_read_in_passages_and_its_people_become_the_cast() {
 
 #[tokio::test]
 async fn the_status_of_a_draft_with_a_hidden_solution_shows_only_its_public_parts() {
-    let wish = DraftWish {
+    let options = DraftOptions {
         hides_solution: true,
         ..mystery(5)
     };
-    let mut session = Session::new(&wish, &[Good]);
+    let mut session = Session::new(&options, &[Good]);
     let world = checked(&session.text().await);
     assert!(world.plot.hides_solution());
 
@@ -367,7 +367,7 @@ async fn the_status_of_a_draft_with_a_hidden_solution_shows_only_its_public_part
 #[tokio::test]
 async fn a_secret_that_stands_in_a_greeting_too_is_replaced_and_nothing_else_is() {
     let mut session = Session::new(
-        &DraftWish {
+        &DraftOptions {
             is_mystery: false,
             ..mystery(6)
         },
@@ -413,11 +413,11 @@ async fn redoing_everything_keeps_who_is_who_also_in_a_draft_of_an_earlier_relea
         )
     };
     for is_mystery in [true, false] {
-        let wish = DraftWish {
+        let options = DraftOptions {
             is_mystery,
             ..mystery(3)
         };
-        let mut session = Session::new(&wish, &[Good]);
+        let mut session = Session::new(&options, &[Good]);
         let before = checked(&session.text().await);
         assert!(before.uid.is_some());
 
@@ -456,12 +456,12 @@ async fn every_device_gives_a_solvable_case_from_fallbacks_alone_in_each_languag
     for language in &LANGUAGES[..4] {
         let mut tried = BTreeSet::new();
         for seed in 0..60 {
-            let wish = DraftWish {
+            let options = DraftOptions {
                 characters: Some(8 - seed as usize % 6),
                 language: Some((*language).to_owned()),
                 ..mystery(seed)
             };
-            let mut session = Session::new(&wish, &[Empty]);
+            let mut session = Session::new(&options, &[Empty]);
             let before = tried.len();
             tried.extend(devices_of(&session.draft));
             if tried.len() > before {

@@ -1,17 +1,17 @@
 //! What the person has written reaches every call and the world, in its language.
 
 use crate::drafts::{Session, checked, mystery};
-use crate::stand_in::Reply::{Empty, Good};
-use parlor_services::world_drafter::DraftWish;
+use crate::mock_model::Reply::{Empty, Good};
+use parlor_services::world_drafter::DraftOptions;
 
 #[tokio::test]
 async fn the_premise_is_in_every_call_the_briefing_and_the_personas_even_if_the_model_drops_it() {
     for reply in [Good, Empty] {
-        let wish = DraftWish {
+        let options = DraftOptions {
             source: "the director of an observatory is poisoned in 1957".to_owned(),
             ..mystery(1)
         };
-        let mut session = Session::new(&wish, &[reply]);
+        let mut session = Session::new(&options, &[reply]);
         let world = checked(&session.text().await);
 
         let requests = session.model.requests.lock();
@@ -49,27 +49,27 @@ async fn the_first_call_names_the_language_of_a_short_text_and_the_draft_can_sti
         ("Murder at a Las Vegas casino", "English", 5),
         ("Tre suore a Roma", "Italian", 3),
     ] {
-        let wish = DraftWish {
+        let options = DraftOptions {
             source: source.to_owned(),
             language: None,
             ..mystery(3)
         };
-        let mut session = Session::new(&wish, &[Good]);
-        let wished = session.draft.brief.clone();
+        let mut session = Session::new(&options, &[Good]);
+        let requested = session.draft.brief.clone();
 
         assert_eq!(checked(&session.text().await).cast.len(), size);
         assert!(session.model.requests.lock()[1].system.contains(language));
-        assert!(session.draft.brief.is_like(&wished, true));
+        assert!(session.draft.brief.is_like(&requested, true));
     }
 }
 
 #[tokio::test]
 async fn a_crime_by_day_is_moved_to_the_night_everywhere_and_the_author_is_told() {
-    let wish = DraftWish {
+    let options = DraftOptions {
         source: "a judge is poisoned on live television at three in the afternoon".to_owned(),
         ..mystery(1)
     };
-    let mut session = Session::new(&wish, &[Good]);
+    let mut session = Session::new(&options, &[Good]);
     let text = session.text().await;
     let world = checked(&text);
 
@@ -87,11 +87,11 @@ async fn a_crime_by_day_is_moved_to_the_night_everywhere_and_the_author_is_told(
 #[tokio::test]
 async fn a_shielded_suspect_has_a_reply_to_each_note_that_destroys_their_defence() {
     for (seed, language) in (0..10).zip(["en", "de", "es", "fr", "ja"].iter().cycle()) {
-        let wish = DraftWish {
+        let options = DraftOptions {
             language: Some((*language).to_owned()),
             ..mystery(seed)
         };
-        let world = checked(&Session::new(&wish, &[Good]).text().await);
+        let world = checked(&Session::new(&options, &[Good]).text().await);
         let mystery = world.plot.mystery.as_ref().unwrap();
 
         for id in &mystery.evidence[1].notes {

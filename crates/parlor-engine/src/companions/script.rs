@@ -76,7 +76,7 @@ impl ConversationScript<'_> {
             if let Some(act) = self.of_bond(speaker, to, roll) {
                 return cue(to, act, own);
             }
-            // A question needs room for its answer before the closing line.
+            // A question needs space for its answer before the closing line.
             if at + 2 < self.order.len()
                 && !has_explained(next, earlier)
                 && self.asks(speaker, roll)

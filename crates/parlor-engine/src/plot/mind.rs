@@ -221,7 +221,7 @@ impl<'a> FactMind<'a> {
         facts
     }
 
-    /// Selects the facts for the prompt, most important first. A prompt with little room drops them from the end.
+    /// Selects the facts for the prompt, most important first. A prompt with little space drops them from the end.
     ///
     /// The author's facts that are relevant to the line come first, and then the character's secrets and lies, so that no
     /// number of events can push those out. `fresh` is what has just happened in the talk.

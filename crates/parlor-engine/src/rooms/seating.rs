@@ -162,7 +162,7 @@ impl RoomRules {
     }
 
     /// Stops characters talking among themselves if someone has come to the table since `before`.
-    pub fn make_room_for_newcomers(room: &mut Talk, before: &Talk) {
+    pub fn yield_to_newcomers(room: &mut Talk, before: &Talk) {
         let was_there = |seat| before.member(seat).is_some_and(TalkMember::is_present);
         if room.present().any(|member| !was_there(member.seat)) {
             let turns = &mut room.state.turns;

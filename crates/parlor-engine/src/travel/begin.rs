@@ -73,7 +73,7 @@ fn starting_places<'w>(
     for (_, place) in &run.cast {
         *people.entry(place).or_default() += 1;
     }
-    let room = |place: &Place| {
+    let space = |place: &Place| {
         let people = people.get(&place.slug).copied().unwrap_or(0);
         (people / travel.group_max.max(1)).max(people.min(1))
     };
@@ -82,7 +82,7 @@ fn starting_places<'w>(
     let mut starting_places = Vec::new();
     for round in 0.. {
         let places = world.places.iter();
-        let mut open: Vec<_> = places.filter(|place| room(place) > round).collect();
+        let mut open: Vec<_> = places.filter(|place| space(place) > round).collect();
         if open.is_empty() {
             break;
         }

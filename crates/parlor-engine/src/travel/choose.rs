@@ -20,7 +20,7 @@ const WEARY: f64 = 4.0;
 /// A friend is this many times likelier to come along than a stranger.
 const STRANGER: f64 = 8.0;
 
-/// `None` when nobody is here, or no other place has room.
+/// `None` when nobody is here, or no other place has space.
 pub(super) fn choose(stop: &Stop<'_>, travel: &Travel) -> Option<Departure> {
     let people = stop.people();
     let mut roll = stop.dice.roll("travel");
@@ -83,7 +83,7 @@ fn destination(
     roll: &mut Roll,
 ) -> Option<Arc<Place>> {
     let world = stop.world;
-    let is_open = |place: &Arc<Place>| stop.has_room(place) && stop.way_to(place).is_some();
+    let is_open = |place: &Arc<Place>| stop.has_space(place) && stop.way_to(place).is_some();
     if wants_home(stop, travel, here, leader)
         && let Some(home) = world.home_of(leader).filter(|home| is_open(home))
     {

@@ -62,7 +62,7 @@ pub enum ArrivalOutcome {
     Nothing,
     /// The travellers arrive, and nobody moves on.
     Stay,
-    /// Nobody here can move on, or no place has room, so the group waits.
+    /// Nobody here can move on, or no place has space, so the group waits.
     Wait,
     /// The travellers arrive, and this departure follows.
     Send(Departure),
@@ -114,14 +114,14 @@ impl Stop<'_> {
     pub(crate) fn pass_through(&self) -> Option<Departure> {
         let aim = self.arrival.bound_for.as_ref()?;
         let aim = self.world.place(&aim.slug)?;
-        if aim.slug == self.place.slug || !self.has_room(aim) {
+        if aim.slug == self.place.slug || !self.has_space(aim) {
             return None;
         }
         let to = self.way_to(aim)?;
         let people = self.people().into_iter();
         let arriving = people.filter(|(here, _)| here.arriving);
-        let room = self.room_at(&to).unwrap_or(usize::MAX);
-        let go: Vec<_> = arriving.map(|(_, who)| who.clone()).take(room).collect();
+        let space = self.space_at(&to).unwrap_or(usize::MAX);
+        let go: Vec<_> = arriving.map(|(_, who)| who.clone()).take(space).collect();
         (!go.is_empty()).then(|| self.departure(go, to, aim))
     }
 
@@ -138,7 +138,7 @@ impl Stop<'_> {
         let next = self.world.next_stop(self.place, aim);
         [next, aim]
             .into_iter()
-            .find(|place| self.has_room(place))
+            .find(|place| self.has_space(place))
             .cloned()
     }
 
@@ -159,13 +159,13 @@ impl Stop<'_> {
         }
     }
 
-    /// True if a place has room for one more.
-    pub(crate) fn has_room(&self, place: &Place) -> bool {
-        self.room_at(place).is_none_or(|room| room > 0)
+    /// True if a place has space for one more.
+    pub(crate) fn has_space(&self, place: &Place) -> bool {
+        self.space_at(place).is_none_or(|free| free > 0)
     }
 
-    /// How many more people a place has room for. `None` means unlimited.
-    pub(crate) fn room_at(&self, place: &Place) -> Option<usize> {
+    /// How many more people a place has space for. `None` means unlimited.
+    pub(crate) fn space_at(&self, place: &Place) -> Option<usize> {
         if self.down.contains(&place.slug) {
             return Some(0);
         }
@@ -178,8 +178,8 @@ impl Stop<'_> {
 
     /// How many may leave together for `to`.
     pub(crate) fn group_max(&self, travel: &Travel, to: &Place) -> usize {
-        let room = self.room_at(to).unwrap_or(usize::MAX);
-        room.min(travel.group_max as usize)
+        let space = self.space_at(to).unwrap_or(usize::MAX);
+        space.min(travel.group_max as usize)
     }
 
     /// The effects of the arrival and, if there is one, of the departure that follows.
@@ -232,7 +232,7 @@ impl Stop<'_> {
         effects.moves.push(NewMove {
             made,
             travellers,
-            room: departure.to.capacity,
+            capacity: departure.to.capacity,
         });
         effects
     }

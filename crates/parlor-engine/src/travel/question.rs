@@ -254,8 +254,8 @@ impl TravelChoice {
     ) -> Option<(Departure, Incident)> {
         let people = stop.people();
         let is_here = |who: &Arc<Character>| people.iter().any(|(here, _)| here.slug == who.slug);
-        let has_room = stop.group_max(travel, &departure.to) >= departure.go.len();
-        if !has_room || !departure.go.iter().all(is_here) {
+        let has_space = stop.group_max(travel, &departure.to) >= departure.go.len();
+        if !has_space || !departure.go.iter().all(is_here) {
             return None;
         }
 
@@ -267,7 +267,7 @@ impl TravelChoice {
         Some((departure.clone(), incident))
     }
 
-    /// Applies the choice to the place's current state: those who are still there leave, up to the room at the next
+    /// Applies the choice to the place's current state: those who are still there leave, up to the space at the next
     /// stop. `None` if nobody is left or the choice is invalid.
     pub fn at(&self, stop: &Stop<'_>, travel: &Travel) -> Option<(Departure, Incident)> {
         let mut places = stop.world.places.iter();

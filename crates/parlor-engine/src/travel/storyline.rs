@@ -245,11 +245,11 @@ impl<'a> OpenStoryline<'a> {
     }
 
     /// Where the characters go: to a place for the next part if they can, preferably one with an unused line, and
-    /// then a near one. After the last part, they go to the home of the first. `None` if no place has room for them all.
+    /// then a near one. After the last part, they go to the home of the first. `None` if no place has space for them all.
     fn departure(&mut self) -> Option<Departure> {
         let stop = self.stop;
         let others = stop.world.places.iter();
-        let open = others.filter(|aim| aim.slug != stop.place.slug && stop.has_room(aim));
+        let open = others.filter(|aim| aim.slug != stop.place.slug && stop.has_space(aim));
         let ways = open.filter_map(|aim| Some((aim, stop.way_to(aim)?)));
         let ways = ways.filter(|(_, to)| stop.group_max(self.travel, to) >= self.cast.len());
         let ways: Vec<_> = in_random_order(ways.collect(), &mut self.roll).collect();

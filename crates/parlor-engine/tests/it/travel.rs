@@ -202,10 +202,10 @@ impl Map {
             }
             let to = &new.made.to.slug;
             let there = self.whereabouts.values().filter(|(at, ..)| at == to);
-            let room = self.world.place(to).unwrap().capacity;
-            assert_eq!(new.room, room);
+            let capacity = self.world.place(to).unwrap().capacity;
+            assert_eq!(new.capacity, capacity);
             assert!(
-                room.is_none_or(|room| there.count() <= room as usize),
+                capacity.is_none_or(|capacity| there.count() <= capacity as usize),
                 "{to} is too full"
             );
             self.moves.insert(new.made.id, new.made.clone());

@@ -41,9 +41,12 @@ impl StudyReport {
         if run.repeat == 0 {
             let posted = (0..run.outcome.posts.len())
                 .filter(|post| run.outcome.posts[*post].cascade.scale() > 1);
-            let room = CASCADES_MAX - self.cascades.len();
-            self.cascades
-                .extend(posted.take(room).map(|post| network::cascade(run, post)));
+            let free_slots = CASCADES_MAX - self.cascades.len();
+            self.cascades.extend(
+                posted
+                    .take(free_slots)
+                    .map(|post| network::cascade(run, post)),
+            );
         }
     }
 

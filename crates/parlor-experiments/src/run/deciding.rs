@@ -90,7 +90,7 @@ impl Simulation<'_> {
             return;
         }
 
-        let acts = self.posts_with_room();
+        let acts = self.posts_that_fit();
         // Capture the account's portrait before it sees these posts.
         let mut question = self.question(account, CrowdTask::Write(String::new()));
         question.posts_left_out = self.shown.len() - acts.len();
@@ -125,11 +125,11 @@ impl Simulation<'_> {
         self.crowd.posts[act.post as usize].tracked.is_some()
     }
 
-    /// The posts of the current timeline that a prompt has room for: all tracked ones, and the first of the others.
-    fn posts_with_room(&self) -> Vec<PostEvent> {
+    /// The posts of the current timeline that a prompt has space for: all tracked ones, and the first of the others.
+    fn posts_that_fit(&self) -> Vec<PostEvent> {
         let tracked = self.shown.iter().filter(|act| self.is_tracked(act)).count();
-        let room = timeline_posts_max(self.plan.thinking.prompt_tokens_max);
-        let mut free_slots = tracked..room;
+        let posts_max = timeline_posts_max(self.plan.thinking.prompt_tokens_max);
+        let mut free_slots = tracked..posts_max;
         let mut acts = self.shown.clone();
         acts.retain(|act| self.is_tracked(act) || free_slots.next().is_some());
         acts

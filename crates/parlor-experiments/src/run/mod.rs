@@ -175,8 +175,8 @@ impl<'a> Simulation<'a> {
 
     /// Simulates one post or read.
     fn post_or_read(&mut self) {
-        let turn = self.crowd.outcome.reads + u64::from(self.occasions);
-        if self.plan.accounts > CACHED_ACCOUNTS_MAX && turn.is_multiple_of(LOOK_AHEAD as u64) {
+        let visits = self.crowd.outcome.reads + u64::from(self.occasions);
+        if self.plan.accounts > CACHED_ACCOUNTS_MAX && visits.is_multiple_of(LOOK_AHEAD as u64) {
             self.look_ahead();
         }
 

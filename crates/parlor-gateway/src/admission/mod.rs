@@ -1,5 +1,5 @@
 //! The limits of an account that every route gets without asking: few requests in progress, no more data than
-//! there is room for, and no edits where players only play.
+//! there is space for, and no edits where players only play.
 
 mod finishing;
 mod players;
@@ -60,7 +60,8 @@ struct AdmittedPerson {
 #[derive(Clone, Copy)]
 pub(crate) struct LimitedRead;
 
-/// Lets an upload check for room again when it has waited for its sender's earlier ones, which may have used that room up.
+/// Lets an upload check for space again when it has waited for its sender's earlier ones, which may have used that
+/// space up.
 /// [`require_storage`] adds it to the request's extensions.
 #[derive(Clone)]
 pub(crate) struct StorageCheck {
@@ -171,7 +172,7 @@ fn too_many_requests() -> Problem {
         .with_header(header::RETRY_AFTER, HeaderValue::from_static("1"))
 }
 
-/// Middleware that refuses a person's request if it brings data for which there is no room. The routes of lines don't
+/// Middleware that refuses a person's request if it brings data for which there is no space. The routes of lines don't
 /// have it, because [`Talks`] checks those itself, and adds help to a refusal.
 pub(crate) async fn require_storage(
     State(admission): State<Arc<AccountGate>>,

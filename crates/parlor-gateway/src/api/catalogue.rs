@@ -7,7 +7,7 @@ use crate::openapi::errors::OperatorErrors;
 use crate::operator::Operator;
 use crate::problem::{Problem, unknown_character};
 use crate::state::AppState;
-use crate::uploads::{CARD_LIMIT, UploadTurn, Uploader, receive_upload};
+use crate::uploads::{CARD_LIMIT, UploadPermit, Uploader, receive_upload};
 use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
@@ -83,9 +83,9 @@ pub(crate) async fn import(
         })?,
     };
 
-    let (turn, bytes) = receive_upload(request, Uploader::Operator, CARD_LIMIT).await?;
+    let (permit, bytes) = receive_upload(request, Uploader::Operator, CARD_LIMIT).await?;
     require_changeable_cast(&app)?;
-    let card = parse_card(&turn, bytes).await?;
+    let card = parse_card(&permit, bytes).await?;
 
     let slug = query.slug.map(Slug::new).transpose();
     let slug = slug.map_err(|error| Problem::malformed("invalid_query", error.to_string()))?;
@@ -116,8 +116,9 @@ pub(crate) async fn import(
 }
 
 /// Parses a card's file on a blocking thread, because a large one takes a while to unpack.
-pub(super) async fn parse_card(turn: &UploadTurn, bytes: Vec<u8>) -> Result<Card, Problem> {
-    turn.parse(move || read_uploaded_card(&bytes))
+pub(super) async fn parse_card(permit: &UploadPermit, bytes: Vec<u8>) -> Result<Card, Problem> {
+    permit
+        .parse(move || read_uploaded_card(&bytes))
         .await?
         .map_err(|error| Problem::malformed("invalid_card", error.to_string()))
 }

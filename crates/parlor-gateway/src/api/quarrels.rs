@@ -1,4 +1,4 @@
-//! Who is cross with whom, and why.
+//! Who has a quarrel with whom, and why.
 
 use crate::access::Viewer;
 use crate::described::ToSchema;
@@ -37,7 +37,7 @@ pub(crate) struct QuarrelShape {
     apology: Option<model::Message>,
 }
 
-/// Who is cross with whom
+/// Who has a quarrel with whom
 ///
 /// The latest quarrel of each pair of characters, at most 24. Those that last come first, and then the most recent. The
 /// list is empty in a world without `[mechanics.grudges]`.

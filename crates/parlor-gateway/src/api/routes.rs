@@ -18,11 +18,11 @@ use super::operations::{
 };
 use super::rooms::operations as of_room;
 use super::rooms::{self, members};
-use super::talk::door::{RouteFamily, TalkDoor};
 use super::talk::download::download;
 use super::talk::handlers as talk;
 use super::talk::lines::lines;
 use super::talk::prompt::{correct_summary, prompt_behind};
+use super::talk::state::{RouteFamily, TalkHandlerState};
 use super::world_files::drafting;
 use super::{
     address, bonds, bundled_worlds, catalogue, characters, compat, conversations, crisis_help,
@@ -326,7 +326,7 @@ pub(crate) fn chat_talk() -> OpenApiRouter<ChatEndpoint> {
 /// The same for the routes of rooms. A gateway serves them for rooms, and the role `chat-ws` for chats.
 pub(crate) fn room_talk<S: Clone + Send + Sync + 'static>() -> OpenApiRouter<S>
 where
-    TalkDoor: FromRef<S>,
+    TalkHandlerState: FromRef<S>,
     Auth: FromRef<S>,
     RequestLimits: FromRef<S>,
 {

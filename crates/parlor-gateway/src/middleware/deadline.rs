@@ -16,7 +16,7 @@ use tokio::time::{Instant, timeout_at};
 
 /// How long a client may send or receive nothing in the middle of a body.
 pub(crate) const STALL_MAX: Duration = Duration::from_secs(30);
-/// How long the server may keep an upload waiting, for its turn or for its answer.
+/// How long the server may keep an upload waiting, for a permit or for its answer.
 const UPLOAD_WAIT_MAX: Duration = Duration::from_secs(600);
 /// A longer body is given the time of an upload, also in a role that only forwards it.
 const UPLOAD_BYTES_MIN: usize = 64 << 10;

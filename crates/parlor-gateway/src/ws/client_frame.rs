@@ -181,7 +181,7 @@ fn content(sent: &mut Map<String, Value>) -> Result<String, FrameMistake> {
     }
 }
 
-/// What somebody means who sends these words as a line, through any door: a blank one asks a character to go on.
+/// What somebody means who sends these words as a line, through any entry point: a blank one asks a character to go on.
 pub(crate) fn typed(
     content: String,
     id: Option<MessageId>,

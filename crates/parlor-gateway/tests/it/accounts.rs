@@ -28,9 +28,9 @@ struct Marla<'a> {
 impl<'a> Marla<'a> {
     /// Signs up if necessary, then signs in.
     async fn at(app: &'a Router) -> Self {
-        let wish = json!({"username": "marla", "password": PASSWORD}).to_string();
-        post(app, "/register", &wish).await;
-        let tokens = post(app, "/login", &wish).await.json();
+        let payload = json!({"username": "marla", "password": PASSWORD}).to_string();
+        post(app, "/register", &payload).await;
+        let tokens = post(app, "/login", &payload).await.json();
         Self { app, tokens }
     }
 
@@ -160,8 +160,8 @@ async fn people_are_called_by_the_name_that_they_chose() {
     );
     for hidden in ["Marla\u{202e}", "\u{200b}", "a\nb", &"x".repeat(101)] {
         assert_eq!(name(hidden).await.code(), "invalid_name", "{hidden:?}");
-        let wish = json!({"username": "joey", "name": hidden, "password": PASSWORD});
-        let refused = post(&app, "/register", &wish.to_string()).await;
+        let payload = json!({"username": "joey", "name": hidden, "password": PASSWORD});
+        let refused = post(&app, "/register", &payload.to_string()).await;
         assert_eq!(refused.code(), "invalid_name", "{hidden:?}");
     }
     assert_eq!(name("").await.json()["chosenName"], Value::Null);
@@ -176,8 +176,8 @@ async fn guessers_are_throttled_while_the_owner_signs_in_from_a_known_network() 
     let abroad = at([198, 51, 100, 7]);
     Marla::at(&home).await;
     let sign_in = async |app: &Router, password: &str| {
-        let wish = json!({"username": "marla", "password": password});
-        post(app, "/login", &wish.to_string()).await
+        let payload = json!({"username": "marla", "password": password});
+        post(app, "/login", &payload.to_string()).await
     };
     for n in 0..50 {
         let guesser = at([10, 0, 0, n]);

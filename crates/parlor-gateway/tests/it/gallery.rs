@@ -62,9 +62,9 @@ impl Lounge {
     }
 
     async fn sign_up(&self, username: &str) -> String {
-        let wish = json!({"username": username, "password": "two wet umbrellas"}).to_string();
-        post(&self.app, "/register", &wish).await;
-        let tokens = post(&self.app, "/login", &wish).await.json();
+        let payload = json!({"username": username, "password": "two wet umbrellas"}).to_string();
+        post(&self.app, "/register", &payload).await;
+        let tokens = post(&self.app, "/login", &payload).await.json();
         tokens["access_token"].as_str().unwrap().to_owned()
     }
 
@@ -83,13 +83,13 @@ impl Lounge {
     }
 
     async fn make_for(&self, token: &str, name: &str, visibility: &str) -> Answer {
-        let wish = json!({
+        let payload = json!({
             "name": name,
             "visibility": visibility,
             "system_prompt": "{{char}} keeps a secret from {{user}}.",
             "greeting": "Hello {{user}}, I am {{char}}.",
         });
-        self.ask(token, "POST", "/api/characters", wish).await
+        self.ask(token, "POST", "/api/characters", payload).await
     }
 
     /// What the store has of the only character.

@@ -33,7 +33,7 @@ use parlor_ports::recall::Recall;
 use parlor_ports::store::{ConversationStore, StoreAdmin};
 use parlor_ports::{PortError, PortResult};
 use parlor_runtime::ProcessRuntime;
-use parlor_services::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
+use parlor_services::director::{Director, DirectorError, ManualMove, StartRequest, StartResult};
 use parlor_services::quota::RequestQuota;
 use parlor_services::talk::error::TalkError;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
@@ -169,7 +169,7 @@ pub(crate) fn message(conversation: ConversationId, order: u32) -> Message {
     }
 }
 
-/// A store, with stand-ins for the bus and the workers. All of it can be made unavailable.
+/// A store, with mocks of the bus and the workers. All of it can be made unavailable.
 pub(crate) struct House {
     pub(crate) store: SqliteStore,
     is_unavailable: AtomicBool,
@@ -331,20 +331,20 @@ impl Director for House {
         Ok(RunId::derive(key, "home"))
     }
 
-    async fn send_by_hand(&self, world: &Slug, wish: MoveWish) -> Result<Move, DirectorError> {
+    async fn send_by_hand(&self, world: &Slug, request: ManualMove) -> Result<Move, DirectorError> {
         let named = |name: &str| NameAndSlug::new(slug(name), name);
         Ok(Move {
-            id: EventId::derive(wish.key, "move"),
+            id: EventId::derive(request.key, "move"),
             world: world.clone(),
-            run: RunId::derive(wish.key, "run"),
-            group: ConversationId::derive(wish.key, "group"),
+            run: RunId::derive(request.key, "run"),
+            group: ConversationId::derive(request.key, "group"),
             hop: 1,
             left: Some(0),
             from: Some(named("hall")),
-            to: named(&wish.to),
+            to: named(&request.to),
             bound_for: None,
-            inbox: format!("{}-messages", wish.to),
-            characters: wish.who.iter().map(|name| named(name)).collect(),
+            inbox: format!("{}-messages", request.to),
+            characters: request.who.iter().map(|name| named(name)).collect(),
             tired: Vec::new(),
             incident: Incident::default(),
             by: MovedBy::Hand,

@@ -1,4 +1,4 @@
-//! The gateway over HTTP. Behind it are SQLite in memory ([`store`]), and stand-ins for the bus and the workers
+//! The gateway over HTTP. Behind it are SQLite in memory ([`store`]), and mocks of the bus and the workers
 //! ([`house`]). The whole server is tested with the binary.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]

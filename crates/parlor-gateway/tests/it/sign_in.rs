@@ -14,8 +14,8 @@ use serde_json::{Value, json};
 const PASSWORD: &str = "two wet umbrellas";
 
 async fn registered(app: &Router, username: &str) -> Value {
-    let wish = json!({"username": username, "name": "Marla Quince", "password": PASSWORD});
-    let answer = post(app, "/register", &wish.to_string()).await;
+    let payload = json!({"username": username, "name": "Marla Quince", "password": PASSWORD});
+    let answer = post(app, "/register", &payload.to_string()).await;
     assert_eq!(answer.status, StatusCode::CREATED, "{}", answer.text);
     answer.json()
 }
@@ -81,8 +81,8 @@ async fn a_person_signs_up_signs_in_and_reads_their_account() {
 async fn usernames_are_unique_ignoring_case() {
     let (_, app) = app();
     registered(&app, "marla").await;
-    let wish = json!({"username": "MARLA", "password": PASSWORD}).to_string();
-    let answer = post(&app, "/register", &wish).await;
+    let payload = json!({"username": "MARLA", "password": PASSWORD}).to_string();
+    let answer = post(&app, "/register", &payload).await;
     assert_eq!(
         (answer.status, answer.code()),
         (StatusCode::CONFLICT, "username_taken".into())
@@ -100,8 +100,8 @@ async fn an_invalid_sign_up_is_refused_without_echoing_the_password() {
         ("marla", "Marla", "short", "weak_password"),
         ("marla1234", "Marla", "Marla1234", "weak_password"),
     ] {
-        let wish = json!({"username": username, "name": name, "password": password});
-        let answer = post(&app, "/register", &wish.to_string()).await;
+        let payload = json!({"username": username, "name": name, "password": password});
+        let answer = post(&app, "/register", &payload.to_string()).await;
         assert_eq!(answer.status, StatusCode::UNPROCESSABLE_ENTITY);
         assert_eq!(answer.code(), code);
         assert!(!answer.text.contains(password), "{}", answer.text);
@@ -160,12 +160,12 @@ async fn a_flood_of_sign_ups_is_throttled_without_blocking_sign_ins() {
     let near = called_from(router.clone(), near);
     let far = called_from(router, far);
     registered(&near, "marla").await;
-    let wish = json!({"username": "joey", "password": PASSWORD}).to_string();
+    let payload = json!({"username": "joey", "password": PASSWORD}).to_string();
     for _ in 0..500 {
         // An attempt that doesn't wait for the response is counted too.
-        assert!(post(&far, "/register", &wish).now_or_never().is_none());
+        assert!(post(&far, "/register", &payload).now_or_never().is_none());
     }
-    let answer = post(&far, "/register", &wish).await;
+    let answer = post(&far, "/register", &payload).await;
     assert_eq!(answer.code(), "too_many_tries");
     assert_eq!(answer.header("retry-after"), "2");
     tokens(&far, "marla").await;

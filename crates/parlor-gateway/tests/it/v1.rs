@@ -277,22 +277,22 @@ async fn a_stream_omits_usage_unless_it_is_requested() {
 #[tokio::test]
 async fn a_line_ends_at_a_stop_sequence_or_the_token_limit() {
     let (_, app) = app();
-    for (wish, text, finish) in [
+    for (payload, text, finish) in [
         (json!({ "stop": ["rains", "Hi"] }), ": ", "stop"),
         (json!({ "max_tokens": 1 }), ": Hi", "length"),
     ] {
-        let whole = post(&app, CHAT, &chat("Hi.", &wish)).await.json();
+        let whole = post(&app, CHAT, &chat("Hi.", &payload)).await.json();
         let choice = &whole["choices"][0];
         assert_eq!(choice["message"]["content"], text);
         assert_eq!(choice["finish_reason"], finish);
-        let mut wish = wish;
-        wish["stream"] = json!(true);
-        wish["stream_options"] = json!({ "include_usage": true });
-        let chunks = chunks(&post(&app, CHAT, &chat("Hi.", &wish)).await);
+        let mut payload = payload;
+        payload["stream"] = json!(true);
+        payload["stream_options"] = json!({ "include_usage": true });
+        let chunks = chunks(&post(&app, CHAT, &chat("Hi.", &payload)).await);
         assert_eq!(words(&chunks), text);
         let last = &chunks[chunks.len() - 2]["choices"][0];
         assert_eq!(last["finish_reason"], finish);
-        assert_eq!(chunks.last().unwrap()["usage"], whole["usage"], "{wish}");
+        assert_eq!(chunks.last().unwrap()["usage"], whole["usage"], "{payload}");
     }
 }
 
@@ -437,10 +437,10 @@ fn named_events(answer: &Answer) -> Vec<Value> {
 #[tokio::test]
 async fn the_responses_api_returns_the_next_line_whole_or_as_events() {
     let (_, app) = app();
-    let mut wish = json!({
+    let mut payload = json!({
         "model": "friends/ross", "instructions": "It rains.", "user": "Ann", "input": "Hi.",
     });
-    let whole = post(&app, RESPONSES, &wish.to_string()).await.json();
+    let whole = post(&app, RESPONSES, &payload.to_string()).await.json();
     assert_eq!(
         (&whole["object"], &whole["status"], &whole["store"]),
         (&json!("response"), &json!("completed"), &json!(false))
@@ -454,10 +454,10 @@ async fn the_responses_api_returns_the_next_line_whole_or_as_events() {
     );
 
     // The next request includes the answer unchanged.
-    wish["input"] = json!([{ "role": "user", "content": "Hi." }, output,
+    payload["input"] = json!([{ "role": "user", "content": "Hi." }, output,
         { "role": "user", "content": "And?" }]);
-    wish["stream"] = json!(true);
-    let events = named_events(&post(&app, RESPONSES, &wish.to_string()).await);
+    payload["stream"] = json!(true);
+    let events = named_events(&post(&app, RESPONSES, &payload.to_string()).await);
     let kinds: Vec<_> = events.iter().map(|e| e["type"].as_str().unwrap()).collect();
     assert_eq!(
         kinds[..4],
@@ -475,8 +475,8 @@ async fn the_responses_api_returns_the_next_line_whole_or_as_events() {
     let said = &last["response"]["output"][0]["content"][0]["text"];
     assert_eq!(said, "Ann: And? (It rains.)");
 
-    wish["max_output_tokens"] = json!(1);
-    let events = named_events(&post(&app, RESPONSES, &wish.to_string()).await);
+    payload["max_output_tokens"] = json!(1);
+    let events = named_events(&post(&app, RESPONSES, &payload.to_string()).await);
     let last = &events.last().unwrap()["response"];
     assert_eq!(last["status"], "incomplete");
     assert_eq!(last["incomplete_details"]["reason"], "max_output_tokens");
@@ -486,14 +486,14 @@ async fn the_responses_api_returns_the_next_line_whole_or_as_events() {
 #[tokio::test]
 async fn a_failed_response_is_reported_by_its_status_or_its_last_event() {
     let (_, app) = app();
-    let wish = |input: &str, stream| {
+    let payload = |input: &str, stream| {
         json!({ "model": "friends/ross", "input": input, "stream": stream }).to_string()
     };
     for stream in [false, true] {
-        let busy = post(&app, RESPONSES, &wish("busy", stream)).await;
+        let busy = post(&app, RESPONSES, &payload("busy", stream)).await;
         assert_eq!(error(&busy).2, "rate_limit_exceeded");
     }
-    let events = named_events(&post(&app, RESPONSES, &wish("panic half-way", true)).await);
+    let events = named_events(&post(&app, RESPONSES, &payload("panic half-way", true)).await);
     let last = events.last().unwrap();
     assert_eq!(last["type"], "response.failed");
     assert_eq!(last["response"]["error"]["code"], "server_error");

@@ -1,4 +1,4 @@
-//! Chat connections: when and how they end. Behind the endpoint is a fake chat service with room for one
+//! Chat connections: when and how they end. Behind the endpoint is a fake chat service with capacity for one
 //! person.
 
 use crate::house::{House, counting_ids, house, noon, talk_parts, world};

@@ -269,10 +269,10 @@ impl Collection {
 
         let mut order: Vec<usize> = (0..self.entries.len()).collect();
         order.sort_unstable_by_key(|number| (self.entries[*number].at, *number));
-        let mut room = bytes_max;
+        let mut bytes_left = bytes_max;
         let fits = order.iter().rev().take_while(|number| {
-            let rest = room.checked_sub(size(&self.entries[**number]));
-            room = rest.unwrap_or(0);
+            let rest = bytes_left.checked_sub(size(&self.entries[**number]));
+            bytes_left = rest.unwrap_or(0);
             rest.is_some()
         });
         match fits.last() {

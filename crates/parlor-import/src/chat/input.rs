@@ -73,8 +73,8 @@ impl<R: Read> LineReader<R> {
             has_line = true;
             let end = memchr::memchr2(b'\n', b'\r', text.as_bytes());
             let part = &text[..end.unwrap_or(text.len())];
-            let room = part.len().min(LINE_BYTES_MAX.saturating_sub(line.len()));
-            let kept = &part[..part.floor_char_boundary(room)];
+            let bytes_kept = part.len().min(LINE_BYTES_MAX.saturating_sub(line.len()));
+            let kept = &part[..part.floor_char_boundary(bytes_kept)];
             is_cut |= kept.len() < part.len();
             line.push_str(kept);
 

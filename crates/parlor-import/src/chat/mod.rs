@@ -342,13 +342,13 @@ fn in_one_line(text: &str, skips: &mut Skips) -> String {
             continue;
         }
         let is_cut = line.len() + word.len() >= TEXT_BYTES_MAX;
-        let room = TEXT_BYTES_MAX.saturating_sub(line.len() + 1);
+        let bytes_left = TEXT_BYTES_MAX.saturating_sub(line.len() + 1);
         if !line.is_empty() {
             line.push(' ');
         }
         if is_cut {
             skips.cut += 1;
-            line.push_str(&word[..word.floor_char_boundary(room)]);
+            line.push_str(&word[..word.floor_char_boundary(bytes_left)]);
             break;
         }
         line.push_str(word);

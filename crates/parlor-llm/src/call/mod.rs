@@ -5,7 +5,7 @@
 //! prompt ──▶ fit ──▶ model ──▶ read ──▶ answer
 //!             ▲        │         │
 //!             ├────────┘         │      too long: retry with a shorter prompt; busy: wait, if patient
-//!             │                  │      out of tokens: retry with more room for reasoning
+//!             │                  │      out of tokens: retry with a larger reasoning budget
 //!             └──────────────────┘      unusable: retry once, saying what was wrong
 //! ```
 //!
@@ -29,11 +29,11 @@ pub(super) use talk_size::TalkSize;
 pub use talk_size::configured_context;
 
 use super::model::{
-    CallRank, Completion, FittingSize, Model, ModelError, ModelFault, ModelRequest, ReasoningRoom,
-    ReplySink, SentSettings,
+    CallRank, Completion, FittingSize, Model, ModelError, ModelFault, ModelRequest,
+    ReasoningBudget, ReplySink, SentSettings,
 };
 use super::prompt::PromptLimits;
-use super::prompt_size::prompt_room;
+use super::prompt_size::prompt_budget;
 use parlor_model::{Sampling, TokenCount};
 use patience::Waits;
 use uuid::Uuid;
@@ -42,7 +42,7 @@ use uuid::Uuid;
 const REPLIES_MAX: u32 = 2;
 /// How many times a prompt may be shortened. Several steps are needed if the provider does not state its limit.
 const SHORTENINGS_MAX: u32 = 8;
-/// How many times a model that has run out of tokens is asked again with more room.
+/// How many times a model that has run out of tokens is asked again with a larger reasoning budget.
 const ENLARGEMENTS_MAX: u32 = 3;
 
 /// A call to a model: which model is asked, with which settings, and who pays.
@@ -55,7 +55,7 @@ pub struct Call<'a> {
     talk_size: Option<TalkSize<'a>>,
     configured_context: u32,
     sampling: Sampling,
-    fixed_room: Option<ReasoningRoom>,
+    fixed_reasoning_budget: Option<ReasoningBudget>,
     patience: Option<Patience<'a>>,
 }
 
@@ -71,8 +71,8 @@ pub struct ModelAnswer<T> {
     pub version: Option<String>,
     /// See [`Completion::sent`].
     pub sent: Option<SentSettings>,
-    /// See [`Completion::next_room`].
-    pub next_room: Option<ReasoningRoom>,
+    /// See [`Completion::next_reasoning_budget`].
+    pub next_reasoning_budget: Option<ReasoningBudget>,
 }
 
 /// Converts a reply to a value.
@@ -118,7 +118,7 @@ impl CallProgress {
             requests: self.requests,
             spent: self.spent,
             sent: reply.as_ref().and_then(|reply| reply.sent),
-            next_room: reply.as_ref().and_then(|reply| reply.next_room),
+            next_reasoning_budget: reply.as_ref().and_then(|reply| reply.next_reasoning_budget),
             version: reply.and_then(|reply| reply.version),
         }
     }
@@ -135,7 +135,7 @@ impl<'a> Call<'a> {
             talk_size: None,
             configured_context: 0,
             sampling: Sampling::default(),
-            fixed_room: None,
+            fixed_reasoning_budget: None,
             patience: None,
         }
     }
@@ -183,10 +183,10 @@ impl<'a> Call<'a> {
         self
     }
 
-    /// Sets the room for reasoning, for a caller that has caps of its own. A model that runs out of it is not asked again.
+    /// Sets the reasoning budget, for a caller that has caps of its own. A model that runs out of it is not asked again.
     #[must_use]
-    pub fn with_room(mut self, room: ReasoningRoom) -> Self {
-        self.fixed_room = Some(room);
+    pub fn with_reasoning_budget(mut self, reasoning_budget: ReasoningBudget) -> Self {
+        self.fixed_reasoning_budget = Some(reasoning_budget);
         self
     }
 
@@ -212,8 +212,8 @@ impl<'a> Call<'a> {
         } else if !habits.has_growing_context
             && let Some(context) = self.model.context_tokens().await
         {
-            let room = prompt_room(context, limits.reply_tokens_max);
-            limits.context_tokens_max = limits.context_tokens_max.min(room);
+            let prompt_tokens_max = prompt_budget(context, limits.reply_tokens_max);
+            limits.context_tokens_max = limits.context_tokens_max.min(prompt_tokens_max);
         }
         if let Some(learned) = habits.prompt_tokens_max {
             limits.context_tokens_max = limits.context_tokens_max.min(learned);
@@ -233,7 +233,7 @@ impl<'a> Call<'a> {
         }
 
         let request = prompt(&limits);
-        let learned = self.model.habits().rooms.of(request.kind);
+        let learned = self.model.habits().reasoning_budgets.of(request.kind);
         // A large card or a character's own length of reply makes its talks larger than the settings say.
         let of_talk = self
             .talk_size
@@ -243,7 +243,7 @@ impl<'a> Call<'a> {
             payer: self.payer,
             rank: self.rank,
             sampling: self.sampling,
-            room: self.fixed_room.unwrap_or(learned),
+            reasoning_budget: self.fixed_reasoning_budget.unwrap_or(learned),
             ..request
         }
     }
@@ -266,21 +266,24 @@ impl<'a> Call<'a> {
                 .complete(&corrected, reader.begin(self.model))
                 .await;
 
-            let (requests, spent, next_room) = match &result {
-                Ok(reply) => (reply.attempts, reply.spent, reply.next_room),
+            let (requests, spent, next_reasoning_budget) = match &result {
+                Ok(reply) => (reply.attempts, reply.spent, reply.next_reasoning_budget),
                 Err(error) => (
                     error.requests,
                     error.spent,
-                    error.next_room.as_deref().copied(),
+                    error.next_reasoning_budget.as_deref().copied(),
                 ),
             };
             progress.requests += requests;
             progress.spent += spent;
 
-            let may_enlarge = self.fixed_room.is_none() && progress.enlargements < ENLARGEMENTS_MAX;
-            if let Some(room) = next_room.filter(|_| may_enlarge && reader.start_over()) {
+            let may_enlarge =
+                self.fixed_reasoning_budget.is_none() && progress.enlargements < ENLARGEMENTS_MAX;
+            if let Some(reasoning_budget) =
+                next_reasoning_budget.filter(|_| may_enlarge && reader.start_over())
+            {
                 progress.enlargements += 1;
-                request.room = room;
+                request.reasoning_budget = reasoning_budget;
                 cut_off = result.ok().inspect(|_| self.model.discarded()).or(cut_off);
                 continue;
             }

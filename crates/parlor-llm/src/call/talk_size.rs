@@ -45,25 +45,25 @@ impl TalkSize<'_> {
     pub(super) async fn apply(self, mut limits: PromptLimits, model: &dyn Model) -> PromptLimits {
         let reported = model.context_tokens().await;
         let reasoning = self.reasoning_tokens(model);
-        let mut prompt_room = |context: u32| {
+        let mut prompt_budget = |context: u32| {
             limits.reply_tokens_max = limits.reply_tokens_max.min(context / REPLY_SHARE).max(1);
             let written = limits.reply_tokens_max + reasoning.min(context / REPLY_SHARE);
             context.saturating_sub(written).max(Llm::CONTEXT_TOKENS_MIN)
         };
-        let room = reported.map(&mut prompt_room);
+        let budget = reported.map(&mut prompt_budget);
 
         if let Some(setting) = self.setting {
-            limits.context_tokens_max = setting.min(room.unwrap_or(u32::MAX));
+            limits.context_tokens_max = setting.min(budget.unwrap_or(u32::MAX));
             return limits;
         }
 
-        let assumed = model.habits().assumed_context.map(prompt_room);
+        let assumed = model.habits().assumed_context.map(prompt_budget);
         let guess = limits
             .context_tokens_max
             .saturating_add(self.client_tokens());
-        limits.context_tokens_max = room.or(assumed).unwrap_or(guess).min(Llm::TALK_TOKENS);
+        limits.context_tokens_max = budget.or(assumed).unwrap_or(guess).min(Llm::TALK_TOKENS);
         limits.has_modest_memory = true;
-        self.grown(limits, room.unwrap_or(Llm::CONTEXT_TOKENS_MAX))
+        self.grown(limits, budget.unwrap_or(Llm::CONTEXT_TOKENS_MAX))
     }
 
     /// The part of the context that is kept free for the reasoning that the model is expected to do.
@@ -72,7 +72,7 @@ impl TalkSize<'_> {
             Some(_) => CallKind::ClientAnswer,
             None => CallKind::Answer,
         };
-        let needed = model.habits().rooms.of(kind).needed;
+        let needed = model.habits().reasoning_budgets.of(kind).needed;
         needed.next_multiple_of(2 * GROWTH_STEP)
     }
 

@@ -243,7 +243,7 @@ impl<'a> ModelCall<'a> {
             calls: reply.calls,
             embeddings: reply.embeddings,
             is_cut: reply.is_cut,
-            next_room: reply.next_room,
+            next_reasoning_budget: reply.next_reasoning_budget,
             version: reply.version,
             sent: reply.sent,
             attempts: self.requests,

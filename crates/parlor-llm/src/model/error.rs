@@ -1,6 +1,6 @@
 //! Why a call to a language model failed.
 
-use super::{ReasoningRoom, SentSettings};
+use super::{ReasoningBudget, SentSettings};
 use chrono::{DateTime, Utc};
 use parlor_model::TokenCount;
 use parlor_model::text::words::ends_sentence;
@@ -122,8 +122,8 @@ pub struct ModelError {
     pub fitting: Option<Box<FittingSize>>,
     /// The settings of the last request, if one went to a provider.
     pub sent: Option<Box<SentSettings>>,
-    /// Set if the model ran out of tokens before it said anything, and a second try with this room may succeed.
-    pub next_room: Option<Box<ReasoningRoom>>,
+    /// Set if the model ran out of tokens before it said anything, and a second try with this reasoning budget may succeed.
+    pub next_reasoning_budget: Option<Box<ReasoningBudget>>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -156,7 +156,7 @@ impl ModelError {
             connection: None,
             fitting: None,
             sent: None,
-            next_room: None,
+            next_reasoning_budget: None,
         }
     }
 

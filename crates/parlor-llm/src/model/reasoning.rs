@@ -1,9 +1,9 @@
-//! The kinds of call, and the room that each has for a model's reasoning.
+//! The kinds of call, and the reasoning budget of each.
 //!
 //! Providers count reasoning towards the limit of a reply, so a request is sent with the sum of two numbers: the limit
-//! of what the model says, and the room for its reasoning. Both are fixed before the budgets admit the call.
+//! of what the model says, and its reasoning budget. Both are fixed before the daily budgets admit the call.
 
-/// What a call asks for. Each kind has its own effort and its own room for reasoning, and what its replies show about
+/// What a call asks for. Each kind has its own effort and its own reasoning budget, and what its replies show about
 /// the model changes no other kind.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum CallKind {
@@ -35,20 +35,21 @@ impl CallKind {
         Self::Study,
     ];
 
-    /// The room before anything is known about the model. An answer has none, because only then can the provider
-    /// observe its limit exactly.
-    pub const fn first_room(self) -> ReasoningRoom {
+    /// The reasoning budget before anything is known about the model. An answer has none, because only then can the
+    /// provider observe its limit exactly.
+    pub const fn first_reasoning_budget(self) -> ReasoningBudget {
         let tokens = match self {
             Self::Answer | Self::ClientAnswer => 0,
             Self::Question | Self::Summary | Self::Decision => 1_024,
             Self::Draft => 2_048,
             Self::Study => 4_096,
         };
-        ReasoningRoom { tokens, needed: 0 }
+        ReasoningBudget { tokens, needed: 0 }
     }
 
-    /// The most room that a model gets, however often it runs out. A researcher may ask for the highest efforts.
-    pub(crate) const fn room_tokens_max(self) -> u32 {
+    /// The largest reasoning budget that a model gets, however often it runs out. A researcher may ask for the highest
+    /// efforts.
+    pub(crate) const fn reasoning_tokens_max(self) -> u32 {
         match self {
             Self::Study => 32_768,
             _ => 16_384,
@@ -67,14 +68,14 @@ impl CallKind {
 
 /// The tokens that a model may spend on reasoning, in addition to the limit of its reply.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct ReasoningRoom {
+pub struct ReasoningBudget {
     pub tokens: u32,
-    /// The part of `tokens` that the model is expected to use. A budget that is nearly spent may take away the rest.
+    /// The part of `tokens` that the model is expected to use. A daily budget that is nearly spent may take away the rest.
     pub needed: u32,
 }
 
-impl ReasoningRoom {
-    /// This room, reduced to `tokens` as far as that leaves what is needed.
+impl ReasoningBudget {
+    /// This budget, reduced to `tokens` as far as that leaves what is needed.
     #[must_use]
     pub fn reduced_to(self, tokens: u32) -> Self {
         Self {
@@ -84,12 +85,12 @@ impl ReasoningRoom {
     }
 }
 
-/// The room that the next call of each kind gets.
+/// The reasoning budget that the next call of each kind gets.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct ReasoningRooms(pub(crate) [ReasoningRoom; CallKind::ALL.len()]);
+pub struct ReasoningBudgets(pub(crate) [ReasoningBudget; CallKind::ALL.len()]);
 
-impl ReasoningRooms {
-    pub fn of(&self, kind: CallKind) -> ReasoningRoom {
+impl ReasoningBudgets {
+    pub fn of(&self, kind: CallKind) -> ReasoningBudget {
         self.0[kind as usize]
     }
 }

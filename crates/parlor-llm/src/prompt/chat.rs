@@ -221,7 +221,7 @@ impl<'a> ChatLayout<'a> {
     /// new line.
     fn history(&mut self, first: usize) -> (Vec<PromptTurn>, CacheMark) {
         let all = self.prompt.memory.iter().enumerate().skip(first);
-        let spoken = all.filter(|(place, _)| !self.chat.stand_ins.contains(place));
+        let spoken = all.filter(|(place, _)| !self.chat.fallback_lines.contains(place));
         let lines: Vec<_> = spoken.collect();
         let deep: Vec<_> = self.moving_lore.iter().cloned().filter_map(deep).collect();
         let deepest = deep.iter().map(|(depth, _)| *depth).max().unwrap_or(0);

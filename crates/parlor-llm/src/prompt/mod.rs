@@ -221,14 +221,18 @@ impl<'a> PromptDraft<'a> {
         let free = filled.min(max).saturating_sub(total);
         let life_max = max.min(LOCAL_FILLED_TOKENS_MAX).saturating_sub(total);
         let for_life = estimate(&life::text(self.prompt, life_max)).min(free / LIFE_SHARE);
-        let room = (free - for_life).min(max / WITNESSED_SHARE);
+        let budget = (free - for_life).min(max / WITNESSED_SHARE);
 
-        // The present conversation leaves half of the room to the others, where what it began with may have been said.
+        // The present conversation leaves half of the budget to the others, where what it began with may have been said.
         let background = self.prompt.background.as_deref();
         let witnessed = background
             .map(|known| &known.witnessed)
             .filter(|witnessed| !witnessed.experiences.is_empty());
-        let earlier_max = if witnessed.is_none() { room } else { room / 2 };
+        let earlier_max = if witnessed.is_none() {
+            budget
+        } else {
+            budget / 2
+        };
         let mut used = 0;
         for line in self.earlier {
             if used + cost(line) > earlier_max {
@@ -239,7 +243,7 @@ impl<'a> PromptDraft<'a> {
         }
 
         if let Some(witnessed) = witnessed {
-            self.witnessed = self.witnessed_text(witnessed, room - used);
+            self.witnessed = self.witnessed_text(witnessed, budget - used);
         }
         used += estimate(&self.witnessed);
         self.life = life::text(self.prompt, life_max.min(free.saturating_sub(used)));
@@ -482,13 +486,13 @@ fn append(turns: &mut Vec<PromptTurn>, role: TurnRole, name: Option<String>, tex
 /// The lore that fits, in its original order, and a report that counts the rest.
 fn fitting(prompt: &Prompt, limits: &PromptLimits) -> (Vec<Lore>, PromptSize) {
     let persona = estimate(&prompt.speaker.description());
-    let room = LoreBudget::within(limits.context_tokens_max as usize, persona);
+    let budget = LoreBudget::within(limits.context_tokens_max as usize, persona);
     let requests = prompt.lore.iter().map(|lore| TokenRequest {
         tokens: estimate(&lore.text),
         constant: lore.constant,
         priority: lore.priority,
     });
-    let shares = share(&requests.collect::<Vec<_>>(), room);
+    let shares = share(&requests.collect::<Vec<_>>(), budget);
 
     let mut lore_cut = false;
     let fitting = prompt.lore.iter().zip(shares).filter_map(|(lore, tokens)| {

@@ -24,7 +24,7 @@ const WORD_TOKENS_MAX: usize = 8;
 
 pub(crate) struct StoryRequest<'a> {
     prompt: &'a Prompt,
-    /// The room that the talk's prompts have for the summary.
+    /// The token budget that the talk's prompts have for the summary.
     pub(crate) summary_tokens: usize,
     lines_tokens: usize,
     reply_tokens: u32,
@@ -34,12 +34,12 @@ impl<'a> StoryRequest<'a> {
     pub(crate) fn new(prompt: &'a Prompt, limits: &PromptLimits) -> Self {
         let summary_tokens = ChatLayout::new(prompt, limits).story_tokens();
         // The old summary is read, and the new one may be longer than the talk's replies are allowed to be.
-        let room =
+        let budget =
             (limits.context_tokens_max as usize).saturating_sub(2 * summary_tokens + TASK_TOKENS);
         Self {
             prompt,
             summary_tokens,
-            lines_tokens: room.clamp(HEARD_TOKENS_MIN, LINES_TOKENS_MAX),
+            lines_tokens: budget.clamp(HEARD_TOKENS_MIN, LINES_TOKENS_MAX),
             reply_tokens: limits.reply_tokens_max.max(summary_tokens as u32 * 3 / 2),
         }
     }
@@ -49,7 +49,7 @@ impl<'a> StoryRequest<'a> {
         let speakers = lines.iter().map(|line| &line.from);
         let names = SpeakerNames::new(speakers.chain(&self.prompt.guarded_names).cloned());
 
-        let mut room = self.lines_tokens;
+        let mut budget = self.lines_tokens;
         lines
             .iter()
             .map_while(|line| {
@@ -59,7 +59,7 @@ impl<'a> StoryRequest<'a> {
                     data::said(&line.text, &names)
                 );
                 let row = head(&row, self.lines_tokens - 1);
-                room = room.checked_sub(estimate(row) + 1)?;
+                budget = budget.checked_sub(estimate(row) + 1)?;
                 Some(row.to_owned())
             })
             .collect()

@@ -23,9 +23,9 @@ pub(crate) fn summary_rows(
     lines: &[PromptLine],
 ) -> Vec<String> {
     let names = SpeakerNames::of(prompt);
-    let room =
+    let budget =
         (limits.context_tokens_max as usize).saturating_sub(SUMMARY_TOKENS_MAX + 2 * NOTES_TOKENS);
-    let mut room = room.min(LINES_TOKENS_MAX);
+    let mut budget = budget.min(LINES_TOKENS_MAX);
     let rows = lines.iter().map_while(|line| {
         let who = match line.from.as_str() {
             NAMELESS => "the user".to_owned(),
@@ -34,7 +34,7 @@ pub(crate) fn summary_rows(
         // Sanitizing takes longer than cutting, so most of what would be cut off afterwards is cut off first.
         let words = data::said(head(line.text.trim_start(), 2 * LINE_TOKENS_MAX), &names);
         let row = format!("{who}: {}", head(&words, LINE_TOKENS_MAX));
-        room = room.checked_sub(estimate(&row) + 1)?;
+        budget = budget.checked_sub(estimate(&row) + 1)?;
         Some(row)
     });
     rows.collect()

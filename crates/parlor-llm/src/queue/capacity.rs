@@ -60,7 +60,7 @@ impl ServerCapacity {
         self.shortest_wait = self.shortest_wait.min(wait);
 
         // If other replies ended only a moment ago, the server was already working on this one at the time. That
-        // doesn't follow after a long wait, because the reply to a cached prompt begins as soon as its turn comes.
+        // doesn't follow after a long wait, because the reply to a cached prompt begins as soon as it gets a slot.
         let is_just_over = |end: &&Instant| wait < QUICK && now - **end < self.shortest_wait / 2;
         let at_once = writing + self.ends.iter().rev().take_while(is_just_over).count();
         if at_once > self.seen {

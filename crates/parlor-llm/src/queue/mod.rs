@@ -1,6 +1,6 @@
 //! The queue of one provider, which decides which call is sent next and how many run at once.
 //!
-//! A request that has been sent can't be overtaken. So background calls are held here until the server has room for
+//! A request that has been sent can't be overtaken. So background calls are held here until the server has capacity for
 //! them, and a person's call does not have to queue at the server.
 //!
 //! The provider's models share its slots, but each has its own rate limit, which holds back only its own calls.
@@ -63,7 +63,7 @@ struct CallUnderWay {
     due_since: Instant,
 }
 
-enum QueueTurn {
+enum QueueAdmission {
     Now,
     At(Instant),
     AfterAnother,
@@ -95,8 +95,8 @@ impl CallQueue {
             let now = Instant::now();
             let paused_until = {
                 let mut state = self.0.lock();
-                match state.turn_of(model, place.key, now) {
-                    QueueTurn::Now => {
+                match state.admission_of(model, place.key, now) {
+                    QueueAdmission::Now => {
                         return Ok(CallSlot {
                             queue: self,
                             model,
@@ -105,8 +105,8 @@ impl CallQueue {
                             sent_at: now,
                         });
                     }
-                    QueueTurn::At(time) => Some(time),
-                    QueueTurn::AfterAnother => None,
+                    QueueAdmission::At(time) => Some(time),
+                    QueueAdmission::AfterAnother => None,
                 }
             };
             match paused_until {
@@ -126,7 +126,7 @@ impl CallQueue {
         self.0.lock().answered_at.map(|at| at.elapsed())
     }
 
-    /// Returns false if a rate limit leaves no room for an optional call.
+    /// Returns false if a rate limit leaves no capacity for an optional call.
     pub(super) fn admit_optional(&self, model: &str) -> bool {
         let mut state = self.0.lock();
         let own = state.model(model);
@@ -156,7 +156,7 @@ impl QueueState {
             })
     }
 
-    fn turn_of(&mut self, model: &str, key: QueueKey, now: Instant) -> QueueTurn {
+    fn admission_of(&mut self, model: &str, key: QueueKey, now: Instant) -> QueueAdmission {
         let (rank, _) = key;
         let under_way = self.sent.len();
         let models = self.models.values();
@@ -166,22 +166,22 @@ impl QueueState {
         let paused_until = own.rate.until(rank);
 
         if !is_first || next.is_some_and(|next| next < key) || under_way >= self.slots {
-            return QueueTurn::AfterAnother;
+            return QueueAdmission::AfterAnother;
         }
         if rank == CallRank::Person {
-            return QueueTurn::Now;
+            return QueueAdmission::Now;
         }
 
         let from = paused_until.max(self.kept_free_until);
         if from > now {
-            return QueueTurn::At(from);
+            return QueueAdmission::At(from);
         }
 
         let capacity = self.capacity.as_mut();
         if capacity.is_none_or(|capacity| capacity.admit(under_way, now)) {
-            QueueTurn::Now
+            QueueAdmission::Now
         } else {
-            QueueTurn::AfterAnother
+            QueueAdmission::AfterAnother
         }
     }
 

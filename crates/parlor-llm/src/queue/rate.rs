@@ -62,19 +62,19 @@ impl RateLimitPause {
         }
     }
 
-    /// Returns true, and counts on the call being sent, if there is room for an optional call beside those `under_way`.
+    /// Returns true, and counts on the call being sent, if there is capacity for an optional call beside those `under_way`.
     pub(super) fn admit_optional(&mut self, under_way: usize, now: Instant) -> bool {
         let recent = self
             .answers
             .iter()
             .filter(|at| now - **at <= MINUTE)
             .count();
-        let has_room = now >= self.paused_until
+        let has_capacity = now >= self.paused_until
             && (now >= self.sparing_until || 2 * (recent + under_way) < self.granted);
-        if has_room {
+        if has_capacity {
             self.optional_sent_at = Some(now);
         }
-        has_room
+        has_capacity
     }
 
     pub(super) fn sent(&mut self, rank: CallRank, now: Instant) {

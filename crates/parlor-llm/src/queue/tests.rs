@@ -74,7 +74,7 @@ async fn waiting_behind_other_people_does_not_count_towards_the_timeout() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_quick_server_with_room_soon_gets_many_calls_at_once() {
+async fn a_quick_server_with_free_slots_soon_gets_many_calls_at_once() {
     let server = BusyServer::new(64, SECOND / 2);
     let waits = join_all((0..300).map(|_| server.ask(World))).await;
     assert!(waits[299] < 15 * SECOND, "{:?}", waits[299]);

@@ -1,8 +1,8 @@
-//! What the replies to one kind of call have shown about a model's reasoning, and the effort and room that follow from
-//! that.
+//! What the replies to one kind of call have shown about a model's reasoning, and the effort and reasoning budget that
+//! follow from that.
 
 use super::RequestSetting;
-use crate::model::{CallKind, ReasoningRoom};
+use crate::model::{CallKind, ReasoningBudget};
 use crate::spec::Provider;
 use parlor_model::ReasoningEffort;
 use std::collections::BTreeSet;
@@ -10,8 +10,8 @@ use std::collections::BTreeSet;
 /// A model that uses more reasoning tokens than this in one reply is told to think less: a line needs few.
 const THOUGHT_TOKENS_MANY: u32 = 200;
 /// After running out, a model gets this many times the tokens that it had.
-const ROOM_GROWTH: u32 = 4;
-const GROWN_ROOM_TOKENS_MIN: u32 = 1_024;
+const BUDGET_GROWTH: u32 = 4;
+const GROWN_BUDGET_TOKENS_MIN: u32 = 1_024;
 /// Reasoning may take 1/n of a reply's own limit before it counts as crowding the reply out.
 const TOLERATED_SHARE: u32 = 3;
 /// A reply that exceeds its own limit by this many tokens is rambling.
@@ -21,7 +21,7 @@ const RAMBLING_TOKENS: u32 = 256;
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ReplySizes {
     pub(crate) limit: u32,
-    pub(crate) room: u32,
+    pub(crate) reasoning_budget: u32,
     pub(crate) effort: Option<ReasoningEffort>,
     pub(crate) spoken: u32,
     /// `None` if the reply was ended before the provider could report it.
@@ -31,7 +31,8 @@ pub(crate) struct ReplySizes {
 impl ReplySizes {
     /// The most reasoning that leaves enough of the limit for the reply.
     fn tolerated(self) -> u32 {
-        self.room.saturating_add(self.limit / TOLERATED_SHARE)
+        self.reasoning_budget
+            .saturating_add(self.limit / TOLERATED_SHARE)
     }
 
     fn is_crowded(self) -> bool {
@@ -42,19 +43,19 @@ impl ReplySizes {
 /// The lessons that change later requests, for the log.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct ReasoningOutlook {
-    pub(crate) room_tokens: u32,
+    pub(crate) reasoning_tokens: u32,
     pub(crate) reasons_at_length: bool,
 }
 
 #[derive(Debug)]
 pub(crate) struct ReasoningLessons {
     kind: CallKind,
-    room: ReasoningRoom,
+    budget: ReasoningBudget,
     has_reasoned: bool,
     reasons_at_length: bool,
     /// It has reasoned at length although it was told not to reason. Such a model takes only a level.
     ignores_off: bool,
-    /// It has used its room to go on talking, and has never reasoned.
+    /// It has used its reasoning budget to go on talking, and has never reasoned.
     rambles: bool,
     /// The settings that a successful request has used.
     pub(super) proven: BTreeSet<RequestSetting>,
@@ -64,7 +65,7 @@ impl ReasoningLessons {
     pub(super) fn new(kind: CallKind) -> Self {
         Self {
             kind,
-            room: kind.first_room(),
+            budget: kind.first_reasoning_budget(),
             has_reasoned: false,
             reasons_at_length: false,
             ignores_off: false,
@@ -73,13 +74,13 @@ impl ReasoningLessons {
         }
     }
 
-    pub(super) fn room(&self) -> ReasoningRoom {
-        self.room
+    pub(super) fn budget(&self) -> ReasoningBudget {
+        self.budget
     }
 
     pub(crate) fn outlook(&self) -> ReasoningOutlook {
         ReasoningOutlook {
-            room_tokens: self.room.tokens,
+            reasoning_tokens: self.budget.tokens,
             reasons_at_length: self.reasons_at_length,
         }
     }
@@ -139,13 +140,13 @@ impl ReasoningLessons {
             }
 
             // One easy reply doesn't show that the next will be easy.
-            let remembered = self.room.needed / 4 * 3;
-            self.room.needed = reasoned.max(remembered).min(self.room.tokens);
+            let remembered = self.budget.needed / 4 * 3;
+            self.budget.needed = reasoned.max(remembered).min(self.budget.tokens);
         }
 
         if !self.has_reasoned && sizes.spoken > sizes.limit.saturating_add(RAMBLING_TOKENS) {
             self.rambles = true;
-            self.room = ReasoningRoom::default();
+            self.budget = ReasoningBudget::default();
         }
     }
 
@@ -155,26 +156,27 @@ impl ReasoningLessons {
         sizes.is_crowded() || is_json && !self.rambles
     }
 
-    /// Records that the model ran out of tokens. Returns the room for a second try, if there can be more than it had.
-    pub(crate) fn ran_out(&mut self, sizes: ReplySizes) -> Option<ReasoningRoom> {
-        let had = sizes.limit.saturating_add(sizes.room);
+    /// Records that the model ran out of tokens. Returns the reasoning budget for a second try, if there can be more
+    /// than it had.
+    pub(crate) fn ran_out(&mut self, sizes: ReplySizes) -> Option<ReasoningBudget> {
+        let had = sizes.limit.saturating_add(sizes.reasoning_budget);
         self.has_reasoned |= sizes.reasoned != Some(0);
         self.note_reasoning(sizes);
         self.grow(sizes);
-        self.room.needed = had.max(self.room.needed).min(self.room.tokens);
+        self.budget.needed = had.max(self.budget.needed).min(self.budget.tokens);
 
-        let second = ReasoningRoom {
-            tokens: self.room.tokens,
-            needed: had.saturating_mul(2).min(self.room.tokens),
+        let second = ReasoningBudget {
+            tokens: self.budget.tokens,
+            needed: had.saturating_mul(2).min(self.budget.tokens),
         };
-        (second.tokens > sizes.room).then_some(second)
+        (second.tokens > sizes.reasoning_budget).then_some(second)
     }
 
     fn grow(&mut self, sizes: ReplySizes) {
-        let had = sizes.room.max(sizes.limit);
-        let grown = had.saturating_mul(ROOM_GROWTH);
-        let grown = grown.clamp(GROWN_ROOM_TOKENS_MIN, self.kind.room_tokens_max());
-        self.room.tokens = self.room.tokens.max(grown);
+        let had = sizes.reasoning_budget.max(sizes.limit);
+        let grown = had.saturating_mul(BUDGET_GROWTH);
+        let grown = grown.clamp(GROWN_BUDGET_TOKENS_MIN, self.kind.reasoning_tokens_max());
+        self.budget.tokens = self.budget.tokens.max(grown);
     }
 }
 
@@ -192,10 +194,10 @@ pub(super) fn least_efforts(provider: Provider) -> &'static [ReasoningEffort] {
 mod tests {
     use super::*;
 
-    fn reply(limit: u32, room: u32, spoken: u32, reasoned: u32) -> ReplySizes {
+    fn reply(limit: u32, budget: u32, spoken: u32, reasoned: u32) -> ReplySizes {
         ReplySizes {
             limit,
-            room,
+            reasoning_budget: budget,
             effort: None,
             spoken,
             reasoned: Some(reasoned),
@@ -203,37 +205,40 @@ mod tests {
     }
 
     #[test]
-    fn each_try_has_more_room_than_the_last_however_a_budget_reduces_it() {
+    fn each_try_may_reason_longer_than_the_last_however_a_daily_budget_reduces_it() {
         for kind in CallKind::ALL {
             for limit in [16, 150, 1_024, 65_536] {
                 let mut lessons = ReasoningLessons::new(kind);
-                let mut room = lessons.room().reduced_to(0).tokens;
-                while let Some(next) = lessons.ran_out(reply(limit, room, 0, limit + room)) {
-                    assert!(next.reduced_to(0).tokens > room, "{kind:?}, {limit}");
-                    room = next.reduced_to(0).tokens;
+                let mut budget = lessons.budget().reduced_to(0).tokens;
+                while let Some(next) = lessons.ran_out(reply(limit, budget, 0, limit + budget)) {
+                    assert!(next.reduced_to(0).tokens > budget, "{kind:?}, {limit}");
+                    budget = next.reduced_to(0).tokens;
                 }
-                assert_eq!(room, kind.room_tokens_max());
+                assert_eq!(budget, kind.reasoning_tokens_max());
             }
         }
     }
 
     #[test]
-    fn an_answer_gets_room_only_once_reasoning_crowds_it() {
+    fn an_answer_gets_a_reasoning_budget_only_once_reasoning_crowds_it() {
         let mut lessons = ReasoningLessons::new(CallKind::Answer);
         lessons.replied(reply(150, 0, 110, 40));
-        assert_eq!(lessons.room().tokens, 0);
+        assert_eq!(lessons.budget().tokens, 0);
 
         lessons.replied(reply(150, 0, 20, 100));
-        assert_eq!((lessons.room().tokens, lessons.room().needed), (1_024, 100));
+        assert_eq!(
+            (lessons.budget().tokens, lessons.budget().needed),
+            (1_024, 100)
+        );
     }
 
     #[test]
-    fn a_model_that_only_rambles_loses_its_room() {
+    fn a_model_that_only_rambles_loses_its_reasoning_budget() {
         let mut lessons = ReasoningLessons::new(CallKind::Study);
         let endless = reply(200, 4_096, 4_296, 0);
         lessons.replied(endless);
 
         assert!(!lessons.has_run_out(endless, true));
-        assert_eq!(lessons.room(), ReasoningRoom::default());
+        assert_eq!(lessons.budget(), ReasoningBudget::default());
     }
 }

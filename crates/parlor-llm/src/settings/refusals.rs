@@ -41,7 +41,7 @@ pub(super) struct RefusedParts {
     pub(super) reply_tokens_min: u32,
     pub(super) reply_tokens_max: Option<u32>,
     pub(super) is_reasoning_refused: bool,
-    pub(super) has_retried_room: bool,
+    pub(super) has_retried_reasoning_budget: bool,
 }
 
 impl RefusedParts {

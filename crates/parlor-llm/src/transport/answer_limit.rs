@@ -1,5 +1,5 @@
-//! Ends an answer at its own limit. A provider only knows the sum of that limit and the room for reasoning, so a model
-//! could use the room to go on talking.
+//! Ends an answer at its own limit. A provider only knows the sum of that limit and the reasoning budget, so a model
+//! could use that budget to go on talking.
 
 use std::time::{Duration, Instant};
 

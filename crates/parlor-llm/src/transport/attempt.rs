@@ -51,7 +51,7 @@ pub(super) struct ModelAttempt<'a> {
     /// The time that the call had left at the start.
     left: Duration,
     timeout: StreamTimeout<'a>,
-    /// Set for an answer that has room for reasoning.
+    /// Set for an answer that has a reasoning budget.
     answer_limit: Option<AnswerLimit>,
     pub(super) incoming: IncomingReply,
 }
@@ -64,7 +64,7 @@ impl<'a> ModelAttempt<'a> {
         slot: &'a CallSlot<'a>,
         left: Duration,
     ) -> Self {
-        let is_limited_here = plan.request.kind.is_answer() && plan.room_tokens() > 0;
+        let is_limited_here = plan.request.kind.is_answer() && plan.reasoning_tokens() > 0;
         Self {
             answer_limit: is_limited_here.then(|| {
                 AnswerLimit::new(

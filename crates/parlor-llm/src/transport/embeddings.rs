@@ -85,7 +85,7 @@ impl Transport {
             calls: Vec::new(),
             embeddings: embeddings.ok_or_else(|| errors.error(ModelFault::Garbage, what))?,
             is_cut: false,
-            next_room: None,
+            next_reasoning_budget: None,
             version: None,
             sent: None,
             tokens: TokenCount::new(reported.unwrap_or(request.tokens() as u64), 0),

@@ -11,8 +11,8 @@ use super::plan::RequestPlan;
 use super::{AttemptError, NextAttempt, Reply, Transport};
 use crate::clean::{Thoughts, thoughts_of, without_reasoning};
 use crate::fault::{Clue, RequestFailure};
-use crate::model::{CallKind, FittingSize, ModelError, ModelFault, ReasoningRoom};
-use crate::prompt_size::{AcceptedSize, RefusedRequest, StatedSize, reply_room};
+use crate::model::{CallKind, FittingSize, ModelError, ModelFault, ReasoningBudget};
+use crate::prompt_size::{AcceptedSize, RefusedRequest, StatedSize, reply_budget};
 use crate::settings::{
     AcceptedSettings, ReasoningLessons, ReasoningOutlook, ReplySizes, RequestSetting, effort_in,
 };
@@ -22,8 +22,8 @@ use crate::tokens::{call_tokens, estimate, use_tokens};
 const REPLY_FRAME_TOKENS: u64 = 8;
 
 impl Transport {
-    /// Learns from a reply, and adds to it what follows: the room for a second try, and the reasoning that an unfinished
-    /// reply is presumed to have cost.
+    /// Learns from a reply, and adds to it what follows: the reasoning budget for a second try, and the reasoning that
+    /// an unfinished reply is presumed to have cost.
     pub(super) fn learn_from_reply(
         &self,
         plan: &RequestPlan<'_>,
@@ -67,7 +67,8 @@ impl Transport {
             reply.is_cut && lessons.has_run_out(sizes, request.schema.is_some())
         };
         if has_run_out {
-            reply.next_room = self.second_room(plan, &mut learned.settings, sizes);
+            reply.next_reasoning_budget =
+                self.retry_reasoning_budget(plan, &mut learned.settings, sizes);
         }
         self.log_change(
             request.kind,
@@ -82,7 +83,7 @@ impl Transport {
             tracing::warn!(
                 model = self.name,
                 call.kind = ?kind,
-                room_tokens = now.room_tokens,
+                room_tokens = now.reasoning_tokens,
                 reasons_at_length = now.reasons_at_length,
                 "calls of this kind are adapted to how much the model reasons; other kinds stay as they are"
             );
@@ -145,11 +146,11 @@ impl Transport {
             return NextAttempt::WithAmendedRequest;
         }
 
-        // OpenAI refuses the limit's old name by pointing to the new one. The room is then not to blame.
+        // OpenAI refuses the limit's old name by pointing to the new one. The reasoning budget is then not to blame.
         let wants_new_name =
             plan.has(RequestSetting::MaxTokens) && said.contains("max_completion_tokens");
         let mut suspects = plan.settings.clone();
-        suspects.retain(|setting| !wants_new_name || *setting != RequestSetting::Room);
+        suspects.retain(|setting| !wants_new_name || *setting != RequestSetting::ReasoningBudget);
 
         let Some(refused) = settings.refuse(&plan.request, complaint, &suspects, provider) else {
             return NextAttempt::AfterBackoff;
@@ -189,7 +190,7 @@ impl Transport {
         NextAttempt::WithAmendedRequest
     }
 
-    /// The caller has to shorten the prompt, unless it is enough to leave less room for the reply.
+    /// The caller has to shorten the prompt, unless it is enough to leave fewer tokens for the reply.
     fn refused_size(
         &self,
         plan: &RequestPlan<'_>,
@@ -280,12 +281,12 @@ impl Transport {
         NextAttempt::Immediately
     }
 
-    /// A try with more room is a new call, because the budgets have to admit it.
+    /// A try with a larger reasoning budget is a new call, because the daily budgets have to admit it.
     fn ran_out_of_tokens(&self, plan: &RequestPlan<'_>, error: &mut ModelError) -> NextAttempt {
         let kind = plan.request.kind;
         let sizes = ReplySizes {
             limit: plan.request.tokens_out_max,
-            room: plan.room_tokens(),
+            reasoning_budget: plan.reasoning_tokens(),
             effort: effort_in(&plan.settings),
             spoken: 0,
             reasoned: Some(plan.reply_tokens()),
@@ -294,27 +295,31 @@ impl Transport {
         let settings = &mut self.learned.lock().settings;
         settings.answered(kind, &plan.settings);
         let before = settings.reasoning(kind).outlook();
-        error.next_room = self.second_room(plan, settings, sizes).map(Box::new);
+        error.next_reasoning_budget = self
+            .retry_reasoning_budget(plan, settings, sizes)
+            .map(Box::new);
         self.log_change(kind, settings.reasoning(kind), before);
         NextAttempt::Never
     }
 
-    /// Records that a reply has run out of tokens. Returns the room for a second try, if that can have more room or less
-    /// effort.
-    fn second_room(
+    /// Records that a reply has run out of tokens. Returns the reasoning budget for a second try, if that can have more
+    /// tokens or less effort.
+    fn retry_reasoning_budget(
         &self,
         plan: &RequestPlan<'_>,
         settings: &mut AcceptedSettings,
         sizes: ReplySizes,
-    ) -> Option<ReasoningRoom> {
+    ) -> Option<ReasoningBudget> {
         let request = &plan.request;
         let larger = settings.reasoning(request.kind).ran_out(sizes);
         let larger = larger.filter(|_| {
-            !plan.is_cramped && !plan.is_at_clients_limit() && settings.allow_room(request)
+            !plan.is_cramped
+                && !plan.is_at_clients_limit()
+                && settings.allow_reasoning_budget(request)
         });
 
         let has_other_effort = settings.effort(request, self.model.provider()) != sizes.effort;
-        larger.or(has_other_effort.then_some(request.room))
+        larger.or(has_other_effort.then_some(request.reasoning_budget))
     }
 }
 
@@ -344,7 +349,7 @@ fn sizes_of(
     let bounded = |tokens: u64| u32::try_from(tokens).unwrap_or(u32::MAX);
     ReplySizes {
         limit: plan.request.tokens_out_max,
-        room: plan.room_tokens(),
+        reasoning_budget: plan.reasoning_tokens(),
         effort: effort_in(&plan.settings),
         spoken: bounded((usual_tokens(&speech) + calls) as u64),
         reasoned: (reasoned > 0 || !is_unfinished).then(|| bounded(reasoned)),
@@ -360,8 +365,8 @@ fn fitting_alone(
     let mut size = AcceptedSize::default();
     size.refused(refused, stated, now);
     let prompt = size.prompt_tokens_max(now).unwrap_or(u32::MAX);
-    let room = |context| {
-        reply_room(
+    let reply_within = |context| {
+        reply_budget(
             context,
             refused.prompt.min(prompt as usize),
             refused.reply_wanted,
@@ -369,6 +374,8 @@ fn fitting_alone(
     };
     FittingSize {
         prompt,
-        reply: size.stated_context(now).map_or(refused.reply_wanted, room),
+        reply: size
+            .stated_context(now)
+            .map_or(refused.reply_wanted, reply_within),
     }
 }

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use crate::model::{ModelRequest, PromptTurn, SentSettings, TurnRole};
-use crate::prompt_size::{REPLY_SHARE, reply_room};
+use crate::prompt_size::{REPLY_SHARE, reply_budget};
 use crate::settings::{RequestSetting, effort_in, reply_tokens};
 use crate::spec::Provider;
 
@@ -51,8 +51,8 @@ impl<'a> RequestPlan<'a> {
         limit.is_some_and(|tokens| tokens <= allowed)
     }
 
-    /// The part of [`Self::reply_tokens`] that is room for reasoning.
-    pub(super) fn room_tokens(&self) -> u32 {
+    /// The part of [`Self::reply_tokens`] that is the reasoning budget.
+    pub(super) fn reasoning_tokens(&self) -> u32 {
         self.reply_tokens() - self.request.tokens_out_max
     }
 
@@ -66,21 +66,21 @@ impl<'a> RequestPlan<'a> {
         }
     }
 
-    /// Lowers the limit that is sent. The room for reasoning gives way first.
+    /// Lowers the limit that is sent. The reasoning budget gives way first.
     pub(super) fn limit_reply(&mut self, tokens: u32) {
         if tokens < self.reply_tokens() {
             let request = self.request.to_mut();
             request.tokens_out_max = request.tokens_out_max.min(tokens);
-            request.room.tokens = tokens - request.tokens_out_max;
+            request.reasoning_budget.tokens = tokens - request.tokens_out_max;
             self.is_cramped = true;
         }
     }
 
     /// Lowers the limit that is sent to what a context of this size leaves after the prompt.
     pub(super) fn fit_into(&mut self, context: u32) {
-        let with_room = reply_room(context, self.prompt_tokens, self.reply_tokens());
-        let without = reply_room(context, self.prompt_tokens, self.request.tokens_out_max);
-        self.limit_reply(with_room.max(without));
+        let with_reasoning = reply_budget(context, self.prompt_tokens, self.reply_tokens());
+        let without = reply_budget(context, self.prompt_tokens, self.request.tokens_out_max);
+        self.limit_reply(with_reasoning.max(without));
     }
 
     /// Lowers the limit that is sent, so that it fits a context of this size together with the prompt. Some servers don't

@@ -1,10 +1,10 @@
-//! Each kind of call has its own effort and its own room for reasoning.
+//! Each kind of call has its own effort and its own reasoning budget.
 
 use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest, RunningOut};
 use parlor_llm::Provider;
 use parlor_llm::call::{Call, ModelAnswer};
 use parlor_llm::model::{
-    CallKind, Model, ModelError, ModelFault, ModelRequest, ReasoningRoom, Schema,
+    CallKind, Model, ModelError, ModelFault, ModelRequest, ReasoningBudget, Schema,
 };
 use parlor_model::ReasoningEffort;
 use parlor_model::generation::client::OfferedTool;
@@ -72,7 +72,7 @@ fn refusal(status: u16, message: &str) -> Fault {
 }
 
 #[tokio::test]
-async fn parlors_own_calls_have_room_from_the_start() {
+async fn parlors_own_calls_have_a_reasoning_budget_from_the_start() {
     for of in Provider::ALL {
         let provider = reasoning_for(900, RunningOut::Empty).await;
         let model = client(&provider, of, &options());
@@ -89,9 +89,9 @@ async fn parlors_own_calls_have_room_from_the_start() {
 }
 
 #[tokio::test]
-async fn every_form_of_running_out_leads_to_a_try_with_more_room() {
+async fn every_form_of_running_out_leads_to_a_try_with_a_larger_reasoning_budget() {
     for kind in KINDS {
-        let first = 60 + kind.first_room().tokens as usize;
+        let first = 60 + kind.first_reasoning_budget().tokens as usize;
         for (of, thought, running_out) in [
             (Provider::OpenAi, first, RunningOut::Error),
             (Provider::OpenAi, first - 3, RunningOut::Empty),
@@ -155,7 +155,7 @@ async fn an_empty_reply_at_the_limit_has_run_out_in_any_shape() {
 }
 
 #[tokio::test]
-async fn room_that_was_blamed_for_a_refusal_is_tried_once_more_when_it_is_needed() {
+async fn a_reasoning_budget_that_was_blamed_for_a_refusal_is_tried_once_more_when_it_is_needed() {
     let provider = reasoning_for(500, RunningOut::Empty).await;
     provider.fail_where(|asked| (asked.tokens_max() > Some(60)).then(|| refusal(400, "No.")));
     let model = client(&provider, Provider::OpenAi, &options());
@@ -328,10 +328,10 @@ async fn a_studys_effort_never_changes_and_its_refusal_is_an_error() {
     }
 }
 
-/// An answer of at most 60 tokens, with room for 1,000 more.
-fn roomy_answer() -> ModelRequest {
+/// An answer of at most 60 tokens, with a reasoning budget of 1,000.
+fn answer_with_reasoning_budget() -> ModelRequest {
     ModelRequest {
-        room: ReasoningRoom {
+        reasoning_budget: ReasoningBudget {
             tokens: 1_000,
             needed: 0,
         },
@@ -340,7 +340,7 @@ fn roomy_answer() -> ModelRequest {
 }
 
 #[tokio::test]
-async fn an_answer_ends_at_its_limit_even_if_room_for_reasoning_is_left() {
+async fn an_answer_ends_at_its_limit_even_if_reasoning_budget_is_left() {
     let provider = reasoning_for(100, RunningOut::Empty).await;
     provider.reply_with(|_| "and ".repeat(500));
     for of in Provider::ALL {
@@ -348,16 +348,22 @@ async fn an_answer_ends_at_its_limit_even_if_room_for_reasoning_is_left() {
         let mut watcher = Watcher::default();
 
         let streamed = model
-            .complete(&roomy_answer(), Some(&mut watcher))
+            .complete(&answer_with_reasoning_budget(), Some(&mut watcher))
             .await
             .unwrap();
-        let whole = model.complete(&roomy_answer(), None).await.unwrap();
+        let whole = model
+            .complete(&answer_with_reasoning_budget(), None)
+            .await
+            .unwrap();
 
         assert_eq!(watcher.0.concat(), streamed.text, "{of}");
         assert_eq!(whole.tokens.written, 600, "{of}: all of it is paid for");
         for reply in [streamed, whole] {
             assert_eq!(reply.text.split_whitespace().count(), 60, "{of}");
-            assert!(reply.is_cut && reply.next_room.is_none(), "{of}");
+            assert!(
+                reply.is_cut && reply.next_reasoning_budget.is_none(),
+                "{of}"
+            );
         }
     }
 }
@@ -371,7 +377,7 @@ async fn an_answer_of_long_tokens_gets_its_limit_by_the_providers_count() {
         let mut watcher = Watcher::default();
 
         let reply = model
-            .complete(&roomy_answer(), Some(&mut watcher))
+            .complete(&answer_with_reasoning_budget(), Some(&mut watcher))
             .await
             .unwrap();
 
@@ -382,7 +388,7 @@ async fn an_answer_of_long_tokens_gets_its_limit_by_the_providers_count() {
 }
 
 #[tokio::test]
-async fn a_refusal_of_the_limits_old_name_does_not_cost_the_room() {
+async fn a_refusal_of_the_limits_old_name_does_not_cost_the_reasoning_budget() {
     let provider = reasoning_for(500, RunningOut::Empty).await;
     provider.fail_where(|asked| {
         let message = "Unsupported parameter: 'max_tokens' is not supported with this model. Use \
@@ -401,14 +407,20 @@ async fn a_refusal_of_the_limits_old_name_does_not_cost_the_room() {
 }
 
 #[tokio::test]
-async fn an_answer_that_is_not_read_to_its_end_is_charged_for_all_its_room() {
+async fn an_answer_that_is_not_read_to_its_end_is_charged_for_its_whole_reasoning_budget() {
     let provider = reasoning_for(300, RunningOut::Empty).await;
     let model = client(&provider, Provider::OpenAi, &options());
-    model.complete(&roomy_answer(), None).await.unwrap();
+    model
+        .complete(&answer_with_reasoning_budget(), None)
+        .await
+        .unwrap();
     provider.fail_next([streams(vec![delta("content", "and "); 70])]);
 
     let reply = model
-        .complete(&roomy_answer(), Some(&mut Watcher::default()))
+        .complete(
+            &answer_with_reasoning_budget(),
+            Some(&mut Watcher::default()),
+        )
         .await;
 
     let tokens = reply.unwrap().tokens;
@@ -416,7 +428,7 @@ async fn an_answer_that_is_not_read_to_its_end_is_charged_for_all_its_room() {
 }
 
 #[tokio::test]
-async fn room_that_is_not_needed_does_not_enlarge_ollamas_context() {
+async fn an_unneeded_reasoning_budget_does_not_enlarge_ollamas_context() {
     let provider = reasoning_for(0, RunningOut::Empty).await;
     let model = client(&provider, Provider::Ollama, &options());
 
@@ -446,7 +458,7 @@ async fn a_model_that_always_runs_out_is_given_up_on() {
 }
 
 #[tokio::test]
-async fn a_request_with_its_room_fits_the_context_that_the_server_reports() {
+async fn a_request_with_its_reasoning_budget_fits_the_context_that_the_server_reports() {
     let provider = reasoning_for(450, RunningOut::Empty).await;
     let props = json!({"default_generation_settings": {"n_ctx": 4_096}});
     provider.describe("/props", props);

@@ -86,7 +86,7 @@ impl EmbeddingRole {
         let mut pause = PAUSE_MIN;
         loop {
             let mut has_failed = false;
-            let worlds = self.parts.process.worlds().with_stand_ins();
+            let worlds = self.parts.process.worlds().with_placeholders();
             for world in worlds.iter().map(|world| &world.name) {
                 let embedding = WorldEmbedding::of(&self.parts, world);
                 let Some(embedding) = embedding.filter(|_| self.done.lock().insert(world.clone()))

@@ -1,4 +1,4 @@
-//! Quarrels between characters: who is cross with whom, and why.
+//! Quarrels between characters, and their causes.
 
 use crate::conversations::conversation::Message;
 use crate::text::name::Name;
@@ -49,7 +49,7 @@ pub enum QuarrelTurn {
     Remind,
     /// The speaker is cold to the addressee.
     Sulk,
-    /// The speaker notices that the addressee is cross with them, and doesn't apologise yet.
+    /// The speaker notices that the addressee holds a grudge against them, and doesn't apologise yet.
     Guilt,
     Apologise,
     /// The speaker accepts the apology that they have just heard.

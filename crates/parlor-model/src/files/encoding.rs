@@ -365,8 +365,8 @@ impl<R: Read> Utf8Reader<R> {
     /// Reads until `bytes` bytes are buffered or the input ends.
     fn read_raw(&mut self, bytes: usize) -> io::Result<()> {
         while self.raw.len() < bytes && !self.has_ended {
-            let room = (bytes - self.raw.len()) as u64;
-            let read = self.input.by_ref().take(room).read_to_end(&mut self.raw)?;
+            let space = (bytes - self.raw.len()) as u64;
+            let read = self.input.by_ref().take(space).read_to_end(&mut self.raw)?;
             self.has_ended = read == 0;
         }
         Ok(())
@@ -411,8 +411,8 @@ impl<R: Read> Utf8Reader<R> {
         let is_last = self.has_ended && end == self.raw.len();
         let (read, has_replaced) = match &mut self.encoding {
             Detection::Other(decoder) => {
-                let room = decoder.max_utf8_buffer_length(part.len());
-                self.ready.reserve(room.unwrap_or(4 * CHUNK_BYTES));
+                let space = decoder.max_utf8_buffer_length(part.len());
+                self.ready.reserve(space.unwrap_or(4 * CHUNK_BYTES));
                 let (result, read, has_replaced) =
                     decoder.decode_to_string(part, &mut self.ready, is_last);
                 assert_eq!(result, CoderResult::InputEmpty, "there was room for all");

@@ -20,7 +20,8 @@ pub struct Utterance {
     pub tokens: Option<TokenCount>,
     /// A content filter withheld the model's reply.
     pub is_filtered: bool,
-    /// True if a script stood in for a model, and had no line for the turn of a quarrel. That turn is then not taken.
+    /// True if a script was the fallback for a model, and had no line for the turn of a quarrel. That turn is then not
+    /// taken.
     pub misses_turn: bool,
     /// The tools that the model calls. If there are any, `text` may be empty.
     pub calls: Vec<ToolCall>,

@@ -41,7 +41,7 @@ impl CheckIn {
         let mut day = day_of(&now);
         loop {
             let ago = || self.sent.iter().map(|sent| (day - day_of(sent)).num_days());
-            let has_room = ago().all(|days| days >= apart)
+            let is_within_limits = ago().all(|days| days >= apart)
                 && ago().filter(|days| *days < 7).count() < per_week as usize;
             // If daylight saving skips this time, the check-in comes an hour later.
             let local = day.and_time(self.time);
@@ -49,7 +49,7 @@ impl CheckIn {
                 .iter()
                 .find_map(|local| local.and_local_timezone(zone).earliest());
             match at.map(|at| at.to_utc()) {
-                Some(at) if at > now && has_room => return at,
+                Some(at) if at > now && is_within_limits => return at,
                 _ => day = day + Days::new(1),
             }
         }

@@ -34,7 +34,7 @@ pub enum Guard {
     Open,
     /// The move `arrives` is under way in this run, and is marked as arrived at `at`. After that, everybody who
     /// leaves by a move of these effects must have arrived, in this run, at the place they are leaving, and their
-    /// destination must have room for them.
+    /// destination must have space for them.
     Travel {
         world: Slug,
         run: RunId,
@@ -124,7 +124,7 @@ pub struct NewMove {
     /// The travellers in [`Move::characters`], in the same order.
     pub travellers: Vec<Traveller>,
     /// The destination's capacity, counting those on their way to it; `None`: unlimited.
-    pub room: Option<u32>,
+    pub capacity: Option<u32>,
 }
 
 /// A run of a world's travel.

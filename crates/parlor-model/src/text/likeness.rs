@@ -203,8 +203,8 @@ impl NamesInTalk {
 /// Appends a number, shortening a long name so that a prompt doesn't cut the number off.
 fn numbered(name: &str, number: u32) -> String {
     let suffix = format!(" {number}");
-    let room = LABEL_CHARS_MAX - suffix.len();
-    let stem: String = label(name).chars().take(room).collect();
+    let chars_left = LABEL_CHARS_MAX - suffix.len();
+    let stem: String = label(name).chars().take(chars_left).collect();
     format!("{}{suffix}", stem.trim_end())
 }
 

@@ -33,7 +33,7 @@ fn is_wine() -> bool {
 /// A shell that had started this process would be attached to the console too.
 pub fn has_own_window() -> bool {
     let mut ids = [0; 2];
-    // SAFETY: The buffer has room for two ids.
+    // SAFETY: The buffer has space for two ids.
     unsafe { GetConsoleProcessList(ids.as_mut_ptr(), 2) == 1 }
 }
 

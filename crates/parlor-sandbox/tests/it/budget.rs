@@ -6,7 +6,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 use futures::future::join_all;
 use parlor_llm::UsageMeter;
 use parlor_llm::model::{
-    CallKind, CallRank, Completion, Model, ModelError, ModelFault, ModelRequest, ReasoningRoom,
+    CallKind, CallRank, Completion, Model, ModelError, ModelFault, ModelRequest, ReasoningBudget,
     ReplySink,
 };
 use parlor_model::{Clock, ManualClock, TokenCount};
@@ -27,8 +27,8 @@ const NAME: &str = "openai:stub";
 struct Provider {
     requests: AtomicU64,
     calls: AtomicU64,
-    /// The room for reasoning of the latest call.
-    room: AtomicU64,
+    /// The reasoning budget of the latest call.
+    reasoning_budget: AtomicU64,
     fails_each: u64,
     hangs: bool,
 }
@@ -55,8 +55,8 @@ impl Model for Provider {
         _: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
         let number = self.calls.fetch_add(1, Ordering::SeqCst) + 1;
-        self.room
-            .store(request.room.tokens.into(), Ordering::SeqCst);
+        self.reasoning_budget
+            .store(request.reasoning_budget.tokens.into(), Ordering::SeqCst);
         if self.hangs {
             self.requests.fetch_add(1, Ordering::SeqCst);
             std::future::pending::<()>().await;
@@ -74,7 +74,7 @@ impl Model for Provider {
             calls: Vec::new(),
             text: "So.".to_owned(),
             is_cut: false,
-            next_room: None,
+            next_reasoning_budget: None,
             version: None,
             sent: None,
             tokens: TokenCount::new(20, 5),
@@ -351,7 +351,7 @@ async fn lines_summaries_and_embeddings_each_have_their_own_share() {
 }
 
 #[tokio::test]
-async fn a_budget_pays_for_the_room_for_reasoning_and_takes_away_only_what_is_not_needed() {
+async fn a_daily_budget_pays_for_reasoning_and_takes_away_only_what_is_not_needed() {
     let dir = tempfile::tempdir().unwrap();
     let clock = morning();
     let store = open(&dir.path().join("parlor.db"), &clock).await;
@@ -365,11 +365,11 @@ async fn a_budget_pays_for_the_room_for_reasoning_and_takes_away_only_what_is_no
         (2_000, 300, Some(300)),
     ] {
         let request = ModelRequest {
-            room: ReasoningRoom { tokens, needed },
+            reasoning_budget: ReasoningBudget { tokens, needed },
             ..request()
         };
         let result = model.complete(&request, None).await;
-        let room = result.map(|_| provider.room.load(Ordering::SeqCst));
-        assert_eq!(room.ok(), admitted, "{tokens}, {needed}");
+        let reasoning_budget = result.map(|_| provider.reasoning_budget.load(Ordering::SeqCst));
+        assert_eq!(reasoning_budget.ok(), admitted, "{tokens}, {needed}");
     }
 }

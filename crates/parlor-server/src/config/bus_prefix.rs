@@ -4,7 +4,7 @@ use parlor_world::World;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// A longer prefix would leave too little room for a queue's or a topic's name.
+/// A longer prefix would leave too little space for a queue's or a topic's name.
 const BYTES_MAX: usize = 40;
 
 /// The setting `bus_prefix`; usually empty.

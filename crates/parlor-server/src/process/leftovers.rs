@@ -13,7 +13,7 @@ pub(super) async fn remove_unfinished_world(
     own: &OwnWorlds,
     parts: &ServerParts,
 ) -> anyhow::Result<()> {
-    // The files go first, because the store may need their room.
+    // The files go first, because the store may need their space.
     own.remove_unfinished_files()?;
 
     // The server may have been restarted with a world file of that name, to which the catalogue then belongs.

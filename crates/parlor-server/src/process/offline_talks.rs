@@ -2,8 +2,8 @@
 
 use crate::config::Settings;
 use crate::process::catalogue::{CastVersions, CatalogueState};
+use crate::process::placeholders::ClosedFile;
 use crate::process::runtime;
-use crate::process::stand_ins::ClosedFile;
 use crate::process::stored_cards::OwnedCastReader;
 use parlor_model::{Clock, SystemClock};
 use parlor_ports::store::Store;
@@ -47,7 +47,7 @@ pub async fn for_deleting(
         let file = match file {
             Some(file) => file,
             None if owned.homes().any(|home| *home == name) => {
-                Arc::new(ClosedFile::Gone.stand_in(&name)?)
+                Arc::new(ClosedFile::Gone.placeholder(&name)?)
             }
             // Answers are withheld without their world, too.
             None => continue,

@@ -52,7 +52,7 @@ impl RoleKeeper {
     pub(super) async fn start(self: &Arc<Self>) -> anyhow::Result<()> {
         let worlds = self.server.parts.registry.worlds();
         let mut changes = worlds.changes();
-        for world in worlds.with_stand_ins() {
+        for world in worlds.with_placeholders() {
             self.serve(&world.name).await?;
         }
 
@@ -83,9 +83,9 @@ impl RoleKeeper {
 
     async fn follow(&self) {
         let mut state = self.state.lock().await;
-        let worlds = self.server.parts.registry.worlds().with_stand_ins();
-        for stand_in in worlds.iter().filter(|world| world.is_stand_in()) {
-            state.worlds.entry(stand_in.name.clone()).or_default();
+        let worlds = self.server.parts.registry.worlds().with_placeholders();
+        for placeholder in worlds.iter().filter(|world| world.is_placeholder()) {
+            state.worlds.entry(placeholder.name.clone()).or_default();
         }
 
         for name in Vec::from_iter(state.worlds.keys().cloned()) {

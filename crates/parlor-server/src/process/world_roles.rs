@@ -69,7 +69,7 @@ impl WorldRole {
 
     /// The tasks that `world` needs for this role.
     pub(super) fn tasks(&self, server: &Server, world: &World) -> anyhow::Result<Vec<TaskKey>> {
-        if world.is_stand_in() {
+        if world.is_placeholder() {
             let is_needed = matches!(self, Self::LocalAnswers(_));
             return Ok(Vec::from_iter(is_needed.then(TaskKey::new)));
         }

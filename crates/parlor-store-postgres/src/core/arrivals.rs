@@ -30,7 +30,7 @@ pub(crate) struct Arrivals<'a> {
     made: Vec<(&'a NewMove, i64)>,
     departing: Vec<DepartingCharacter<'a>>,
     /// Places with limited capacity: the number of newcomers, and the capacity.
-    rooms: BTreeMap<&'a Slug, (i64, i64)>,
+    limited_places: BTreeMap<&'a Slug, (i64, i64)>,
 }
 
 impl<'a> Arrivals<'a> {
@@ -79,7 +79,7 @@ impl<'a> Arrivals<'a> {
             arrived: Vec::new(),
             made: Vec::new(),
             departing: Vec::new(),
-            rooms: BTreeMap::new(),
+            limited_places: BTreeMap::new(),
         }
     }
 
@@ -101,10 +101,13 @@ impl<'a> Arrivals<'a> {
                 tired: who.tired.into(),
             });
         }
-        if let Some(room) = new.room {
-            let (newcomers, least) = self.rooms.entry(&new.made.to.slug).or_insert((0, i64::MAX));
+        if let Some(capacity) = new.capacity {
+            let (newcomers, least) = self
+                .limited_places
+                .entry(&new.made.to.slug)
+                .or_insert((0, i64::MAX));
             *newcomers += i64::try_from(new.travellers.len()).ok()?;
-            *least = (*least).min(room.into());
+            *least = (*least).min(capacity.into());
         }
         Some(())
     }
@@ -114,7 +117,7 @@ impl<'a> Arrivals<'a> {
     fn seats(&self) -> Vec<Option<i64>> {
         let mut next = BTreeMap::new();
         let mut first = 1;
-        for (place, (newcomers, _)) in &self.rooms {
+        for (place, (newcomers, _)) in &self.limited_places {
             next.insert(*place, first);
             first += newcomers;
         }
@@ -122,7 +125,7 @@ impl<'a> Arrivals<'a> {
         let mut seats = Vec::with_capacity(self.departing.len());
         for (new, _) in &self.made {
             for _ in &new.travellers {
-                let next = new.room.and_then(|_| next.get_mut(&new.made.to.slug));
+                let next = new.capacity.and_then(|_| next.get_mut(&new.made.to.slug));
                 seats.push(next.map(|next| {
                     *next += 1;
                     *next - 1
@@ -168,9 +171,9 @@ impl<'a> Arrivals<'a> {
             array(self.departing.iter().map(|who| who.nth)),
             array(self.departing.iter().map(|who| who.tired)),
             array(self.seats()),
-            array(self.rooms.keys().copied()),
-            array(self.rooms.values().map(|(new, _)| *new)),
-            array(self.rooms.values().map(|(_, room)| *room)),
+            array(self.limited_places.keys().copied()),
+            array(self.limited_places.values().map(|(new, _)| *new)),
+            array(self.limited_places.values().map(|(_, capacity)| *capacity)),
             bundle.map(|bundle| bundle.due_at),
             bigint(size),
             bundle.map(|bundle| bundle.rows.as_str()),

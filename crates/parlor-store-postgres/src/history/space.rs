@@ -1,4 +1,4 @@
-//! Gives the room of removed rows back. Autovacuum only lets a table use it again, which a past month's never does.
+//! Gives the space of removed rows back. Autovacuum only lets a table use it again, which a past month's never does.
 
 use crate::connection::TimedConnection;
 use crate::core::partition;

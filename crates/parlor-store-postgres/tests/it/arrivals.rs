@@ -85,7 +85,7 @@ fn step(n: u32) -> Effects {
                 slug: slug("harry"),
                 tired: 1,
             }],
-            room: None,
+            capacity: None,
         }],
         ..Effects::none(arrives.id)
     }

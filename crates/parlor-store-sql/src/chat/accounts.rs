@@ -50,7 +50,7 @@ statements! {
         (SELECT network FROM known_networks WHERE account = $1 ORDER BY last_at DESC, network LIMIT ALL OFFSET $2)";
     NETWORKS = "SELECT n.network FROM known_networks n JOIN accounts a ON a.id = n.account WHERE a.folded = $1";
 
-    /// The lock makes one person's payments take turns.
+    /// The lock makes one person's payments run one at a time.
     pub(crate) LOCK_COINS = "SELECT coins FROM accounts WHERE id = $1 FOR UPDATE";
     IS_PAID = "SELECT 1 FROM payments WHERE account = $1 AND key = $2";
     pub(crate) ADD_PAYMENT = "INSERT INTO payments (account, key, coins, made_at) VALUES ($1, $2, $3, $4)";

@@ -1,6 +1,6 @@
 //! Characters added to a world while its server runs.
 
-use super::catalogue_room as room;
+use super::catalogue_quota;
 use crate::database::Database;
 use crate::decode_fields;
 use crate::error::SqlResult;
@@ -38,7 +38,7 @@ decode_fields! {
 
 statements! {
     /// Comes before any other lock, as it does when an account is deleted. A person's quota covers all worlds, so their
-    /// saves take turns.
+    /// saves run one at a time.
     LOCK_ACCOUNT = "SELECT 1 FROM accounts WHERE id = $1 FOR NO KEY UPDATE";
     /// Also serves as the lock for changes to a world's catalogue.
     NEXT_VERSION = "INSERT INTO catalogue_versions AS v (world, version) VALUES ($1, 1)
@@ -136,11 +136,12 @@ impl Catalogue for dyn Database {
             };
 
             put(&tx, &entry, quota.is_exempt(), version, now).await;
-            room::keep_totals(&tx, &entry.world, context.others.plus(entry.size())).await;
+            catalogue_quota::keep_totals(&tx, &entry.world, context.others.plus(entry.size()))
+                .await;
             if let Some(owner) = entry.owner
-                && let Some(left) = quota.room_for_versions(&context, entry.size())
+                && let Some(left) = quota.quota_for_versions(&context, entry.size())
             {
-                *dropped = room::fit_versions(&tx, owner, left).await?;
+                *dropped = catalogue_quota::fit_versions(&tx, owner, left).await?;
             }
             Ok(result)
         })
@@ -288,7 +289,7 @@ async fn put_context(
     let (namesake, neighbour) = tx.one_row(clashes).await?;
     let before: Option<SlugHolder> = tx.row(query!(HOLDER, entry.world, entry.slug)).await?;
     let old_size = before.as_ref().map(|before| before.amount);
-    let totals = room::totals(tx, &entry.world).await?;
+    let totals = catalogue_quota::totals(tx, &entry.world).await?;
 
     let mut context = PutContext {
         before,
@@ -299,8 +300,8 @@ async fn put_context(
         theirs: CatalogueSize::default(),
     };
     if let Some(owner) = entry.owner.filter(|_| !quota.is_exempt()) {
-        context.counted = room::counted(tx, entry, owner).await?;
-        context.theirs = room::theirs(tx, entry, owner).await?;
+        context.counted = catalogue_quota::counted(tx, entry, owner).await?;
+        context.theirs = catalogue_quota::theirs(tx, entry, owner).await?;
     }
     Ok(context)
 }

@@ -6,7 +6,7 @@ pub(crate) mod accounts;
 pub(crate) mod belongings;
 pub(crate) mod care;
 pub(crate) mod catalogue;
-pub(crate) mod catalogue_room;
+pub(crate) mod catalogue_quota;
 pub(crate) mod chat_to_room;
 pub(crate) mod check_ins;
 pub(crate) mod deliveries;

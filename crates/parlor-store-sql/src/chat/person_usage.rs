@@ -62,7 +62,7 @@ statements! {
     OF_ONE = USAGE, "WHERE account = $1 AND day >= $2 ORDER BY day DESC, model";
     OF_ALL = USAGE, "WHERE day >= $1 ORDER BY day DESC, account, model";
 
-    /// Makes one person's reservations take turns, without holding up rows that refer to the account.
+    /// Makes one person's reservations run one at a time, without holding up rows that refer to the account.
     LOCK = "SELECT 1 FROM accounts WHERE id = $1 FOR NO KEY UPDATE";
     EXPIRE = "DELETE FROM person_reservations WHERE account = $1 AND expires_at <= $2";
     /// This and the next are a `Spending` with only what limits count: the total of its tokens, and its cost.

@@ -46,7 +46,7 @@ impl EncodedMove {
 }
 
 /// True if the move is in transit in the world's current run, every departing character is at the place, and each
-/// destination has room.
+/// destination has space.
 pub(crate) fn holds(
     conn: &Connection,
     world: i64,
@@ -70,7 +70,7 @@ pub(crate) fn holds(
         if is_made(conn, &new.made.id)? {
             return Ok(false);
         }
-        if !has_room(conn, (world, run), new, &moves[..n])? {
+        if !has_space(conn, (world, run), new, &moves[..n])? {
             return Ok(false);
         }
         let from = new.made.from.as_ref().map(|from| &from.slug);
@@ -88,21 +88,21 @@ pub(crate) fn is_made(conn: &Connection, id: &EventId) -> Result<bool> {
     conn.exists(STATE, params![id])
 }
 
-/// True if the move's destination has room, counting the earlier moves of the same step.
-fn has_room(
+/// True if the move's destination has space, counting the earlier moves of the same step.
+fn has_space(
     conn: &Connection,
     (world, run): (i64, RunId),
     new: &NewMove,
     before: &[EncodedMove],
 ) -> Result<bool> {
-    let Some(room) = new.room else {
+    let Some(capacity) = new.capacity else {
         return Ok(true);
     };
     let to = &new.made.to.slug;
     let there: u32 = conn.one_row(CROWD, params![world, to, run], first)?;
     let before = before.iter().filter(|other| other.new.made.to.slug == *to);
     let before: usize = before.map(|other| other.new.travellers.len()).sum();
-    let free = usize::try_from(room.saturating_sub(there)).unwrap_or(usize::MAX);
+    let free = usize::try_from(capacity.saturating_sub(there)).unwrap_or(usize::MAX);
     Ok(before + new.travellers.len() <= free)
 }
 

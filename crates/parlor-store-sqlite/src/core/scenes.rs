@@ -57,7 +57,7 @@ impl StepStore for SqliteStore {
             return Ok(Vec::new());
         }
         if let Some(ephemeral) = &self.ephemeral {
-            self.has_room()?;
+            self.has_space()?;
             return ephemeral.commit(steps);
         }
         let steps: Vec<_> = steps

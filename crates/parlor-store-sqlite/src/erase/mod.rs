@@ -1,7 +1,7 @@
 //! Erases permanently deleted data from the files too, by SQLite's own means.
 //!
 //! `secure_delete` overwrites a row in place, but leaves two kinds of copies. Earlier versions of the row's page are in
-//! the write-ahead log, which is therefore emptied at once. And when SQLite moved the row to make room, it may have
+//! the write-ahead log, which is therefore emptied at once. And when SQLite moved the row to make space, it may have
 //! left a copy in the unused part of a page. Only `VACUUM` removes those. It blocks writers, so [`schedule`] limits how
 //! often it runs.
 //!
@@ -49,7 +49,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 const END_WITHIN: Duration = Duration::from_secs(10);
 
 /// A lock held while writing, because SQLite's own lock is not granted to waiters in order.
-pub(crate) type Turn = Arc<Mutex<()>>;
+pub(crate) type WriteLock = Arc<Mutex<()>>;
 
 /// A handle on the thread.
 pub(crate) struct Eraser {
@@ -59,12 +59,12 @@ pub(crate) struct Eraser {
 
 impl Eraser {
     /// Starts the thread for the database at `path`.
-    pub(crate) fn start(path: &Path, turn: Turn, clock: Arc<dyn Clock>) -> Result<Self> {
+    pub(crate) fn start(path: &Path, write_lock: WriteLock, clock: Arc<dyn Clock>) -> Result<Self> {
         let (asked, asks) = sync_channel(1);
         let work = EraseTask {
             conn: connect::eraser(path)?,
             path: path.to_owned(),
-            turn,
+            write_lock,
             clock,
             is_requested: false,
             out_of_log: 0,
@@ -109,7 +109,7 @@ enum Erasure {
 struct EraseTask {
     conn: Connection,
     path: PathBuf,
-    turn: Turn,
+    write_lock: WriteLock,
     clock: Arc<dyn Clock>,
     /// This process requested an erasure that is due and not finished.
     is_requested: bool,
@@ -207,9 +207,9 @@ impl EraseTask {
         if !self.empty_log()? {
             return Ok(Erasure::Blocked);
         }
-        let turn = self.turn.lock();
+        let guard = self.write_lock.lock();
         self.conn.run(DONE, params![self.out_of_pages])?;
-        drop(turn);
+        drop(guard);
         let is_all = self.out_of_pages == latest;
         (self.out_of_log, self.out_of_pages) = (0, 0);
         Ok(match is_all {
@@ -221,10 +221,10 @@ impl EraseTask {
     /// Rewrites the whole file while other writers wait. Returns false if that failed.
     fn rewrite(&mut self, bytes: u64) -> bool {
         let path = self.path.display();
-        let turn = self.turn.lock();
+        let guard = self.write_lock.lock();
         let began = Instant::now();
         let rewritten = self.conn.execute_batch("VACUUM");
-        drop(turn);
+        drop(guard);
         self.rests_until = Instant::now() + schedule::rest(bytes);
 
         let Err(error) = rewritten else {
@@ -248,11 +248,11 @@ impl EraseTask {
     fn empty_log(&mut self) -> Result<bool> {
         // Do most of the work without blocking writers.
         checkpoint(&self.conn, "PASSIVE")?;
-        let turn = self.turn.lock();
+        let guard = self.write_lock.lock();
         self.conn.busy_timeout(READERS_TIME)?;
         let log = checkpoint(&self.conn, "TRUNCATE");
         self.conn.busy_timeout(connect::BUSY_TIMEOUT)?;
-        drop(turn);
+        drop(guard);
 
         if log?.is_busy {
             self.wait_for_readers();

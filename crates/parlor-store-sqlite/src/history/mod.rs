@@ -168,7 +168,7 @@ impl Archive for SqliteStore {
                 break;
             }
             step = words::MERGE_CONTINUE;
-            // The writers of other processes get their turn.
+            // The writers of other processes get the lock.
             tokio::time::sleep(began.elapsed()).await;
         }
         if after != HistoryChange::Archived {

@@ -8,7 +8,7 @@ use super::prompt::CrowdPrompt;
 use anyhow::{Context, bail, ensure};
 use parlor_experiments::questions::{CrowdQuestion, Thinking};
 use parlor_experiments::{Experiment, Study};
-use parlor_llm::model::{CallKind, Model, ReasoningRoom};
+use parlor_llm::model::{CallKind, Model, ReasoningBudget};
 use parlor_llm::{ModelRefusal, ModelSpec, Models, is_known_to_ignore_temperature};
 use parlor_model::{SystemClock, TokenCount, TokenPrice};
 use parlor_server::config::Config;
@@ -28,8 +28,8 @@ pub(crate) struct ChosenModel {
     pub(super) client: Result<Arc<dyn Model>, String>,
     /// The file sets a temperature, and the model is known to ignore it.
     pub(super) ignores_temperature: bool,
-    /// The room for reasoning that it needed before the study was resumed.
-    earlier_room: ReasoningRoom,
+    /// The reasoning budget that it needed before the study was resumed.
+    earlier_reasoning_budget: ReasoningBudget,
     is_asked: bool,
     price: Option<TokenPrice>,
     pub(super) thinking: Thinking,
@@ -41,7 +41,7 @@ impl ChosenModel {
             name: String::new(),
             client: Err(NO_MODEL.to_owned()),
             ignores_temperature: false,
-            earlier_room: ReasoningRoom::default(),
+            earlier_reasoning_budget: ReasoningBudget::default(),
             is_asked: plan.asks_model(),
             price: plan.thinking.price,
             thinking: plan.thinking.clone(),
@@ -53,15 +53,15 @@ impl ChosenModel {
         ModelSpending::of_call(tokens).priced(self.price)
     }
 
-    /// The room for reasoning that its next call gets.
-    pub(crate) fn room(&self) -> ReasoningRoom {
+    /// The reasoning budget that its next call gets.
+    pub(crate) fn reasoning_budget(&self) -> ReasoningBudget {
         let learned = match &self.client {
-            Ok(client) => client.habits().rooms.of(CallKind::Study),
-            Err(_) => CallKind::Study.first_room(),
+            Ok(client) => client.habits().reasoning_budgets.of(CallKind::Study),
+            Err(_) => CallKind::Study.first_reasoning_budget(),
         };
-        ReasoningRoom {
-            tokens: learned.tokens.max(self.earlier_room.tokens),
-            needed: learned.needed.max(self.earlier_room.needed),
+        ReasoningBudget {
+            tokens: learned.tokens.max(self.earlier_reasoning_budget.tokens),
+            needed: learned.needed.max(self.earlier_reasoning_budget.needed),
         }
     }
 
@@ -171,11 +171,11 @@ impl StudyModels {
         Ok(())
     }
 
-    /// Goes on as these results began: by the same edition, and with the room for reasoning that each model has needed.
+    /// Goes on as these results began: by the same edition, and with the reasoning budget that each model has needed.
     pub(crate) fn resume(&mut self, journal: &ReplyJournal) {
         self.edition = journal.edition();
         for model in &mut self.models {
-            model.earlier_room = journal.room_of(&model.name);
+            model.earlier_reasoning_budget = journal.reasoning_budget_of(&model.name);
         }
     }
 

@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn a_post_that_is_shown_once_needs_less_room_than_one_that_comes_again() {
+    fn a_post_that_is_shown_once_needs_fewer_tokens_than_one_that_comes_again() {
         let needed = |source: &str| {
             let study = parlor_experiments::load(source, "x.toml", &|_| Err(String::new()));
             largest(&study.unwrap().conditions[0].experiment, 800)

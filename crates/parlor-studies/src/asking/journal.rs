@@ -9,7 +9,7 @@ use anyhow::{Context, ensure};
 use parlor_console::output::{unreadable, unwritable};
 use parlor_experiments::report::ReplyOrigin;
 use parlor_llm::is_known_to_ignore_temperature;
-use parlor_llm::model::ReasoningRoom;
+use parlor_llm::model::ReasoningBudget;
 use parlor_model::files::encoding::{UTF_8_BOM, UnreadableText, has_bom};
 use parlor_model::{ReasoningEffort, TokenCount};
 use parlor_os::files;
@@ -98,9 +98,9 @@ struct StoredTry {
     no_reply_from: String,
     tokens_in: u64,
     tokens_out: u64,
-    /// The room for reasoning that the next try was to get, if this one ran out of tokens.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    next_room: Option<u32>,
+    /// The reasoning budget that the next try was to get, if this one ran out of tokens.
+    #[serde(rename = "next_room", default, skip_serializing_if = "Option::is_none")]
+    next_reasoning_budget: Option<u32>,
 }
 
 /// Older versions recorded the settings that they wanted. The temperature that they sent follows from the provider,
@@ -302,17 +302,17 @@ impl ReplyJournal {
         files.find_map(|file| file.edition).unwrap_or_default()
     }
 
-    /// The largest room for reasoning that this model has turned out to need in these results.
-    pub(super) fn room_of(&self, model: &str) -> ReasoningRoom {
+    /// The largest reasoning budget that this model has turned out to need in these results.
+    pub(super) fn reasoning_budget_of(&self, model: &str) -> ReasoningBudget {
         let tries = self.own.iter().flat_map(|own| &own.wasted);
-        let rooms = tries
+        let budgets = tries
             .filter(|one| one.no_reply_from == model)
             .filter_map(|one| {
-                let tokens = one.next_room?;
+                let tokens = one.next_reasoning_budget?;
                 let needed = u32::try_from(one.tokens_out).map_or(tokens, |used| used.min(tokens));
-                Some(ReasoningRoom { tokens, needed })
+                Some(ReasoningBudget { tokens, needed })
             });
-        rooms.max().unwrap_or_default()
+        budgets.max().unwrap_or_default()
     }
 
     /// Reads the replies of other results, given their file or their directory.
@@ -401,7 +401,7 @@ impl ReplyJournal {
         &mut self,
         model: &str,
         tokens: TokenCount,
-        next_room: Option<ReasoningRoom>,
+        next_reasoning_budget: Option<ReasoningBudget>,
     ) -> anyhow::Result<()> {
         let Some(own) = self.own.as_mut().filter(|_| tokens.total() > 0) else {
             return Ok(());
@@ -410,7 +410,7 @@ impl ReplyJournal {
             no_reply_from: model.to_owned(),
             tokens_in: tokens.read,
             tokens_out: tokens.written,
-            next_room: next_room.map(|room| room.tokens),
+            next_reasoning_budget: next_reasoning_budget.map(|budget| budget.tokens),
         };
         own.write_line((serde_json::to_string(&stored)? + "\n").as_bytes())?;
         own.wasted.push(stored);

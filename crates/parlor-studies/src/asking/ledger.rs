@@ -20,7 +20,7 @@ pub(super) struct CallLedger {
     /// What this process has spent.
     pub(super) asked: ModelSpending,
     pub(super) reused: u64,
-    /// The tries that ran out of tokens, and were made again with more room.
+    /// The tries that ran out of tokens, and were made again with a larger reasoning budget.
     pub(super) ran_out: u64,
     /// One for each condition.
     pub(super) uses: Vec<ConditionModelUse>,
@@ -32,7 +32,7 @@ pub(super) struct PlannedCall {
     pub(super) condition: usize,
     /// With as much reasoning as the model is expected to need.
     pub(super) expected: ModelSpending,
-    /// With all of its room for reasoning.
+    /// With all of its reasoning budget.
     pub(super) most: ModelSpending,
 }
 
@@ -62,7 +62,7 @@ impl CallLedger {
 
     /// A call goes beside others only if the caps can pay for the most that it may cost. Alone, it goes if they can pay
     /// for what it is expected to cost, so only the last call can exceed a cap. A condition has one call at a time until
-    /// the model has replied, so that only one is wasted if it needs more room or refuses a setting.
+    /// the model has replied, so that only one is wasted if it needs a larger reasoning budget or refuses a setting.
     pub(super) fn admit(
         &mut self,
         key: ReplyKey,

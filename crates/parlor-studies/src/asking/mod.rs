@@ -34,7 +34,7 @@ use parking_lot::Mutex;
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
 use parlor_experiments::report::{ConditionModelUse, efforts_in_words};
 use parlor_llm::call::Patience;
-use parlor_llm::model::ReasoningRoom;
+use parlor_llm::model::ReasoningBudget;
 use parlor_model::text::grouped;
 use prompt::CrowdPrompt;
 use serde_json::{Value, json};
@@ -158,16 +158,17 @@ impl AnswerService {
             return Some(ledger.journal.get(&key).unwrap_or_default().to_owned());
         }
 
-        let mut second_room = None;
+        let mut retry_reasoning_budget = None;
         loop {
             let call_ended = self.call_ended.notified();
-            let room = second_room.unwrap_or_else(|| model.room());
+            let reasoning_budget =
+                retry_reasoning_budget.unwrap_or_else(|| model.reasoning_budget());
             let call = match question.participant {
                 Some(_) => PlannedCall::default(),
                 None => PlannedCall {
                     condition,
-                    expected: model.spending_max(prompt, room.needed),
-                    most: model.spending_max(prompt, room.tokens),
+                    expected: model.spending_max(prompt, reasoning_budget.needed),
+                    most: model.spending_max(prompt, reasoning_budget.tokens),
                 },
             };
             match self.verdict(key, call) {
@@ -175,9 +176,14 @@ impl AnswerService {
                 CallVerdict::Stop => return None,
                 CallVerdict::Wait => call_ended.await,
                 CallVerdict::Ask => {
-                    match self.ask(condition, question, model, prompt, room).await {
+                    match self
+                        .ask(condition, question, model, prompt, reasoning_budget)
+                        .await
+                    {
                         Ok(reply) => return Some(self.keep_reply(key, question, prompt, reply)),
-                        Err(wasted) => second_room = Some(self.count_wasted(key, model, wasted)?),
+                        Err(wasted) => {
+                            retry_reasoning_budget = Some(self.count_wasted(key, model, wasted)?)
+                        }
                     }
                 }
             }
@@ -215,7 +221,7 @@ impl AnswerService {
         question: &CrowdQuestion,
         model: &ChosenModel,
         prompt: &CrowdPrompt,
-        room: ReasoningRoom,
+        reasoning_budget: ReasoningBudget,
     ) -> Result<FreshReply, WastedTry> {
         if let Some(page) = question.participant.and(self.page.as_ref()) {
             let text = page.ask(question, &self.stop).await;
@@ -231,7 +237,7 @@ impl AnswerService {
             stop: self.stop.token(),
             tell: &|waiting| self.tell_of_wait(&waiting),
         };
-        ask_model(model, prompt, room, is_first, patience).await
+        ask_model(model, prompt, reasoning_budget, is_first, patience).await
     }
 
     fn tell_of_wait(&self, waiting: &str) {
@@ -268,20 +274,21 @@ impl AnswerService {
         text
     }
 
-    /// Stores what a try without a reply has cost. Returns the room for the next try, or `None` if the study stops.
+    /// Stores what a try without a reply has cost. Returns the reasoning budget for the next try, or `None` if the
+    /// study stops.
     fn count_wasted(
         &self,
         key: ReplyKey,
         model: &ChosenModel,
         wasted: WastedTry,
-    ) -> Option<ReasoningRoom> {
+    ) -> Option<ReasoningBudget> {
         // The cap on calls counts replies, so this adds only tokens.
         let spending = ModelSpending {
             calls: 0,
             ..model.spending(wasted.tokens)
         };
-        let room = match wasted.next {
-            AfterTry::AskAgain(room) => Some(room),
+        let reasoning_budget = match wasted.next {
+            AfterTry::AskAgain(reasoning_budget) => Some(reasoning_budget),
             AfterTry::Fail(why) => {
                 self.stop.give(StopReason::Failure(why));
                 None
@@ -291,12 +298,15 @@ impl AnswerService {
 
         let mut ledger = self.ledger.lock();
         ledger.settle(&key, spending);
-        ledger.ran_out += u64::from(room.is_some());
-        if let Err(error) = ledger.journal.add_wasted(&model.name, wasted.tokens, room) {
+        ledger.ran_out += u64::from(reasoning_budget.is_some());
+        if let Err(error) = ledger
+            .journal
+            .add_wasted(&model.name, wasted.tokens, reasoning_budget)
+        {
             self.fail(&error);
         }
         self.call_ended.notify_waiters();
-        room
+        reasoning_budget
     }
 
     fn fail(&self, error: &anyhow::Error) {

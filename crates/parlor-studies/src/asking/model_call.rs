@@ -5,7 +5,7 @@ use super::choice::ChosenModel;
 use super::prompt::CrowdPrompt;
 use parlor_experiments::report::{DEFAULT_EFFORT, ReplyOrigin};
 use parlor_llm::call::{Call, ModelAnswer, Patience};
-use parlor_llm::model::{ModelError, ModelFault, ModelRequest, ReasoningRoom};
+use parlor_llm::model::{ModelError, ModelFault, ModelRequest, ReasoningBudget};
 use parlor_model::{Clock, ReasoningEffort, Sampling, SystemClock, TokenCount};
 
 /// What a model or a person has replied.
@@ -38,8 +38,8 @@ pub(super) struct WastedTry {
 }
 
 pub(super) enum AfterTry {
-    /// The model ran out of tokens, and gets this room.
-    AskAgain(ReasoningRoom),
+    /// The model ran out of tokens, and gets this reasoning budget.
+    AskAgain(ReasoningBudget),
     /// The study stops for this reason.
     Fail(String),
     /// The study has stopped already.
@@ -60,12 +60,12 @@ impl WastedTry {
     }
 }
 
-/// Asks the model. A withheld or empty reply counts as an empty text. So does one that uses up the largest room for
-/// reasoning, unless it `is_first` under its condition: all the others would then cost as much.
+/// Asks the model. A withheld or empty reply counts as an empty text. So does one that uses up the largest reasoning
+/// budget, unless it `is_first` under its condition: all the others would then cost as much.
 pub(super) async fn ask_model(
     model: &ChosenModel,
     prompt: &CrowdPrompt,
-    room: ReasoningRoom,
+    reasoning_budget: ReasoningBudget,
     is_first: bool,
     patience: Patience<'_>,
 ) -> Result<FreshReply, WastedTry> {
@@ -78,7 +78,7 @@ pub(super) async fn ask_model(
     };
     let call = Call::new(&*client, None)
         .with_sampling(sampling)
-        .with_room(room)
+        .with_reasoning_budget(reasoning_budget)
         .with_patience(patience);
     // The prompt is never shortened: that would change the experiment.
     let request = ModelRequest {
@@ -91,7 +91,7 @@ pub(super) async fn ask_model(
         .await
     {
         Ok(answer) => answer,
-        Err(error) if is_first && has_used_up_all_room(&error) => {
+        Err(error) if is_first && has_used_up_reasoning_budget(&error) => {
             let why = format!("{error}, or write a lower reasoning_effort under [thinking]");
             return Err(WastedTry::failed(error.spent, why));
         }
@@ -102,7 +102,7 @@ pub(super) async fn ask_model(
                 spent: error.spent,
                 version: None,
                 sent: error.sent.map(|sent| *sent),
-                next_room: error.next_room.map(|room| *room),
+                next_reasoning_budget: error.next_reasoning_budget.map(|budget| *budget),
             }
         }
         Err(error) => {
@@ -111,10 +111,10 @@ pub(super) async fn ask_model(
         }
     };
 
-    if let Some(room) = answer.next_room {
+    if let Some(reasoning_budget) = answer.next_reasoning_budget {
         return Err(WastedTry {
             tokens: answer.spent,
-            next: AfterTry::AskAgain(room),
+            next: AfterTry::AskAgain(reasoning_budget),
         });
     }
 
@@ -136,13 +136,13 @@ pub(super) async fn ask_model(
     })
 }
 
-fn has_used_up_all_room(error: &ModelError) -> bool {
+fn has_used_up_reasoning_budget(error: &ModelError) -> bool {
     let limit = error
         .sent
         .as_ref()
         .map(|sent| u64::from(sent.tokens_out_max));
     error.kind == ModelFault::Garbage
-        && error.next_room.is_none()
+        && error.next_reasoning_budget.is_none()
         && limit.is_some_and(|limit| error.spent.written >= limit)
 }
 

@@ -1,28 +1,28 @@
 //! Turns a question of the crowd into a prompt that stays within [`Thinking::prompt_tokens_max`].
 
 use super::edition::StudyEdition;
-use super::wording::{PromptRoom, PromptWriter, deed_names};
+use super::wording::{PromptWriter, StudyPromptBudget, deed_names};
 use parlor_experiments::questions::{AnswerForm, CrowdQuestion, CrowdTask, Thinking};
 use parlor_experiments::report::PromptCuts;
 use parlor_llm::model::{CallKind, ModelRequest, PromptTurn, Schema, TurnRole};
 use serde_json::{Value, json};
 
-/// The tokens for a post while there is room to spare. A persona gets five times as many.
+/// The tokens for a post while there is space to spare. A persona gets five times as many.
 const AMPLE_POST_TOKENS: [usize; 11] = [usize::MAX, 1_600, 800, 400, 120, 80, 60, 48, 38, 30, 24];
 /// After that, posts give way before the persona does, and remembered posts before those of the timeline.
-const SCARCE_ROOMS: [PromptRoom; 7] = [
-    room(18, 120, true),
-    room(12, 120, true),
-    room(12, 120, false),
-    room(6, 120, false),
-    room(6, 60, false),
-    room(6, 30, false),
-    room(1, 30, false),
+const SCARCE_BUDGETS: [StudyPromptBudget; 7] = [
+    budget(18, 120, true),
+    budget(12, 120, true),
+    budget(12, 120, false),
+    budget(6, 120, false),
+    budget(6, 60, false),
+    budget(6, 30, false),
+    budget(1, 30, false),
 ];
-const LEAST_ROOM: PromptRoom = room(1, 5, false);
+const LEAST_BUDGET: StudyPromptBudget = budget(1, 5, false);
 
-const fn room(post_tokens: usize, persona_tokens: usize, has_memory: bool) -> PromptRoom {
-    PromptRoom {
+const fn budget(post_tokens: usize, persona_tokens: usize, has_memory: bool) -> StudyPromptBudget {
+    StudyPromptBudget {
         post_tokens,
         persona_tokens,
         has_memory,
@@ -44,26 +44,26 @@ pub(crate) struct CrowdPrompt {
 impl CrowdPrompt {
     /// The fullest prompt that fits. A file whose smallest prompts may not fit has been refused before.
     pub(super) fn of(question: &CrowdQuestion, thinking: &Thinking, edition: StudyEdition) -> Self {
-        let ample = AMPLE_POST_TOKENS.map(|tokens| room(tokens, tokens.saturating_mul(5), true));
-        let rooms = ample.into_iter().chain(SCARCE_ROOMS);
-        rooms
-            .map(|room| Self::within(room, question, thinking, edition))
+        let ample = AMPLE_POST_TOKENS.map(|tokens| budget(tokens, tokens.saturating_mul(5), true));
+        let budgets = ample.into_iter().chain(SCARCE_BUDGETS);
+        budgets
+            .map(|budget| Self::within(budget, question, thinking, edition))
             .find(|prompt| prompt.tokens_in() <= thinking.prompt_tokens_max.into())
-            .unwrap_or_else(|| Self::within(LEAST_ROOM, question, thinking, edition))
+            .unwrap_or_else(|| Self::within(LEAST_BUDGET, question, thinking, edition))
     }
 
     /// The prompt in which everything that may give way has done so.
     pub(super) fn smallest(question: &CrowdQuestion, thinking: &Thinking) -> Self {
-        Self::within(LEAST_ROOM, question, thinking, StudyEdition::default())
+        Self::within(LEAST_BUDGET, question, thinking, StudyEdition::default())
     }
 
     fn within(
-        room: PromptRoom,
+        budget: StudyPromptBudget,
         question: &CrowdQuestion,
         thinking: &Thinking,
         edition: StudyEdition,
     ) -> Self {
-        let mut writer = PromptWriter::new(room, edition);
+        let mut writer = PromptWriter::new(budget, edition);
         let system = writer.system(&question.portrait, thinking);
         let user = writer.user(question);
 

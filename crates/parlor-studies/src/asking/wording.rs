@@ -1,7 +1,7 @@
 //! The words of a prompt. Anything from a file, a person or a model is quoted as data.
 //!
 //! What the researcher wrote is never shortened: tracked posts with their authors, questions, options, the frame and
-//! the setting. Everything else gets the [`PromptRoom`] that it is given, and what is lost is counted.
+//! the setting. Everything else gets the [`StudyPromptBudget`] that it is given, and what is lost is counted.
 
 use super::edition::StudyEdition;
 use parlor_experiments::questions::{
@@ -11,7 +11,7 @@ use parlor_experiments::report::PromptCuts;
 use parlor_llm::prompt::data::line;
 use parlor_llm::tokens::estimate;
 
-/// With less room for a post, a reply is shown without the words that it answers.
+/// With fewer tokens for a post, a reply is shown without the words that it answers.
 const QUOTING_TOKENS_MIN: usize = 24;
 const FRAME: &str = "You are {name}, a user of a social network.";
 const STANCES: [&str; 5] = [
@@ -23,9 +23,9 @@ const STANCES: [&str; 5] = [
 ];
 const INTERESTS: [&str; 5] = ["can't stand", "dislike", "don't mind", "like", "love"];
 
-/// The room for the parts of a prompt that may give way.
+/// The token budget for the parts of a prompt that may give way.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct PromptRoom {
+pub(super) struct StudyPromptBudget {
     /// For each untracked post. Names and an account's own texts get half as much.
     pub(super) post_tokens: usize,
     pub(super) persona_tokens: usize,
@@ -82,7 +82,7 @@ fn on(topic: &str) -> String {
 
 /// Writes one prompt.
 pub(super) struct PromptWriter {
-    room: PromptRoom,
+    budget: StudyPromptBudget,
     edition: StudyEdition,
     /// Whether anything was lost from the post or persona that is being written.
     has_cut: bool,
@@ -90,9 +90,9 @@ pub(super) struct PromptWriter {
 }
 
 impl PromptWriter {
-    pub(super) fn new(room: PromptRoom, edition: StudyEdition) -> Self {
+    pub(super) fn new(budget: StudyPromptBudget, edition: StudyEdition) -> Self {
         Self {
-            room,
+            budget,
             edition,
             has_cut: false,
             cuts: PromptCuts::default(),
@@ -121,7 +121,7 @@ impl PromptWriter {
     }
 
     fn name(&mut self, name: &str) -> String {
-        self.cut(name, (self.room.post_tokens / 2).max(3))
+        self.cut(name, (self.budget.post_tokens / 2).max(3))
     }
 
     pub(super) fn system(&mut self, who: &AccountPortrait, thinking: &Thinking) -> String {
@@ -143,7 +143,7 @@ impl PromptWriter {
     fn persona(&mut self, who: &AccountPortrait) -> String {
         let mut text = String::new();
         if !who.persona.is_empty() {
-            let persona = self.cut(&who.persona, self.room.persona_tokens);
+            let persona = self.cut(&who.persona, self.budget.persona_tokens);
             text += &format!("\nAbout you: \"{persona}\"");
         }
         if let Some(group) = &who.group {
@@ -180,7 +180,7 @@ impl PromptWriter {
             (None, true) => (whole(&post.author), whole(&post.topic)),
             (Some(text), false) => (
                 self.name(&post.author),
-                self.cut(text, self.room.post_tokens),
+                self.cut(text, self.budget.post_tokens),
             ),
             (None, false) => (self.name(&post.author), self.name(&post.topic)),
         };
@@ -206,7 +206,7 @@ impl PromptWriter {
             return String::new();
         };
 
-        let tokens = self.room.post_tokens;
+        let tokens = self.budget.post_tokens;
         let quote = match words {
             Some(words) if tokens >= QUOTING_TOKENS_MIN => {
                 format!(", \"{}\"", self.cut(words, tokens / 2))
@@ -227,7 +227,7 @@ impl PromptWriter {
         }
 
         for post in &who.read {
-            if self.room.has_memory {
+            if self.budget.has_memory {
                 lines += &format!("You read {}\n", self.post(post));
             } else {
                 self.cuts.posts_left_out += 1;
@@ -237,8 +237,8 @@ impl PromptWriter {
         for (text, is_tracked) in &who.wrote {
             if *is_tracked {
                 lines += &format!("You wrote: \"{}\"\n", whole(text));
-            } else if self.room.has_memory {
-                let text = self.cut(text, self.room.post_tokens / 2 + 1);
+            } else if self.budget.has_memory {
+                let text = self.cut(text, self.budget.post_tokens / 2 + 1);
                 self.cuts.posts_shortened += self.take_cut();
                 lines += &format!("You wrote: \"{text}\"\n");
             } else {

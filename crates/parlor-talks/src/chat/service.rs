@@ -40,7 +40,7 @@ use uuid::Uuid;
 
 /// Sessions are renewed in this many groups, in turn: a line waits while its session's lease is written, and larger
 /// writes take longer.
-const RENEW_TURNS: u32 = 30;
+const RENEW_GROUPS: u32 = 30;
 /// Maximum number of leases written at once.
 const RENEW_MAX: usize = 200;
 /// How often to check whether a client missed a line.
@@ -82,9 +82,9 @@ impl ChatService {
 
     async fn keep_leases(&self) {
         let term = self.options.session_lease;
-        let lease = HeldLease::new(term.renewed_every(term.renew_every / RENEW_TURNS));
-        let mut turns = (0..RENEW_TURNS).cycle();
-        let write = |renewal| self.renew(turns.next().unwrap_or_default(), renewal);
+        let lease = HeldLease::new(term.renewed_every(term.renew_every / RENEW_GROUPS));
+        let mut groups = (0..RENEW_GROUPS).cycle();
+        let write = |renewal| self.renew(groups.next().unwrap_or_default(), renewal);
         lease.keep(&**self.parts.runner.clock(), write).await;
     }
 
@@ -106,12 +106,12 @@ impl ChatService {
             .until(self.parts.runner.clock().now())
     }
 
-    /// Renews the leases of the sessions whose turn it is. After a lapse, all are renewed at once, which reopens the
+    /// Renews the leases of the sessions in this group. After a lapse, all are renewed at once, which reopens the
     /// sessions that were closed and reveals which lines were missed.
-    async fn renew(&self, turn: u32, renewal: LeaseRenewal) -> PortResult<bool> {
+    async fn renew(&self, group: u32, renewal: LeaseRenewal) -> PortResult<bool> {
         let mut held = self.parts.hub.session_ids();
         if !renewal.has_lapsed {
-            held.retain(|id| id.0.as_u128() % u128::from(RENEW_TURNS) == u128::from(turn));
+            held.retain(|id| id.0.as_u128() % u128::from(RENEW_GROUPS) == u128::from(group));
         }
         for chunk in held.chunks(RENEW_MAX) {
             self.hold(chunk).await;
@@ -324,7 +324,7 @@ impl Chat for ChatService {
     }
 
     async fn look_for_newcomers(&self) {
-        let worlds = self.parts.runner.worlds().with_stand_ins();
+        let worlds = self.parts.runner.worlds().with_placeholders();
         // One check covers all worlds.
         if let Some(world) = worlds.iter().find(|world| has_talks(world)) {
             self.parts.runner.look_for_newcomers(&world.name).await;

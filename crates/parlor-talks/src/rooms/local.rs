@@ -111,7 +111,7 @@ impl LockedRoom<'_> {
                 RoomRules::follow_cast(&mut room, &world);
             }
             let line = change(&mut room)?;
-            RoomRules::make_room_for_newcomers(&mut room, &before);
+            RoomRules::yield_to_newcomers(&mut room, &before);
             RoomRules::follow_lapses(&mut room, &before, line.as_ref(), self.local.host);
             if room == *before {
                 return Ok(None);

@@ -99,8 +99,8 @@ impl Talks {
         self.subscribe_to_chat(request).await
     }
 
-    /// A person without room can still open a few chats. Their first line needs a connection on which it can be refused
-    /// with the reason, and with help if it speaks of a danger.
+    /// A person whose quota is used up can still open a few chats. Their first line needs a connection on which it can
+    /// be refused with the reason, and with help if it speaks of a danger.
     async fn admit_empty_chat(&self, account: Uuid) -> TalkResult<()> {
         let Err(shortage) = self.storage().admit(account, 0).await else {
             return Ok(());

@@ -92,7 +92,7 @@ impl CastView {
         world: Option<&str>,
         character: &str,
     ) -> Option<(Arc<World>, Arc<Character>)> {
-        let worlds = worlds.with_stand_ins();
+        let worlds = worlds.with_placeholders();
         let meant = worlds.iter().filter(|one| {
             has_talks(one)
                 && self.may_meet_cast(one)

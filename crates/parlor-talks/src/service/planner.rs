@@ -139,7 +139,7 @@ impl<'a> RoomPlanner<'a> {
             return Ok(vec![world]);
         }
         let all = self.talks.worlds.all();
-        let mut worlds = self.talks.worlds.with_stand_ins();
+        let mut worlds = self.talks.worlds.with_placeholders();
         worlds.retain(|world| rooms_of(world).is_ok());
         match all.first() {
             Some(first) if worlds.iter().all(|world| self.has_nobody_in(world)) => {
@@ -149,12 +149,12 @@ impl<'a> RoomPlanner<'a> {
         }
     }
 
-    /// True for a stand-in that has no character whom the person could seat.
+    /// True for a placeholder that has no character whom the person could seat.
     fn has_nobody_in(&self, world: &World) -> bool {
         let mut characters = world
             .listed_for(self.viewer.account)
             .chain(world.guests_of(self.account.0));
-        world.is_stand_in() && characters.next().is_none()
+        world.is_placeholder() && characters.next().is_none()
     }
 
     /// Plans a room in one of these worlds that has all the wanted characters. Of several, it takes the first of those in

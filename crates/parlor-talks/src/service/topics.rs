@@ -24,7 +24,7 @@ pub type TalkTopics = Vec<(Slug, Vec<String>)>;
 impl Talks {
     /// What a person can ask in a talk. It has no entry for a character whom a language model answers for, except before
     /// the person's first line. Whoever has gone longest without a question comes first, and among equals, somebody who is
-    /// cross with another.
+    /// in a quarrel with another.
     pub async fn topics(&self, account: Uuid, talk: &Talk) -> TalkResult<TalkTopics> {
         let Some(runtime) = self.parts.runtime(&talk.world) else {
             return Ok(Vec::new());

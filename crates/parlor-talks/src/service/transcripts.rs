@@ -171,7 +171,7 @@ impl Talks {
         let _admitted = admission.await;
         let owner = owner.clone();
         self.run_bulk(owner.account, move |talks| async move {
-            // Inside the job, so that two imports can't both be given the same free room.
+            // Inside the job, so that two imports can't both be given the same free quota.
             talks.storage().admit(owner.account, bytes).await?;
             if let Some(digest) = options.digest {
                 // Before the talk is stored, so that no kill can leave one that would be imported again.

@@ -16,7 +16,7 @@ const ALLOWANCES_MAX: usize = 10_000;
 /// A person who uses their whole quota causes at least this many requests to the cache.
 const RESERVATIONS: u64 = 16;
 /// How many accounts can ask the cache at the same time.
-const TURNS: u128 = 1_021;
+const ACCOUNT_LOCKS: u128 = 1_021;
 /// The window in which lines are counted.
 const WINDOW: Duration = Duration::from_secs(60);
 /// The size of the largest branch, and how much of a branch counts as one more line.
@@ -29,7 +29,7 @@ pub(crate) struct LineQuota {
     allowances: Mutex<Allowances>,
     /// Lines of one account ask the cache in turn. Otherwise each would reserve several, and one could be refused while
     /// the reservations of the others are still on their way.
-    turns: Vec<tokio::sync::Mutex<()>>,
+    account_locks: Vec<tokio::sync::Mutex<()>>,
 }
 
 impl LineQuota {
@@ -38,7 +38,9 @@ impl LineQuota {
             cache,
             per_minute_max,
             allowances: Mutex::default(),
-            turns: (0..TURNS).map(|_| tokio::sync::Mutex::default()).collect(),
+            account_locks: (0..ACCOUNT_LOCKS)
+                .map(|_| tokio::sync::Mutex::default())
+                .collect(),
         }
     }
 
@@ -47,7 +49,7 @@ impl LineQuota {
         if self.allowances.lock().take(account) {
             return Ok(());
         }
-        let _turn = self.turns[(account.as_u128() % TURNS) as usize]
+        let _guard = self.account_locks[(account.as_u128() % ACCOUNT_LOCKS) as usize]
             .lock()
             .await;
         if self.allowances.lock().take(account) {

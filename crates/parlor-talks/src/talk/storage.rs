@@ -16,17 +16,17 @@ use uuid::Uuid;
 
 /// What a write may add besides its own bytes, such as a greeting or an answer.
 const BYTES_PER_WRITE: u64 = 32 << 10;
-/// A process lets an account use 1/n of its free room before measuring it again, because other processes do so too.
+/// A process lets an account use 1/n of its free space before measuring it again, because other processes do so too.
 const ALLOWANCE_SHARE: u64 = 8;
 /// The allowances are dropped once this many accounts have one.
 const ALLOWANCES_MAX: usize = 100_000;
 
-/// Deleting needs room for a log as large as what is deleted. So the reserve is the store's size, within these bounds.
+/// Deleting needs space for a log as large as what is deleted. So the reserve is the store's size, within these bounds.
 const RESERVE_BYTES_MIN: u64 = 8 << 20;
 const RESERVE_BYTES_MAX: u64 = 256 << 20;
 /// A text can take five times its size in SQLite's pages, and as much again in the log until that is emptied.
 const DISK_BYTES_PER_BYTE: u64 = 10;
-/// For how long small writes rely on a look at the disk that found room.
+/// For how long small writes rely on a look at the disk that found space.
 const DISK_FRESH_FOR: Duration = Duration::from_secs(1);
 
 pub struct StorageQuota {
@@ -43,8 +43,8 @@ pub struct StorageQuota {
 #[derive(Clone, Copy)]
 enum DiskState {
     Unknown,
-    HadRoomAt(Instant),
-    /// It had no room for the latest write, and the log has said so.
+    HadSpaceAt(Instant),
+    /// It had no space for the latest write, and the log has said so.
     Short,
     /// The store is on another machine, or in memory.
     Invisible,
@@ -83,8 +83,8 @@ impl StorageQuota {
         self.admit_between(account, bytes..=bytes).await
     }
 
-    /// Like [`Self::admit`] for a file, of which any part may be stored. The disk needs room for all of it, and the account
-    /// must not be full yet.
+    /// Like [`Self::admit`] for a file, of which any part may be stored. The disk needs space for all of it, and the
+    /// account must not be full yet.
     pub async fn admit_upload(&self, account: Uuid, bytes: u64) -> Result<(), StorageShortage> {
         self.admit_between(account, 0..=bytes).await
     }
@@ -95,7 +95,7 @@ impl StorageQuota {
         bytes: RangeInclusive<u64>,
     ) -> Result<(), StorageShortage> {
         let (bytes_min, bytes_max) = bytes.into_inner();
-        if self.disk_has_room(bytes_max).await == Ok(false) {
+        if self.disk_has_space(bytes_max).await == Ok(false) {
             return Err(StorageShortage::Disk);
         }
 
@@ -105,7 +105,11 @@ impl StorageQuota {
         if self.is_operator(account) || self.spend(account, bytes_max + BYTES_PER_WRITE) {
             return Ok(());
         }
-        if self.account_has_room(account, bytes_min, quota_bytes).await == Ok(false) {
+        if self
+            .account_has_space(account, bytes_min, quota_bytes)
+            .await
+            == Ok(false)
+        {
             return Err(StorageShortage::Account { quota_bytes });
         }
         Ok(())
@@ -118,10 +122,10 @@ impl StorageQuota {
         }
     }
 
-    async fn disk_has_room(&self, bytes: u64) -> PortResult<bool> {
+    async fn disk_has_space(&self, bytes: u64) -> PortResult<bool> {
         match *self.disk.lock() {
             DiskState::Invisible => return Ok(true),
-            DiskState::HadRoomAt(at)
+            DiskState::HadSpaceAt(at)
                 if bytes <= BYTES_PER_WRITE && at.elapsed() < DISK_FRESH_FOR =>
             {
                 return Ok(true);
@@ -130,25 +134,25 @@ impl StorageQuota {
         }
 
         let size = self.store.size().await?;
-        let has_room = leaves_reserve(size, bytes);
+        let has_space = leaves_reserve(size, bytes);
         let state = match size.free_bytes {
             None => DiskState::Invisible,
-            Some(_) if has_room => DiskState::HadRoomAt(Instant::now()),
+            Some(_) if has_space => DiskState::HadSpaceAt(Instant::now()),
             Some(_) => DiskState::Short,
         };
 
         let before = std::mem::replace(&mut *self.disk.lock(), state);
-        if !has_room && !matches!(before, DiskState::Short) {
+        if !has_space && !matches!(before, DiskState::Short) {
             tracing::warn!(
                 disk.free_bytes = size.free_bytes,
                 "the disk is nearly full, so people's data is refused: free some space, or see who stores most with 'parlor account list'"
             );
         }
-        Ok(has_room)
+        Ok(has_space)
     }
 
     /// Measures what an account stores, and renews its allowance.
-    async fn account_has_room(
+    async fn account_has_space(
         &self,
         account: Uuid,
         bytes: u64,
@@ -201,8 +205,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_disk_keeps_enough_room_to_delete_what_is_stored() {
-        for (store_mib, free_mib, new_mib, has_room) in [
+    fn the_disk_keeps_enough_space_to_delete_what_is_stored() {
+        for (store_mib, free_mib, new_mib, has_space) in [
             (1, Some(9), 0, true),
             (1, Some(7), 0, false),
             (100, Some(101), 0, true),
@@ -216,7 +220,7 @@ mod tests {
                 bytes: store_mib << 20,
                 free_bytes: free_mib.map(|mib: u64| mib << 20),
             };
-            assert_eq!(leaves_reserve(size, new_mib << 20), has_room, "{size:?}");
+            assert_eq!(leaves_reserve(size, new_mib << 20), has_space, "{size:?}");
         }
     }
 }

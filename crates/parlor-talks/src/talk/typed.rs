@@ -5,7 +5,7 @@ use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::talk::{SeatNumber, Talk};
 use parlor_services::talk::error::TalkError;
 
-/// The doors bound the size of a line as it is typed. This bounds what names add to it.
+/// The entry points bound the size of a line as it is typed. This bounds what names add to it.
 const ADDED_BYTES_MAX: usize = 4_096;
 
 /// False if [`filled`] would leave the text as it is, so that a chat need not be seen as a talk for every line.

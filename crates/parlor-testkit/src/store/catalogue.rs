@@ -373,7 +373,7 @@ pub async fn characters_go_with_the_account(store: Arc<dyn Store>) {
 }
 
 /// An account has a storage quota. Hiding a character always fits, and what an operator stores doesn't count.
-pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
+pub async fn an_account_has_a_quota_of_characters(store: Arc<dyn Store>) {
     let ann = Uuid::from_u128(1);
     made(&store, 1, "ann").await;
     let sized = |name: &str, kib: usize| CatalogueEntry {
@@ -491,7 +491,7 @@ pub async fn the_latest_earlier_versions_of_a_card_are_kept(store: Arc<dyn Store
 }
 
 /// Earlier versions count against the quota. A save drops its owner's oldest ones, in any world, unless it fails.
-pub async fn the_oldest_versions_make_room_for_a_save(store: Arc<dyn Store>) {
+pub async fn the_oldest_versions_make_space_for_a_save(store: Arc<dyn Store>) {
     let ann = Uuid::from_u128(1);
     let ben = Uuid::from_u128(2);
     made(&store, 1, "ann").await;
@@ -530,8 +530,8 @@ pub async fn the_oldest_versions_make_room_for_a_save(store: Arc<dyn Store>) {
 
     let fitting = save(sized(ann, "mill", "Bo", 400), 4).await;
     assert_eq!(fitting, PutResult::Added { dropped: 0 });
-    let needing_room = save(sized(ann, "mill", "Bo", 200), 5).await;
-    assert_eq!(needing_room, PutResult::Replaced { dropped: 1 });
+    let needing_space = save(sized(ann, "mill", "Bo", 200), 5).await;
+    assert_eq!(needing_space, PutResult::Replaced { dropped: 1 });
     assert_eq!(saved_at("inn", "marla").await, [at(1)]);
     assert_eq!(saved_at("mill", "bo").await, [at(4)]);
     assert_eq!(saved_at("inn", "cy").await, [at(1), at(0)]);

@@ -21,7 +21,7 @@ fn fact(n: u128) -> PostedFact {
     }
 }
 
-/// Posts at the same moment keep the limit, and a withdrawn fact makes room and doesn't come back.
+/// Posts at the same moment keep the limit, and a withdrawn fact makes space and doesn't come back.
 pub async fn facts_are_posted_once_within_their_limit(store: Arc<dyn Store>) {
     let world = slug("mill");
     let facts: Vec<_> = (0..8).map(fact).collect();

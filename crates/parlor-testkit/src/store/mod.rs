@@ -405,10 +405,10 @@ macro_rules! store_passing_conformance {
             a_character_is_taken_out_once
             a_character_is_its_owners
             characters_go_with_the_account
-            an_account_has_room_for_some_characters
+            an_account_has_a_quota_of_characters
             a_thumbnail_is_kept_until_its_card_changes
             the_latest_earlier_versions_of_a_card_are_kept
-            the_oldest_versions_make_room_for_a_save
+            the_oldest_versions_make_space_for_a_save
             only_saves_are_listed_as_changes
             an_unlisted_character_is_apart
             a_card_replaces_nobody_unasked

@@ -113,7 +113,7 @@ pub(super) fn step(run: RunId, arrives: Option<EventId>, moves: Vec<Move>) -> Ef
             .map(|made| NewMove {
                 travellers: travellers(&made),
                 made,
-                room: None,
+                capacity: None,
             })
             .collect(),
         ..Effects::none(event)
@@ -413,7 +413,7 @@ pub async fn many_at_once_send_somebody_once(store: Arc<dyn Store>) {
 /// However many head for a place at once, it accepts only up to its capacity, counting those in transit. It accepts
 /// more only after somebody has left.
 pub async fn a_place_takes_no_more_than_it_holds(store: Arc<dyn Store>) {
-    const ROOM: u32 = 6;
+    const CAPACITY: u32 = 6;
     let start = made(run_id(1), 1_001, None, "tower", &[]);
     let people: Vec<String> = (0..24).map(|n| format!("pupil-{n}")).collect();
     let at_home = ["warden", "zoe"].map(|who| (slug(who), slug("hall")));
@@ -429,7 +429,7 @@ pub async fn a_place_takes_no_more_than_it_holds(store: Arc<dyn Store>) {
     let to_hall = |n: u32, who: &[&str]| {
         let mut step = step(run, None, vec![made(run, n, Some("tower"), "hall", who)]);
         step.event = move_id(n);
-        step.moves[0].room = Some(ROOM);
+        step.moves[0].capacity = Some(CAPACITY);
         step
     };
 

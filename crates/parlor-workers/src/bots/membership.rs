@@ -132,7 +132,7 @@ impl BotsRole {
     }
 
     /// Creates the inboxes of arriving bots, adds the bots to the cast, and starts acting for them. Failures are
-    /// retried on the next turn.
+    /// retried on the next round.
     pub(super) async fn start_arrivals(&mut self) -> PortResult<()> {
         if self.arriving.is_empty() {
             return Ok(());
@@ -174,7 +174,7 @@ impl BotsRole {
         Ok(())
     }
 
-    /// Renews the lease until the handle is dropped. This runs on its own task, because a turn that registers many
+    /// Renews the lease until the handle is dropped. This runs on its own task, because a round that registers many
     /// bots may take longer than the lease lasts.
     pub(super) fn keep_lease(&self) -> AbortOnDropHandle<()> {
         let runner = self.runner.clone();
@@ -189,7 +189,7 @@ impl BotsRole {
     }
 
     /// Removes the leaving bots: closes their conversations, removes their inboxes and frees their names. Failures
-    /// are retried on the next turn.
+    /// are retried on the next round.
     pub(super) async fn remove_bots(&mut self) -> PortResult<()> {
         if self.leaving.is_empty() {
             return Ok(());

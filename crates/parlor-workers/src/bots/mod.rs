@@ -173,7 +173,7 @@ impl BotsRole {
     /// Fails if the bus permanently refuses a subscription, or on any other error that is not retryable.
     pub async fn run(mut self, cancel: CancellationToken) -> PortResult<()> {
         let ending = cancel.child_token();
-        let ended = self.take_turns(&ending).await;
+        let ended = self.run_rounds(&ending).await;
         ending.cancel();
         while self.acting.join_next().await.is_some() {}
         self.leaving.append(&mut self.held);
@@ -192,7 +192,7 @@ impl BotsRole {
         }
     }
 
-    async fn take_turns(&mut self, cancel: &CancellationToken) -> PortResult<()> {
+    async fn run_rounds(&mut self, cancel: &CancellationToken) -> PortResult<()> {
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut backoff = Backoff::new(self.options.host);
@@ -210,8 +210,8 @@ impl BotsRole {
                 }
             }
 
-            let turn = self.turn(&mut acted_at, cancel);
-            match cancel.run_until_cancelled(turn).await {
+            let round = self.round(&mut acted_at, cancel);
+            match cancel.run_until_cancelled(round).await {
                 None => return Ok(()),
                 Some(Ok(())) => backoff = Backoff::new(self.options.host),
                 Some(Err(error)) if error.is_retryable() => {
@@ -226,8 +226,12 @@ impl BotsRole {
         }
     }
 
-    /// Takes one turn: recovers from a lapsed lease, adds missing bots, and lets each bot act.
-    async fn turn(&mut self, acted_at: &mut Instant, cancel: &CancellationToken) -> PortResult<()> {
+    /// Runs one round: recovers from a lapsed lease, adds missing bots, and lets each bot act.
+    async fn round(
+        &mut self,
+        acted_at: &mut Instant,
+        cancel: &CancellationToken,
+    ) -> PortResult<()> {
         let wanted = usize::try_from(self.options.count).unwrap_or(usize::MAX);
         let lease = self.lease();
         if !self.held.is_empty() && self.held_lease.has_lapsed(lease.now) {

@@ -40,7 +40,7 @@ pub struct RetentionRole {
     logged: RetentionState,
     talks_swept: Option<(Retention, DateTime<Utc>)>,
     reclaimed_at: Option<DateTime<Utc>>,
-    has_room_to_reclaim: bool,
+    has_space_to_reclaim: bool,
 }
 
 impl RetentionRole {
@@ -56,7 +56,7 @@ impl RetentionRole {
             logged: RetentionState::default(),
             talks_swept: None,
             reclaimed_at: None,
-            has_room_to_reclaim: false,
+            has_space_to_reclaim: false,
         }
     }
 
@@ -88,7 +88,7 @@ impl RetentionRole {
             let scope = RetentionScope::World(world.name.clone());
             let retention = state.in_force(&scope);
             if let Some(sweep) = RetentionSweep::new(store, scope, retention, now) {
-                self.has_room_to_reclaim |= sweep.run().await?;
+                self.has_space_to_reclaim |= sweep.run().await?;
             }
         }
 
@@ -106,10 +106,10 @@ impl RetentionRole {
         let may_reclaim = self
             .reclaimed_at
             .is_none_or(|at| (now - at).abs() >= RECLAIM_EVERY);
-        if self.has_room_to_reclaim && may_reclaim {
+        if self.has_space_to_reclaim && may_reclaim {
             self.reclaimed_at = Some(now);
             store.reclaim_space(HistoryChange::Expired).await?;
-            self.has_room_to_reclaim = false;
+            self.has_space_to_reclaim = false;
         }
         Ok(())
     }

@@ -204,7 +204,7 @@ mod tests {
         effects.moves.push(NewMove {
             made: made("hut", to, who),
             travellers: travellers.collect(),
-            room: None,
+            capacity: None,
         });
         effects
     }

@@ -30,7 +30,7 @@ const ATTEMPTS_MAX: u32 = 8;
 const BUSY_WAIT: Duration = Duration::from_millis(50);
 /// How often a model may be asked about one arrival. Everyone it chooses may have left by the time it answers.
 const ASKED_MAX: u32 = 2;
-/// How long a group waits before retrying when nobody is there, or no place has room.
+/// How long a group waits before retrying when nobody is there, or no place has space.
 const NOBODY_WAIT: Duration = Duration::from_secs(1);
 /// How long an arrival waits in a world that rests. Travel resumes at most this long after somebody looks.
 const RESTING_WAIT: Duration = Duration::from_secs(5);

@@ -1,5 +1,5 @@
 //! What a character remembers in a talk with people. These lists hold more than fits into a prompt, which takes lines
-//! from the front of each list while it has room.
+//! from the front of each list while it has space.
 
 use super::HearingMark;
 use chrono::{DateTime, NaiveDate, Utc};

@@ -189,7 +189,7 @@ pub struct ChatPrompt {
     /// True if the line is stored in a talk, where it can be continued and older lines are recalled.
     pub in_session: bool,
     /// Indexes of the fallback lines in [`Prompt::memory`], so that a model does not treat them as its own.
-    pub stand_ins: Vec<usize>,
+    pub fallback_lines: Vec<usize>,
     /// The marks of the lines of [`Prompt::memory`] that were whispered or that a listener missed, by index.
     pub marks: BTreeMap<usize, HearingMark>,
     /// Whom a person's line of [`Prompt::memory`] was said to, by index, if its words don't name them.
@@ -375,7 +375,7 @@ impl Prompt {
         (!form.is_plain()).then_some(form)
     }
 
-    /// True if no scripted line may stand in for a model that fails.
+    /// True if no scripted line may be the fallback for a model that fails.
     pub fn refuses_fallback(&self) -> bool {
         self.client()
             .is_some_and(|client| client.refuses_fallback || client.form.needs_model())

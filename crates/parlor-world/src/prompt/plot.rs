@@ -10,7 +10,7 @@ use std::sync::Arc;
 /// The plot's part of a prompt. It never contains a secret that a listener may not be told yet.
 #[derive(Debug, Clone, Default)]
 pub struct PromptPlot {
-    /// Most important first; a prompt takes as many as it has room for.
+    /// Most important first; a prompt takes as many as it has space for.
     pub facts: Vec<PromptFact>,
     /// True if such secrets have been left out.
     pub hides_more: bool,

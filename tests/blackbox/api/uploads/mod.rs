@@ -3,7 +3,7 @@
 mod interrupted;
 mod proxied;
 mod slow;
-mod wasteful;
+mod worst_case;
 
 use parlor_blackbox::{Answer, Api, Server, Signed, command};
 use reqwest::Method;

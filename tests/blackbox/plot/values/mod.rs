@@ -351,7 +351,7 @@ async fn a_branch_refunds_none_of_its_copies_and_loses_its_own_change_with_the_s
 }
 
 #[tokio::test]
-async fn events_stand_in_their_order_and_a_stale_one_is_not_urged() {
+async fn events_keep_their_order_and_a_stale_one_is_not_urged() {
     let (chat, game, ann) = shop(Setting::Embedded).await;
     let events = [
         "The traveller owes Tony for a bed.",

@@ -35,7 +35,7 @@ struct Play {
     ann: Detective,
     dice: Dice,
     /// The action that the model takes if it is offered.
-    wish: Arc<Mutex<&'static str>>,
+    next_action: Arc<Mutex<&'static str>>,
     talks: Vec<String>,
     /// The actions that a game has carried out, and those of them that it has taken back.
     delivered: BTreeMap<String, String>,
@@ -54,10 +54,10 @@ fn coins_for(action: &str) -> i64 {
 impl Play {
     async fn start(setting: Setting) -> Self {
         let (chat, game, ann) = shop(setting).await;
-        let wish = Arc::new(Mutex::new("sell"));
-        let wished = wish.clone();
+        let next_action = Arc::new(Mutex::new("sell"));
+        let to_call = next_action.clone();
         let taken =
-            move |asked: &RecordedRequest| Some(*wished.lock()).filter(|it| is_offered(asked, it));
+            move |asked: &RecordedRequest| Some(*to_call.lock()).filter(|it| is_offered(asked, it));
         let called = taken.clone();
         chat.provider
             .call_with(move |asked| Vec::from_iter(called(asked).map(call)));
@@ -83,7 +83,7 @@ impl Play {
             game,
             ann,
             dice: Dice::printed("the player's moves"),
-            wish,
+            next_action,
             talks,
             delivered: BTreeMap::new(),
             withdrawn: BTreeSet::new(),
@@ -129,7 +129,7 @@ impl Play {
     }
 
     async fn take(&mut self, number: u64, step: Step) {
-        *self.wish.lock() = *self.dice.pick(&["sell", "sell", "pay", "pay", "nothing"]);
+        *self.next_action.lock() = *self.dice.pick(&["sell", "sell", "pay", "pay", "nothing"]);
         let talk = self.dice.pick(&self.talks).clone();
         let id = uuid::Uuid::from_u64_pair(1, number);
         let line = json!({"id": id, "content": "Tony, what now?"});

@@ -65,7 +65,7 @@ fn whole_answers(prompt: &str) -> Vec<usize> {
 }
 
 #[tokio::test]
-async fn lore_that_is_not_active_takes_no_room_and_summaries_are_rare() {
+async fn lore_that_is_not_active_takes_no_tokens_and_summaries_are_rare() {
     for kind in KINDS {
         let (chat, ann, maren) = start_with_card("").await;
         let screen = Screen::begin(&chat, &ann, kind, &[&maren], json!({})).await;

@@ -161,8 +161,11 @@ impl Lodger {
     }
 
     /// Returns the path of a new talk.
-    async fn begin(&self, api: &Api, list: &str, wish: Value) -> String {
-        let talk = self.send(api, Method::POST, list, wish).await.expect(201);
+    async fn begin(&self, api: &Api, list: &str, payload: Value) -> String {
+        let talk = self
+            .send(api, Method::POST, list, payload)
+            .await
+            .expect(201);
         format!("{list}/{}", talk["id"].as_str().unwrap())
     }
 

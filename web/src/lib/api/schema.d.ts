@@ -1517,7 +1517,7 @@ export interface paths {
         };
         /**
          * How large the store is
-         * @description With its growth, and how long its room will last.
+         * @description With its growth, and how long its space will last.
          */
         get: operations["storage"];
         put?: never;
@@ -2484,7 +2484,7 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Who is cross with whom
+         * Who has a quarrel with whom
          * @description The latest quarrel of each pair of characters, at most 24. Those that last come first, and then the most recent. The
          *     list is empty in a world without `[mechanics.grudges]`.
          */
@@ -6142,7 +6142,7 @@ export interface components {
             about: string | null;
             /** @description Their catchphrases. */
             catchphrases: string[];
-            /** @description How many earlier versions of the caller's characters were deleted to make room for this save; missing if none were. */
+            /** @description How many earlier versions of the caller's characters were deleted to make space for this save; missing if none were. */
             dropped_versions?: number;
             /** @description What they say first, to the caller; null if they wait to be spoken to. */
             greeting: string | null;
@@ -9545,7 +9545,7 @@ export interface components {
              */
             outboxDepth: number;
         };
-        /** @description How much room the store takes and has. */
+        /** @description How much space the store takes and has. */
         StorageReport: {
             /**
              * Format: int64
@@ -9559,7 +9559,7 @@ export interface components {
             bytesPerDay: number | null;
             /**
              * Format: double
-             * @description Null if it does not grow, or its room is unknown.
+             * @description Null if it does not grow, or its space is unknown.
              */
             daysUntilFull: number | null;
             /**

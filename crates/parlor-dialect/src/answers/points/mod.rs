@@ -20,7 +20,7 @@ use std::cell::OnceCell;
 use std::sync::Arc;
 
 /// The key of the answers about somebody with whom the speaker has a quarrel.
-pub(super) const CROSS_WITH: &str = "cross-with";
+pub(super) const QUARREL_QUESTION: &str = "cross-with";
 /// How many points of one line are answered.
 const POINTS_MAX: usize = 3;
 /// What is answered only in a line that says nothing else.
@@ -451,8 +451,8 @@ impl<'a> HeardLine<'a> {
     }
 
     fn opinion(&self, other: String) -> LinePoint {
-        if self.prompt.quarrels.against(&other).is_some() && self.has(CROSS_WITH) {
-            return LinePoint::with(CROSS_WITH, "other", other);
+        if self.prompt.quarrels.against(&other).is_some() && self.has(QUARREL_QUESTION) {
+            return LinePoint::with(QUARREL_QUESTION, "other", other);
         }
 
         let slug = self.book.slug_of(&other);

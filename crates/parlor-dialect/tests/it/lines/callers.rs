@@ -122,7 +122,7 @@ struct Asking {
     /// Lines of the conversation before the four of [`reply`].
     earlier_lines: usize,
     /// What a request over `/v1` asks for.
-    wishes: Sampling,
+    sampling: Sampling,
 }
 
 impl Asking {
@@ -165,7 +165,7 @@ impl Asking {
             models,
             metered,
             earlier_lines: 0,
-            wishes: Sampling::default(),
+            sampling: Sampling::default(),
         }
     }
 
@@ -184,7 +184,7 @@ impl Asking {
         if matches!(self.caller, Chat | Room | Summary) {
             prompt.chat = Some(Box::new(ChatPrompt {
                 in_session: true,
-                sampling: self.wishes,
+                sampling: self.sampling,
                 ..ChatPrompt::default()
             }));
         }
@@ -325,7 +325,7 @@ async fn a_prompt_that_cannot_be_shortened_is_not_sent_again() {
             .provider
             .fail_where(|_| Some(refusal(413, "Request too large for this model")));
         assert_eq!(asking.ask().await, None, "{caller:?}");
-        // A long reply, or the room for reasoning, may be what is too much, so those callers ask for fewer tokens.
+        // A long reply, or the reasoning budget, may be what is too much, so those callers ask for fewer tokens.
         let requests = 1 + u64::from(caller != Travel);
         assert_eq!(asking.provider.count(), requests, "{caller:?}");
     }
@@ -393,8 +393,8 @@ async fn one_request_for_an_overlong_reply_does_not_change_the_limit_for_others(
                 "max_tokens: 30000 > 8192, which is the maximum allowed number of output tokens";
             (asked.body["max_tokens"].as_u64() > Some(8_192)).then(|| refusal(400, said))
         });
-        for (wish, sent) in [(Some(30_000), 8_192), (None, 1_024)] {
-            asking.wishes.reply_tokens_max = wish;
+        for (requested, sent) in [(Some(30_000), 8_192), (None, 1_024)] {
+            asking.sampling.reply_tokens_max = requested;
             asking.is_answered().await;
             assert_eq!(asking.last_body()["max_tokens"], sent, "{of}");
         }
@@ -480,9 +480,15 @@ async fn character_settings_override_the_worlds_which_override_the_servers() {
         asking.is_answered().await;
         let body = asking.last_body();
         let (temperature, tokens) = match caller {
-            Summary => (0.5, 400 + CallKind::Summary.first_room().tokens),
-            Travel => (0.5, 400 + CallKind::Decision.first_room().tokens),
-            Companions => (0.5, 3_000 + CallKind::Decision.first_room().tokens),
+            Summary => (0.5, 400 + CallKind::Summary.first_reasoning_budget().tokens),
+            Travel => (
+                0.5,
+                400 + CallKind::Decision.first_reasoning_budget().tokens,
+            ),
+            Companions => (
+                0.5,
+                3_000 + CallKind::Decision.first_reasoning_budget().tokens,
+            ),
             _ => (1.0, 50),
         };
         let names = [
@@ -505,8 +511,8 @@ async fn character_settings_override_the_worlds_which_override_the_servers() {
 async fn a_request_overrides_the_sampling_but_cannot_raise_the_reply_limit() {
     for (server, tokens) in [(SERVER, 300), (Sampling::default(), 2_000)] {
         let mut asking = Asking::of(Chat, Provider::OpenAi, WORLD, server).await;
-        asking.wishes.temperature = Some(0.0);
-        asking.wishes.reply_tokens_max = Some(2_000);
+        asking.sampling.temperature = Some(0.0);
+        asking.sampling.reply_tokens_max = Some(2_000);
         asking.is_answered().await;
         let body = asking.last_body();
         assert_eq!(body["temperature"], 0.0);

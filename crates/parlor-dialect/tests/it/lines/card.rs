@@ -72,7 +72,7 @@ fn the_world_file_takes_precedence_over_the_card() {
 }
 
 #[test]
-fn lore_leaves_room_for_the_talk() {
+fn lore_leaves_space_for_the_talk() {
     let mut prompt = marla();
     let entry = |n: usize| Lore {
         text: format!("Fact {n}: {}", "and so on ".repeat(100)),

@@ -53,7 +53,7 @@ fn answers_for(kind: ReactionKind, mind: FactMind<'_>) -> Option<&'static str> {
         let mut tables = own.chain([&answers.everybody]);
         tables.any(|table| !table.to(key).is_empty())
     };
-    let stand_in = (kind == ReactionKind::StandingLie).then_some(ReactionKind::OwnNote);
-    let kinds = std::iter::once(kind).chain(stand_in);
+    let fallback = (kind == ReactionKind::StandingLie).then_some(ReactionKind::OwnNote);
+    let kinds = std::iter::once(kind).chain(fallback);
     kinds.map(ReactionKind::key).find(has)
 }

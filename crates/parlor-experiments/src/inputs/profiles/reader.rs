@@ -382,7 +382,7 @@ impl ProfileReader {
     }
 }
 
-/// Returns a name's index, adding the name if it is new and there is room.
+/// Returns a name's index, adding the name if it is new and there is space.
 fn place_in(names: &mut IndexMap<String, String>, name: &str, max: usize) -> Option<usize> {
     let plain = plain_name(name);
     let known = names.get_index_of(&plain);

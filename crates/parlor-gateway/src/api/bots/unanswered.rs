@@ -62,7 +62,7 @@ struct HeldLine {
 pub(super) struct UnansweredLines(VecDeque<HeldLine>);
 
 impl UnansweredLines {
-    /// Holds a line, releasing the oldest one if there is no room.
+    /// Holds a line, releasing the oldest one if there is no free slot.
     pub(super) fn hold(&mut self, turn: BotTurn, delivery: Delivery) -> Option<Delivery> {
         let since = Instant::now();
         self.0.push_back(HeldLine {
@@ -109,7 +109,7 @@ mod tests {
     use parlor_ports::bus::{DeliveryToken, ForeignMessage};
 
     #[test]
-    fn a_bot_that_never_answers_keeps_room_for_the_next_line() {
+    fn a_bot_that_never_answers_keeps_a_slot_for_the_next_line() {
         let mut lines = UnansweredLines::default();
         let given_up = (0..u64::from(PREFETCH) + 2).filter_map(|tag| {
             let turn = BotTurn {

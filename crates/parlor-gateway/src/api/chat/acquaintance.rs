@@ -94,7 +94,7 @@ fn in_casts(app: &AppState, person: &Person, id: &str, name: Option<&str>) -> Ve
             && name.is_none_or(|name| world.name.as_str() == name)
     };
 
-    let worlds = app.worlds.with_stand_ins();
+    let worlds = app.worlds.with_placeholders();
     let searched = worlds.iter().filter(|world| is_searched(world));
     let found = searched.filter_map(|world| Some((world, viewer.find(world, id)?)));
     let mut found: Vec<_> = found.collect();

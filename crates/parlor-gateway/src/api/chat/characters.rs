@@ -92,7 +92,7 @@ pub(crate) struct GalleryCharacter {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     world_closed: bool,
-    /// How many earlier versions of the caller's characters were deleted to make room for this save; missing if none were.
+    /// How many earlier versions of the caller's characters were deleted to make space for this save; missing if none were.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     dropped_versions: Option<usize>,
@@ -252,7 +252,7 @@ pub(crate) async fn gallery(
     let greeted = GreetedPerson::read(&app, Some(&person)).await?;
     let limit = limit(query.limit)? as usize;
     let skip = position_of(query.cursor.as_deref())?;
-    let worlds = app.worlds.with_stand_ins();
+    let worlds = app.worlds.with_placeholders();
     let named = |world: &&Arc<World>| {
         let wanted = query.world.as_deref();
         world.has_chat() && wanted.is_none_or(|name| world.name.as_str() == name)

@@ -3,7 +3,7 @@
 //! Both families of routes serve both kinds of talk, so the path doesn't tell where a request belongs. Rooms are always
 //! served by the gateway.
 
-use crate::api::talk::door::RouteFamily;
+use crate::api::talk::state::RouteFamily;
 use crate::auth::Person;
 use crate::extract::Path;
 use crate::problem::Problem;

@@ -2,9 +2,9 @@
 
 use crate::access_log;
 use crate::api::talk::client::TalkClient;
-use crate::api::talk::door::TalkDoor;
 use crate::api::talk::encoder::ChatFrames;
 use crate::api::talk::socket::TalkSocket;
+use crate::api::talk::state::TalkHandlerState;
 use crate::auth::Person;
 use crate::extract::{Path, Query};
 use crate::limits::{ChatLimits, RequestLimits};
@@ -59,7 +59,7 @@ impl FromRef<ChatEndpoint> for Auth {
     }
 }
 
-impl FromRef<ChatEndpoint> for TalkDoor {
+impl FromRef<ChatEndpoint> for TalkHandlerState {
     fn from_ref(endpoint: &ChatEndpoint) -> Self {
         Self {
             talks: endpoint.talks.clone(),
@@ -145,9 +145,9 @@ impl ChatEndpoint {
         character: &str,
         query: &ChatQuery,
     ) -> Result<(ConversationId, TalkClient, Utf8Bytes), CloseReason> {
-        let door = TalkDoor::from_ref(self);
-        let visitor = door.visitor(person).await.map_err(refusal)?;
-        let partner = door
+        let state = TalkHandlerState::from_ref(self);
+        let visitor = state.visitor(person).await.map_err(refusal)?;
+        let partner = state
             .talks
             .partner(&visitor, query.world.as_deref(), character);
         let partner = partner.await.map_err(|_| match query.session {
@@ -170,7 +170,7 @@ impl ChatEndpoint {
         };
         let username = visitor.username.clone();
         let pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
-        let (chat, subscription) = door
+        let (chat, subscription) = state
             .talks
             .join_chat(visitor, &partner, choice, pieces)
             .await
@@ -195,7 +195,7 @@ impl ChatEndpoint {
                 .map(|(_, words)| words),
         };
 
-        let client = TalkClient::new(door, &chat, subscription, query.frame_set())
+        let client = TalkClient::new(state, &chat, subscription, query.frame_set())
             .with_actions(query.actions.as_deref());
         Ok((chat.id, client, first.text()))
     }

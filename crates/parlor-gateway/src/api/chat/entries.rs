@@ -118,15 +118,15 @@ pub(crate) async fn change_entry(
     State(app): State<AppState>,
     Path((id, entry)): Path<(String, String)>,
     Query(query): Query<MemoryQuery>,
-    JsonBody(wish): JsonBody<EntryChange>,
+    JsonBody(request): JsonBody<EntryChange>,
 ) -> Result<Json<EntryShape>, Problem> {
     let key = LineKey(parse_id(&entry)?);
     let of = editable(&app, &person, &id, query.world.as_deref()).await?;
     let mut change = NotebookChange::default();
     change.change(
         &own_entry(&app, &of, key).await?,
-        wish.text.as_deref(),
-        wish.pinned,
+        request.text.as_deref(),
+        request.pinned,
     )?;
     change.store(&app, &of).await?;
     Ok(Json(own_entry(&app, &of, key).await?.into()))

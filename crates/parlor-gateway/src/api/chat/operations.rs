@@ -5,7 +5,7 @@ use super::notebook::EntryList;
 use crate::api::talk::answer::AnsweredLine;
 use crate::api::talk::download::ChatExportQuery;
 use crate::api::talk::lines::LinesQuery;
-use crate::api::talk::options::TalkWish;
+use crate::api::talk::options::TalkChangeRequest;
 use crate::api::talk::prompt::{PromptShape, SummaryCorrection};
 use crate::api::talk::requests::{AfterLine, AnswerOptions, EditQuery, LineChange, RoomNewcomer};
 use crate::api::talk::session_shapes::SessionShape;
@@ -49,7 +49,7 @@ pub(crate) async fn session_messages() {}
 /// Rename a talk of yours, or change its greeting, its note or your persona
 #[operation(patch, path = "/me/sessions/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
-    request_body(content = TalkWish),
+    request_body(content = TalkChangeRequest),
     responses(
         (status = 200, body = SessionShape),
         (status = 404, description = "`unknown_session`, `unknown_persona`"),

@@ -236,7 +236,8 @@ pub(crate) async fn change_persona_picture(
     request: Request,
 ) -> Result<StatusCode, Problem> {
     let persona = app.talks.persona(person.account.0, parse_id(&id)?).await?;
-    let (_turn, bytes) = receive_upload(request, &person, picture_limit(PICTURE_BYTES_MAX)).await?;
+    let (_permit, bytes) =
+        receive_upload(request, &person, picture_limit(PICTURE_BYTES_MAX)).await?;
     let picture = Picture::new(&bytes)
         .map_err(|why| Problem::refused("invalid_picture", format!("the picture {why}")))?;
     set_picture(

@@ -1,7 +1,7 @@
 //! The memories that a character recalled for one answer.
 
 use super::notebook::{EntryList, entries};
-use crate::api::talk::door::LinePath;
+use crate::api::talk::state::LinePath;
 use crate::auth::Person;
 use crate::problem::Problem;
 use crate::responses::RecallingRead;

@@ -150,7 +150,7 @@ impl<'a> LineSearch<'a> {
             self.unfollowed.extend(of_world.map(|found| found.message));
             self.follow().await?;
             after = page.next;
-            if after.is_none() || !self.has_room() {
+            if after.is_none() || !self.has_capacity() {
                 return Ok(());
             }
         }
@@ -178,7 +178,7 @@ impl<'a> LineSearch<'a> {
     async fn follow(&mut self) -> PortResult<()> {
         while let Some(message) = self.unfollowed.pop() {
             let key = (message.conversation_id, message.id);
-            if self.found.contains_key(&key) || !self.has_room() {
+            if self.found.contains_key(&key) || !self.has_capacity() {
                 continue;
             }
 
@@ -328,16 +328,16 @@ impl<'a> LineSearch<'a> {
     }
 
     /// Returns false, and marks the result incomplete, once the limit on found lines is reached.
-    fn has_room(&mut self) -> bool {
-        let has_room = self.found.len() < FOUND_MAX;
-        self.is_complete &= has_room;
-        has_room
+    fn has_capacity(&mut self) -> bool {
+        let has_capacity = self.found.len() < FOUND_MAX;
+        self.is_complete &= has_capacity;
+        has_capacity
     }
 
-    /// Like `has_room`, but also checks the limit on scanning people's lines.
+    /// Like `has_capacity`, but also checks the limit on scanning people's lines.
     fn may_keep_scanning(&mut self) -> bool {
         let is_below_limit = self.private_lines < PRIVATE_LINES_MAX;
         self.is_complete &= is_below_limit;
-        self.has_room() && is_below_limit
+        self.has_capacity() && is_below_limit
     }
 }

@@ -11,7 +11,7 @@ use parlor_macros::operation;
 use parlor_ports::store_size::StoreGrowth;
 use serde::Serialize;
 
-/// How much room the store takes and has.
+/// How much space the store takes and has.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct StorageReport {
@@ -23,14 +23,14 @@ pub(crate) struct StorageReport {
     /// Null for PostgreSQL without the setting `store_capacity_bytes`.
     #[schema(required = true)]
     free_bytes: Option<u64>,
-    /// Null if it does not grow, or its room is unknown.
+    /// Null if it does not grow, or its space is unknown.
     #[schema(required = true)]
     days_until_full: Option<f64>,
 }
 
 /// How large the store is
 ///
-/// With its growth, and how long its room will last.
+/// With its growth, and how long its space will last.
 #[operation(get, path = "/api/storage", tag = "operation",
     responses((status = 200, body = StorageReport, description = "As it is now."), OperatorErrors))]
 pub(crate) async fn storage(

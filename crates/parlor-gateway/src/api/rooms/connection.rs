@@ -2,11 +2,11 @@
 
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::api::talk::client::TalkClient;
-use crate::api::talk::door::TalkDoor;
 use crate::api::talk::requests::last_line;
 use crate::api::talk::room_frames::{RoomFrame, RoomFrames};
 use crate::api::talk::shapes::RoomMemberShape;
 use crate::api::talk::socket::TalkSocket;
+use crate::api::talk::state::TalkHandlerState;
 use crate::auth::Person;
 use crate::extract::{Path, Query};
 use crate::ws::handshake::{self, SocketRequest};
@@ -114,7 +114,7 @@ async fn join(
     };
     let first = first.text(room);
     let client = TalkClient::new(
-        TalkDoor::from_ref(endpoint),
+        TalkHandlerState::from_ref(endpoint),
         &talk,
         subscription,
         &RoomFrames,

@@ -7,10 +7,10 @@ pub(crate) mod members;
 pub(crate) mod operations;
 
 use crate::access::Viewer;
-use crate::api::talk::door::{TalkDoor, TalkPath};
 use crate::api::talk::lines::{LinesQuery, next_cursor};
 use crate::api::talk::options::RoomRequest;
 use crate::api::talk::shapes::{LastWords, RoomList, RoomShape};
+use crate::api::talk::state::{TalkHandlerState, TalkPath};
 use crate::api::{cursor, limit};
 use crate::auth::Person;
 use crate::described::IntoParams;
@@ -144,14 +144,14 @@ pub(crate) async fn list_rooms(
     ))]
 pub(crate) async fn read_room(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: TalkPath,
 ) -> Result<Json<RoomShape>, Problem> {
-    let room = door.find(&person, path).await?;
+    let room = state.find(&person, path).await?;
     Ok(Json(RoomShape::of(
         &room,
         person.account.0,
-        &door.talks.worlds,
+        &state.talks.worlds,
     )))
 }
 

@@ -5,7 +5,7 @@ use crate::api::chat::notebook::EntryList;
 use crate::api::talk::answer::AnsweredRoomLine;
 use crate::api::talk::download::ChatExportQuery;
 use crate::api::talk::lines::LinesQuery;
-use crate::api::talk::options::TalkWish;
+use crate::api::talk::options::TalkChangeRequest;
 use crate::api::talk::prompt::{PromptShape, SummaryCorrection};
 use crate::api::talk::requests::{
     AfterRoomLine, AnswerOptions, EditQuery, LineChange, RoomNewcomer, SaidRoomLine,
@@ -20,7 +20,7 @@ use parlor_macros::operation;
 /// Every person in a room may also choose their own `persona` here.
 #[operation(patch, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room or chat.")),
-    request_body(content = TalkWish),
+    request_body(content = TalkChangeRequest),
     responses(
         (status = 200, body = RoomShape),
         (status = 403, description = "`not_owner`"),

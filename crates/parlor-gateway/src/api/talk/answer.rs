@@ -1,7 +1,7 @@
 //! An answer as the body of a response.
 
-use super::door::RouteFamily;
 use super::request::{RequestConnection, RequestEvent};
+use super::state::RouteFamily;
 use super::stream;
 use crate::admission::release_slot;
 use crate::described::ToSchema;
@@ -116,7 +116,7 @@ pub(crate) async fn respond(
 
     let world = connection
         .client
-        .door
+        .state
         .talks
         .worlds
         .get(&connection.talk.world);

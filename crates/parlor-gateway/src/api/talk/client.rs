@@ -1,7 +1,7 @@
 //! A client of a talk, independent of the transport that carries its frames.
 
-use super::door::TalkDoor;
 use super::encoder::{FrameEncoder, FrameSet};
+use super::state::TalkHandlerState;
 use super::value_watch::ValueWatch;
 use crate::ws::frame::ServerFrame;
 use crate::ws::values::ValuesShape;
@@ -12,7 +12,7 @@ use parlor_services::talk::connection::TalkUpdate;
 use parlor_talks::TalkSubscription;
 
 pub(crate) struct TalkClient {
-    pub(super) door: TalkDoor,
+    pub(super) state: TalkHandlerState,
     pub(super) subscription: TalkSubscription,
     pub(super) encoder: FrameEncoder,
     pub(super) value_watch: Option<Box<ValueWatch>>,
@@ -22,16 +22,16 @@ pub(crate) struct TalkClient {
 impl TalkClient {
     /// `talk` is the state of the talk when the subscription began.
     pub(crate) fn new(
-        door: TalkDoor,
+        state: TalkHandlerState,
         talk: &Talk,
         subscription: TalkSubscription,
         frames: &'static dyn FrameSet,
     ) -> Self {
-        let world = door.talks.worlds.get(&talk.world);
+        let world = state.talks.worlds.get(&talk.world);
         let crisis = world.and_then(|world| world.crisis.clone());
         Self {
             encoder: FrameEncoder::new(talk, subscription.seat.slot().seat, frames, crisis),
-            door,
+            state,
             subscription,
             value_watch: None,
             world: talk.world.clone(),
@@ -41,7 +41,7 @@ impl TalkClient {
     /// The person's values. They are left out while the store is unavailable, since the answer matters more.
     pub(super) async fn values(&self) -> ValuesShape {
         let account = self.subscription.seat.slot().account;
-        let values = self.door.talks.shown_values(&self.world, account).await;
+        let values = self.state.talks.shown_values(&self.world, account).await;
         values.unwrap_or_default().into()
     }
 
@@ -60,7 +60,7 @@ impl TalkClient {
 
     /// Begins to watch for changes of the person's values, if the world shows any.
     pub(super) async fn watch_values(&mut self) {
-        let world = self.door.talks.worlds.get(&self.world);
+        let world = self.state.talks.worlds.get(&self.world);
         if world.is_some_and(|world| world.plot.shows_values()) {
             self.value_watch = Some(Box::new(ValueWatch::new(self.values().await)));
         }

@@ -1,6 +1,6 @@
 //! Downloads one talk as a file.
 
-use super::door::{TalkDoor, TalkPath};
+use super::state::{TalkHandlerState, TalkPath};
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::Query;
@@ -33,7 +33,7 @@ pub(crate) struct ChatExportQuery {
 
 pub(crate) async fn download(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: TalkPath,
     Query(query): Query<ChatExportQuery>,
     parts: PartMaker,
@@ -42,9 +42,9 @@ pub(crate) async fn download(
         None | Some(ChatFileFormat::Parlor) => TranscriptFile::Parlor,
         Some(ChatFileFormat::SillyTavern) => TranscriptFile::SillyTavern,
     };
-    let talk = path.locate(&door.talks, &person).await?;
+    let talk = path.locate(&state.talks, &person).await?;
     let file = TalkFile {
-        talk: door.talks.download(person.account.0, talk).await?,
+        talk: state.talks.download(person.account.0, talk).await?,
         format,
         parts: parts.clone(),
     };
@@ -67,7 +67,7 @@ pub(crate) async fn download(
     });
 
     let character = character.as_ref().map_or("chat", Slug::as_str);
-    let day = door.auth.clock.now().date_naive();
+    let day = state.auth.clock.now().date_naive();
     let name = format!(
         "attachment; filename=\"{character}-{day}.{}\"",
         format.ending()

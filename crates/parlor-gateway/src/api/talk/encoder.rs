@@ -1,7 +1,7 @@
 //! Turns a talk's updates into frames for one client, over a WebSocket or as server-sent events.
 
 use super::actions::ActionFrames;
-use super::door::TalkDoor;
+use super::state::TalkHandlerState;
 use crate::ws::CloseReason;
 use crate::ws::client_frame::{FrameMistake, read};
 use crate::ws::frame::ServerFrame;
@@ -23,7 +23,7 @@ pub(crate) trait FrameSet: Sync {
     fn notice(&self, talk: ConversationId, update: &TalkUpdate) -> Option<Utf8Bytes>;
 
     /// Parses a frame that the client has sent.
-    fn read(&self, frame: &str, door: &TalkDoor) -> Result<SeatRequest, FrameMistake>;
+    fn read(&self, frame: &str, state: &TalkHandlerState) -> Result<SeatRequest, FrameMistake>;
 
     /// The reason with which a socket is closed when the talk, or the client's seat in it, no longer exists.
     fn gone(&self) -> CloseReason;
@@ -125,9 +125,9 @@ impl FrameEncoder {
 }
 
 impl FrameSet for ChatFrames {
-    fn read(&self, frame: &str, door: &TalkDoor) -> Result<SeatRequest, FrameMistake> {
-        let frame = read(frame, door.text_bytes_max, self.has_commands)?;
-        Ok(frame.into_request(&*door.talks.ids))
+    fn read(&self, frame: &str, state: &TalkHandlerState) -> Result<SeatRequest, FrameMistake> {
+        let frame = read(frame, state.text_bytes_max, self.has_commands)?;
+        Ok(frame.into_request(&*state.talks.ids))
     }
 
     fn gone(&self) -> CloseReason {

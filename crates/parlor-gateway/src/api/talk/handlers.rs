@@ -4,9 +4,8 @@
 //! `chat/operations.rs` and `rooms/operations.rs` document them for each path.
 
 use super::answer::respond;
-use super::door::{LinePath, RouteFamily, TalkDoor, TalkPath};
 use super::lines::shown_to;
-use super::options::TalkWish;
+use super::options::TalkChangeRequest;
 use super::request::RequestConnection;
 use super::requests::{
     AfterLine, AfterRoomLine, AnswerOptions, EditQuery, LineChange, RoomNewcomer, SaidRoomLine,
@@ -15,6 +14,7 @@ use super::requests::{
 use super::room_frames::said;
 use super::session_shapes::SessionShape;
 use super::shapes::RoomShape;
+use super::state::{LinePath, RouteFamily, TalkHandlerState, TalkPath};
 use super::stream;
 use crate::auth::Person;
 use crate::extract::{JsonBody, LenientQuery, Query};
@@ -32,24 +32,24 @@ use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_talks::SeatRequest;
 
 async fn command(
-    door: &TalkDoor,
+    state: &TalkHandlerState,
     person: &Person,
     path: TalkPath,
     command: TalkCommand,
 ) -> Result<TalkOutcome, Problem> {
-    let talk = path.locate(&door.talks, person).await?;
-    let visitor = door.visitor(person).await?;
-    Ok(door.talks.command(&visitor, talk, command).await?)
+    let talk = path.locate(&state.talks, person).await?;
+    let visitor = state.visitor(person).await?;
+    Ok(state.talks.command(&visitor, talk, command).await?)
 }
 
 /// A talk as JSON, as this person sees it.
 fn talk_json(
-    door: &TalkDoor,
+    state: &TalkHandlerState,
     person: &Person,
     talk: &Talk,
     family: RouteFamily,
 ) -> Result<Response, Problem> {
-    let worlds = &door.talks.worlds;
+    let worlds = &state.talks.worlds;
     Ok(match family {
         RouteFamily::Sessions => Json(SessionShape::of(talk, worlds)?).into_response(),
         RouteFamily::Rooms => Json(RoomShape::of(talk, person.account.0, worlds)).into_response(),
@@ -58,43 +58,43 @@ fn talk_json(
 
 pub(crate) async fn change(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: TalkPath,
-    JsonBody(request): JsonBody<TalkWish>,
+    JsonBody(request): JsonBody<TalkChangeRequest>,
 ) -> Result<Response, Problem> {
     let account = person.account.0;
-    let talk = path.locate(&door.talks, &person).await?;
-    if request == TalkWish::default() {
-        door.talks.find(account, talk).await?;
-        return Err(TalkWish::nothing_to_change());
+    let talk = path.locate(&state.talks, &person).await?;
+    if request == TalkChangeRequest::default() {
+        state.talks.find(account, talk).await?;
+        return Err(TalkChangeRequest::nothing_to_change());
     }
-    let change = request.into_change(&door.talks, account).await?;
-    let changed = door.talks.change(account, talk, change).await?;
-    talk_json(&door, &person, &changed, path.family)
+    let change = request.into_change(&state.talks, account).await?;
+    let changed = state.talks.change(account, talk, change).await?;
+    talk_json(&state, &person, &changed, path.family)
 }
 
 pub(crate) async fn delete(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: TalkPath,
 ) -> Result<StatusCode, Problem> {
-    let talk = path.locate(&door.talks, &person).await?;
-    door.talks.delete(person.account.0, talk).await?;
+    let talk = path.locate(&state.talks, &person).await?;
+    state.talks.delete(person.account.0, talk).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 pub(crate) async fn say(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: TalkPath,
     headers: HeaderMap,
     JsonBody(body): JsonBody<SaidRoomLine>,
 ) -> Result<Response, Problem> {
     let id = body.id.map(MessageId);
-    let line = typed(body.content, id, body.actions, door.text_bytes_max)?;
-    let mut request = line.into_request(&*door.talks.ids);
+    let line = typed(body.content, id, body.actions, state.text_bytes_max)?;
+    let mut request = line.into_request(&*state.talks.ids);
     // A chat and its routes ignore `to` and `whisper`.
-    let talk = path.locate(&door.talks, &person).await?;
+    let talk = path.locate(&state.talks, &person).await?;
     if path.family == RouteFamily::Rooms && talk.kind == Some(TalkKind::Room) {
         request = said(request, body.to.as_ref(), body.whisper.as_ref())?;
     }
@@ -103,9 +103,9 @@ pub(crate) async fn say(
     }
 
     let is_streamed = stream::is_wanted(body.stream, &headers);
-    let now = door.auth.clock.now();
+    let now = state.auth.clock.now();
     let connection =
-        RequestConnection::to(door, &person, (talk, path.family), None, is_streamed).await?;
+        RequestConnection::to(state, &person, (talk, path.family), None, is_streamed).await?;
     let request = match request {
         SeatRequest::Line(event) if body.narration == Some(true) => {
             let seat = &connection.client.subscription.seat;
@@ -119,7 +119,7 @@ pub(crate) async fn say(
 
 pub(crate) async fn events(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: TalkPath,
     strict: Result<Query<AfterLine>, Problem>,
     Query(query): Query<AfterRoomLine>,
@@ -130,50 +130,50 @@ pub(crate) async fn events(
         RouteFamily::Rooms => query.after.as_deref().map(last_line),
     };
     let after = stream::last_event(&headers).map(LastLine::Id).or(after);
-    let talk = path.locate(&door.talks, &person).await?;
+    let talk = path.locate(&state.talks, &person).await?;
     let mut connection =
-        RequestConnection::to(door, &person, (talk, path.family), after, true).await?;
+        RequestConnection::to(state, &person, (talk, path.family), after, true).await?;
     connection.client.watch_values().await;
     Ok(stream::respond(connection, None))
 }
 
 pub(crate) async fn stop(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: TalkPath,
 ) -> Result<StatusCode, Problem> {
-    command(&door, &person, path, TalkCommand::Stop).await?;
+    command(&state, &person, path, TalkCommand::Stop).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 pub(crate) async fn dismiss_alarm(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: TalkPath,
 ) -> Result<StatusCode, Problem> {
-    command(&door, &person, path, TalkCommand::FalseAlarm).await?;
+    command(&state, &person, path, TalkCommand::FalseAlarm).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 pub(crate) async fn change_line(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     LinePath(path, line): LinePath,
     LenientQuery(query): LenientQuery<EditQuery>,
     JsonBody(change): JsonBody<LineChange>,
 ) -> Result<Response, Problem> {
     let edit = TalkCommand::edit(
         line,
-        change.edit(door.text_bytes_max)?,
+        change.edit(state.text_bytes_max)?,
         edit_scope(query.keep_branches),
     );
-    let TalkOutcome::Changed(line) = command(&door, &person, path, edit).await? else {
+    let TalkOutcome::Changed(line) = command(&state, &person, path, edit).await? else {
         return Err(Problem::internal());
     };
 
     let reader = person.account.0;
-    let talk = door.find(&person, path).await?;
-    let shown = shown_to(&door, &talk, reader, vec![line]).await?.pop();
+    let talk = state.find(&person, path).await?;
+    let shown = shown_to(&state, &talk, reader, vec![line]).await?.pop();
     let shown = shown.ok_or_else(Problem::internal)?;
     Ok(match path.family {
         RouteFamily::Sessions => Json(LineShape::from(shown)).into_response(),
@@ -183,18 +183,18 @@ pub(crate) async fn change_line(
 
 pub(crate) async fn delete_line(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     LinePath(path, line): LinePath,
     LenientQuery(query): LenientQuery<EditQuery>,
 ) -> Result<StatusCode, Problem> {
     let delete = TalkCommand::edit(line, LineEdit::Delete, edit_scope(query.keep_branches));
-    command(&door, &person, path, delete).await?;
+    command(&state, &person, path, delete).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 pub(crate) async fn regenerate(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: LinePath,
     headers: HeaderMap,
     body: Result<JsonBody<AnswerOptions>, Problem>,
@@ -204,24 +204,24 @@ pub(crate) async fn regenerate(
         .ok()
         .and_then(|JsonBody(options)| options.instruction.as_ref());
     let task = regeneration(path.1, instruction)?;
-    rewrite(door, &person, path, task, (&headers, body)).await
+    rewrite(state, &person, path, task, (&headers, body)).await
 }
 
 pub(crate) async fn continue_line(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: LinePath,
     headers: HeaderMap,
     body: Result<JsonBody<AnswerOptions>, Problem>,
 ) -> Result<Response, Problem> {
     let task = TalkCommand::Continue(path.1);
-    rewrite(door, &person, path, task, (&headers, body)).await
+    rewrite(state, &person, path, task, (&headers, body)).await
 }
 
 /// Asks a character to write. The routes of chats respond with the result. Those of rooms respond at once and need no
 /// body, unless they are asked to wait.
 async fn rewrite(
-    door: TalkDoor,
+    state: TalkHandlerState,
     person: &Person,
     LinePath(path, _): LinePath,
     task: TalkCommand,
@@ -229,51 +229,51 @@ async fn rewrite(
 ) -> Result<Response, Problem> {
     let is_asked_to_wait = body.as_ref().is_ok_and(|body| body.0.wait == Some(true));
     if path.family == RouteFamily::Rooms && !is_asked_to_wait {
-        command(&door, person, path, task).await?;
+        command(&state, person, path, task).await?;
         return Ok(StatusCode::ACCEPTED.into_response());
     }
 
     let is_streamed = stream::is_wanted(body?.0.stream, headers);
-    let talk = path.locate(&door.talks, person).await?;
+    let talk = path.locate(&state.talks, person).await?;
     let connection =
-        RequestConnection::to(door, person, (talk, path.family), None, is_streamed).await?;
+        RequestConnection::to(state, person, (talk, path.family), None, is_streamed).await?;
     respond(connection, SeatRequest::Command(task), is_streamed).await
 }
 
 pub(crate) async fn branch(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     LinePath(path, line): LinePath,
 ) -> Result<(StatusCode, Response), Problem> {
-    let outcome = command(&door, &person, path, TalkCommand::Branch(line)).await?;
+    let outcome = command(&state, &person, path, TalkCommand::Branch(line)).await?;
     let TalkOutcome::Branched(branch) = outcome else {
         return Err(Problem::internal());
     };
-    let made = door.talks.find(person.account.0, branch.into()).await?;
-    let made = talk_json(&door, &person, &made, path.family)?;
+    let made = state.talks.find(person.account.0, branch.into()).await?;
+    let made = talk_json(&state, &person, &made, path.family)?;
     Ok((StatusCode::CREATED, made))
 }
 
 pub(crate) async fn invite(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: TalkPath,
 ) -> Result<Json<RoomShape>, Problem> {
-    let (room, code) = door.talks.invite(person.account.0, path.named()).await?;
-    let shape = RoomShape::of(&room, person.account.0, &door.talks.worlds);
+    let (room, code) = state.talks.invite(person.account.0, path.named()).await?;
+    let shape = RoomShape::of(&room, person.account.0, &state.talks.worlds);
     Ok(Json(shape.with_invitation(code)))
 }
 
 pub(crate) async fn bring(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: TalkPath,
     JsonBody(newcomer): JsonBody<RoomNewcomer>,
 ) -> Result<Json<RoomShape>, Problem> {
     let owner = person.account.0;
-    let room = door
+    let room = state
         .talks
         .bring(owner, path.named(), &newcomer.character)
         .await?;
-    Ok(Json(RoomShape::of(&room, owner, &door.talks.worlds)))
+    Ok(Json(RoomShape::of(&room, owner, &state.talks.worlds)))
 }

@@ -1,6 +1,6 @@
 //! Lists the lines of a talk, a page at a time.
 
-use super::door::{RouteFamily, TalkDoor, TalkPath};
+use super::state::{RouteFamily, TalkHandlerState, TalkPath};
 use crate::api::{cursor, limit};
 use crate::auth::Person;
 use crate::described::IntoParams;
@@ -68,14 +68,14 @@ pub(crate) fn next_cursor(talk: &Talk, page: LinePage, lines: &[NamedTalkLine]) 
 
 pub(crate) async fn lines(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     path: TalkPath,
     Query(query): Query<LinesQuery>,
     permit: ReadPermit,
 ) -> Result<Response, Problem> {
-    let talk = door.find(&person, path).await?;
+    let talk = state.find(&person, path).await?;
     lines_json(
-        &door,
+        &state,
         &talk,
         person.account.0,
         query.page()?,
@@ -87,13 +87,13 @@ pub(crate) async fn lines(
 
 /// Lines with the help and the marks that this reader sees beside them.
 pub(super) async fn shown_to(
-    door: &TalkDoor,
+    state: &TalkHandlerState,
     talk: &Talk,
     reader: Uuid,
     lines: Vec<NamedTalkLine>,
 ) -> Result<Vec<ShownLine>, Problem> {
-    let reasons = door.talks.withheld_reasons(talk, reader, &lines).await?;
-    Ok(with_help(&door.talks.worlds, talk, reader, lines)
+    let reasons = state.talks.withheld_reasons(talk, reader, &lines).await?;
+    Ok(with_help(&state.talks.worlds, talk, reader, lines)
         .zip(reasons)
         .map(|(line, withheld)| ShownLine { withheld, ..line })
         .collect())
@@ -101,18 +101,18 @@ pub(super) async fn shown_to(
 
 /// A page of what `reader` has said and heard in a talk.
 pub(crate) async fn lines_json(
-    door: &TalkDoor,
+    state: &TalkHandlerState,
     talk: &Talk,
     reader: Uuid,
     page: LinePage,
     family: RouteFamily,
     permit: &ReadPermit,
 ) -> Result<Response, Problem> {
-    let lines = match door.talks.lines_unless_large(talk, reader, page).await? {
+    let lines = match state.talks.lines_unless_large(talk, reader, page).await? {
         Some(lines) => lines,
         None => {
             permit.exchange_for_large().await;
-            door.talks.lines(talk, reader, page).await?
+            state.talks.lines(talk, reader, page).await?
         }
     };
 
@@ -120,7 +120,7 @@ pub(crate) async fn lines_json(
     let next_after = lines.last().filter(|_| is_full).map(|last| last.line.order);
     let next_cursor = next_cursor(talk, page, &lines);
 
-    let lines = shown_to(door, talk, reader, lines).await?.into_iter();
+    let lines = shown_to(state, talk, reader, lines).await?.into_iter();
     Ok(match family {
         RouteFamily::Sessions => Json(LineList {
             items: lines.map(LineShape::from).collect(),

@@ -4,7 +4,6 @@
 mod actions;
 pub(crate) mod answer;
 pub(crate) mod client;
-pub(crate) mod door;
 pub(crate) mod download;
 pub(crate) mod encoder;
 pub(crate) mod handlers;
@@ -17,5 +16,6 @@ pub(crate) mod room_frames;
 pub(crate) mod session_shapes;
 pub(crate) mod shapes;
 pub(crate) mod socket;
+pub(crate) mod state;
 pub(crate) mod stream;
 mod value_watch;

@@ -165,8 +165,8 @@ impl RoomRequest {
 /// What to change about a talk. What is left out stays as it is.
 #[derive(Debug, Default, PartialEq, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-#[schema(example = json!({"title": "The one about the boots"}))]
-pub(crate) struct TalkWish {
+#[schema(as = TalkWish, example = json!({"title": "The one about the boots"}))]
+pub(crate) struct TalkChangeRequest {
     /// The title shown in lists.
     #[schema(min_length = 1, max_length = 80)]
     pub(crate) title: Option<String>,
@@ -197,7 +197,7 @@ pub(crate) struct TalkWish {
     pub(crate) persona: Option<String>,
 }
 
-impl TalkWish {
+impl TalkChangeRequest {
     /// The error for a request without any field.
     pub(crate) fn nothing_to_change() -> Problem {
         let detail = "nothing would change: give a 'title', a 'greeting', a 'note', a 'reply_length', a 'date', a 'persona', 'story', 'separate', 'share_answers' or 'share_story'";

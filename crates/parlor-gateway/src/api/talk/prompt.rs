@@ -1,6 +1,6 @@
 //! The prompt behind an answer, in a chat or in a room.
 
-use super::door::LinePath;
+use super::state::LinePath;
 use crate::access::Viewer;
 use crate::auth::Person;
 use crate::described::ToSchema;

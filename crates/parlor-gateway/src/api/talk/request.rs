@@ -1,9 +1,9 @@
 //! A connection to a talk that lasts for one request.
 
 use super::client::TalkClient;
-use super::door::{RouteFamily, TalkDoor};
 use super::encoder::{ChatFrames, FrameSet};
 use super::room_frames::RoomFrames;
+use super::state::{RouteFamily, TalkHandlerState};
 use super::value_watch::ValueWatch;
 use crate::auth::Person;
 use crate::problem::Problem;
@@ -39,25 +39,25 @@ pub(super) enum RequestEvent {
 impl RequestConnection {
     /// Subscribes to one of the person's talks. The client already has the lines up to `after`.
     pub(crate) async fn to(
-        door: TalkDoor,
+        state: TalkHandlerState,
         person: &Person,
         (talk, family): (TalkRef, RouteFamily),
         after: Option<LastLine>,
         pieces: bool,
     ) -> Result<Self, Problem> {
-        let visitor = door.visitor(person).await?;
+        let visitor = state.visitor(person).await?;
         let person = person.clone();
 
         // This runs in its own task, so that a request that is cancelled halfway doesn't leak a subscription.
         let opening = tokio::spawn(async move {
-            let (talk, subscription) = door.talks.subscribe(visitor, talk, after, pieces).await?;
+            let (talk, subscription) = state.talks.subscribe(visitor, talk, after, pieces).await?;
             let frames: &dyn FrameSet = match family {
                 RouteFamily::Sessions => ChatFrames::ALL,
                 RouteFamily::Rooms => &RoomFrames,
             };
             Ok(Self {
-                signed_in: door.auth.watch(&person),
-                client: TalkClient::new(door, &talk, subscription, frames),
+                signed_in: state.auth.watch(&person),
+                client: TalkClient::new(state, &talk, subscription, frames),
                 talk,
                 family,
                 is_endless: false,
@@ -68,7 +68,7 @@ impl RequestConnection {
 
     /// Waits up to `timeout` for an update.
     pub(super) async fn next(&mut self, timeout: Duration) -> RequestEvent {
-        let shutdown = self.client.door.shutdown.clone();
+        let shutdown = self.client.state.shutdown.clone();
         let event = tokio::select! {
             () = shutdown.cancelled() => return RequestEvent::End,
             () = self.signed_in.signed_out() => return RequestEvent::End,

@@ -1,8 +1,8 @@
 //! A room's frames in both directions: those of a chat, plus who they are from.
 
-use super::door::TalkDoor;
 use super::encoder::{ChatFrames, FrameSet};
 use super::shapes::RoomMemberShape;
+use super::state::TalkHandlerState;
 use crate::ws::CloseReason;
 use crate::ws::client_frame::{self, FrameMistake, line_in, mistake, object};
 use crate::ws::line::RoomLineShape;
@@ -70,8 +70,8 @@ impl RoomFrame<'_> {
 pub(crate) struct RoomFrames;
 
 impl FrameSet for RoomFrames {
-    fn read(&self, frame: &str, door: &TalkDoor) -> Result<SeatRequest, FrameMistake> {
-        read(frame, door.text_bytes_max, &*door.talks.ids)
+    fn read(&self, frame: &str, state: &TalkHandlerState) -> Result<SeatRequest, FrameMistake> {
+        read(frame, state.text_bytes_max, &*state.talks.ids)
     }
 
     fn gone(&self) -> CloseReason {

@@ -26,7 +26,7 @@ type OwnReply = Result<Option<Utf8Bytes>, TalkError>;
 impl TalkSocket {
     /// Returns a box, because the future of [`Self::serve`] would otherwise hold two copies of the value.
     pub(crate) fn new(socket: WebSocket, client: TalkClient) -> Box<Self> {
-        let socket = TimedSocket::new(socket, client.door.limits);
+        let socket = TimedSocket::new(socket, client.state.limits);
         Box::new(Self { socket, client })
     }
 
@@ -46,7 +46,7 @@ impl TalkSocket {
     fn record_use(&self) {
         let slot = self.client.subscription.seat.slot();
         self.client
-            .door
+            .state
             .auth
             .record_use(slot.account, UsedThing::Talk(slot.talk));
     }
@@ -69,7 +69,7 @@ impl TalkSocket {
 
     /// Runs until there is a reason to close the connection.
     async fn run(&mut self, signed_in: &SignInWatch) -> Result<(), Ending> {
-        let shutdown = self.client.door.shutdown.clone();
+        let shutdown = self.client.state.shutdown.clone();
         let mut signed_out = std::pin::pin!(signed_in.ended());
         loop {
             tokio::select! {
@@ -142,7 +142,7 @@ impl TalkSocket {
 
     async fn carry_out(&mut self, text: &str) -> Result<(), Ending> {
         let seat = &self.client.subscription.seat;
-        let request = match self.client.encoder.set.read(text, &self.client.door) {
+        let request = match self.client.encoder.set.read(text, &self.client.state) {
             Ok(_) if !seat.may_meet() => return Err(Ending::Close(CloseReason::UNKNOWN)),
             Ok(request) => request,
             Err(mistake) => return self.socket.refuse(ServerFrame::from(mistake).text()).await,

@@ -80,7 +80,7 @@ impl TalkStream {
             return Some(missed.iter().map(|line| self.line_events(line)).collect());
         }
 
-        let idle_max = self.connection.client.door.limits.idle_max;
+        let idle_max = self.connection.client.state.limits.idle_max;
         let silent_since = Instant::now();
         while !self.is_complete() && self.last_update_at.elapsed() <= idle_max {
             let event = match &mut self.awaited {

@@ -19,7 +19,7 @@ use parlor_model::{MoveState, Slug};
 use parlor_ports::archive::HistoryKind;
 use parlor_ports::presence::RoleReport;
 use parlor_ports::travel::{RunFilter, Whereabouts};
-use parlor_services::director::MoveWish;
+use parlor_services::director::ManualMove;
 use parlor_world::{Character, World};
 use serde::Deserialize;
 use std::collections::HashMap;
@@ -208,7 +208,7 @@ pub(crate) async fn send(
         let detail = format!("at most {BY_HAND_MAX} travel in one message");
         return Err(Problem::refused("refused", detail).with("field", "characters"));
     }
-    let request = MoveWish {
+    let request = ManualMove {
         who: body.characters,
         to: body.to,
         key: (app.ids)(),

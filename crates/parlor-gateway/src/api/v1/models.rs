@@ -43,7 +43,7 @@ pub(super) async fn list(
     State(state): State<OpenAiState>,
     Caller(viewer): Caller,
 ) -> Json<ModelList> {
-    let worlds = state.app.worlds.with_stand_ins();
+    let worlds = state.app.worlds.with_placeholders();
     let entered = worlds.iter().filter(|world| viewer.may_talk_in(world));
     let models = entered.flat_map(|world| {
         let cast = viewer.cast(world);

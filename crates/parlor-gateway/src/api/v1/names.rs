@@ -8,7 +8,7 @@ const ID_CHARS_MIN: usize = 20;
 /// The lower minimum for a word whose digits are arranged as in a hash.
 const HASH_CHARS_MIN: usize = 10;
 /// How often letters and digits must alternate for a word to look like a hash.
-const HASH_TURNS_MIN: usize = 4;
+const HASH_SWITCHES_MIN: usize = 4;
 /// Common prefixes of user ids.
 const ID_PREFIXES: [&str; 12] = [
     "user", "usr", "uid", "id", "account", "acct", "customer", "client", "session", "anon",
@@ -42,7 +42,7 @@ fn is_id(name: &str) -> bool {
     // Count the switches between letters and digits: people put their digits at the end.
     let kinds = name.chars().filter(|c| !is_separator(*c));
     let kinds: Vec<bool> = kinds.map(|c| c.is_ascii_digit()).collect();
-    let turns = kinds.windows(2).filter(|pair| pair[0] != pair[1]).count();
+    let switches = kinds.windows(2).filter(|pair| pair[0] != pair[1]).count();
 
     let prefix = name.split(is_separator).next().unwrap_or_default();
     let has_id_prefix =
@@ -52,7 +52,7 @@ fn is_id(name: &str) -> bool {
         && (letters == 0
             || has_id_prefix
             || name.len() >= ID_CHARS_MIN
-            || name.len() >= HASH_CHARS_MIN && (is_hex || turns >= HASH_TURNS_MIN))
+            || name.len() >= HASH_CHARS_MIN && (is_hex || switches >= HASH_SWITCHES_MIN))
 }
 
 #[cfg(test)]

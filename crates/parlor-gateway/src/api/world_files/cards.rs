@@ -72,12 +72,12 @@ pub(crate) async fn edit_world_card(
     Query(query): Query<WorldCardQuery>,
     request: Request,
 ) -> Result<(StatusCode, Json<WorldAttachedFile>), Problem> {
-    let (turn, text): (_, CardTextShape) =
+    let (permit, text): (_, CardTextShape) =
         receive_json(request, Uploader::Operator, EDITED_CARD_LIMIT).await?;
     let editor = editor_of(&app)?;
     let original = editor.card_file(&name, query.path).await?;
 
-    let copy = turn
+    let copy = permit
         .parse(move || CardFile::of(&read_card(&original)?.with_text(&text.into())?))
         .await?
         .map_err(|error| unusable(error.to_string()))?;

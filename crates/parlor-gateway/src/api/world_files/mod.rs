@@ -88,14 +88,18 @@ pub(crate) async fn create_world(
     request: Request,
 ) -> Result<(StatusCode, Json<SavedWorldFile>), Problem> {
     let is_json = is_json(&media_type(request.headers()));
-    let (turn, bytes) = receive_upload(request, Uploader::Operator, WORLD_LIMIT).await?;
-    let json = turn.parse(move || json_of_body(&bytes, is_json)).await??;
-    let new = turn
+    let (permit, bytes) = receive_upload(request, Uploader::Operator, WORLD_LIMIT).await?;
+    let json = permit
+        .parse(move || json_of_body(&bytes, is_json))
+        .await??;
+    let new = permit
         .parse(move || NewWorld::try_from(NewWorldRequest::read(json)?))
         .await??;
 
     let editor = editor_of(&app)?.clone();
-    let saved = turn.run(async move { editor.create(new).await }).await??;
+    let saved = permit
+        .run(async move { editor.create(new).await })
+        .await??;
     Ok((StatusCode::CREATED, Json(saved.into())))
 }
 
@@ -139,14 +143,14 @@ pub(crate) async fn upload_world(
     } else {
         WORLD_LIMIT
     };
-    let (turn, bytes) = receive_upload(request, Uploader::Operator, limit).await?;
+    let (permit, bytes) = receive_upload(request, Uploader::Operator, limit).await?;
     let upload = WorldUpload {
         bytes,
         name: query.name,
         if_taken: query.if_taken.map(Into::into),
     };
 
-    let saved = turn
+    let saved = permit
         .run(async move { editor.upload(upload).await })
         .await??;
     Ok((StatusCode::CREATED, Json(saved.into())))
@@ -373,9 +377,9 @@ pub(crate) async fn attach_to_world(
         }
     };
 
-    let (turn, bytes) = receive_upload(request, Uploader::Operator, CARD_LIMIT).await?;
+    let (permit, bytes) = receive_upload(request, Uploader::Operator, CARD_LIMIT).await?;
     let editor = editor_of(&app)?.clone();
-    let attached = turn
+    let attached = permit
         .run(async move { editor.attach(&name, kind, bytes).await })
         .await??;
     Ok((StatusCode::CREATED, Json(attached.into())))

@@ -1,4 +1,4 @@
-//! Divides the context of a talk with people. No room is held for text that isn't sent.
+//! Divides the context of a talk with people. No space is held for text that isn't sent.
 //!
 //! 1. What must be sent comes first: the rules, the card, the lines to answer, facts, actions, a client's parts, and the
 //!    lore that is active now.
@@ -7,7 +7,7 @@
 //! 4. Memories get what the lines leave, and at most a seventh beside a full history. The lines yield only to the few that
 //!    an answer can't do without ([`ChatLayout::essential_memory_tokens`]).
 //!
-//! The oldest lines are dropped in blocks, and don't come back when a later prompt has more room. So whatever comes and
+//! The oldest lines are dropped in blocks, and don't come back when a later prompt has more space. So whatever comes and
 //! goes uses the slack that the last block has left.
 
 use super::ChatLayout;
@@ -111,7 +111,7 @@ impl<'a> ChatLayout<'a> {
         let system = TURN_TOKENS + estimate(&self.standing_text());
         self.texts.examples = examples;
 
-        // A client's parts take room from the history, never from the persona.
+        // A client's parts take space from the history, never from the persona.
         let required = system.saturating_sub(self.client.leading_tokens())
             + self.note_tokens()
             + self.deep_lore_tokens();
@@ -125,12 +125,12 @@ impl<'a> ChatLayout<'a> {
             self.texts.persona = head(&self.texts.persona, tokens_max).to_owned();
         }
 
-        let room = context.saturating_sub(required).max(least);
+        let available = context.saturating_sub(required).max(least);
         let of_client = self.client.kept_tokens();
         let latest = self.latest_tokens();
         self.budget.beside_card = context.saturating_sub(system).max(least);
-        self.budget.shared = room.saturating_sub(of_client).max(latest);
-        self.budget.is_overfull = of_client + latest > room;
+        self.budget.shared = available.saturating_sub(of_client).max(latest);
+        self.budget.is_overfull = of_client + latest > available;
 
         // A long message is no reason to grow, but the results of tools are, because a client can't shorten those.
         let latest = self.client.first_latest()..self.prompt.memory.len();
@@ -171,21 +171,21 @@ impl<'a> ChatLayout<'a> {
     /// Keeps as many of the examples, and as much of the character's life, as their share holds.
     fn fit_life_and_examples(&mut self) {
         let least = (self.context() / HISTORY_SHARE).max(self.latest_tokens());
-        let room =
+        let available =
             (self.budget.beside_card / BLOCK_SHARE).min(self.budget.shared.saturating_sub(least));
 
         let mut tokens = 0;
         let examples = &mut self.texts.examples;
         let fitting = examples.iter().map_while(|text| {
             tokens += TURN_TOKENS + estimate(text);
-            (tokens <= room).then_some(tokens)
+            (tokens <= available).then_some(tokens)
         });
         let (count, tokens) = (1..).zip(fitting).last().unwrap_or_default();
         self.report.examples_dropped = examples.len() - count;
         examples.truncate(count);
         self.budget.examples = tokens;
 
-        self.life = life::text(self.prompt, room - tokens);
+        self.life = life::text(self.prompt, available - tokens);
         let life = estimate(&self.life);
         self.budget.beside_card -= life;
         self.budget.shared -= life;

@@ -1,8 +1,8 @@
-//! Fits memories into the room that the history doesn't need.
+//! Fits memories into the space that the history doesn't need.
 //!
 //! If the whole past fits, it goes into the system text. Otherwise the system text gets the standing memories, and the
 //! note gets those that are relevant to the latest line. The note is never cached and costs the full price each time,
-//! so it gets the smaller part: the best matches for most lines, and more for a question. The system text yields room to
+//! so it gets the smaller part: the best matches for most lines, and more for a question. The system text yields space to
 //! a growing history in a few large steps, so that it rarely changes.
 
 use super::days::MemoryGroup;
@@ -13,7 +13,7 @@ use parlor_model::LineKey;
 use parlor_model::talks::memory_source::MemorySource;
 use parlor_model::text::nameless::NAMELESS;
 use parlor_ranking::asks_something;
-use parlor_services::dialect::MemoryRoom;
+use parlor_services::dialect::MemoryBudget;
 use parlor_world::prompt::{PromptPartKind, RecalledLine};
 use std::collections::{BTreeMap, HashSet};
 
@@ -22,7 +22,7 @@ const RELEVANT_SHARE: usize = 12;
 const RELEVANT_TOKENS_MIN: usize = 650;
 /// For a question it may take this many, because a missed line would make the answer wrong.
 const QUESTION_TOKENS: usize = 3_000;
-/// If this many of the best matches are too long for the usual room, they get that of a question.
+/// If this many of the best matches are too long for the usual budget, they get that of a question.
 const BEST_MATCHES: usize = 3;
 /// A remark brings back no further line of its own talk once those have this many tokens.
 const REMARK_TOKENS_FROM_HERE: usize = 150;
@@ -90,8 +90,8 @@ impl<'a> DatedLines<'a> {
         }
     }
 
-    /// Adds lines in order, and stops at the first that doesn't fit in `room`. Returns false if it stopped early.
-    fn fill(&mut self, lines: impl IntoIterator<Item = &'a RecalledLine>, room: usize) -> bool {
+    /// Adds lines in order, and stops at the first that doesn't fit in `budget`. Returns false if it stopped early.
+    fn fill(&mut self, lines: impl IntoIterator<Item = &'a RecalledLine>, budget: usize) -> bool {
         let told = self.layout.narration_from(self.layout.lines_out_of_sight);
         let is_told = |line: &RecalledLine| {
             line.is_narration && line.is_from_here && told.contains(&&line.text)
@@ -105,11 +105,11 @@ impl<'a> DatedLines<'a> {
             };
             let row = self.row(line);
             let tokens = self.tokens + heading + estimate(&row) + 1;
-            if tokens <= room {
+            if tokens <= budget {
                 self.tokens = tokens;
                 self.days.entry(day).or_default().push((line, row));
             }
-            tokens <= room
+            tokens <= budget
         })
     }
 
@@ -164,10 +164,10 @@ impl<'a> DatedLines<'a> {
 
 impl ChatLayout<'_> {
     /// Memories are chosen for at least their share, because the lines yield to some of them.
-    pub(crate) fn memory_room(&self) -> MemoryRoom {
+    pub(crate) fn memory_budget(&self) -> MemoryBudget {
         let share = self.memory_share().saturating_sub(HEADINGS_TOKENS);
-        let tokens = self.room_beside(self.tokens_in_sight()).max(share);
-        MemoryRoom {
+        let tokens = self.budget_beside(self.tokens_in_sight()).max(share);
+        MemoryBudget {
             lines_out_of_sight: self.lines_out_of_sight,
             lines_leaving: self.trimming().lines_leaving(&self.line_tokens),
             are_leaving_next: self.limits.caches_one_prompt,
@@ -211,20 +211,20 @@ impl ChatLayout<'_> {
     }
 
     /// Like [`Self::free_beside`], but within the limit for memories.
-    fn room_beside(&self, history: usize) -> usize {
+    fn budget_beside(&self, history: usize) -> usize {
         let limit = self.memory_limit().saturating_sub(HEADINGS_TOKENS);
         self.free_beside(history).min(limit)
     }
 
-    /// Like [`Self::room_beside`], but with what a question may add to the default limit. A limit that somebody has set
+    /// Like [`Self::budget_beside`], but with what a question may add to the default limit. A limit that somebody has set
     /// is never exceeded, and neither is the size of a first prompt.
-    fn question_room_beside(&self, history: usize) -> usize {
-        let room = self.room_beside(history);
+    fn question_budget_beside(&self, history: usize) -> usize {
+        let budget = self.budget_beside(history);
         if !self.has_default_memory_limit() || self.is_first_answer() {
-            return room;
+            return budget;
         }
         let extra = self.question_tokens() - self.usual_tokens();
-        self.free_beside(history).min(room + extra)
+        self.free_beside(history).min(budget + extra)
     }
 
     /// True if nobody has set the size of the context or of the memories.
@@ -289,16 +289,16 @@ impl ChatLayout<'_> {
 
     /// Returns the tokens that the system text has for remembered lines, next to a summary of this many tokens. They don't
     /// depend on the parts that change from line to line.
-    fn standing_room(&self, summary: usize) -> usize {
+    fn standing_budget(&self, summary: usize) -> usize {
         let used = self.tokens_in_sight();
-        let room = self.budget.beside_card.saturating_sub(self.budget.examples);
+        let budget = self.budget.beside_card.saturating_sub(self.budget.examples);
         let mut steps = HISTORY_STEPS
             .into_iter()
-            .map(|percent| room * percent / 100);
+            .map(|percent| budget * percent / 100);
         let step = steps.find(|step| self.lines_out_of_sight == 0 && used <= *step);
 
-        let spare = (room - step.unwrap_or(room))
-            .min(self.question_room_beside(0))
+        let spare = (budget - step.unwrap_or(budget))
+            .min(self.question_budget_beside(0))
             .saturating_sub(self.question_tokens() + SUMMARY_TOKENS_USUAL + TURN_TOKENS);
         let share = self.memory_share().saturating_sub(HEADINGS_TOKENS);
         spare.max((share / 2).saturating_sub(summary))
@@ -326,7 +326,7 @@ impl ChatLayout<'_> {
                 .map(|part| estimate(part) + 1)
                 .sum::<usize>();
         let left = self
-            .room_beside(self.tokens_in_sight())
+            .budget_beside(self.tokens_in_sight())
             .saturating_sub(taken);
 
         let mut standing = DatedLines::new(self);
@@ -346,10 +346,10 @@ impl ChatLayout<'_> {
                 0 => 0,
                 evidence => evidence + HEADINGS_TOKENS,
             };
-            let standing_room = self
-                .standing_room(estimate(&summary))
+            let standing_budget = self
+                .standing_budget(estimate(&summary))
                 .min(left.saturating_sub(reserved));
-            standing.fill(&memories.standing, standing_room);
+            standing.fill(&memories.standing, standing_budget);
 
             // A long line may appear twice, because a different part of it may be relevant.
             let mut placed: HashSet<_> = standing
@@ -367,7 +367,7 @@ impl ChatLayout<'_> {
             }
 
             let free = self
-                .question_room_beside(self.tokens_in_sight())
+                .question_budget_beside(self.tokens_in_sight())
                 .saturating_sub(taken + standing.tokens);
             let tokens = self.relevant_tokens(&others).min(free);
             relevant.fill(others, tokens);

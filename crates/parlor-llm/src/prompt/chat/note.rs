@@ -41,7 +41,7 @@ impl ChatLayout<'_> {
             narration: self.narration_from(first),
             has_standing: !standing.is_empty(),
         };
-        // Events keep half of the room, however much the standing facts take.
+        // Events keep half of the budget, however much the standing facts take.
         let taken = estimate(&standing.join("\n")).min(self.facts_tokens_max() / 2);
         facts::rows(
             self.prompt,
@@ -123,7 +123,7 @@ impl ChatLayout<'_> {
         }
 
         let mut closing = Vec::from_iter(self.authors_note().map(of(PromptPartKind::AuthorsNote)));
-        closing.extend(self.wish().map(situation));
+        closing.extend(self.reply_direction().map(situation));
         closing.extend(crisis::rule(prompt, &whom).map(situation));
         closing.extend(self.client.form_rule().map(situation));
 
@@ -206,13 +206,13 @@ impl ChatLayout<'_> {
     }
 
     /// The instruction for this one version of an answer. Only a rule about real danger comes after it.
-    fn wish(&self) -> Option<String> {
-        let wish = self
+    fn reply_direction(&self) -> Option<String> {
+        let instruction = self
             .macros_for_people()
             .fill("instruction", self.chat.instruction.as_ref()?);
         Some(format!(
             "For this reply, follow this direction before any other on style or length, and don't mention it: {}",
-            authored::text(self.prompt, &wish)
+            authored::text(self.prompt, &instruction)
         ))
     }
 

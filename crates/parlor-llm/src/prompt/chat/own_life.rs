@@ -30,14 +30,14 @@ const MEANWHILE_TITLE: &str =
 impl ChatLayout<'_> {
     /// Formats the lines that the person's words have reminded the character of.
     pub(super) fn recollections(&self) -> Vec<String> {
-        let mut room = self.memory_share() / if self.chat.in_session { 3 } else { 1 };
+        let mut budget = self.memory_share() / if self.chat.in_session { 3 } else { 1 };
         let fitting = self.prompt.recalled.iter().filter_map(|recalled| {
             let (who, words) = self.speaker_and_words(&recalled.line);
             let part = format!(
                 "You remember that {who} said {}: \"{words}\"",
                 self.when(recalled.at, self.prompt.at)
             );
-            room = room.checked_sub(estimate(&part) + 1)?;
+            budget = budget.checked_sub(estimate(&part) + 1)?;
             Some(part)
         });
         fitting.collect()
@@ -85,13 +85,13 @@ impl ChatLayout<'_> {
             true => LOCAL_FILLED_SYSTEM_TOKENS,
             false => filled_tokens_max(self.limits),
         };
-        let room = filled
+        let budget = filled
             .saturating_sub(system)
             .max(WITNESSED_TOKENS_MIN)
             .min(2 * share);
         let standing = self
             .witnessed_format(WITNESSED_TITLE, self.chat.resumed_at)
-            .fit(since..all.len(), room);
+            .fit(since..all.len(), budget);
 
         let note = self.witnessed_note(since..since + standing.count, share);
         let mood = self.chat.companion_mood.and_then(words::companion_mood);

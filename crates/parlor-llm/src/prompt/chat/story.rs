@@ -6,7 +6,7 @@ use crate::tokens::head;
 
 /// The summary takes at most 1/n of the context, 1/n of what the card leaves, and this many tokens.
 const CONTEXT_SHARE: usize = 8;
-const ROOM_SHARE: usize = 4;
+const BUDGET_SHARE: usize = 4;
 const STORY_TOKENS_MAX: usize = 2_500;
 /// Of those, this many are for the heading.
 const HEADING_TOKENS: usize = 24;
@@ -17,7 +17,7 @@ impl ChatLayout<'_> {
     /// The most tokens that the summary's text may have.
     pub(crate) fn story_tokens(&self) -> usize {
         (self.context() / CONTEXT_SHARE)
-            .min(self.budget.beside_card / ROOM_SHARE)
+            .min(self.budget.beside_card / BUDGET_SHARE)
             .min(STORY_TOKENS_MAX)
             .saturating_sub(HEADING_TOKENS)
             .max(STORY_TOKENS_MIN)

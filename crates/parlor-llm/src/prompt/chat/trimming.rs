@@ -7,14 +7,14 @@ pub(super) struct Trimming {
     /// What the history may have in this prompt.
     pub(super) budget: usize,
     pub(super) block: usize,
-    /// The next block is announced once the history has less room left than this.
+    /// The next block is announced once the history has less space left than this.
     pub(super) notice: usize,
 }
 
 impl Trimming {
     /// The index of the first line that is kept. `costs` has the tokens of each line, oldest first.
     pub(super) fn first_kept(self, costs: &[usize]) -> usize {
-        // If other parts leave the history little room, a whole block would be most of it.
+        // If other parts leave the history little space, a whole block would be most of it.
         let block = self.block.min(self.budget / 2);
         let mut first = 0;
         let mut tokens: usize = costs.iter().sum();

@@ -55,7 +55,7 @@ pub struct LineChanges {
     /// The versions whose prompt had neither some earlier lines of the talk nor a summary of them.
     #[serde(skip_serializing_if = "MarkedVersions::is_empty")]
     pub story_gap: MarkedVersions,
-    /// Set for a model's answer if its latest prompt had no room for the oldest lines.
+    /// Set for a model's answer if its latest prompt had no space for the oldest lines.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub history_from: Option<HistoryMark>,
     /// Set while its text comes from [`LineEdit::Amend`]: the digest by which summaries know that text. The stores' triggers

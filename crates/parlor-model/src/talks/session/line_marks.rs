@@ -40,7 +40,7 @@ pub struct LineMarks {
 }
 
 impl LineMarks {
-    /// The marks of a line that a stand-in for the character's dialect has spoken.
+    /// The marks of a line that the fallback dialect has spoken in place of the character's own.
     pub fn of_fallback() -> Self {
         Self {
             fallback: true,

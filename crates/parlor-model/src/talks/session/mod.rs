@@ -276,10 +276,10 @@ pub fn title_of(text: &str) -> String {
     let words = text.split_whitespace();
     let mut title = String::new();
     for word in words {
-        let room = TITLE_CHARS_MAX.saturating_sub(title.chars().count() + 2);
-        if word.chars().count() > room {
+        let chars_left = TITLE_CHARS_MAX.saturating_sub(title.chars().count() + 2);
+        if word.chars().count() > chars_left {
             if title.is_empty() {
-                title.extend(word.chars().take(room));
+                title.extend(word.chars().take(chars_left));
             }
             title.push('…');
             return title;

@@ -76,8 +76,8 @@ fn window(text: &str, first_match: Option<(usize, usize)>, chars_max: usize) -> 
         _ => from,
     };
 
-    let room = chars_max.saturating_sub(text[from..end].graphemes(true).count());
-    let beyond = text[end..].grapheme_indices(true).nth(room);
+    let chars_left = chars_max.saturating_sub(text[from..end].graphemes(true).count());
+    let beyond = text[end..].grapheme_indices(true).nth(chars_left);
     let to = beyond.map_or(text.len(), |(at, _)| end + at);
     let to = match text[end..to].rfind(' ') {
         Some(space) if to < text.len() && space > 0 => end + space,

@@ -5,7 +5,7 @@ use parlor_model::generation::client::ToolCall;
 use parlor_model::{AnswerState, LineKey};
 use parlor_ports::{PortError, PortResult};
 use parlor_services::dialect::{
-    ChatModel, Dialect, Embedder, MemoryRoom, PersonaOverflow, SummarySubject, Utterance,
+    ChatModel, Dialect, Embedder, MemoryBudget, PersonaOverflow, SummarySubject, Utterance,
 };
 use parlor_world::{Character, Prompt, PromptLine};
 use std::collections::BTreeSet;
@@ -104,8 +104,8 @@ impl Dialect for MarkerParrot {
 #[async_trait]
 impl ChatModel for MarkerParrot {
     /// Most lines count as out of sight, so they come through memory as well.
-    async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom {
-        MemoryRoom {
+    async fn memory_budget(&self, prompt: &Prompt) -> MemoryBudget {
+        MemoryBudget {
             lines_out_of_sight: prompt.memory.len().saturating_sub(4),
             lines_leaving: 0,
             are_leaving_next: false,
@@ -127,7 +127,7 @@ impl ChatModel for MarkerParrot {
         None
     }
 
-    async fn summary_room(&self, _: &Prompt, _: SummarySubject, lines: &[PromptLine]) -> usize {
+    async fn summary_capacity(&self, _: &Prompt, _: SummarySubject, lines: &[PromptLine]) -> usize {
         lines.len().min(6)
     }
 

@@ -11,7 +11,7 @@ use parlor_macros::outlined;
 use parlor_model::Slug;
 use parlor_model::text::spelling::shorten;
 use parlor_runtime::ids::random_seed;
-use parlor_services::world_drafter::{DraftStatus, DraftWish};
+use parlor_services::world_drafter::{DraftOptions, DraftStatus};
 use parlor_services::world_editor::{EditorError, EditorResult, WorldDrafter};
 use parlor_world_files::starters::StartedWorld;
 use std::collections::HashMap;
@@ -67,12 +67,12 @@ impl RunningDrafts {
 #[async_trait]
 #[outlined]
 impl WorldDrafter for LiveEditor {
-    async fn estimate(&self, wish: DraftWish) -> EditorResult<DraftStatus> {
-        let draft = self.0.new_draft(wish).await?;
+    async fn estimate(&self, options: DraftOptions) -> EditorResult<DraftStatus> {
+        let draft = self.0.new_draft(options).await?;
         self.0.status_of(draft, false).await
     }
 
-    async fn begin(&self, wish: DraftWish) -> EditorResult<DraftStatus> {
+    async fn begin(&self, options: DraftOptions) -> EditorResult<DraftStatus> {
         let state = self.0.clone();
         run_to_completion(async move {
             let _writing = state.writing.lock().await;
@@ -80,7 +80,7 @@ impl WorldDrafter for LiveEditor {
                 let why = format!("this server has {DRAFTS_MAX} drafts: discard one first");
                 return Err(EditorError::Refused(why));
             }
-            let draft = state.new_draft(wish).await?;
+            let draft = state.new_draft(options).await?;
             state.start_draft(draft, None).await
         })
         .await
@@ -157,14 +157,15 @@ impl WorldDrafter for LiveEditor {
 }
 
 impl EditorState {
-    async fn new_draft(self: &Arc<Self>, wish: DraftWish) -> EditorResult<DraftedWorld> {
+    async fn new_draft(self: &Arc<Self>, options: DraftOptions) -> EditorResult<DraftedWorld> {
         self.check_can_create()?;
         let state = self.clone();
         blocking(move || {
-            let mut brief = DraftBrief::new(&wish, random_seed()).map_err(EditorError::Unusable)?;
+            let mut brief =
+                DraftBrief::new(&options, random_seed()).map_err(EditorError::Unusable)?;
             brief.name = state.free_name(None, brief.name.as_str())?;
             state.filler(&brief.name)?;
-            if wish.seed.is_some() || !wish.is_mystery {
+            if options.seed.is_some() || !options.is_mystery {
                 return Ok(DraftedWorld::new(brief));
             }
 

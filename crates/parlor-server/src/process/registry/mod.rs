@@ -243,8 +243,8 @@ impl WorldRegistry {
     pub(crate) fn runtime_of(&self, world: Arc<World>) -> anyhow::Result<WorldRuntime> {
         let world = world.with_owned(&self.owned.lock());
         let seed = self.seed_of(&world);
-        if world.is_stand_in() {
-            return self.stand_in_runtime(world, seed);
+        if world.is_placeholder() {
+            return self.placeholder_runtime(world, seed);
         }
 
         let pace = runtime::pace_of(&self.options.admission.settings, &world);
@@ -259,7 +259,7 @@ impl WorldRegistry {
 
     /// Rebuilds the running worlds with the current models. The caller [holds](Self::hold) them.
     pub(crate) fn rebuild(&self) -> anyhow::Result<()> {
-        for world in self.worlds().with_stand_ins() {
+        for world in self.worlds().with_placeholders() {
             self.runner().process.recast(self.runtime_of(world)?);
         }
         Ok(())

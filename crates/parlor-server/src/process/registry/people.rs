@@ -1,8 +1,8 @@
-//! Gives the running worlds people's own characters, and runs a stand-in for each of their homes that is not open.
+//! Gives the running worlds people's own characters, and runs a placeholder for each of their homes that is not open.
 
 use super::WorldRegistry;
 use crate::process::catalogue::{CastVersions, CatalogueState};
-use crate::process::stand_ins::ClosedFile;
+use crate::process::placeholders::ClosedFile;
 use crate::process::stored_cards::OwnedCastReader;
 use crate::process::{models, runtime};
 use parlor_engine::Engine;
@@ -48,13 +48,14 @@ impl WorldRegistry {
         self.follow_built_in(built_in, versions).await?;
         for home in reader.homes() {
             if self.worlds().get(home).is_none() {
-                self.stand_in_for(home).await?;
+                self.run_placeholder(home).await?;
             }
         }
         Ok(())
     }
 
-    /// Stops running a world, and leaves a stand-in if people's characters are at home in it. The caller holds the entries.
+    /// Stops running a world, and leaves a placeholder if people's characters are at home in it. The caller holds the
+    /// entries.
     pub(super) async fn withdraw(&self, name: &Slug) {
         let is_home = self
             .people
@@ -64,7 +65,7 @@ impl WorldRegistry {
             .homes()
             .any(|home| home == name);
         // If this fails, the next check for changes tries again.
-        if !is_home || self.stand_in_for(name).await.is_err() {
+        if !is_home || self.run_placeholder(name).await.is_err() {
             self.runner().process.remove_world(name);
         }
     }
@@ -72,7 +73,7 @@ impl WorldRegistry {
     /// Replaces the worlds for chats by copies with the current characters. Their dialects depend only on their casts.
     fn share_owned(&self) -> anyhow::Result<()> {
         let owned = self.owned.lock().clone();
-        for world in self.worlds().with_stand_ins() {
+        for world in self.worlds().with_placeholders() {
             if let Some(before) = self
                 .runner()
                 .runtime(&world.name)
@@ -97,7 +98,7 @@ impl WorldRegistry {
             Some(catalogue) => catalogue,
             None => {
                 let file = parlor_world_files::load_built_in_home()?;
-                let file = self.admit_stand_in(file, true, WorldStanding::BuiltIn)?;
+                let file = self.admit_placeholder(file, true, WorldStanding::BuiltIn)?;
                 if self.worlds().open(&file.name).is_some() {
                     // An operator's world of the same name serves in its place.
                     return Ok(());
@@ -116,18 +117,19 @@ impl WorldRegistry {
         Ok(())
     }
 
-    async fn stand_in_for(&self, name: &Slug) -> anyhow::Result<()> {
+    async fn run_placeholder(&self, name: &Slug) -> anyhow::Result<()> {
         let file = ClosedFile::find(&self.admission().settings, self.store(), name).await?;
         let is_gone = matches!(file, ClosedFile::Gone);
         self.worlds().note_openable(name.clone(), !is_gone);
 
         let is_bundled = !matches!(file, ClosedFile::Written(_));
-        let world = self.admit_stand_in(file.stand_in(name)?, is_bundled, WorldStanding::Closed)?;
+        let world =
+            self.admit_placeholder(file.placeholder(name)?, is_bundled, WorldStanding::Closed)?;
         self.runner().process.add_world(self.runtime_of(world)?);
         Ok(())
     }
 
-    fn admit_stand_in(
+    fn admit_placeholder(
         &self,
         world: World,
         is_bundled: bool,
@@ -142,8 +144,8 @@ impl WorldRegistry {
         Ok(Arc::new(world))
     }
 
-    /// Nobody has asked for a stand-in, so a model that it can't use must not stop the server. It is then scripted.
-    pub(super) fn stand_in_runtime(
+    /// Nobody has asked for a placeholder, so a model that it can't use must not stop the server. It is then scripted.
+    pub(super) fn placeholder_runtime(
         &self,
         world: Arc<World>,
         seed: u64,

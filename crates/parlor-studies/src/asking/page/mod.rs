@@ -50,7 +50,7 @@ struct ParticipantSession {
     state: Mutex<ParticipantState>,
     changed: Notify,
     /// Serialises the questions, in the order they were asked.
-    turn: tokio::sync::Mutex<()>,
+    question_lock: tokio::sync::Mutex<()>,
 }
 
 pub(crate) struct ParticipantPage {
@@ -100,7 +100,7 @@ impl ParticipantPage {
     /// Asks a participant and returns the reply, which is empty if none came in time. Returns `None` after a stop.
     pub(crate) async fn ask(&self, question: &CrowdQuestion, stop: &StopSignal) -> Option<String> {
         let session = self.sessions.get(question.participant?)?;
-        let _turn = session.turn.lock().await;
+        let _guard = session.question_lock.lock().await;
         if stop.reason().is_some() {
             // Don't report an absence: that would be stored, and the question never asked again.
             return None;

@@ -95,7 +95,7 @@ pub(super) fn place_narration(prompt: &mut Prompt, lines: &[TalkLine], narration
     let chat = prompt.chat.get_or_insert_default();
     for event in narration {
         let mut place = lines.partition_point(|line| line.order < event.order);
-        while chat.stand_ins.contains(&(greetings + place)) {
+        while chat.fallback_lines.contains(&(greetings + place)) {
             place += 1;
         }
         if place < lines.len() {

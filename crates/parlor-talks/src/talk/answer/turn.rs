@@ -193,7 +193,7 @@ fn mark_lines(context: &TurnContext<'_>, prompt: &mut Prompt, lines: &[TalkLine]
     let greetings = prompt.memory.len() - lines.len();
     let chat = prompt.chat.get_or_insert_default();
     chat.begins_with_greeting = greetings > 0;
-    chat.stand_ins.clear();
+    chat.fallback_lines.clear();
     chat.marks.clear();
     chat.addressees.clear();
 
@@ -203,7 +203,7 @@ fn mark_lines(context: &TurnContext<'_>, prompt: &mut Prompt, lines: &[TalkLine]
             .extend(unnamed_addressee(context, line).map(|name| (place, name)));
         let is_own = line.seat == context.turn.speaker;
         if line.fallback && is_own {
-            chat.stand_ins.push(place);
+            chat.fallback_lines.push(place);
         }
         chat.marks
             .extend(context.hearers().mark(line).map(|mark| (place, mark)));

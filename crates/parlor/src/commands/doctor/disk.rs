@@ -1,4 +1,4 @@
-//! Checks that an SQLite store is intact, writable, and has room to grow.
+//! Checks that an SQLite store is intact, writable, and has space to grow.
 
 use super::Finding;
 use parlor_os::files;

@@ -14,7 +14,7 @@ use parlor_console::output::say;
 use parlor_drafting::{DraftBrief, DraftedWorld};
 use parlor_runtime::ids::random_seed;
 use parlor_server::config::Config;
-use parlor_services::world_drafter::DraftWish;
+use parlor_services::world_drafter::DraftOptions;
 use running::RunFlags;
 
 #[derive(Debug, Args)]
@@ -90,7 +90,7 @@ pub(crate) async fn begin(
     force: bool,
 ) -> anyhow::Result<ExitStatus> {
     let source = source::read(args.from.as_deref().unwrap_or_default())?;
-    let wish = DraftWish {
+    let options = DraftOptions {
         source: source.text,
         is_mystery: args.mystery || args.hide_solution,
         characters: args.characters,
@@ -98,7 +98,7 @@ pub(crate) async fn begin(
         hides_solution: args.hide_solution,
         seed: config.settings.seed,
     };
-    let mut brief = DraftBrief::new(&wish, random_seed()).map_err(|why| anyhow!(why))?;
+    let mut brief = DraftBrief::new(&options, random_seed()).map_err(|why| anyhow!(why))?;
     if let Some(name) = name.or(source.file_stem.as_deref()) {
         brief.name = slug_of(name)?;
     }
@@ -112,7 +112,9 @@ pub(crate) async fn begin(
     let _hold = files.hold()?;
     let begun = files.draft.exists().then(|| files.draft.read());
     let draft = match begun {
-        Some(Ok(begun)) if !begun.is_done() && begun.brief.is_like(&brief, wish.seed.is_some()) => {
+        Some(Ok(begun))
+            if !begun.is_done() && begun.brief.is_like(&brief, options.seed.is_some()) =>
+        {
             begun
         }
         Some(_) if !force && !args.estimate => bail!(
@@ -120,7 +122,7 @@ pub(crate) async fn begin(
              it with --force",
             brief.name
         ),
-        _ if wish.seed.is_none() => DraftedWorld::unlike(&brief, &files::drafts_here()),
+        _ if options.seed.is_none() => DraftedWorld::unlike(&brief, &files::drafts_here()),
         _ => DraftedWorld::new(brief),
     };
     running::run(config, &files, draft, flags).await

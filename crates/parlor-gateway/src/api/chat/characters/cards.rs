@@ -73,10 +73,10 @@ pub(crate) async fn read_card(author: CardAuthor, request: Request) -> Result<Re
     person.require_account()?;
     let world = app.characters.home_for(author.owner, None)?;
 
-    let (turn, bytes) = receive_upload(request, person, UPLOAD_LIMIT).await?;
-    let card = parse_card(&turn, bytes).await?;
-    let contents = turn.parse(move || contents_of(&world, card)).await?;
-    turn.respond(contents).await
+    let (permit, bytes) = receive_upload(request, person, UPLOAD_LIMIT).await?;
+    let card = parse_card(&permit, bytes).await?;
+    let contents = permit.parse(move || contents_of(&world, card)).await?;
+    permit.respond(contents).await
 }
 
 fn contents_of(world: &World, card: Card) -> CardContents {
@@ -168,17 +168,17 @@ pub(crate) async fn add_card(
 ) -> Result<Response, Problem> {
     let CardAuthor { person, app, .. } = &author;
     person.require_account()?;
-    let (turn, mut bytes) = receive_upload(request, person, UPLOAD_LIMIT).await?;
+    let (permit, mut bytes) = receive_upload(request, person, UPLOAD_LIMIT).await?;
 
     let mut lorebook = None;
     if let Some(length) = query.lorebook_bytes {
         let file = bytes.split_off(bytes.len().saturating_sub(length));
-        let read = turn
+        let read = permit
             .parse(move || card::read_uploaded_lorebook(&file))
             .await?;
         lorebook = Some(read.map_err(invalid_lorebook)?);
     }
-    let card = parse_card(&turn, bytes).await?;
+    let card = parse_card(&permit, bytes).await?;
 
     let added = if query.once == Some(true) || lorebook.is_some() {
         app.characters
@@ -187,12 +187,13 @@ pub(crate) async fn add_card(
     } else {
         app.characters.add_card(author.owner, None, card).await?
     };
-    turn.respond(AddedCard {
-        character: author.show(&added.saved).await?,
-        is_new: added.is_new,
-        warnings: added.warnings,
-    })
-    .await
+    permit
+        .respond(AddedCard {
+            character: author.show(&added.saved).await?,
+            is_new: added.is_new,
+            warnings: added.warnings,
+        })
+        .await
 }
 
 /// What a lorebook's file holds.
@@ -217,9 +218,9 @@ pub(crate) struct LorebookContents {
     ))]
 pub(crate) async fn read_lorebook(person: Person, request: Request) -> Result<Response, Problem> {
     person.require_account()?;
-    let (turn, bytes) = receive_upload(request, &person, CARD_LIMIT).await?;
+    let (permit, bytes) = receive_upload(request, &person, CARD_LIMIT).await?;
 
-    let reading = turn.parse(move || {
+    let reading = permit.parse(move || {
         let book = card::read_uploaded_lorebook(&bytes)?;
         drop(bytes);
         let left_behind = book.is_recursive().then(|| {
@@ -231,7 +232,7 @@ pub(crate) async fn read_lorebook(person: Person, request: Request) -> Result<Re
         })
     });
     let read: Result<_, CardError> = reading.await?;
-    turn.respond(read.map_err(invalid_lorebook)?).await
+    permit.respond(read.map_err(invalid_lorebook)?).await
 }
 
 fn invalid_lorebook(error: CardError) -> Problem {

@@ -4,7 +4,7 @@ use super::text::CardTextShape;
 use crate::auth::Person;
 use crate::described::ToSchema;
 use crate::problem::Problem;
-use crate::uploads::{EDITED_CARD_LIMIT, UploadTurn, receive_json};
+use crate::uploads::{EDITED_CARD_LIMIT, UploadPermit, receive_json};
 use axum::extract::Request;
 use base64::Engine as _;
 use parlor_cards::{BASE64, Visibility};
@@ -65,7 +65,7 @@ impl CharacterDraft {
     pub(super) async fn receive(
         request: Request,
         person: &Person,
-    ) -> Result<(UploadTurn, Self), Problem> {
+    ) -> Result<(UploadPermit, Self), Problem> {
         receive_json(request, person, EDITED_CARD_LIMIT).await
     }
 

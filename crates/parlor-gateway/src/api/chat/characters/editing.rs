@@ -35,7 +35,7 @@ pub(crate) async fn create_character(
 ) -> Result<Response, Problem> {
     let CardAuthor { person, app, .. } = &author;
     person.require_account()?;
-    let (_turn, mut draft) = CharacterDraft::receive(request, person).await?;
+    let (_permit, mut draft) = CharacterDraft::receive(request, person).await?;
 
     let world = draft.world.take();
     let saved = app
@@ -62,7 +62,7 @@ pub(crate) async fn change_character(
     Path(id): Path<String>,
     request: Request,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    let (_turn, draft) = CharacterDraft::receive(request, &author.person).await?;
+    let (_permit, draft) = CharacterDraft::receive(request, &author.person).await?;
     let edit = draft.into_edit()?;
     let found = owned(&author.person, &author.app, &id)?;
     change(&author, found, edit).await
@@ -102,7 +102,7 @@ pub(crate) async fn change_picture(
     request: Request,
 ) -> Result<Json<GalleryCharacter>, Problem> {
     let found = owned(&author.person, &author.app, &id)?;
-    let (_turn, bytes) =
+    let (_permit, bytes) =
         receive_upload(request, &author.person, picture_limit(PICTURE_BYTES_MAX)).await?;
     let edit = CharacterEdit {
         picture: PictureChange::to(&bytes)?,

@@ -31,10 +31,14 @@ pub(crate) async fn unlist_character(
     }
 
     app.characters.refresh_casts().await;
-    let found = app.worlds.with_stand_ins().into_iter().find_map(|world| {
-        let character = world.character_of_id(id.parse().ok()?)?.clone();
-        character.is_for(None).then_some((world, character))
-    });
+    let found = app
+        .worlds
+        .with_placeholders()
+        .into_iter()
+        .find_map(|world| {
+            let character = world.character_of_id(id.parse().ok()?)?.clone();
+            character.is_for(None).then_some((world, character))
+        });
     let (world, character) = found.ok_or_else(|| unknown(&id))?;
 
     app.characters.unlist(&world, &character.slug).await?;

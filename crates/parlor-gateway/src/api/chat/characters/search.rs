@@ -147,7 +147,7 @@ pub(crate) async fn search_characters(
 
     // Another process may have just saved one of them.
     app.characters.refresh_casts().await;
-    let worlds = app.worlds.with_stand_ins();
+    let worlds = app.worlds.with_placeholders();
     let search = tokio::task::spawn_blocking(move || query.run(&seeker, &worlds));
     let mut found = search.await.map_err(|_| Problem::internal())??;
 

@@ -2,9 +2,9 @@
 //! never with the content.
 
 use super::{LastLines, ListQuery, list};
-use crate::api::talk::door::{RouteFamily, TalkDoor};
 use crate::api::talk::lines::{LinesQuery, lines_json};
 use crate::api::talk::session_shapes::SessionList;
+use crate::api::talk::state::{RouteFamily, TalkHandlerState};
 use crate::auth::Admin;
 use crate::extract::{Id, Path, Query};
 use crate::openapi::errors::{AdminErrors, IdErrors};
@@ -71,18 +71,18 @@ pub(crate) async fn sessions_of(
     ))]
 pub(crate) async fn messages_of(
     Admin(admin): Admin,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     Id(id): Id<ConversationId>,
     Query(query): Query<LinesQuery>,
     permit: ReadPermit,
 ) -> Result<Response, Problem> {
-    let session = door.talks.load(TalkRef::new(id, TalkKind::Chat)).await?;
+    let session = state.talks.load(TalkRef::new(id, TalkKind::Chat)).await?;
     let session = session.ok_or_else(|| {
         Problem::not_found("unknown_session", format!("there is no session {id}"))
     })?;
     let owner = session.owner;
     let lines = lines_json(
-        &door,
+        &state,
         &session,
         owner,
         query.page()?,

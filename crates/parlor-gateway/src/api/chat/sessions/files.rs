@@ -1,15 +1,15 @@
 //! Imports a talk from a file.
 
 use super::import_cost::ImportEstimate;
-use crate::api::talk::door::TalkDoor;
 use crate::api::talk::session_shapes::SessionShape;
 use crate::api::talk::shapes::RoomShape;
+use crate::api::talk::state::TalkHandlerState;
 use crate::auth::Person;
 use crate::bodies::BodyLimit;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::Query;
 use crate::problem::{Problem, excerpt};
-use crate::uploads::{UploadTurn, receive_upload};
+use crate::uploads::{UploadPermit, receive_upload};
 use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
@@ -98,34 +98,34 @@ struct ChatUpload {
     owner: Visitor,
     partner: ChatPartner,
     read: ReadTranscript,
-    turn: UploadTurn,
+    permit: UploadPermit,
 }
 
 impl ChatUpload {
     async fn receive(
         person: &Person,
-        door: &TalkDoor,
+        state: &TalkHandlerState,
         world: Option<&str>,
         character: &str,
         request: Request,
     ) -> Result<Self, Problem> {
-        let talks = &door.talks;
-        let owner = door.visitor(person).await?;
+        let talks = &state.talks;
+        let owner = state.visitor(person).await?;
         talks.admit_import(&owner).await?;
         let partner = talks.partner(&owner, world, character).await?;
 
-        let (mut turn, bytes) = receive_upload(request, person, CHAT_LIMIT).await?;
+        let (mut permit, bytes) = receive_upload(request, person, CHAT_LIMIT).await?;
         let name = partner.character.name.clone();
-        let read = turn
+        let read = permit
             .parse(move || read_transcript(&bytes, &name))
             .await?
             .map_err(|error| Problem::malformed("invalid_chat", error.to_string()))?;
-        turn.stand_aside(read.chat.lines.iter().map(memory_of).sum());
+        permit.stand_aside(read.chat.lines.iter().map(memory_of).sum());
         Ok(Self {
             owner,
             partner,
             read,
-            turn,
+            permit,
         })
     }
 }
@@ -183,13 +183,13 @@ impl ImportedSession {
     ))]
 pub(crate) async fn estimate_import(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     Query(query): Query<ImportEstimateQuery>,
     request: Request,
 ) -> Result<Json<ImportEstimate>, Problem> {
     let mut upload = ChatUpload::receive(
         &person,
-        &door,
+        &state,
         query.world.as_deref(),
         &query.character,
         request,
@@ -197,7 +197,7 @@ pub(crate) async fn estimate_import(
     .await?;
     let chat = &mut upload.read.chat;
     chat.is_separate = query.separate.unwrap_or(chat.is_separate);
-    let cost = door
+    let cost = state
         .talks
         .import_cost(&upload.partner, &upload.read.chat)
         .await?;
@@ -225,19 +225,19 @@ pub(crate) async fn estimate_import(
     ))]
 pub(crate) async fn import_session(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     Query(query): Query<ChatImportQuery>,
     request: Request,
 ) -> Result<(StatusCode, Json<ImportedSession>), Problem> {
-    let talks = &door.talks;
+    let talks = &state.talks;
     let ChatUpload {
         owner,
         partner,
         mut read,
-        turn,
+        permit,
     } = ChatUpload::receive(
         &person,
-        &door,
+        &state,
         query.world.as_deref(),
         &query.character,
         request,
@@ -254,7 +254,7 @@ pub(crate) async fn import_session(
         return Ok((StatusCode::OK, Json(known)));
     }
 
-    let now = door.auth.clock.now();
+    let now = state.auth.clock.now();
     let mut members = Vec::new();
     if let Some(wanted) = &query.members {
         let wanted: Vec<_> = wanted.split(',').map(str::to_owned).collect();
@@ -290,10 +290,10 @@ pub(crate) async fn import_session(
     };
 
     let in_file = chat.person.clone();
-    let admission = turn.clone().resume();
+    let admission = permit.clone().resume();
     let service = talks.clone();
     let importer = owner.clone();
-    let imported = turn
+    let imported = permit
         .run(async move {
             service
                 .import_chat(&importer, partner, chat, options, now, admission)

@@ -4,10 +4,10 @@ pub(crate) mod admin;
 pub(crate) mod files;
 mod import_cost;
 
-use crate::api::talk::door::TalkDoor;
 use crate::api::talk::options::NewSession;
 use crate::api::talk::session_shapes::{SessionList, SessionShape};
 use crate::api::talk::shapes::LastWords;
+use crate::api::talk::state::TalkHandlerState;
 use crate::api::{cursor, limit};
 use crate::auth::{NamedPerson, Person};
 use crate::described::IntoParams;
@@ -35,11 +35,11 @@ use uuid::Uuid;
     ))]
 pub(crate) async fn begin_session(
     person: Person,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     JsonBody(mut body): JsonBody<NewSession>,
 ) -> Result<(StatusCode, Json<SessionShape>), Problem> {
-    let visitor = door.visitor(&person).await?;
-    let talks = door.talks;
+    let visitor = state.visitor(&person).await?;
+    let talks = state.talks;
     let choices = body.take_choices(&talks, visitor.account).await?;
     let partner = talks.partner(&visitor, body.world.as_deref(), &body.character);
     let partner = partner.await?;
@@ -67,12 +67,12 @@ pub(crate) struct ListQuery {
     responses((status = 200, body = SessionList)))]
 pub(crate) async fn my_sessions(
     NamedPerson(person): NamedPerson,
-    State(door): State<TalkDoor>,
+    State(state): State<TalkHandlerState>,
     Query(query): Query<ListQuery>,
 ) -> Result<Json<SessionList>, Problem> {
     let name = person.name.as_deref();
     list(
-        &door.talks,
+        &state.talks,
         person.account.0,
         name,
         &query,
@@ -124,7 +124,7 @@ async fn chats(
 ) -> Result<Page<Talk>, Problem> {
     let selection = match query.character_id {
         None => Some(TalkSelection::Chats),
-        Some(id) => talks.worlds.with_stand_ins().iter().find_map(|world| {
+        Some(id) => talks.worlds.with_placeholders().iter().find_map(|world| {
             Some(TalkSelection::ChatsWith {
                 character: world.character_of_id(id)?.slug.clone(),
                 world: world.name.clone(),

@@ -7,7 +7,7 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use parlor_model::files::encoding;
 use parlor_services::world_drafter::{
-    DraftCost, DraftPartStatus, DraftState, DraftStatus, DraftWish,
+    DraftCost, DraftOptions, DraftPartStatus, DraftState, DraftStatus,
 };
 use serde::{Deserialize, Serialize};
 
@@ -35,7 +35,7 @@ pub(crate) struct DraftingRequest {
     seed: Option<u64>,
 }
 
-impl TryFrom<DraftingRequest> for DraftWish {
+impl TryFrom<DraftingRequest> for DraftOptions {
     type Error = Problem;
 
     fn try_from(request: DraftingRequest) -> Result<Self, Problem> {

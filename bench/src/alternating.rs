@@ -38,7 +38,7 @@ pub(crate) async fn compare(
 
 async fn one_round(item: Item, options: &Options, build: &Setting) -> anyhow::Result<Vec<Figure>> {
     println!("\n{item:?} with {}", build.program.display());
-    // Each turn needs new names on the broker.
+    // Each run needs new names on the broker.
     let setting = Setting {
         worlds: build.worlds.clone(),
         ..Setting::new(build.program.clone(), 1)?
@@ -126,14 +126,14 @@ mod tests {
     }
 
     #[test]
-    fn the_median_of_all_turns_has_to_meet_the_target() {
+    fn the_median_of_all_runs_has_to_meet_the_target() {
         let figure = compared(&[40.0, 60.0, 70.0], &[30.0]);
         assert_eq!(figure.met, Some(false));
         assert!(table(&[figure]).contains("| x | 30 ms (30 to 30) | 60 ms (40 to 70) | WORSE |"));
     }
 
     #[test]
-    fn a_figure_has_not_regressed_if_its_turns_overlap_or_hardly_differ() {
+    fn a_figure_has_not_regressed_if_its_runs_overlap_or_hardly_differ() {
         assert_eq!(
             regression(&compared(&[40.0, 60.0, 70.0], &[20.0, 30.0, 45.0])),
             None

@@ -1,4 +1,4 @@
-//! Each reader gets its most wasteful inputs, and the server's peak memory must stay in proportion to them.
+//! Each reader gets its worst-case inputs, and the server's peak memory must stay in proportion to them.
 
 use super::{CARD, INN, WORLD, archive, card_of_size, card_with, post, up};
 use futures::future::join_all;
@@ -139,7 +139,7 @@ async fn chats_and_json_bodies_take_memory_in_proportion_to_their_size() {
 }
 
 #[tokio::test]
-async fn wasteful_worlds_are_refused_before_they_are_loaded() {
+async fn worst_case_worlds_are_refused_before_they_are_loaded() {
     let packed = |method, more: &str, file: &str| {
         archive(
             method,

@@ -32,13 +32,13 @@ pub(crate) enum Reply {
     Unreachable,
 }
 
-pub(crate) struct StandIn {
+pub(crate) struct MockModel {
     replies: Mutex<Vec<Reply>>,
     roll: Mutex<Roll>,
     pub(crate) requests: Mutex<Vec<ModelRequest>>,
 }
 
-impl StandIn {
+impl MockModel {
     /// Each reply is of one of these kinds, by chance.
     pub(crate) fn new(seed: u64, replies: &[Reply]) -> Self {
         Self {
@@ -111,9 +111,9 @@ fn good_value(key: &str, request: &ModelRequest, roll: &mut Roll) -> String {
 }
 
 #[async_trait]
-impl Model for StandIn {
+impl Model for MockModel {
     fn name(&self) -> &str {
-        "stand-in"
+        "mock"
     }
 
     async fn complete(
@@ -142,7 +142,7 @@ impl Model for StandIn {
         let failure = |kind| ModelError {
             requests: 1,
             spent: TokenCount::new(read, 0),
-            ..ModelError::new(kind, "the stand-in gave nothing")
+            ..ModelError::new(kind, "the mock gave nothing")
         };
         match kind {
             Reply::Empty => return Err(failure(ModelFault::Garbage)),
@@ -161,7 +161,7 @@ impl Model for StandIn {
             calls: Vec::new(),
             embeddings: Vec::new(),
             is_cut: kind == Reply::CutOff,
-            next_room: None,
+            next_reasoning_budget: None,
             tokens,
             spent: tokens,
             version: None,

@@ -34,7 +34,7 @@ pub fn swelling_greeting() -> String {
     )
 }
 
-/// A card of at most 400 kB. The number decides in which of five ways it is wasteful.
+/// A card of at most 400 kB. The number decides which of five worst cases it is.
 pub(super) fn card(number: usize) -> Value {
     let mut card =
         json!({ "name": words(number, 20, 20), "description": "A clerk.", "first_mes": "Hello." });
@@ -100,7 +100,7 @@ fn chunk(kind: [u8; 4], data: &[u8]) -> Vec<u8> {
 }
 
 /// A chat with about this many bytes of text. The number decides whether it has many lines, long ones, or many versions.
-pub(super) fn wasteful_chat(number: usize, bytes: usize) -> Vec<u8> {
+pub(super) fn worst_case_chat(number: usize, bytes: usize) -> Vec<u8> {
     let (letters, line_bytes, versions) =
         [(4, 850, 0), (2, 250_000, 0), (4, 25_000, 19)][number % 3];
     chat((0..bytes / line_bytes / (1 + versions)).map(|line| {

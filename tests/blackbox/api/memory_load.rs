@@ -1,7 +1,7 @@
 //! What people have stored can't end the server, however it is used.
 
 use futures::future::join_all;
-use parlor_blackbox::hoarders::{HoardSize, Hoarders, chat_of_lines, swelling_greeting};
+use parlor_blackbox::memory_load::{MemoryLoad, MemoryLoadSize, chat_of_lines, swelling_greeting};
 use parlor_blackbox::{Api, Server, Signed, Socket, command, until};
 use reqwest::{Method, Response};
 use serde_json::{Value, json};
@@ -12,7 +12,7 @@ use std::time::Duration;
 const MIB: usize = 1 << 20;
 const SMALL_SERVER: &str = "ops = \"off\"\n[tuning]\ndata_cache_mib = 8\n\
     [limits]\ncard_mib_for_everybody = 4\npicture_mib_for_everybody = 20\nlines_per_minute = 10000\n";
-const FEW_HOARDERS: HoardSize = HoardSize {
+const SMALL_LOAD: MemoryLoadSize = MemoryLoadSize {
     accounts: 10,
     picture_side: 512,
     picture_bytes: 6 * MIB,
@@ -64,24 +64,24 @@ async fn import(api: &Api, person: &Signed, chat: impl Into<Vec<u8>>) -> String 
 async fn a_full_server_stays_small_beside_stalled_downloads_and_finishes_them_for_slow_readers() {
     let dir = tempfile::tempdir().unwrap();
     let (server, api) = up(dir.path(), SMALL_SERVER).await;
-    let hoarders = Hoarders::store(&api, FEW_HOARDERS).await;
-    assert_eq!(hoarders.counts()[1], 3);
+    let load = MemoryLoad::store(&api, SMALL_LOAD).await;
+    assert_eq!(load.counts()[1], 3);
 
     let idle = server.reset_peak_memory();
-    hoarders.use_what_is_stored().await;
+    load.use_what_is_stored().await;
     let is_rush_over = AtomicBool::new(false);
-    let slow = hoarders.stall(7).await.into_iter();
+    let slow = load.stall(7).await.into_iter();
     let slow = join_all(slow.map(|response| read_slowly(response, &is_rush_over)));
     let rush = async {
         // If each held its own bytes, they would take 300 MiB.
-        let _stalled = hoarders.stall(105).await;
+        let _stalled = load.stall(105).await;
         is_rush_over.store(true, Ordering::Relaxed);
         server.peak_memory() - idle
     };
     let (slow, taken) = tokio::join!(slow, rush);
     assert!(taken < 120 * MIB, "it took {} MiB", taken / MIB);
 
-    for (read, request) in slow.into_iter().zip(hoarders.downloads()) {
+    for (read, request) in slow.into_iter().zip(load.downloads()) {
         let quick = request.send().await.unwrap();
         let url = quick.url().clone();
         assert!(read == quick.bytes().await.unwrap(), "{url}");

@@ -17,7 +17,7 @@ const CHARACTER: &str = "bruno-tallow";
 const PEOPLE_PER_ACCOUNT: usize = 20;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum DoorKind {
+pub(super) enum EndpointKind {
     /// Parlor's WebSocket for chats.
     Chat,
     /// Parlor's `/v1`.
@@ -28,9 +28,9 @@ pub(super) enum DoorKind {
 
 /// An endpoint of a server that sits in front of the stub.
 #[derive(Clone, Copy)]
-pub(super) struct Door {
+pub(super) struct Endpoint {
     pub(super) name: &'static str,
-    pub(super) kind: DoorKind,
+    pub(super) kind: EndpointKind,
     pub(super) address: SocketAddr,
     pub(super) pid: u32,
 }
@@ -41,9 +41,9 @@ fn fresh_number() -> usize {
     COUNT.fetch_add(1, Ordering::Relaxed)
 }
 
-impl Door {
+impl Endpoint {
     pub(super) fn is_parlor(self) -> bool {
-        matches!(self.kind, DoorKind::Chat | DoorKind::V1)
+        matches!(self.kind, EndpointKind::Chat | EndpointKind::V1)
     }
 
     /// Creates this many new clients, with no history on the server.
@@ -60,7 +60,7 @@ impl Door {
     }
 
     async fn token(self) -> anyhow::Result<String> {
-        if let DoorKind::Peer(key) = self.kind {
+        if let EndpointKind::Peer(key) = self.kind {
             return Ok(key.to_owned());
         }
         let username = format!("person{}", fresh_number());
@@ -71,7 +71,7 @@ impl Door {
 
     async fn asker(self, client: &Client, token: &str) -> anyhow::Result<Asker> {
         let model = match self.kind {
-            DoorKind::Chat => {
+            EndpointKind::Chat => {
                 let url = format!(
                     "ws://{}/ws/{CHARACTER}?stream=1&token={token}",
                     self.address
@@ -80,8 +80,8 @@ impl Door {
                 socket.until("connection").await?;
                 return Ok(Asker::Chat(Box::new(socket)));
             }
-            DoorKind::V1 => format!("companions/{CHARACTER}"),
-            DoorKind::Peer(_) => "stub".to_owned(),
+            EndpointKind::V1 => format!("companions/{CHARACTER}"),
+            EndpointKind::Peer(_) => "stub".to_owned(),
         };
         Ok(Asker::V1 {
             client: client.clone(),
@@ -92,7 +92,7 @@ impl Door {
     }
 }
 
-/// A client of one door.
+/// A client of one endpoint.
 pub(super) enum Asker {
     Chat(Box<Socket>),
     V1 {

@@ -56,7 +56,7 @@ impl ClosedFile {
 
     /// What runs in place of the closed world. Talks keep the settings of its file, and without one get those of the built-in
     /// home.
-    pub(super) fn stand_in(&self, name: &Slug) -> anyhow::Result<World> {
+    pub(super) fn placeholder(&self, name: &Slug) -> anyhow::Result<World> {
         if let Some(world) = self.world().filter(|world| world.has_chat()) {
             return Ok(World::clone(world).without_cast());
         }

@@ -1,4 +1,4 @@
-//! Accounts that fill a server of the world Companions in the most wasteful ways, and then use what they have stored. A test
+//! Accounts that fill a server of the world Companions with worst-case data, and then use what they have stored. A test
 //! runs a few of them, and the benchmarks run hundreds.
 
 mod files;
@@ -19,7 +19,7 @@ const TRIES_MAX: usize = 10;
 const TIMEOUT: Duration = Duration::from_secs(600);
 
 #[derive(Debug, Clone, Copy)]
-pub struct HoardSize {
+pub struct MemoryLoadSize {
     pub accounts: usize,
     /// The side of the first few pictures in pixels, and the size of every picture's file.
     pub picture_side: u32,
@@ -31,32 +31,32 @@ pub struct HoardSize {
 }
 
 /// Something that an account has stored.
-struct Hoarded {
+struct StoredItem {
     owner: usize,
     id: String,
 }
 
-pub struct Hoarders {
+pub struct MemoryLoad {
     api: Api,
     people: Vec<Signed>,
-    cards: Vec<Hoarded>,
-    pictures: Vec<Hoarded>,
-    chats: Vec<Hoarded>,
+    cards: Vec<StoredItem>,
+    pictures: Vec<StoredItem>,
+    chats: Vec<StoredItem>,
     /// The chats in which each account talks with its first card.
-    talks: Vec<Hoarded>,
+    talks: Vec<StoredItem>,
 }
 
-impl Hoarders {
+impl MemoryLoad {
     /// Signs the accounts up, and adds cards and then pictures until the server says that it is full.
     ///
     /// # Panics
     /// The server refuses anything else.
-    pub async fn store(api: &Api, size: HoardSize) -> Self {
+    pub async fn store(api: &Api, size: MemoryLoadSize) -> Self {
         let mut people = Vec::new();
         for number in 0..size.accounts {
-            people.push(Signed::up(api, &format!("hoarder{number}")).await);
+            people.push(Signed::up(api, &format!("account{number}")).await);
         }
-        let mut hoarders = Self {
+        let mut load = Self {
             api: api.clone(),
             people,
             cards: Vec::new(),
@@ -67,19 +67,19 @@ impl Hoarders {
 
         let side = |number| if number < 4 { size.picture_side } else { 64 };
         let pictured = |number| files::pictured_card(number, side(number), size.picture_bytes);
-        hoarders.pictures = hoarders.add_until_full(pictured).await;
+        load.pictures = load.add_until_full(pictured).await;
         let card = |number| files::card(number).to_string().into_bytes();
-        hoarders.cards = hoarders.add_until_full(card).await;
+        load.cards = load.add_until_full(card).await;
 
-        for number in 0..hoarders.cards.len().min(size.accounts) {
-            let talk = hoarders.publish_and_begin(&hoarders.cards[number]).await;
-            hoarders.talks.push(talk);
+        for number in 0..load.cards.len().min(size.accounts) {
+            let talk = load.publish_and_begin(&load.cards[number]).await;
+            load.talks.push(talk);
         }
         for owner in 0..size.collectors {
-            let chat = hoarders.collect(owner, size).await;
-            hoarders.chats.push(chat);
+            let chat = load.collect(owner, size).await;
+            load.chats.push(chat);
         }
-        hoarders
+        load
     }
 
     /// How many cards without a picture, and how many with one, the server has taken.
@@ -87,7 +87,7 @@ impl Hoarders {
         [self.cards.len(), self.pictures.len()]
     }
 
-    async fn add_until_full(&self, file: impl Fn(usize) -> Vec<u8>) -> Vec<Hoarded> {
+    async fn add_until_full(&self, file: impl Fn(usize) -> Vec<u8>) -> Vec<StoredItem> {
         let is_full = AtomicBool::new(false);
         let numbers = (0..).take_while(|_| !is_full.load(Ordering::Relaxed));
         let uploads = stream::iter(numbers).map(async |number| {
@@ -98,14 +98,14 @@ impl Hoarders {
                 is_full.store(true, Ordering::Relaxed);
                 return None;
             }
-            Some(Hoarded::of(owner, &answer.expect(200)["character"]))
+            Some(StoredItem::of(owner, &answer.expect(200)["character"]))
         });
 
         let added: Vec<_> = uploads.buffered(UPLOADS_AT_ONCE).collect().await;
         added.into_iter().flatten().collect()
     }
 
-    async fn publish_and_begin(&self, card: &Hoarded) -> Hoarded {
+    async fn publish_and_begin(&self, card: &StoredItem) -> StoredItem {
         let path = format!("/api/characters/id/{}", card.id);
         self.send(
             card.owner,
@@ -120,15 +120,15 @@ impl Hoarders {
             "/me/sessions",
             json!({ "character": card.id }),
         );
-        Hoarded::of(card.owner, &chat.await)
+        StoredItem::of(card.owner, &chat.await)
     }
 
     /// Stores a save, personas and notes, and returns an imported chat.
-    async fn collect(&self, owner: usize, size: HoardSize) -> Hoarded {
+    async fn collect(&self, owner: usize, size: MemoryLoadSize) -> StoredItem {
         let import = async |bytes| {
             let path = "/me/sessions/import?character=tony-stark&summaries=false";
             let request = self.request(owner, Method::POST, path);
-            Api::send(request.body(files::wasteful_chat(owner, bytes)))
+            Api::send(request.body(files::worst_case_chat(owner, bytes)))
                 .await
                 .expect(201)
         };
@@ -146,7 +146,10 @@ impl Hoarders {
             let persona = self
                 .send(owner, Method::POST, "/me/personas", persona)
                 .await;
-            let path = format!("/me/personas/{}/picture", Hoarded::of(owner, &persona).id);
+            let path = format!(
+                "/me/personas/{}/picture",
+                StoredItem::of(owner, &persona).id
+            );
             let picture = files::pictured_card(number, 64, 2_000_000);
             Api::send(self.request(owner, Method::PUT, &path).body(picture))
                 .await
@@ -156,7 +159,7 @@ impl Hoarders {
             self.send(owner, Method::POST, "/me/memories/tony-stark/entries", note)
                 .await;
         }
-        Hoarded::of(owner, &import(size.chat_bytes).await["session"])
+        StoredItem::of(owner, &import(size.chat_bytes).await["session"])
     }
 
     /// Everybody talks with their card, opens it and searches. The collectors go on with their long chats.
@@ -240,14 +243,14 @@ impl Hoarders {
     }
 }
 
-impl Hoarded {
+impl StoredItem {
     fn of(owner: usize, stored: &Value) -> Self {
         let id = stored["id"].as_str().expect("it has an id").to_owned();
         Self { owner, id }
     }
 }
 
-/// Sends a request, and sends it again if it has waited too long for its turn.
+/// Sends a request, and sends it again if it has waited too long for a permit.
 async fn begin(request: RequestBuilder) -> Response {
     for _ in 0..TRIES_MAX {
         let attempt = request.try_clone().expect("its body is in memory");

@@ -1,4 +1,4 @@
-//! Measures the memory of a server whose accounts have filled its default caps in the most wasteful ways, and what deleting a
+//! Measures the memory of a server whose accounts have filled its default caps with worst-case data, and what deleting a
 //! short talk costs beside a long past.
 
 use crate::logging_model::{LoggingModel, reply};
@@ -6,7 +6,7 @@ use crate::report::{Figure, Report, Target, spread};
 use crate::setting::{Setting, variable};
 use crate::split_roles::SplitRoles;
 use anyhow::Context;
-use parlor_blackbox::hoarders::{HoardSize, Hoarders, chat_of_lines};
+use parlor_blackbox::memory_load::{MemoryLoad, MemoryLoadSize, chat_of_lines};
 use parlor_blackbox::{Api, Signed};
 use parlor_sandbox::process::{RunningServer, ServerProcess, address_in, peak_rss_bytes};
 use reqwest::Method;
@@ -14,7 +14,7 @@ use serde_json::json;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-const HOARD: HoardSize = HoardSize {
+const LOAD_SIZE: MemoryLoadSize = MemoryLoadSize {
     accounts: 500,
     picture_side: 4_000,
     picture_bytes: 15 << 20,
@@ -55,14 +55,14 @@ async fn measure_one_process(
     let (server, api) = serve(setting, dir.path(), &settings_for(model)).await?;
     let pid = server.pid()?;
     report.add(memory_figure("an empty server", pid)?);
-    let hoarders = Hoarders::store(&api, HOARD).await;
-    let [cards, pictures] = hoarders.counts();
+    let load = MemoryLoad::store(&api, LOAD_SIZE).await;
+    let [cards, pictures] = load.counts();
     println!("The server is full with {cards} cards and {pictures} pictures.");
     report.add(memory_figure("a server while 500 accounts fill it", pid)?);
 
     // From here on, the peak is that of using what is stored.
     std::fs::write(format!("/proc/{pid}/clear_refs"), "5")?;
-    let waits = use_beside_visitor(&api, &hoarders).await;
+    let waits = use_beside_visitor(&api, &load).await;
     let figure = memory_figure("that server in use, beside 200 stalled downloads", pid)?;
     report.add(figure.target(Target::AtMost(USABLE_SHARE * ONE_PROCESS_MIB)));
     report.add(Figure::new(
@@ -95,8 +95,8 @@ async fn measure_roles_apart(
     let server = server.drain();
 
     let api = Api::new(format!("http://{}", addresses["gateway"]));
-    let hoarders = Hoarders::store(&api, HOARD).await;
-    use_beside_visitor(&api, &hoarders).await;
+    let load = MemoryLoad::store(&api, LOAD_SIZE).await;
+    use_beside_visitor(&api, &load).await;
     for (role, manifest) in MANIFESTS {
         let figure = memory_figure(&format!("the role {role} of a full server"), pids[role])?;
         report.add(figure.target(Target::AtMost(USABLE_SHARE * limit_mib(manifest)?)));
@@ -124,15 +124,10 @@ fn limit_mib(manifest: &str) -> anyhow::Result<f64> {
 }
 
 /// Uses what is stored beside stalled downloads. Returns how long a visitor's requests took meanwhile, in milliseconds.
-async fn use_beside_visitor(api: &Api, hoarders: &Hoarders) -> Vec<f64> {
+async fn use_beside_visitor(api: &Api, load: &MemoryLoad) -> Vec<f64> {
     let visitor = Signed::up(api, "visitor").await;
     let mut waits = Vec::new();
-    let using = async {
-        tokio::join!(
-            hoarders.stall(STALLED_DOWNLOADS),
-            hoarders.use_what_is_stored()
-        )
-    };
+    let using = async { tokio::join!(load.stall(STALLED_DOWNLOADS), load.use_what_is_stored()) };
     tokio::select! {
         _ = using => {}
         () = keep_asking(api, &visitor, &mut waits) => {}

@@ -17,7 +17,7 @@ use tokio_util::sync::CancellationToken;
 
 /// The parts of a process that the shared handlers use. A gateway has them, and so has the role `chat-ws`.
 #[derive(Clone)]
-pub(crate) struct TalkDoor {
+pub(crate) struct TalkHandlerState {
     pub(crate) talks: Talks,
     pub(crate) auth: Auth,
     pub(crate) limits: ChatLimits,
@@ -26,7 +26,7 @@ pub(crate) struct TalkDoor {
     pub(crate) shutdown: CancellationToken,
 }
 
-impl FromRef<AppState> for TalkDoor {
+impl FromRef<AppState> for TalkHandlerState {
     fn from_ref(app: &AppState) -> Self {
         Self {
             talks: app.talks.clone(),
@@ -38,7 +38,7 @@ impl FromRef<AppState> for TalkDoor {
     }
 }
 
-impl TalkDoor {
+impl TalkHandlerState {
     pub(crate) async fn visitor(&self, person: &Person) -> TalkResult<Visitor> {
         person.visitor(&self.talks).await
     }

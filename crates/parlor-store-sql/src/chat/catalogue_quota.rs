@@ -1,4 +1,4 @@
-//! Measures the room that a catalogue's characters take, and frees some by deleting earlier versions.
+//! Measures the space that a catalogue's characters take, and frees some by deleting earlier versions.
 
 use crate::decode_fields;
 use crate::error::SqlResult;
@@ -85,22 +85,22 @@ pub(super) async fn theirs(
         .await
 }
 
-/// Deletes a person's oldest versions until the rest fits into `room`. Returns how many were deleted.
+/// Deletes a person's oldest versions until the rest fits into `quota`. Returns how many were deleted.
 pub(super) async fn fit_versions(
     tx: &SqlTransaction,
     owner: Uuid,
-    room: CatalogueSize,
+    quota: CatalogueSize,
 ) -> SqlResult<usize> {
     let versions: Vec<(Slug, Slug, u64, CatalogueSize)> =
         tx.rows(query!(VERSIONS_OF_OWNER, owner)).await?;
     let sizes = versions.iter().map(|(.., size)| *size);
     let mut excess = sizes
         .fold(CatalogueSize::default(), CatalogueSize::plus)
-        .minus(room);
+        .minus(quota);
 
     let mut dropped = 0;
     for (world, slug, version, size) in versions {
-        // A version without a picture frees no room for pictures.
+        // A version without a picture frees no space for pictures.
         if size.at_most(excess) != CatalogueSize::default() {
             tx.run(query!(DROP_VERSION, world, slug, version)).await;
             excess = excess.minus(size);
