@@ -196,9 +196,11 @@ pub(crate) struct TimeLapseArgs {
 }
 
 fn number_up_to<const MAX: u32>(text: &str) -> Result<f64, String> {
-    let number = text.trim().parse().ok();
-    let number = number.filter(|number| (0.0..=f64::from(MAX)).contains(number));
-    number.ok_or_else(|| format!("write a number from 0 to {MAX}, such as 24 or 0.5"))
+    text.trim()
+        .parse()
+        .ok()
+        .filter(|number| (0.0..=f64::from(MAX)).contains(number))
+        .ok_or_else(|| format!("write a number from 0 to {MAX}, such as 24 or 0.5"))
 }
 
 #[derive(Debug, Args)]

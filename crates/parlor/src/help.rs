@@ -59,12 +59,12 @@ pub(crate) fn grouped(parlor: Command) -> Command {
 
 /// Renders a list of the named commands, laid out and wrapped by clap.
 fn list(parlor: &Command, names: &'static str) -> String {
-    let entry =
-        |name| Some(Command::new(name).about(parlor.find_subcommand(name)?.get_about()?.clone()));
     let mut group = Command::new("parlor")
         .disable_help_subcommand(true)
         .help_template("{subcommands}")
-        .subcommands(names.split(' ').filter_map(entry));
+        .subcommands(names.split(' ').filter_map(|name| {
+            Some(Command::new(name).about(parlor.find_subcommand(name)?.get_about()?.clone()))
+        }));
     group.render_help().ansi().to_string()
 }
 

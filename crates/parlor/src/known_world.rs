@@ -38,8 +38,10 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     };
 
     // The file may be gone, or be of an older version.
-    let stem = name.strip_suffix(".toml").map(Path::new);
-    let stem = stem.and_then(|path| path.file_name()?.to_str());
+    let stem = name
+        .strip_suffix(".toml")
+        .map(Path::new)
+        .and_then(|path| path.file_name()?.to_str());
     let slug = Slug::new(stem.unwrap_or(name));
     let mut known: BTreeSet<Slug> = store.worlds().await?.into_iter().collect();
     for role in store.roles(ROLES_MAX).await? {

@@ -113,8 +113,9 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
         Command::Run(args) => {
             let config = server_config(flags, !args.quiet)?;
             parlor_lesson::attend(None);
-            let result = commands::run::run(&config, args).await;
-            result.inspect_err(|error| log_failure(&config, error))
+            commands::run::run(&config, args)
+                .await
+                .inspect_err(|error| log_failure(&config, error))
         }
         Command::Account(command) => commands::account::run(&config()?, command).await,
         Command::Retention(args) => commands::retention::run(&config()?, args).await,
@@ -194,8 +195,10 @@ fn server_config(flags: &SettingsArgs, is_verbose: bool) -> anyhow::Result<Confi
     } else {
         settings.log.clone()
     };
-    let file = settings.log_file.as_deref();
-    let file = file.map(|file| LogFile::new(file, settings.log_bytes_max));
+    let file = settings
+        .log_file
+        .as_deref()
+        .map(|file| LogFile::new(file, settings.log_bytes_max));
     telemetry::logs(&filter, settings.log_format, file.transpose()?)?;
     config.log_warnings();
     Ok(config)
@@ -210,13 +213,18 @@ fn log_failure(config: &Config, error: &anyhow::Error) {
 
 /// The URL of the server that a command talks to: the one given, or else the one that these settings would start.
 fn server_url(named: Option<&str>, flags: &SettingsArgs) -> String {
-    let listen = || Config::load(flags).map_or(addresses::USUAL, |config| config.settings.listen);
-    named.map_or_else(|| addresses::url_of(listen()), addresses::url)
+    if let Some(named) = named {
+        return addresses::url(named);
+    }
+    let listen = Config::load(flags).map_or(addresses::USUAL, |config| config.settings.listen);
+    addresses::url_of(listen)
 }
 
 /// Whether standard output was closed, as in `parlor export | head`. That is not reported as an
 /// error.
 fn is_broken_pipe(error: &anyhow::Error) -> bool {
-    let mut causes = error.chain().filter_map(|cause| cause.downcast_ref());
-    causes.any(|cause: &std::io::Error| cause.kind() == std::io::ErrorKind::BrokenPipe)
+    error
+        .chain()
+        .filter_map(|cause| cause.downcast_ref())
+        .any(|cause: &std::io::Error| cause.kind() == std::io::ErrorKind::BrokenPipe)
 }

@@ -13,8 +13,11 @@ const ERROR_SHOWN_FOR: Duration = Duration::from_secs(300);
 /// The command line for a start with a window of its own. A double click passes no arguments, and dropping files on
 /// the program passes their absolute paths. Both start a server; any other command line stays as it is.
 pub(crate) fn command_line(mut words: Vec<OsString>) -> Vec<OsString> {
-    let is_dropped = |word: &OsString| Path::new(word).is_absolute();
-    if !words.is_empty() && words[1..].iter().all(is_dropped) {
+    let are_all_dropped_files = words
+        .iter()
+        .skip(1)
+        .all(|word| Path::new(word).is_absolute());
+    if !words.is_empty() && are_all_dropped_files {
         words.splice(1..1, ["up".into(), "--open".into()]);
     }
     words
@@ -30,6 +33,7 @@ pub(crate) fn wait_for_reader() {
     let _ = writeln!(std::io::stderr(), "\nPress Enter to close this window.");
     let (pressed, waiting) = mpsc::sync_channel(1);
     std::thread::spawn(move || pressed.send(std::io::stdin().read_line(&mut String::new())));
+    // The window closes in either case: when Enter is pressed, and when the time is up.
     let _ = waiting.recv_timeout(ERROR_SHOWN_FOR);
 }
 

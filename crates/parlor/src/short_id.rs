@@ -74,12 +74,18 @@ pub(crate) fn single_match(
     mut found: Vec<Conversation>,
 ) -> anyhow::Result<Conversation> {
     if found.len() > 1 {
-        let line = |one: &Conversation| {
-            let at = minute(one.created_at);
-            let who = one.participants.join(", ");
-            format!("\n  {}  {at}  {}: {who}", one.id, one.world)
-        };
-        let latest: String = found.iter().take(NAMED_MAX).map(line).collect();
+        let latest: String = found
+            .iter()
+            .take(NAMED_MAX)
+            .map(|conversation| {
+                let at = minute(conversation.created_at);
+                let who = conversation.participants.join(", ");
+                format!(
+                    "\n  {}  {at}  {}: {who}",
+                    conversation.id, conversation.world
+                )
+            })
+            .collect();
         bail!(
             "the ids of {} conversations begin with '{text}': give more characters{latest}",
             found.len()

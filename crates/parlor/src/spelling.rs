@@ -51,21 +51,15 @@ fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
     };
 
     let command = command_of(words);
-    let is_refused = |word: &OsString| {
+    let at = words.iter().rposition(|word| {
         word.to_str()
             .is_some_and(|word| word == refused || word.starts_with(&format!("{refused}=")))
-    };
-    let at = words.iter().rposition(is_refused)?;
+    })?;
     let value = words[at]
         .to_str()?
         .split_once('=')
         .map(|(_, value)| OsString::from(value));
 
-    let has_flag = |name| {
-        command
-            .get_arguments()
-            .any(|argument| argument.get_long() == Some(name))
-    };
     let takes_world = command
         .get_positionals()
         .any(|argument| argument.get_id().as_str().starts_with("world"));
@@ -76,20 +70,27 @@ fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
         "--port" => std::iter::once("--listen".into()).chain(value).collect(),
         "--model" => std::iter::once("--llm".into()).chain(value).collect(),
         flag if flag.starts_with('-') => return None,
-        server if has_flag("url") && looks_like_server => vec!["--url".into(), server.into()],
-        world if has_flag("world") => vec!["--world".into(), world.into()],
+        server if has_flag(&command, "url") && looks_like_server => {
+            vec!["--url".into(), server.into()]
+        }
+        world if has_flag(&command, "world") => vec!["--world".into(), world.into()],
         _ => return None,
     };
     words.splice(at..=at, replacement);
     Some(())
 }
 
+fn has_flag(command: &clap::Command, name: &str) -> bool {
+    command
+        .get_arguments()
+        .any(|argument| argument.get_long() == Some(name))
+}
+
 /// The innermost command that the words name.
 fn command_of(words: &[OsString]) -> Command {
-    let inner = |command: Command, word: &OsString| {
+    words.iter().skip(1).fold(Cli::command(), |command, word| {
         command.find_subcommand(word).cloned().unwrap_or(command)
-    };
-    words.iter().skip(1).fold(Cli::command(), inner)
+    })
 }
 
 /// Suggests what a mistyped command may have been, even if it is too short for the parser's own suggestion.
@@ -97,9 +98,9 @@ fn with_hint(mut error: clap::Error, words: &[OsString]) -> clap::Error {
     if let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidSubcommand) {
         // "parlor import" is a part of "parlor card import", and not a slip for "parlor export".
         let command = command_of(words);
-        let outer = command.get_subcommands();
-        let outer = outer.filter(|outer| outer.find_subcommand(typed).is_some());
-        let whole: Vec<_> = outer
+        let whole: Vec<_> = command
+            .get_subcommands()
+            .filter(|outer| outer.find_subcommand(typed).is_some())
             .map(|outer| format!("{} {typed}", outer.get_name()))
             .collect();
         if !whole.is_empty() {
@@ -120,13 +121,12 @@ fn with_hint(mut error: clap::Error, words: &[OsString]) -> clap::Error {
         let command = command_of(&words[..before]);
         let names: Vec<_> = command.get_subcommands().map(Command::get_name).collect();
 
-        let one_letter_off = |name: &&&str| {
-            let letters = name.bytes().zip(typed.bytes());
-            name.len() == typed.len() && letters.filter(|(a, b)| a != b).count() == 1
-        };
         let near = names
             .iter()
-            .find(one_letter_off)
+            .find(|name| {
+                let letters = name.bytes().zip(typed.bytes());
+                name.len() == typed.len() && letters.filter(|(a, b)| a != b).count() == 1
+            })
             .map(|name| format!("did you mean '{name}'?"));
         if let Some(hint) = near.or_else(|| suggest(typed, "the commands", names.iter().copied())) {
             error.insert(

@@ -193,8 +193,10 @@ async fn invite(store: &dyn Store, count: u32, expires: TimeDelta) -> anyhow::Re
 }
 
 async fn hash(password: String) -> anyhow::Result<parlor_ports::accounts::PasswordHash> {
-    let hash = Passwords::default().hash(password).await;
-    hash.map_err(|problem| anyhow::anyhow!(problem.to_string()))
+    Passwords::default()
+        .hash(password)
+        .await
+        .map_err(|problem| anyhow::anyhow!(problem.to_string()))
 }
 
 /// Reads the password from the first line of standard input, prompting if that is a terminal.

@@ -71,8 +71,8 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
     // The files come second, so that they have every world that the store refers to.
     let survey = StoreSurvey::of(settings).await;
     let packed =
-        block_in_place(|| backup_files::append(&part.0, &settings.data_dir, &survey.outlines));
-    let packed = packed.context("no backup was written")?;
+        block_in_place(|| backup_files::append(&part.0, &settings.data_dir, &survey.outlines))
+            .context("no backup was written")?;
     part.rename_to(file)?;
 
     say(&format!(
@@ -163,9 +163,13 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     // The backup may come from before a key was revoked.
     trust_only_own_key(&*store, data_dir).await?;
     let outlines = store.world_outlines().await?;
-    let named = args.worlds.iter().zip(&worlds);
-    let named = named.map(|(file, world)| (world.name.clone(), PathBuf::from(file)));
-    let mut files: BTreeMap<_, _> = named.filter(|(_, file)| file.is_file()).collect();
+    let mut files: BTreeMap<_, _> = args
+        .worlds
+        .iter()
+        .zip(&worlds)
+        .map(|(file, world)| (world.name.clone(), PathBuf::from(file)))
+        .filter(|(_, file)| file.is_file())
+        .collect();
     if let Some(staged) = staged {
         report::notes(&block_in_place(|| {
             staged.place_started(&outlines, &mut files)
@@ -220,8 +224,9 @@ pub(super) struct ScratchFile(pub(super) PathBuf);
 impl ScratchFile {
     /// Creates an empty file, replacing any left by an earlier attempt.
     pub(super) fn create(path: PathBuf) -> anyhow::Result<Self> {
-        let emptied = private::create(&path).and_then(|file| file.set_len(0));
-        emptied.with_context(|| unwritable(&path))?;
+        private::create(&path)
+            .and_then(|file| file.set_len(0))
+            .with_context(|| unwritable(&path))?;
         Ok(Self(path))
     }
 

@@ -95,8 +95,10 @@ async fn running_world(store: &dyn Store) -> anyhow::Result<Arc<World>> {
         return Ok(world.clone());
     }
 
-    let names = running.loaded.iter().map(|world| &world.name);
-    let names: Vec<_> = names
+    let names: Vec<_> = running
+        .loaded
+        .iter()
+        .map(|world| &world.name)
         .chain(&running.unreadable)
         .map(|name| name.as_str())
         .collect();

@@ -523,21 +523,20 @@ async fn dead_letters(bus: &dyn Bus, world: &World) -> Finding {
 }
 
 async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
-    let bindings = world.topology().inboxes.into_iter();
-    let names: Vec<_> = bindings.map(|binding| binding.inbox).collect();
+    let names: Vec<_> = world
+        .topology()
+        .inboxes
+        .into_iter()
+        .map(|binding| binding.inbox)
+        .collect();
     let inboxes = match bus.inboxes(&names).await {
         Ok(inboxes) => inboxes,
         Err(error) => return vec![Finding::bad("inboxes", error, "check the bus")],
     };
 
-    let list = |pick: fn(&InboxStatus) -> bool| {
-        let picked = inboxes.iter().filter(|inbox| pick(inbox));
-        let names: Vec<_> = picked.map(|inbox| inbox.name.as_str()).collect();
-        names.join(", ")
-    };
-    let missing = list(|i| !i.exists);
-    let idle = list(|i| i.exists && i.consumers == 0);
-    let waiting: u64 = inboxes.iter().map(|i| i.ready).sum();
+    let missing = list_inboxes(&inboxes, |inbox| !inbox.exists);
+    let idle = list_inboxes(&inboxes, |inbox| inbox.exists && inbox.consumers == 0);
+    let waiting: u64 = inboxes.iter().map(|inbox| inbox.ready).sum();
 
     let declared = if missing.is_empty() {
         let detail = format!("{} declared, {waiting} messages wait", inboxes.len());
@@ -559,6 +558,15 @@ async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
     };
 
     vec![declared, consumed]
+}
+
+fn list_inboxes(inboxes: &[InboxStatus], is_listed: fn(&InboxStatus) -> bool) -> String {
+    let names: Vec<_> = inboxes
+        .iter()
+        .filter(|inbox| is_listed(inbox))
+        .map(|inbox| inbox.name.as_str())
+        .collect();
+    names.join(", ")
 }
 
 /// The commands that start the consumers of a world's inboxes.

@@ -45,30 +45,26 @@ struct FaultLine {
 pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatus> {
     let client = direct_client(ANSWER_WITHIN)?;
     let all_url = format!("{}/api/faults", url.trim_end_matches('/'));
-    let url_of = |name: &str| {
-        FaultKind::named(name)
-            .map(|kind| format!("{all_url}/{}", kind.name()))
-            .map_err(anyhow::Error::msg)
-    };
 
     let words: Vec<_> = args.words.iter().map(String::as_str).collect();
     let request = match words[..] {
         [] => client.get(&all_url),
         [OFF] => client.delete(&all_url),
-        [OFF, kind] | [kind, OFF] => client.delete(url_of(kind)?),
+        [OFF, kind] | [kind, OFF] => client.delete(fault_url(&all_url, kind)?),
         [kind] => client
-            .put(url_of(kind)?)
+            .put(fault_url(&all_url, kind)?)
             .json(&json!({"for": args.lasts, "by": args.by, "share": args.share})),
         _ => {
             bail!("name one fault at a time, and its time with --for: parlor fault delay --for 20s")
         }
     };
 
-    let answer = request.send().await;
-    let answer = answer.with_context(|| {
-        format!("nobody answers at {url}: start a server with parlor up --faults")
-    })?;
-    let answer: Value = answer
+    let answer: Value = request
+        .send()
+        .await
+        .with_context(|| {
+            format!("nobody answers at {url}: start a server with parlor up --faults")
+        })?
         .json()
         .await
         .with_context(|| format!("the server at {url} is not Parlor"))?;
@@ -96,4 +92,9 @@ pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatu
         )))?;
     }
     Ok(ExitStatus::Success)
+}
+
+fn fault_url(all_url: &str, name: &str) -> anyhow::Result<String> {
+    let kind = FaultKind::named(name).map_err(anyhow::Error::msg)?;
+    Ok(format!("{all_url}/{}", kind.name()))
 }

@@ -64,8 +64,10 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     let seed = config.settings.seed.unwrap_or(SEED_DEFAULT);
 
     let year = SystemClock.now().year();
-    let first = args.from.or(NaiveDate::from_ymd_opt(year, 1, 1));
-    let first = first.context("the first day of this year is not a valid date: give --from")?;
+    let first = args
+        .from
+        .or(NaiveDate::from_ymd_opt(year, 1, 1))
+        .context("the first day of this year is not a valid date: give --from")?;
     let begun = first.and_time(chrono::NaiveTime::MIN).and_utc();
     let clock = Arc::new(ManualClock::new(begun));
 
@@ -167,14 +169,16 @@ fn schedule_of(world: &World) -> anyhow::Result<Schedule> {
     if let Some(schedule) = &world.schedule {
         return Ok(schedule.clone());
     }
-    let schedule = Schedule::new(&DEFAULT_SCHEDULE.map(str::to_owned), "UTC", DEFAULT_BATCH);
-    schedule.map_err(|_| anyhow::anyhow!("the default schedule is invalid"))
+    Schedule::new(&DEFAULT_SCHEDULE.map(str::to_owned), "UTC", DEFAULT_BATCH)
+        .map_err(|_| anyhow::anyhow!("the default schedule is invalid"))
 }
 
 /// The source of new topics, unless it is a language model or a URL: a year would query it 52 times.
 fn local_source(world: &World, rules: &CompanionRules) -> Option<Arc<dyn TopicSource>> {
-    let is_local =
-        |source: &&String| !source.contains("://") && *source != parlor_world_files::topics::MODEL;
-    rules.pool.source.as_ref().filter(is_local)?;
+    rules
+        .pool
+        .source
+        .as_ref()
+        .filter(|source| !source.contains("://") && *source != parlor_world_files::topics::MODEL)?;
     topics::source(&rules.pool, &world.about, Arc::new(BTreeMap::new))
 }

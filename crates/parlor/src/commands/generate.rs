@@ -8,7 +8,7 @@ use parlor_console::bar::{DRAWN_EVERY, ProgressBar};
 use parlor_console::output::say;
 use parlor_dialect::registry;
 use parlor_llm::UsageMeter;
-use parlor_model::{AccountId, Clock, Companion, SystemClock};
+use parlor_model::{AccountId, Clock, SystemClock};
 use parlor_ports::companions::{GenerationRun, NewCompanionRun, RunStatus, RunTotals};
 use parlor_ports::presence::RoleStatus;
 use parlor_ports::store::{CompanionWorkStore, Store};
@@ -110,8 +110,11 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     }
 
     let run = if args.resume {
-        let latest = store.runs(&world.name, 1).await?.pop();
-        latest.with_context(|| format!("world '{}' has no run to resume", world.name))?
+        store
+            .runs(&world.name, 1)
+            .await?
+            .pop()
+            .with_context(|| format!("world '{}' has no run to resume", world.name))?
     } else {
         if let Some(source) = &source {
             producer.refresh_pool(&*store, &**source, new.at).await?;
@@ -142,8 +145,7 @@ fn authors(
         return Ok(Authors::new());
     }
     let models = models::assemble(config, ModelUse::BySettings, meter, clock.clone())?;
-    let authors = registry::authors(world, models.as_deref());
-    authors.with_context(|| format!("world '{}'", world.name))
+    registry::authors(world, models.as_deref()).with_context(|| format!("world '{}'", world.name))
 }
 
 /// The person that a run is limited to, if any.
@@ -170,20 +172,27 @@ impl SingleAccount {
             );
         }
 
-        let find = |wanted: &String| {
-            let is_match = |one: &&Companion| {
-                one.id.to_string() == *wanted || one.name.to_lowercase() == wanted.to_lowercase()
-            };
-            companions.iter().find(is_match).with_context(|| {
-                let names: Vec<&str> = companions.iter().map(|one| one.name.as_str()).collect();
-                let names = names.join(", ");
-                format!("{username} has no companion '{wanted}': there are {names}")
-            })
+        let runaway = match &args.runaway {
+            Some(wanted) => {
+                let found = companions.iter().find(|companion| {
+                    companion.id.to_string() == *wanted
+                        || companion.name.to_lowercase() == wanted.to_lowercase()
+                });
+                let Some(companion) = found else {
+                    let names: Vec<_> = companions
+                        .iter()
+                        .map(|companion| companion.name.as_str())
+                        .collect();
+                    let names = names.join(", ");
+                    bail!("{username} has no companion '{wanted}': there are {names}");
+                };
+                Some(companion.id)
+            }
+            None => None,
         };
-        let runaway = args.runaway.as_ref().map(find).transpose()?;
         Ok(Self {
             owner: Some(account.id),
-            runaway: runaway.map(|one| one.id),
+            runaway,
         })
     }
 }
@@ -306,8 +315,11 @@ fn print_summary(
         "run {}: {} people, {} conversations and {} messages {verb}, {} companions ran away, {seconds:.1} s",
         run.id, tally.accounts, tally.conversations, tally.messages, tally.runaways
     ))?;
-    let sizes = tally.participants.iter();
-    let sizes: Vec<_> = sizes.map(|(size, n)| format!("{size}: {n}")).collect();
+    let sizes: Vec<_> = tally
+        .participants
+        .iter()
+        .map(|(size, n)| format!("{size}: {n}"))
+        .collect();
     if !sizes.is_empty() {
         say(&format!("  taking part  {}", sizes.join(", ")))?;
     }

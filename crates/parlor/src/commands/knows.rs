@@ -141,21 +141,25 @@ fn show(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
         passed_on.entry(cause).or_default().push(line);
     }
 
-    let mut children = |cause, depth: usize| {
+    let mut take_children = |cause, depth: usize| {
         let lines = passed_on.remove(&cause).unwrap_or_default();
         lines.into_iter().map(move |line| (line, depth))
     };
-    let mut stack: Vec<_> = children(None, 0).collect();
+    let mut stack: Vec<_> = take_children(None, 0).collect();
     while let Some((line, depth)) = stack.pop() {
         print_line(line, depth, out)?;
-        stack.extend(children(Some(line.id), depth + 1));
+        stack.extend(take_children(Some(line.id), depth + 1));
     }
     Ok(())
 }
 
 fn print_line(line: &WitnessedLineShape, depth: usize, out: &mut impl Write) -> io::Result<()> {
-    let hearers = line.audience.iter().filter(|name| **name != line.from);
-    let hearers: Vec<_> = hearers.map(String::as_str).collect();
+    let hearers: Vec<_> = line
+        .audience
+        .iter()
+        .filter(|name| **name != line.from)
+        .map(String::as_str)
+        .collect();
     let from = plain(&line.from);
     let to = plain(&hearers.join(", "));
     let indent = "   ".repeat(depth.saturating_sub(1));

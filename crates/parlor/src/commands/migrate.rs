@@ -44,18 +44,14 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
     let store = resolve::waiting(wait, || resolve::store(&config.settings, clock.clone())).await?;
 
     let pending = resolve::waiting(wait, || store.pending_migrations()).await?;
-    let report = |state: &str| match pending.as_slice() {
-        [] => say("the store is up to date"),
-        names => say(&format!("{state}: {}", names.join(", "))),
-    };
     if args.check {
         store.close().await;
-        report("pending")?;
+        report_migrations("pending", &pending)?;
         return Ok(ExitStatus::success_if(pending.is_empty()));
     }
 
     resolve::waiting(wait, || store.migrate()).await?;
-    report("applied")?;
+    report_migrations("applied", &pending)?;
     if store_reader::is_empty(&config.settings, &pending) {
         store_reader::report_creation(&config.settings);
     }
@@ -79,4 +75,12 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
     bus.close().await;
     store.close().await;
     Ok(ExitStatus::Success)
+}
+
+fn report_migrations(state: &str, names: &[String]) -> anyhow::Result<()> {
+    if names.is_empty() {
+        say("the store is up to date")
+    } else {
+        say(&format!("{state}: {}", names.join(", ")))
+    }
 }

@@ -89,13 +89,14 @@ fn started_with_files(
         return Ok(None);
     }
 
-    let read = |path: &PathBuf| {
-        Ok((
-            path.display().to_string(),
-            parlor_world_files::read_at_most(path, limits::FILE_BYTES_MAX as u64)?,
-        ))
-    };
-    let cards = args.cards.iter().map(read).collect::<anyhow::Result<_>>()?;
+    let cards = args
+        .cards
+        .iter()
+        .map(|path| {
+            let bytes = parlor_world_files::read_at_most(path, limits::FILE_BYTES_MAX as u64)?;
+            Ok((path.display().to_string(), bytes))
+        })
+        .collect::<anyhow::Result<_>>()?;
     starters::from_cards(slug, title, cards).map(Some)
 }
 

@@ -40,8 +40,11 @@ pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<Exi
     let conversation = crate::short_id::conversation(&*store, &args.conversation).await?;
     let world = world_of(&conversation, args.world.as_deref())?;
 
-    let speaker = args.speaker.as_deref().map(|name| in_cast(&world, name));
-    let speaker = speaker.transpose()?;
+    let speaker = args
+        .speaker
+        .as_deref()
+        .map(|name| in_cast(&world, name))
+        .transpose()?;
     let seed = wiring::seed_of(&config.settings, &world);
     let pace = wiring::pace_of(&config.settings, &world);
     let engine = Engine::new(world.clone(), seed, pace)?;
@@ -85,8 +88,12 @@ fn model_of(config: &Config, world: &World, speaker: &Character) -> anyhow::Resu
         return Ok(None);
     }
     let named = [&speaker.model, &dialect.model, &world.llm.model];
-    let named = named.into_iter().flatten().next().cloned();
-    Ok(named.or_else(|| default.named().map(ToString::to_string)))
+    Ok(named
+        .into_iter()
+        .flatten()
+        .next()
+        .cloned()
+        .or_else(|| default.named().map(ToString::to_string)))
 }
 
 fn print_json(
@@ -189,17 +196,24 @@ fn scripted(prompt: &parlor_world::Prompt) -> String {
 }
 
 fn left_out(report: &PromptSize) -> String {
-    let count = |n: usize, what: &str| (n > 0).then(|| format!("{n} {what}"));
-    let cut = |is_cut: bool, what: &str| is_cut.then(|| format!("the end of {what}"));
-    let parts = [
-        count(report.lore_dropped, "lore entries"),
-        count(report.examples_dropped, "example dialogues"),
-        count(report.recalled_dropped, "recalled lines"),
-        count(report.memory_dropped, "lines of the conversation"),
-        cut(report.persona_cut, "the persona"),
-        cut(report.heard_cut, "the line to answer"),
+    let dropped = [
+        (report.lore_dropped, "lore entries"),
+        (report.examples_dropped, "example dialogues"),
+        (report.recalled_dropped, "recalled lines"),
+        (report.memory_dropped, "lines of the conversation"),
     ];
-    let parts: Vec<_> = parts.into_iter().flatten().collect();
+    let mut parts: Vec<_> = dropped
+        .into_iter()
+        .filter(|(count, _)| *count > 0)
+        .map(|(count, what)| format!("{count} {what}"))
+        .collect();
+    if report.persona_cut {
+        parts.push("the end of the persona".to_owned());
+    }
+    if report.heard_cut {
+        parts.push("the end of the line to answer".to_owned());
+    }
+
     if parts.is_empty() {
         "nothing".to_owned()
     } else {

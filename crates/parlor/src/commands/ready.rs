@@ -13,8 +13,10 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 /// Asks the server at `url` and prints its answer, which says what is missing.
 pub(crate) async fn run(url: &str) -> anyhow::Result<ExitStatus> {
     let request = direct_client(ANSWER_WITHIN)?.get(format!("{}/ready", url.trim_end_matches('/')));
-    let answer = request.send().await;
-    let answer = answer.with_context(|| format!("nobody answers at {url}"))?;
+    let answer = request
+        .send()
+        .await
+        .with_context(|| format!("nobody answers at {url}"))?;
     let ready = answer.status().is_success();
     say(&answer.text().await?)?;
     Ok(ExitStatus::success_if(ready))

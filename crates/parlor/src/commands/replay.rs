@@ -81,17 +81,19 @@ impl ReplayContext<'_> {
 
         let runner = self.replaying(player.dialects(self.dialect_names()))?;
         let said = FirstLines::default();
-        let print = |change: &Change| {
-            said.note(change);
-            printer.print(change);
-        };
-        player.replay(&runner, clock, &playback, print).await?;
+        player
+            .replay(&runner, clock, &playback, |change| {
+                said.note(change);
+                printer.print(change);
+            })
+            .await?;
 
         if args.fork.is_some() {
             let seed = self.config.settings.seed;
             let runner = self.speaking(seed.unwrap_or(self.recording.header.seed), &said, None)?;
-            let print = |change: &Change| printer.print(change);
-            player.go_on(&runner, clock, print).await?;
+            player
+                .go_on(&runner, clock, |change| printer.print(change))
+                .await?;
         }
         Ok(())
     }
@@ -106,10 +108,9 @@ impl ReplayContext<'_> {
         let file = &self.args.file;
         let header = &self.recording.header;
         let clock = &*self.clock;
-        let context = || unwritable(file);
 
         let new_file = file.with_added_extension("resumed");
-        private::create(&new_file).with_context(context)?;
+        private::create(&new_file).with_context(|| unwritable(file))?;
         let listener = PromptNotes::default();
         let mut recorder = Recorder::open(&new_file, header, listener.clone())?;
         let mut record_and_print = |change: &Change| {
@@ -123,12 +124,13 @@ impl ReplayContext<'_> {
             lenient: self.args.lenient,
         };
         let said = FirstLines::default();
-        let note = |change: &Change| {
-            said.note(change);
-            record_and_print(change);
-        };
-        player.replay(&runner, clock, &playback, note).await?;
-        parlor_os::files::rename(&new_file, file).with_context(context)?;
+        player
+            .replay(&runner, clock, &playback, |change| {
+                said.note(change);
+                record_and_print(change);
+            })
+            .await?;
+        parlor_os::files::rename(&new_file, file).with_context(|| unwritable(file))?;
 
         let runner = self.speaking(header.seed, &said, Some(&listener))?;
         Ok(player.go_on(&runner, clock, record_and_print).await?)

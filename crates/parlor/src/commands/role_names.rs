@@ -7,7 +7,6 @@ use anyhow::bail;
 use clap::ValueEnum;
 use parlor_model::text::spelling::suggest;
 use parlor_server::process::one_role::RoleName;
-use parlor_world::World;
 
 /// Returns the requested role. If the name is that of a place, a character or a dialect, it is
 /// added to `args`.
@@ -22,26 +21,32 @@ pub(crate) fn resolve(args: &mut RunArgs) -> anyhow::Result<RoleName> {
     }
 
     let worlds = parlor_world_files::load_all(&args.worlds)?;
-    let any = |has: &dyn Fn(&World) -> bool| worlds.iter().any(|world| has(world));
     if let Some(role) = role {
         // In worlds without chat the role `characters` has nothing to serve, so the word means the
         // cast.
-        let is_cast = name == "characters" && !any(&World::has_chat);
+        let is_cast = name == "characters" && !worlds.iter().any(|world| world.has_chat());
         return Ok(if is_cast { RoleName::Character } else { role });
     }
 
-    if any(&|world| world.find_place(&name).is_some()) {
+    let is_place = worlds.iter().any(|world| world.find_place(&name).is_some());
+    let is_character = worlds.iter().any(|world| world.find(&name).is_some());
+    let is_dialect_of_bots = worlds
+        .iter()
+        .any(|world| world.has_bots() && world.dialects.contains_key(&name));
+    if is_place {
         args.names.push(name);
         Ok(RoleName::Place)
-    } else if any(&|world| world.find(&name).is_some()) {
+    } else if is_character {
         args.names.push(name);
         Ok(RoleName::Character)
-    } else if any(&|world| world.has_bots() && world.dialects.contains_key(&name)) {
+    } else if is_dialect_of_bots {
         args.dialect.get_or_insert(name);
         Ok(RoleName::Bot)
     } else {
-        let roles = RoleName::value_variants().iter().map(|role| role.name());
-        let roles: Vec<_> = roles.collect();
+        let roles: Vec<_> = RoleName::value_variants()
+            .iter()
+            .map(|role| role.name())
+            .collect();
         let hint = suggest(&name, "the roles", roles.iter().map(String::as_str));
         bail!(
             "'{name}' is no role, nor a place, a character or a dialect of bots in '{}' (--world names another); {}",

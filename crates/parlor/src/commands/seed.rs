@@ -67,18 +67,19 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
         return Ok(ExitStatus::Success);
     }
 
-    let person = |number: u64| {
-        let name = format!("parlor seed {seed} {number}");
-        let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes());
-        (AccountId(id), companions_of(id))
-    };
     // Nobody will come to help these companions, so they are made old enough to run away at once.
     let grace = rules.runaway.as_ref().map(Runaway::grace);
     let moved_in = SystemClock.now() - grace.unwrap_or_default();
     let mut created = 0;
     while created < args.users {
         let next = args.users.min(created + WRITTEN_AT_ONCE);
-        let new: Vec<_> = (created..next).map(person).collect();
+        let new: Vec<_> = (created..next)
+            .map(|number| {
+                let name = format!("parlor seed {seed} {number}");
+                let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes());
+                (AccountId(id), companions_of(id))
+            })
+            .collect();
         store.seed_households(&world.name, &new, moved_in).await?;
         created = next;
     }

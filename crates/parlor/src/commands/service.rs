@@ -65,14 +65,13 @@ pub(crate) fn run(
     say(&text)?;
     eprintln!("note: {next}");
 
-    let is_not_copied = |(key, _, origin): &(String, String, String)| {
-        (origin == "flag" || origin.ends_with("the environment"))
-            && !COPIED_SETTINGS.contains(&key.as_str())
-    };
-    for (key, _, _) in config.origins()?.into_iter().filter(is_not_copied) {
-        eprintln!(
-            "note: the service will not have '{key}' as it is now: write it into parlor.toml or .env here"
-        );
+    for (key, _, origin) in config.origins()? {
+        let is_set_for_this_run = origin == "flag" || origin.ends_with("the environment");
+        if is_set_for_this_run && !COPIED_SETTINGS.contains(&key.as_str()) {
+            eprintln!(
+                "note: the service will not have '{key}' as it is now: write it into parlor.toml or .env here"
+            );
+        }
     }
     Ok(ExitStatus::Success)
 }
@@ -83,31 +82,30 @@ fn start_of(
     args: &ServiceArgs,
 ) -> anyhow::Result<ServiceStart> {
     let settings = &config.settings;
-    let text = |path: &Path| {
-        let path = absolute(path)?;
-        anyhow::Ok(path.to_str().context("a path is not UTF-8")?.to_owned())
-    };
 
     let mut command = vec![
-        text(&std::env::current_exe()?)?,
+        absolute_text(&std::env::current_exe()?)?,
         "up".into(),
         "--quiet".into(),
     ];
     command.extend(args.keep_going.then(|| "--keep-going".to_owned()));
     command.extend(args.worlds.iter().cloned());
 
-    let mut variables = vec![("data_dir", text(&settings.data_dir)?)];
+    let mut variables = vec![("data_dir", absolute_text(&settings.data_dir)?)];
     variables.extend(flags.listen.map(|listen| ("listen", listen.to_string())));
     if let Some(file) = &flags.config {
-        variables.push(("config", text(file)?));
+        variables.push(("config", absolute_text(file)?));
     }
     let defaults = DEFAULTS
         .map(|(key, value)| (key, value.to_owned()))
-        .into_iter();
-    let defaults = defaults.chain([("log_file", text(&settings.data_dir.join("parlor.log"))?)]);
+        .into_iter()
+        .chain([(
+            "log_file",
+            absolute_text(&settings.data_dir.join("parlor.log"))?,
+        )]);
     variables.extend(defaults.filter(|(key, _)| !config.is_set(key)));
 
-    let directory = text(Path::new("."))?;
+    let directory = absolute_text(Path::new("."))?;
     let values = variables.iter().map(|(_, value)| value);
     let mut words = command.iter().chain(values).chain(Some(&directory));
     if words.any(|word| word.contains(char::is_control)) {
@@ -116,28 +114,34 @@ fn start_of(
         );
     }
 
-    let variable = |(key, value): (&str, String)| (format!("PARLOR_{}", key.to_uppercase()), value);
     Ok(ServiceStart {
         user: parlor_os::process::user_name(),
         directory,
         command,
-        variables: variables.into_iter().map(variable).collect(),
+        variables: variables
+            .into_iter()
+            .map(|(key, value)| (format!("PARLOR_{}", key.to_uppercase()), value))
+            .collect(),
     })
 }
 
+fn absolute_text(path: &Path) -> anyhow::Result<String> {
+    let path = absolute(path)?;
+    Ok(path.to_str().context("a path is not UTF-8")?.to_owned())
+}
+
 fn systemd(start: &ServiceStart) -> String {
-    let quoted = |word: &str| {
-        let escaped = word.replace('\\', "\\\\").replace('"', "\\\"");
-        format!("\"{}\"", escaped.replace('%', "%%"))
-    };
     let command: Vec<_> = start
         .command
         .iter()
-        .map(|word| quoted(word).replace('$', "$$"))
+        .map(|word| quote_for_systemd(word).replace('$', "$$"))
         .collect();
-    let variable = |(name, value): &(String, String)| {
-        format!("Environment={}\n", quoted(&format!("{name}={value}")))
-    };
+    let variables = start.variables.iter().map(|(name, value)| {
+        format!(
+            "Environment={}\n",
+            quote_for_systemd(&format!("{name}={value}"))
+        )
+    });
 
     format!(
         "[Unit]
@@ -159,16 +163,25 @@ NoNewPrivileges=yes
 WantedBy=multi-user.target",
         start.user,
         start.directory.replace('%', "%%"),
-        start.variables.iter().map(variable).collect::<String>(),
+variables.collect::<String>(),
         command.join(" "),
     )
 }
 
+fn quote_for_systemd(word: &str) -> String {
+    let escaped = word.replace('\\', "\\\\").replace('"', "\\\"");
+    format!("\"{}\"", escaped.replace('%', "%%"))
+}
+
 fn launchd(start: &ServiceStart) -> String {
-    let word = |word: &String| format!("    <string>{}</string>\n", escape(word));
-    let variable = |(name, value): &(String, String)| {
-        format!("    <key>{name}</key><string>{}</string>\n", escape(value))
-    };
+    let arguments = start
+        .command
+        .iter()
+        .map(|word| format!("    <string>{}</string>\n", escape(word)));
+    let variables = start
+        .variables
+        .iter()
+        .map(|(name, value)| format!("    <key>{name}</key><string>{}</string>\n", escape(value)));
 
     format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
@@ -190,7 +203,7 @@ fn launchd(start: &ServiceStart) -> String {
 </plist>"#,
         escape(&start.user),
         escape(&start.directory),
-        start.command.iter().map(word).collect::<String>(),
-        start.variables.iter().map(variable).collect::<String>(),
+        arguments.collect::<String>(),
+        variables.collect::<String>(),
     )
 }

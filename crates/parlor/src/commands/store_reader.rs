@@ -110,8 +110,7 @@ pub(super) async fn open(config: &Config, access: StoreAccess) -> anyhow::Result
             parlor_ports::data_format::too_old()
         );
     };
-    let copy = upgraded_copy(settings, path).await;
-    copy.with_context(|| {
+    upgraded_copy(settings, path).await.with_context(|| {
         format!("the store is from an earlier version of Parlor and can't be copied ({remedy})")
     })
 }

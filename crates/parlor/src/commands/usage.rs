@@ -155,10 +155,12 @@ fn cost(known: f64, has_unpriced: bool) -> String {
 
 /// The bundled worlds, with their limits.
 fn bundled() -> Vec<WorldLimits> {
-    let worlds = parlor_world_files::bundled_names().into_iter();
-    let worlds = worlds.filter_map(|name| parlor_world_files::load(name).ok());
-    let limits = worlds.map(|world| WorldLimits::of(world.name.clone(), Some(&world)));
-    limits.collect()
+    let worlds = parlor_world_files::bundled_names()
+        .into_iter()
+        .filter_map(|name| parlor_world_files::load(name).ok());
+    worlds
+        .map(|world| WorldLimits::of(world.name.clone(), Some(&world)))
+        .collect()
 }
 
 /// The table, followed by the budgets that have a limit and were used. A single world's budget is always shown.
@@ -179,17 +181,17 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
             .iter()
             .map(|(kind, count)| format!("{kind} {count}"))
             .collect();
-        let of = format!("{} {} {}", item.day, item.world, item.model);
-        lines.push(terminal.dim(&format!("failed: {of}: {}", kinds.join(", "))));
+        let label = format!("{} {} {}", item.day, item.world, item.model);
+        lines.push(terminal.dim(&format!("failed: {label}: {}", kinds.join(", "))));
     }
     lines.extend(report.latest_failures.iter().flat_map(failure_lines));
     lines.extend(crisis_help_lines(&report.crisis_help));
 
-    let limited = |b: &&Budget| {
-        let has_limit = b.calls.max.is_some() || b.tokens.max.is_some();
-        has_limit && b.calls.spent + b.tokens.spent > 0
-    };
-    for budget in report.budgets.iter().filter(|b| one_world || limited(b)) {
+    let shown_budgets = report
+        .budgets
+        .iter()
+        .filter(|budget| one_world || is_limited_and_used(budget));
+    for budget in shown_budgets {
         lines.push(format!(
             "budget of {} today (UTC): calls {}, tokens {}",
             terminal.bold(&budget.world),
@@ -217,6 +219,11 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
     lines
 }
 
+fn is_limited_and_used(budget: &Budget) -> bool {
+    let has_limit = budget.calls.max.is_some() || budget.tokens.max.is_some();
+    has_limit && budget.calls.spent + budget.tokens.spent > 0
+}
+
 fn failure_lines(failure: &LatestFailure) -> Vec<String> {
     let LatestFailure { model, message, .. } = failure;
     let at = failure.at.format("%Y-%m-%d %H:%M:%S UTC");
@@ -232,11 +239,13 @@ fn crisis_help_lines(shown: &[CrisisHelpShown]) -> Vec<String> {
     for day in shown {
         *worlds.entry(&day.world).or_default() += day.times;
     }
-    let line = |(world, times): (&str, u64)| {
-        let times = grouped(times);
-        format!("crisis help shown in {world} in these days: {times}")
-    };
-    worlds.into_iter().map(line).collect()
+    worlds
+        .into_iter()
+        .map(|(world, times)| {
+            let times = grouped(times);
+            format!("crisis help shown in {world} in these days: {times}")
+        })
+        .collect()
 }
 
 fn share(share: &Share) -> String {
@@ -248,34 +257,34 @@ fn share(share: &Share) -> String {
 }
 
 fn table(headings: &[&str], rows: &[Vec<String>], terminal: Terminal) -> Vec<String> {
-    let is_shown = |i: &usize| {
-        !OPTIONAL_COLUMNS.contains(&headings[*i]) || rows.iter().any(|row| row[*i] != "0")
-    };
     let widths: Vec<(usize, usize)> = (0..headings.len())
-        .filter(is_shown)
+        .filter(|i: &usize| {
+            !OPTIONAL_COLUMNS.contains(&headings[*i]) || rows.iter().any(|row| row[*i] != "0")
+        })
         .map(|i| {
             let cells = rows.iter().map(|row| row[i].chars().count());
             (i, cells.fold(headings[i].len(), usize::max))
         })
         .collect();
 
-    let line = |cells: &[String]| {
-        let mut line = String::new();
-        for &(i, width) in &widths {
-            let cell = &cells[i];
-            line += &if i < TEXT_COLUMNS {
-                format!("{cell:<width$}  ")
-            } else {
-                format!("{cell:>width$}  ")
-            };
-        }
-        line.trim_end().to_owned()
-    };
-
     let headings: Vec<_> = headings.iter().map(|head| (*head).to_owned()).collect();
-    let mut lines = vec![terminal.bold(&line(&headings))];
-    lines.extend(rows.iter().map(|row| line(row)));
+    let mut lines = vec![terminal.bold(&aligned_row(&headings, &widths))];
+    lines.extend(rows.iter().map(|row| aligned_row(row, &widths)));
     lines
+}
+
+/// `widths` holds the index and the width of each column that is shown.
+fn aligned_row(cells: &[String], widths: &[(usize, usize)]) -> String {
+    let mut line = String::new();
+    for &(column, width) in widths {
+        let cell = &cells[column];
+        line += &if column < TEXT_COLUMNS {
+            format!("{cell:<width$}  ")
+        } else {
+            format!("{cell:>width$}  ")
+        };
+    }
+    line.trim_end().to_owned()
 }
 
 fn cells(item: &DayUsage) -> Vec<String> {

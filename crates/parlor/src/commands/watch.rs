@@ -84,8 +84,12 @@ async fn full_id(url: &str, text: &str) -> anyhow::Result<ConversationId> {
     }
 
     let latest = format!("{}/api/conversations?limit=200", url.trim_end_matches('/'));
-    let answer = client_for(url).build()?.get(&latest).send().await;
-    let answer = answer.with_context(|| no_server(url))?;
+    let answer = client_for(url)
+        .build()?
+        .get(&latest)
+        .send()
+        .await
+        .with_context(|| no_server(url))?;
     let mut found = answer.error_for_status()?.json::<Latest>().await?.items;
     found.retain(|one| short_id::could_be_id(text) && short_id::has_prefix(one.id, text));
     Ok(short_id::single_match(text, found)?.id)
@@ -156,8 +160,9 @@ impl WatchTarget {
         }
 
         let kind = &event.kind;
-        let context = || format!("the server sent a '{kind}' event that can't be read");
-        let Some(what) = happening(kind, &event.data).with_context(context)? else {
+        let Some(what) = happening(kind, &event.data)
+            .with_context(|| format!("the server sent a '{kind}' event that can't be read"))?
+        else {
             return Ok(false);
         };
         match (self.format, &what) {

@@ -121,8 +121,10 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
 
     let backlogs = store.webhook_backlogs().await?;
     for webhook in &webhooks {
-        let backlog = backlogs.iter().find(|one| one.webhook == webhook.id);
-        let (waiting, given_up) = backlog.map_or((0, 0), |one| (one.waiting, one.given_up));
+        let (waiting, given_up) = backlogs
+            .iter()
+            .find(|backlog| backlog.webhook == webhook.id)
+            .map_or((0, 0), |backlog| (backlog.waiting, backlog.given_up));
         if as_json {
             let mut shown = to_json(webhook);
             shown["waiting"] = json!(waiting);

@@ -52,10 +52,12 @@ pub(super) async fn run(
         ));
     }
 
-    let to = args.to.as_deref().or(config.settings.issuer_url());
-    let to =
-        to.context("the setting 'issuer.url' is not set here: name the new address with --to")?;
-    let to = to.trim_end_matches('/');
+    let to = args
+        .to
+        .as_deref()
+        .or(config.settings.issuer_url())
+        .context("the setting 'issuer.url' is not set here: name the new address with --to")?
+        .trim_end_matches('/');
     ensure!(
         to.starts_with("https://") || to.starts_with("http://"),
         "'{to}' is not a URL: write https://host/path"

@@ -78,13 +78,14 @@ impl ArchiveWriter {
             messages: None,
         };
 
-        let locked = DirectoryLock::take(dir).with_context(|| unreadable(dir))?;
-        let locked = locked.with_context(|| {
-            format!(
-                "another `parlor archive` is writing to '{}': wait for it",
-                dir.display()
-            )
-        })?;
+        let locked = DirectoryLock::take(dir)
+            .with_context(|| unreadable(dir))?
+            .with_context(|| {
+                format!(
+                    "another `parlor archive` is writing to '{}': wait for it",
+                    dir.display()
+                )
+            })?;
 
         let path = free_name(dir, month)?;
         let part = ScratchFile::create(path.with_extension("gz.part"))?;
@@ -116,8 +117,10 @@ impl ArchiveWriter {
 
     /// Syncs the file to disk, verifies it by reading it back, and gives it its final name.
     pub(super) fn finish(self) -> anyhow::Result<PathBuf> {
-        let gzip = self.out.into_inner().map_err(|error| error.into_error());
-        gzip.and_then(|gzip| gzip.finish()?.sync_all())
+        self.out
+            .into_inner()
+            .map_err(|error| error.into_error())
+            .and_then(|gzip| gzip.finish()?.sync_all())
             .with_context(|| unwritable(&self.part.0))?;
         ensure!(
             count_lines(&self.part.0)? == self.lines,
@@ -132,21 +135,25 @@ impl ArchiveWriter {
 
 /// An unused file name: a month may be archived again, for conversations that ended later.
 fn free_name(dir: &Path, month: Month) -> anyhow::Result<PathBuf> {
-    let name = |part: u32| match part {
+    (1..=PARTS_MAX)
+        .map(|part| dir.join(file_name(month, part)))
+        .find(|path| !path.exists())
+        .with_context(|| format!("'{}' has too many archives of {month}", dir.display()))
+}
+
+fn file_name(month: Month, part: u32) -> String {
+    match part {
         1 => format!("messages-{month}.jsonl.gz"),
         _ => format!("messages-{month}.{part}.jsonl.gz"),
-    };
-    let mut paths = (1..=PARTS_MAX).map(|part| dir.join(name(part)));
-    let free = paths.find(|path| !path.exists());
-    free.with_context(|| format!("'{}' has too many archives of {month}", dir.display()))
+    }
 }
 
 /// Reads a whole archive, which verifies its checksum, and counts the lines after its header.
 pub(super) fn count_lines(path: &Path) -> anyhow::Result<u64> {
-    let counted = ArchiveReader::open(path)?
+    ArchiveReader::open(path)?
         .lines
-        .try_fold(0, |count, line| line.map(|_| count + 1));
-    counted.with_context(|| damaged(path))
+        .try_fold(0, |count, line| line.map(|_| count + 1))
+        .with_context(|| damaged(path))
 }
 
 pub(super) fn damaged(path: &Path) -> String {

@@ -51,18 +51,20 @@ impl<'a> DumpContents<'a> {
 
     /// Returns the schemas that contain a Parlor store, recognized by its tables.
     pub(super) fn stores(&self) -> Vec<&'a str> {
-        let has_table = |schema: &str, name: &str| {
-            let mut tables = self.0.iter().filter(|entry| entry.kind == "TABLE");
-            tables.any(|entry| entry.schema == schema && entry.name == name)
-        };
-        let migrated = self
-            .0
+        self.0
             .iter()
-            .filter(|entry| entry.kind == "TABLE" && entry.name == MIGRATIONS_TABLE);
-        let schemas = migrated.map(|entry| entry.schema);
-        schemas
-            .filter(|schema| has_table(schema, "conversations") && has_table(schema, "outbox"))
+            .filter(|entry| entry.kind == "TABLE" && entry.name == MIGRATIONS_TABLE)
+            .map(|entry| entry.schema)
+            .filter(|schema| {
+                self.has_table(schema, "conversations") && self.has_table(schema, "outbox")
+            })
             .collect()
+    }
+
+    fn has_table(&self, schema: &str, name: &str) -> bool {
+        self.0
+            .iter()
+            .any(|entry| entry.kind == "TABLE" && entry.schema == schema && entry.name == name)
     }
 
     /// The first of Parlor's tables for which the dump has no data, as in a dump of the schema alone.
@@ -71,30 +73,40 @@ impl<'a> DumpContents<'a> {
         schema: &str,
         own: &OwnObjects,
     ) -> Option<&'static str> {
-        let has_data = |table: &str| {
-            let mut data = self
-                .0
-                .iter()
-                .filter(|entry| entry.kind == "TABLE DATA" && entry.schema == schema);
-            // The rows of `messages` are in its partitions.
-            data.any(|entry| {
+        own.tables
+            .iter()
+            .copied()
+            .find(|table| !self.has_data(schema, table))
+    }
+
+    fn has_data(&self, schema: &str, table: &str) -> bool {
+        self.0
+            .iter()
+            .filter(|entry| entry.kind == "TABLE DATA" && entry.schema == schema)
+            .any(|entry| {
+                // The rows of `messages` are in its partitions.
                 entry.name == table || (table == "messages" && entry.name.starts_with("messages_"))
             })
-        };
-        own.tables.iter().copied().find(|table| !has_data(table))
     }
 
     /// A list for `pg_restore --use-list` with Parlor's objects in `schema`, and everything that belongs only to them.
     pub(super) fn list_of(&self, schema: &str, own: &OwnObjects) -> String {
-        let schemas = self.0.iter().filter(|entry| entry.kind == "SCHEMA");
-        let schemas: HashSet<_> = schemas.map(|entry| entry.id).collect();
+        let schemas: HashSet<_> = self
+            .0
+            .iter()
+            .filter(|entry| entry.kind == "SCHEMA")
+            .map(|entry| entry.id)
+            .collect();
         let candidates: Vec<_> = self
             .0
             .iter()
             .filter(|entry| entry.schema == schema)
             .collect();
-        let named = candidates.iter().filter(|entry| entry.is_named_in(own));
-        let mut chosen: HashSet<_> = named.map(|entry| entry.id).collect();
+        let mut chosen: HashSet<_> = candidates
+            .iter()
+            .filter(|entry| entry.is_named_in(own))
+            .map(|entry| entry.id)
+            .collect();
 
         // A part may belong to another part, so the search is repeated until it finds no more.
         loop {
@@ -117,8 +129,11 @@ impl<'a> DumpContents<'a> {
             }
         }
 
-        let entries = candidates.iter().filter(|entry| chosen.contains(entry.id));
-        entries.flat_map(|entry| [entry.line, "\n"]).collect()
+        candidates
+            .iter()
+            .filter(|entry| chosen.contains(entry.id))
+            .flat_map(|entry| [entry.line, "\n"])
+            .collect()
     }
 }
 

@@ -6,7 +6,7 @@ use super::contents::DumpContents;
 use super::postgres::{command, output_of, reader, run};
 use anyhow::{Context, bail};
 use parlor_store_postgres::{MIGRATIONS_TABLE, OwnObjects};
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 use std::path::Path;
 
 /// A dump that has been read completely, and holds a store that this program can open.
@@ -23,8 +23,9 @@ impl CheckedDump {
         let name = file.display();
         let unreadable =
             || format!("'{name}' can't be read, and must be copied again if it is incomplete");
-        let listing = output_of(reader(file, &["--list", "--verbose"])).await;
-        let listing = listing.with_context(unreadable)?;
+        let listing = output_of(reader(file, &["--list", "--verbose"]))
+            .await
+            .with_context(unreadable)?;
         let contents = DumpContents::parse(&listing);
         let schema = match contents.stores()[..] {
             [schema] => schema,
@@ -43,8 +44,9 @@ impl CheckedDump {
             "--table",
             MIGRATIONS_TABLE,
         ];
-        let migrations = output_of(reader(file, &only_migrations)).await;
-        let migrations = migrations.with_context(unreadable)?;
+        let migrations = output_of(reader(file, &only_migrations))
+            .await
+            .with_context(unreadable)?;
         let own = OwnObjects::of(&applied_migrations(&migrations))
             .with_context(|| format!("'{name}' can't be restored"))?;
         if own.is_empty() {
@@ -120,32 +122,34 @@ impl CheckedDump {
 
 /// Statements that drop these objects. They don't cascade, so they fail if another program's object depends on one.
 fn drop_statements(objects: &OwnObjects) -> Vec<String> {
-    let listed = |names: &BTreeSet<&str>| {
-        let quoted: Vec<_> = names.iter().map(|name| format!("\"{name}\"")).collect();
-        quoted.join(", ")
-    };
     let kinds = [
         ("VIEW", &objects.views),
         ("TABLE", &objects.tables),
         ("SEQUENCE", &objects.sequences),
         ("FUNCTION", &objects.functions),
     ];
-    let present = kinds.into_iter().filter(|(_, names)| !names.is_empty());
-    present
-        .map(|(kind, names)| format!("DROP {kind} IF EXISTS {}", listed(names)))
+    kinds
+        .into_iter()
+        .filter(|(_, names)| !names.is_empty())
+        .map(|(kind, names)| {
+            let quoted: Vec<_> = names.iter().map(|name| format!("\"{name}\"")).collect();
+            format!("DROP {kind} IF EXISTS {}", quoted.join(", "))
+        })
         .collect()
 }
 
 /// Parses the versions and checksums from the rows of the migrations table, as `COPY` prints them.
 fn applied_migrations(rows: &str) -> HashMap<i64, Vec<u8>> {
-    let parse = |row: &str| {
-        let mut columns = row.split('\t');
-        let version = columns.next()?.parse().ok()?;
-        let hex = columns.find_map(|column| column.strip_prefix("\\\\x"))?;
-        let bytes = (0..hex.len())
-            .step_by(2)
-            .map(|at| u8::from_str_radix(hex.get(at..at + 2)?, 16).ok());
-        Some((version, bytes.collect::<Option<_>>()?))
-    };
-    rows.lines().filter_map(parse).collect()
+    rows.lines().filter_map(parse_migration_row).collect()
+}
+
+fn parse_migration_row(row: &str) -> Option<(i64, Vec<u8>)> {
+    let mut columns = row.split('\t');
+    let version = columns.next()?.parse().ok()?;
+    let hex = columns.find_map(|column| column.strip_prefix("\\\\x"))?;
+    let checksum = (0..hex.len())
+        .step_by(2)
+        .map(|at| u8::from_str_radix(hex.get(at..at + 2)?, 16).ok())
+        .collect::<Option<_>>()?;
+    Some((version, checksum))
 }

@@ -73,8 +73,10 @@ pub(super) fn read_data(
         .spawn()
         .with_context(|| not_installed("pg_restore"))?;
 
-    let output = child.stdout.take();
-    let output = output.context("the output of pg_restore can't be read")?;
+    let output = child
+        .stdout
+        .take()
+        .context("the output of pg_restore can't be read")?;
     let result = read(&mut BufReader::new(output));
 
     let ended = child.wait_with_output()?;
@@ -146,12 +148,13 @@ fn without_password(store: &str) -> (String, Option<String>) {
     // A password among the parameters overrides the one before the host.
     let (passwords, others): (Vec<_>, Vec<_>) = query
         .split('&')
-        .partition(|one| one.starts_with("password="));
+        .partition(|parameter| parameter.starts_with("password="));
     let parameter = passwords
         .last()
-        .and_then(|one| one.strip_prefix("password="));
-    let address = format!("{base}?{}", others.join("&"));
-    let address = address.trim_end_matches('?').to_owned();
+        .and_then(|parameter| parameter.strip_prefix("password="));
+    let address = format!("{base}?{}", others.join("&"))
+        .trim_end_matches('?')
+        .to_owned();
     (address, parameter.map(unescape).or(password))
 }
 

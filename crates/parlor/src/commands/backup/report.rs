@@ -83,29 +83,18 @@ pub(super) async fn restored_worlds(
 ) -> anyhow::Result<()> {
     let data_dir = &settings.data_dir;
     let mut starts = opened_file::read_all(data_dir);
-    let is_listed = |name: &&Slug| {
-        starts
-            .keys()
-            .any(|started| started.split(' ').any(|one| one == name.as_str()))
-    };
+    let listed: Vec<_> = starts
+        .keys()
+        .flat_map(|started| started.split(' '))
+        .collect();
     let others: Vec<_> = files
         .keys()
-        .filter(|name| !is_listed(name))
         .map(Slug::as_str)
+        .filter(|name| !listed.contains(name))
         .collect();
     if !others.is_empty() {
         starts.insert(others.join(" "), Vec::new());
     }
-
-    let argument = |name: &str| {
-        let file = Slug::new(name).ok().and_then(|name| {
-            let outline = outlines.get(&name)?;
-            let found = files.get(&name).cloned();
-            let found = found.or_else(|| whereabouts::file_of(data_dir, &name, Some(outline)));
-            found.or_else(|| Some(format!("{name}.toml").into()))
-        });
-        file.map_or_else(|| name.to_owned(), |file| as_argument(&file))
-    };
 
     // The address of a store may hold a password, so it is not repeated.
     let store_flag = if settings.store == "sqlite" {
@@ -120,7 +109,13 @@ pub(super) async fn restored_worlds(
         )?;
     }
     for (started, opened) in starts {
-        let arguments: Vec<_> = started.split(' ').map(argument).collect();
+        let arguments: Vec<_> = started
+            .split(' ')
+            .map(|name| match world_file(name, data_dir, outlines, files) {
+                Some(file) => as_argument(&file),
+                None => name.to_owned(),
+            })
+            .collect();
         let command = format!(
             "parlor up {} --data-dir {}",
             arguments.join(" "),
@@ -142,4 +137,21 @@ pub(super) async fn restored_worlds(
         }
     }
     Ok(())
+}
+
+/// The file to start a world with. `None` if the store has no outline of the world.
+fn world_file(
+    name: &str,
+    data_dir: &Path,
+    outlines: &BTreeMap<Slug, WorldOutline>,
+    files: &BTreeMap<Slug, PathBuf>,
+) -> Option<PathBuf> {
+    let name = Slug::new(name).ok()?;
+    let outline = outlines.get(&name)?;
+    let file = files
+        .get(&name)
+        .cloned()
+        .or_else(|| whereabouts::file_of(data_dir, &name, Some(outline)))
+        .unwrap_or_else(|| format!("{name}.toml").into());
+    Some(file)
 }

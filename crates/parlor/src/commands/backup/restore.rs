@@ -6,6 +6,7 @@ use super::load::CheckedDump;
 use super::{RestoreArgs, ScratchFile, postgres, report, transfer, with_suffix};
 use crate::running_worlds::ROLES_MAX;
 use anyhow::{Context, anyhow, bail, ensure};
+use chrono::{DateTime, Utc};
 use parlor_console::output::say;
 use parlor_model::{Clock, SystemClock};
 use parlor_os::private;
@@ -41,8 +42,9 @@ pub(super) async fn run(
     file: &Path,
     args: &RestoreArgs,
 ) -> anyhow::Result<Option<StagedFiles>> {
-    let restored = restore_store(settings, file, args).await;
-    let (staged, existing) = restored.context("nothing was restored")?;
+    let (staged, existing) = restore_store(settings, file, args)
+        .await
+        .context("nothing was restored")?;
     let Some(mut staged) = staged else {
         say(&format!("restored from {}", file.display()))?;
         eprintln!(
@@ -88,8 +90,10 @@ async fn restore_store(
         Some(Location::Memory) => bail!("a store in memory can't be restored: set --store"),
         None => None,
     };
-    let unpack = || block_in_place(|| StagedFiles::unpack(file, &settings.data_dir));
-    let staged = layout.has_files.then(unpack).transpose()?;
+    let staged = layout
+        .has_files
+        .then(|| block_in_place(|| StagedFiles::unpack(file, &settings.data_dir)))
+        .transpose()?;
 
     let backup = CheckedBackup {
         file,
@@ -229,19 +233,16 @@ async fn into_postgres(
         );
     }
 
-    let save_existing = async || {
-        if args.replace && !args.discard && !existing.is_empty() {
-            save_postgres(settings).await.context(CANT_SAVE)?;
-        }
-        anyhow::Ok(())
-    };
+    let must_save_existing = args.replace && !args.discard && !existing.is_empty();
 
     if postgres::is_dump(file) {
         let dump = CheckedDump::read(file, dir).await?;
         if !existing.is_empty() && !args.replace {
             return Err(holds_a_store(settings));
         }
-        save_existing().await?;
+        if must_save_existing {
+            save_postgres(settings).await.context(CANT_SAVE)?;
+        }
         dump.load(&settings.store, store.schema(), &existing)
             .await?;
     } else {
@@ -252,7 +253,9 @@ async fn into_postgres(
         if is_outdated && !args.replace {
             return Err(holds_a_store(settings));
         }
-        save_existing().await?;
+        if must_save_existing {
+            save_postgres(settings).await.context(CANT_SAVE)?;
+        }
         store.migrate().await?;
         store.import_tables(&rows, args.replace).await?;
     }
@@ -264,17 +267,18 @@ async fn into_postgres(
 /// Waits for a new heartbeat. This doesn't depend on the machines' clocks, and isn't misled by the
 /// last heartbeat of a server that was killed.
 async fn has_running_server(store: &impl Presence) -> bool {
-    let heartbeats = async || -> BTreeSet<_> {
-        let roles = store.roles(ROLES_MAX).await.unwrap_or_default();
-        roles.iter().filter_map(|role| role.seen_at).collect()
-    };
-
-    let earlier = heartbeats().await;
+    let earlier = heartbeats(store).await;
     if earlier.is_empty() {
         return false;
     }
     tokio::time::sleep(BEAT_EVERY * 2).await;
-    !heartbeats().await.is_subset(&earlier)
+    !heartbeats(store).await.is_subset(&earlier)
+}
+
+/// When each role was last seen. A store whose roles can't be read counts as having none.
+async fn heartbeats(store: &impl Presence) -> BTreeSet<DateTime<Utc>> {
+    let roles = store.roles(ROLES_MAX).await.unwrap_or_default();
+    roles.iter().filter_map(|role| role.seen_at).collect()
 }
 
 fn holds_a_store(settings: &Settings) -> anyhow::Error {

@@ -25,9 +25,11 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
     }
 
     let world = parlor_world_files::load(&args.world)?;
-    let books = args.lorebooks.iter();
-    let books = books.map(|path| read_with(path, read_lorebook));
-    let books: Vec<Lorebook> = books.collect::<anyhow::Result<_>>()?;
+    let books: Vec<Lorebook> = args
+        .lorebooks
+        .iter()
+        .map(|path| read_with(path, read_lorebook))
+        .collect::<anyhow::Result<_>>()?;
 
     let store = open_or_create_store(config).await?;
     let mut importer = CardImporter::new(&*store, &world);
@@ -61,8 +63,9 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
 
         for (shown, card) in cards {
             let joined = card.and_then(|card| {
-                let mut books = books.iter();
-                books.try_fold(card, |card, book| card.with_lorebook(book))
+                books
+                    .iter()
+                    .try_fold(card, |card, book| card.with_lorebook(book))
             });
             let imported = match joined {
                 Ok(card) => import_one(&mut importer, args, &world, &shown, &card).await,
@@ -93,9 +96,10 @@ async fn import_one(
         requester: Requester::Operator,
         id: random_id(),
     };
-    let imported = importer.import(card, &options, SystemClock.now()).await;
-    let imported =
-        imported.map_err(|error| anyhow!("{shown} can't be imported: {}", with_remedy(&error)))?;
+    let imported = importer
+        .import(card, &options, SystemClock.now())
+        .await
+        .map_err(|error| anyhow!("{shown} can't be imported: {}", with_remedy(&error)))?;
 
     let outcome = if imported.replaced {
         "has been replaced in the catalogue of"

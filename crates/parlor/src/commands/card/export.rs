@@ -92,27 +92,31 @@ fn with_picture(card: &Card, path: &Path) -> anyhow::Result<Vec<u8>> {
         let picture = read_file(path)?;
         return into_png(&picture, card).with_context(|| format!("'{}'", path.display()));
     }
-    let own = card
+    let picture = card
         .picture()
-        .filter(|picture| picture.media() == Media::Png);
-    let picture = own.map_or_else(plain_picture, |picture| picture.bytes().to_vec());
+        .filter(|picture| picture.media() == Media::Png)
+        .map_or_else(plain_picture, |picture| picture.bytes().to_vec());
     Ok(into_png(&picture, card)?)
 }
 
 /// Writes a file atomically: on failure the existing file is unchanged.
 fn write(path: &Path, bytes: &[u8]) -> anyhow::Result<()> {
-    let context = || unwritable(path);
-    let name = path.file_name().with_context(context)?.to_string_lossy();
+    let name = path
+        .file_name()
+        .with_context(|| unwritable(path))?
+        .to_string_lossy();
     let part = path.with_file_name(format!(".{name}.{}.part", std::process::id()));
     let written = parlor_os::files::check_name(path)
         .and_then(|()| std::fs::File::create_new(&part))
         .and_then(|mut file| file.write_all(bytes).and_then(|()| file.sync_all()))
         .and_then(|()| parlor_os::files::rename(&part, path));
     if let Err(error) = written {
+        // A part that existed already is not ours to delete.
         if error.kind() != ErrorKind::AlreadyExists {
+            // The part may never have been created, and the first error is the one to report.
             let _ = std::fs::remove_file(&part);
         }
-        return Err(error).with_context(context);
+        return Err(error).with_context(|| unwritable(path));
     }
     Ok(())
 }

@@ -143,11 +143,13 @@ fn read_cards(path: &Path) -> anyhow::Result<Vec<(String, Result<Card, CardError
     let cards = read_with(path, parlor_import::card::read_cards)?;
     let shown = path.display();
     let count = cards.len();
-    let labels = (1..).map(|nth| match count {
-        1 => format!("'{shown}'"),
-        _ => format!("'{shown}', number {nth}"),
-    });
-    Ok(labels.zip(cards).collect())
+    Ok((1..)
+        .map(|nth| match count {
+            1 => format!("'{shown}'"),
+            _ => format!("'{shown}', number {nth}"),
+        })
+        .zip(cards)
+        .collect())
 }
 
 /// Reads a file, refusing one that is larger than a card may be.

@@ -73,7 +73,6 @@ fn notes(card: &Card) -> Vec<String> {
 fn summary(file: &Path, card: &Card) -> Value {
     let fields = card.fields();
     let book = card.book();
-    let book = book.as_deref();
     json!({
         "file": file.display().to_string(),
         "name": card.name(),
@@ -86,7 +85,7 @@ fn summary(file: &Path, card: &Card) -> Value {
         "creatorNotes": fields.creator_notes,
         "greetings": fields.greetings(false).count(),
         "groupGreetings": fields.group_only_greetings.len(),
-        "loreEntries": book.map_or(0, |book| book.entries.len()),
+        "loreEntries": book.as_deref().map_or(0, |book| book.entries.len()),
         "assets": fields.assets.len(),
         "picture": card.picture().map(|picture| picture.media().as_str()),
         "foreign": card.foreign(),
@@ -148,8 +147,11 @@ pub(crate) fn printable_note(text: &str) -> String {
 
 fn shortened(text: &str, chars_max: usize) -> String {
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    let safe = |c| if steers(c) { '\u{fffd}' } else { c };
-    let shown: String = line.chars().map(safe).take(chars_max).collect();
+    let shown: String = line
+        .chars()
+        .map(|c| if steers(c) { '\u{fffd}' } else { c })
+        .take(chars_max)
+        .collect();
     if shown.len() < line.len() {
         format!("{shown} ..")
     } else {

@@ -79,21 +79,20 @@ impl StoredCards {
     pub(super) fn pick(&self, who: &str) -> anyhow::Result<Option<&StoredCard>> {
         let name = who.to_lowercase();
         let matchers: [&dyn Fn(&StoredCard) -> bool; 3] = [
-            &|one| one.id().to_string() == who,
-            &|one| one.listed.address.as_str() == who,
-            &|one| one.listed.name.to_lowercase() == name,
+            &|card| card.id().to_string() == who,
+            &|card| card.listed.address.as_str() == who,
+            &|card| card.listed.name.to_lowercase() == name,
         ];
-        let rank = |one: &StoredCard| (one.world != self.world, one.listed.is_apart);
 
         for is_match in matchers {
-            let mut matching: Vec<_> = self.cards.iter().filter(|one| is_match(one)).collect();
-            let best = matching.iter().map(|one| rank(one)).min();
-            matching.retain(|one| Some(rank(one)) == best);
+            let mut matching: Vec<_> = self.cards.iter().filter(|card| is_match(card)).collect();
+            let best = matching.iter().map(|card| self.rank(card)).min();
+            matching.retain(|card| Some(self.rank(card)) == best);
             match matching[..] {
                 [] => {}
-                [one] => return Ok(Some(one)),
+                [card] => return Ok(Some(card)),
                 _ => {
-                    let ids: Vec<_> = matching.iter().map(|one| one.id().to_string()).collect();
+                    let ids: Vec<_> = matching.iter().map(|card| card.id().to_string()).collect();
                     bail!(
                         "there are several '{who}': choose one by its id ({}); 'parlor card list' shows whose they are",
                         ids.join(", ")
@@ -102,6 +101,11 @@ impl StoredCards {
             }
         }
         Ok(None)
+    }
+
+    /// The lowest rank is the best: this world's characters come first, and then those that are not apart.
+    fn rank(&self, card: &StoredCard) -> impl Ord {
+        (card.world != self.world, card.listed.is_apart)
     }
 
     fn require(&self, who: &str) -> anyhow::Result<&StoredCard> {
@@ -143,8 +147,11 @@ pub(super) async fn list(config: &Config, args: &ListArgs) -> anyhow::Result<Exi
         ))?;
     }
     for one in &stored.cards {
-        let owner = one.listed.owner.and_then(|owner| owners.get(&owner));
-        let owner = owner.map(String::as_str);
+        let owner = one
+            .listed
+            .owner
+            .and_then(|owner| owners.get(&owner))
+            .map(String::as_str);
         say(&if args.json {
             as_json(one, owner)
         } else {

@@ -35,11 +35,17 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
         bail!("there are no messages in it: export a chat in which somebody writes");
     }
 
-    let who = args.learning.who.as_deref();
-    let who = who.map(|who| find(&collection, who)).transpose()?;
-    let names = collection.people().map(|(name, _)| name);
+    let who = args
+        .learning
+        .who
+        .as_deref()
+        .map(|who| find(&collection, who))
+        .transpose()?;
     let others = people.names();
-    let names = names.chain(others.iter().map(String::as_str));
+    let names = collection
+        .people()
+        .map(|(name, _)| name)
+        .chain(others.iter().map(String::as_str));
     let pseudonyms = args.pseudonyms.then(|| Pseudonyms::new(names, &args.me));
     let shown = |name: &str| match &pseudonyms {
         Some(pseudonyms) => pseudonyms.name(name),
@@ -84,8 +90,10 @@ fn read(
 ) -> anyhow::Result<(Collection, Vec<ReadFile>)> {
     let mut collection = Collection::default();
     let mut files = Vec::new();
-    let is_users = |path: &&PathBuf| path.file_name().is_some_and(|name| name == SLACK_USERS);
-    let (users, chats): (Vec<&PathBuf>, Vec<&PathBuf>) = args.files.iter().partition(is_users);
+    let (users, chats): (Vec<&PathBuf>, Vec<&PathBuf>) = args
+        .files
+        .iter()
+        .partition(|path| path.file_name().is_some_and(|name| name == SLACK_USERS));
 
     let options = ReadOptions {
         format: args.format.format(),
@@ -96,14 +104,14 @@ fn read(
 
     for path in chats {
         let file = File::open(path).with_context(|| unreadable(path))?;
-        let name = || path.display().to_string();
-        let mut messages = Messages::open(file, &options).with_context(name)?;
+        let name = path.display().to_string();
+        let mut messages = Messages::open(file, &options).with_context(|| name.clone())?;
         for message in &mut messages {
-            collection.add(&message.with_context(name)?)?;
+            collection.add(&message.with_context(|| name.clone())?)?;
         }
         collection.end_file(messages.format(), &messages.skips());
         files.push(ReadFile {
-            file: name(),
+            file: name,
             format: messages.format().to_string(),
             notes: [messages.notes(), people.take_notes()].concat(),
         });
@@ -117,9 +125,11 @@ fn names(users: &[&PathBuf], people: &ChatPeople) -> anyhow::Result<HashMap<Stri
     let mut names = HashMap::new();
     for path in users {
         let file = path.display();
-        let context = || format!("'{file}' is not a list of people as Slack exports it");
         let bytes = fs::read(path).with_context(|| unreadable(path))?;
-        names.extend(slack_users(&bytes, people).with_context(context)?);
+        names
+            .extend(slack_users(&bytes, people).with_context(|| {
+                format!("'{file}' is not a list of people as Slack exports it")
+            })?);
     }
     Ok(names)
 }
@@ -127,12 +137,19 @@ fn names(users: &[&PathBuf], people: &ChatPeople) -> anyhow::Result<HashMap<Stri
 /// Finds a name case-insensitively, and returns it as the export spells it.
 fn find(collection: &Collection, who: &str) -> anyhow::Result<String> {
     let lower = who.to_lowercase();
-    let names = || collection.people().map(|(name, _)| name);
-    let found = names().find(|name| name.to_lowercase() == lower);
-    found.map(str::to_owned).with_context(|| {
-        let names: Vec<&str> = names().take(PEOPLE_LISTED).collect();
-        format!("nobody is called '{who}' (there are {})", names.join(", "))
-    })
+    let found = collection
+        .people()
+        .find(|(name, _)| name.to_lowercase() == lower);
+    if let Some((name, _)) = found {
+        return Ok(name.to_owned());
+    }
+
+    let names: Vec<&str> = collection
+        .people()
+        .map(|(name, _)| name)
+        .take(PEOPLE_LISTED)
+        .collect();
+    bail!("nobody is called '{who}' (there are {})", names.join(", "))
 }
 
 fn replay(
@@ -146,13 +163,16 @@ fn replay(
         collection.keep_only(who);
     }
 
-    let failed = || unwritable(out);
     let mut file = BufWriter::new(create_private(out, args.learning.force)?);
     let written = collection
         .write_plain(&mut file, DIALECT_BYTES_MAX)
-        .with_context(failed)?;
-    file.flush().with_context(failed)?;
-    let bytes = file.get_ref().metadata().with_context(failed)?.len();
+        .with_context(|| unwritable(out))?;
+    file.flush().with_context(|| unwritable(out))?;
+    let bytes = file
+        .get_ref()
+        .metadata()
+        .with_context(|| unwritable(out))?
+        .len();
     if args.json {
         return Ok(());
     }

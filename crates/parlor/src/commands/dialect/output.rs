@@ -5,19 +5,22 @@ use std::path::Path;
 
 /// The lines of a world file that use a dialect's file.
 pub(super) fn usage(kind: &str, path: &Path, who: Option<&str>) -> String {
-    let quoted = |text: &str| toml::Value::String(text.to_owned()).to_string();
     let mut name = path.file_stem().unwrap_or_default().display().to_string();
     name.retain(|c| c.is_ascii_alphanumeric() || c == '-');
     let name = if name.is_empty() { "mine" } else { &name };
     let file = path.file_name().unwrap_or_default().to_string_lossy();
     let mut lines = format!(
         "use it in a world file beside it:\n  [dialects.{name}]\n  kind = \"{kind}\"\n  file = {}",
-        quoted(&file)
+        toml_string(&file)
     );
     if let Some(who) = who {
-        lines.push_str(&format!("\n  who = {}", quoted(who)));
+        lines.push_str(&format!("\n  who = {}", toml_string(who)));
     }
     lines
+}
+
+fn toml_string(text: &str) -> String {
+    toml::Value::String(text.to_owned()).to_string()
 }
 
 /// A human-readable size.

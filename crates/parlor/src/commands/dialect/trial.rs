@@ -42,8 +42,11 @@ pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatu
         let other = &world.cast[1 - me];
         let dice = Dice::new(seed, Uuid::from_u128(n.into()));
 
-        let heard = args.heard.as_ref().map(|text| line(&other.name, text));
-        let memory_now = heard.map_or_else(|| memory.clone(), |heard| vec![heard]);
+        let memory_now = args
+            .heard
+            .as_ref()
+            .map(|text| line(&other.name, text))
+            .map_or_else(|| memory.clone(), |heard| vec![heard]);
         let purpose = if memory_now.is_empty() {
             Purpose::Open
         } else {

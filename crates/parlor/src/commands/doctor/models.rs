@@ -51,19 +51,20 @@ fn called_by_others(config: &Config, worlds: &[Arc<World>], roles: &RunningRoles
     for world in worlds {
         let own = models::of_world(world, &config.settings, &keys);
         for report in roles.up().map(|record| &record.report) {
-            let called = report.models.get(&world.name);
-            let other = called.filter(|called| Some(*called) != own.as_ref());
+            let other = report
+                .models
+                .get(&world.name)
+                .filter(|called| Some(*called) != own.as_ref());
             others.extend(other.map(|models| (&report.role, models)));
         }
     }
 
-    let describe = |(role, models)| {
+    others.into_iter().map(|(role, models)| {
         let detail = format!(
             "the role {role} has other settings and calls {models}; to try that, run `parlor doctor` with them"
         );
         Finding::good(CHECK, detail)
-    };
-    others.into_iter().map(describe).collect()
+    }).collect()
 }
 
 async fn check_configured_models(config: &Config, worlds: &[Arc<World>]) -> Vec<Finding> {
@@ -166,8 +167,10 @@ async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World, config: &Config
 fn remedy(error: &ModelError, spec: &ModelSpec, config: &Config) -> String {
     let keys = config.keys().unwrap_or_default();
     let origin = spec.named().and_then(|named| keys.origin_of(named));
-    let provider = spec.named().map(|named| named.provider());
-    let variable = provider.map_or("the key's variable", Provider::key_variable);
+    let variable = spec
+        .named()
+        .map(|named| named.provider())
+        .map_or("the key's variable", Provider::key_variable);
 
     match error.kind {
         _ if error.quota_returns_at.is_some() => {

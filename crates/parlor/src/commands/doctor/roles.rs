@@ -32,15 +32,19 @@ impl RunningRoles {
 
     /// The roles with a recent heartbeat.
     pub(super) fn up(&self) -> impl Iterator<Item = &RoleRecord> {
-        let is_up = |record: &&RoleRecord| record.status(self.now) == RoleStatus::Up;
-        self.records.iter().filter(is_up)
+        self.records
+            .iter()
+            .filter(|record| record.status(self.now) == RoleStatus::Up)
     }
 
     /// Explains why a role is not up, from its last heartbeat. A role that stops cleanly removes
     /// its record.
     fn why_missing(&self, is_match: impl Fn(&RoleRecord) -> bool) -> String {
-        let seen = self.records.iter().filter(|record| is_match(record));
-        let silent = seen.filter_map(|record| Some((self.now - record.seen_at?).num_seconds()));
+        let silent = self
+            .records
+            .iter()
+            .filter(|record| is_match(record))
+            .filter_map(|record| Some((self.now - record.seen_at?).num_seconds()));
         match silent.min() {
             Some(seconds) => format!("last heard of {seconds} s ago"),
             None => "stopped, or never started".to_owned(),
@@ -63,10 +67,6 @@ pub(super) fn routing(known: &RunningRoles, world: &World) -> Option<Finding> {
 /// Checks the roles that a world needs in order to answer, and those to which the gateway is configured to forward
 /// requests.
 pub(super) fn finding(known: &RunningRoles, world: &World, settings: &Settings) -> Finding {
-    let serves = |record: &RoleRecord, role: &str| {
-        let report = &record.report;
-        (report.role == role || report.role == ALL) && report.worlds.contains(&world.name)
-    };
     let mut missing = Vec::new();
     let mut require = |name: &str, is_match: &dyn Fn(&RoleRecord) -> bool| {
         if !known.up().any(is_match) {
@@ -76,12 +76,12 @@ pub(super) fn finding(known: &RunningRoles, world: &World, settings: &Settings) 
 
     let roles = ["gateway", "relay"].into_iter();
     for role in roles.chain(world.has_bots().then_some("directory")) {
-        require(role, &|record| serves(record, role));
+        require(role, &|record| runs_role(record, role, world));
     }
     if world.has_chat() {
         let apart = settings.characters_addr.as_ref().map(|_| "characters");
         for role in ["chat-ws", "mind", "dispatcher"].into_iter().chain(apart) {
-            require(role, &|record| serves(record, role));
+            require(role, &|record| runs_role(record, role, world));
         }
     } else if world.routing.inbox == InboxKind::Place {
         for place in &world.places {
@@ -118,6 +118,11 @@ pub(super) fn finding(known: &RunningRoles, world: &World, settings: &Settings) 
             how_to_start(format!("`parlor run ROLE --world {}`", world.name))
         ),
     )
+}
+
+fn runs_role(record: &RoleRecord, role: &str, world: &World) -> bool {
+    let report = &record.report;
+    (report.role == role || report.role == ALL) && report.worlds.contains(&world.name)
 }
 
 /// Says how roles are started: with `command`, unless they run in containers like this process.

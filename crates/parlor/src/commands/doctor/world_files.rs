@@ -35,24 +35,28 @@ pub(super) async fn findings(
 
     let running = RunningWorlds::find(None, Some(url), now).await;
     missing.retain(|world| examined.iter().all(|other| other.name != world.name));
-    let finding = |world: &MissingWorld| {
-        let is_running = running.unreadable.contains(&world.name)
-            || running.loaded.iter().any(|other| other.name == world.name);
-        if is_running && !was_on_this_machine(world, data_dir) {
-            Finding::good(
-                CHECK,
-                format!(
-                    "{}; it runs, so its server may have the file elsewhere",
-                    world.problem()
-                ),
-            )
-        } else if world.past.stakes == WorldStakes::default() {
-            Finding::good(CHECK, world.problem())
-        } else {
-            Finding::bad(CHECK, world.problem(), world.remedy())
-        }
-    };
-    missing.iter().map(finding).collect()
+    missing
+        .iter()
+        .map(|world| finding(world, &running, data_dir))
+        .collect()
+}
+
+fn finding(world: &MissingWorld, running: &RunningWorlds, data_dir: &Path) -> Finding {
+    let is_running = running.unreadable.contains(&world.name)
+        || running.loaded.iter().any(|other| other.name == world.name);
+    if is_running && !was_on_this_machine(world, data_dir) {
+        Finding::good(
+            CHECK,
+            format!(
+                "{}; it runs, so its server may have the file elsewhere",
+                world.problem()
+            ),
+        )
+    } else if world.past.stakes == WorldStakes::default() {
+        Finding::good(CHECK, world.problem())
+    } else {
+        Finding::bad(CHECK, world.problem(), world.remedy())
+    }
 }
 
 /// True if the world's file was last in this data directory, or in a directory that exists here.

@@ -34,8 +34,8 @@ impl DraftFiles {
     pub(super) fn of(name: &str) -> Self {
         let stem = name
             .strip_suffix(DRAFT_ENDING)
-            .or(name.strip_suffix(WORLD_ENDING));
-        let stem = stem.unwrap_or(name);
+            .or(name.strip_suffix(WORLD_ENDING))
+            .unwrap_or(name);
         Self {
             stem: stem.to_owned(),
             draft: DraftFile(format!("{stem}{DRAFT_ENDING}").into()),
@@ -78,12 +78,11 @@ impl DraftFiles {
 
 /// The drafts in the current directory that can be read.
 pub(super) fn drafts_here() -> Vec<DraftedWorld> {
-    let paths = fs::read_dir(".")
+    fs::read_dir(".")
         .into_iter()
         .flatten()
         .flatten()
-        .map(|entry| entry.path());
-    paths
+        .map(|entry| entry.path())
         .filter(|path| path.to_string_lossy().ends_with(DRAFT_ENDING) && path.is_file())
         .filter_map(|path| DraftFile(path).read().ok())
         .collect()

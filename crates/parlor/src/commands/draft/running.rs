@@ -10,7 +10,7 @@ use parlor_console::output::unwritable;
 use parlor_drafting::{DraftFiller, DraftedWorld};
 use parlor_llm::UsageMeter;
 use parlor_llm::call::Patience;
-use parlor_model::SystemClock;
+use parlor_model::{Slug, SystemClock};
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
 use parlor_server::drafting;
@@ -36,21 +36,11 @@ pub(super) async fn run(
     flags: RunFlags,
 ) -> anyhow::Result<ExitStatus> {
     let name = draft.brief.name.clone();
-    let no_model = || {
-        let otherwise = match files.draft.exists() {
-            true => String::new(),
-            false => format!(". Without one, start from the template: parlor new {name}"),
-        };
-        format!(
-            "drafting needs a language model: add --llm ollama:MODEL, --llm gemini:MODEL or --llm \
-             openai:MODEL@http://HOST/v1{otherwise}"
-        )
-    };
     let clock = Arc::new(SystemClock);
     let settings = &config.settings;
     let unmetered = models::unmetered(config, clock.clone())?;
-    let unmetered =
-        drafting::filler(Some(&unmetered), settings, &name, None)?.with_context(no_model)?;
+    let unmetered = drafting::filler(Some(&unmetered), settings, &name, None)?
+        .with_context(|| no_model_message(files, &name))?;
 
     let replaced = files.foreign_text(&draft)?;
     if replaced.is_some() && !flags.force && !flags.estimate {
@@ -68,8 +58,8 @@ pub(super) async fn run(
     let store: Arc<dyn Store> = open_or_create_store(config).await?;
     let meter = UsageMeter::with_rules(store.clone(), clock.clone(), settings.spending_rules()?);
     let models = models::assemble(config, ModelUse::BySettings, &meter, clock)?;
-    let filler =
-        drafting::filler(models.as_deref(), settings, &name, None)?.with_context(no_model)?;
+    let filler = drafting::filler(models.as_deref(), settings, &name, None)?
+        .with_context(|| no_model_message(files, &name))?;
 
     let before = draft.spent;
     let text = fill(files, &mut draft, &filler, &meter).await;
@@ -83,20 +73,32 @@ pub(super) async fn run(
         text.map_err(|error| anyhow::anyhow!("the draft has stopped: {error:#}\n{resume}"))?;
 
     // The file may have been edited while the model was at work.
-    if files
+    let was_edited = files
         .foreign_text(&draft)?
-        .is_some_and(|now| Some(now) != replaced)
-    {
+        .is_some_and(|now| Some(now) != replaced);
+    if was_edited {
         return files.refuse_to_replace();
     }
     let part = files.world.with_added_extension("part");
-    let written =
-        fs::write(&part, &text).and_then(|()| parlor_os::files::rename(&part, &files.world));
-    written.with_context(|| unwritable(&files.world))?;
+    fs::write(&part, &text)
+        .and_then(|()| parlor_os::files::rename(&part, &files.world))
+        .with_context(|| unwritable(&files.world))?;
     files.draft.mark_written(&mut draft)?;
 
     report::written(&draft.status(false, None), files)?;
     Ok(ExitStatus::Success)
+}
+
+fn no_model_message(files: &DraftFiles, name: &Slug) -> String {
+    let otherwise = if files.draft.exists() {
+        String::new()
+    } else {
+        format!(". Without one, start from the template: parlor new {name}")
+    };
+    format!(
+        "drafting needs a language model: add --llm ollama:MODEL, --llm gemini:MODEL or --llm \
+         openai:MODEL@http://HOST/v1{otherwise}"
+    )
 }
 
 /// Fills in the parts that are due until Ctrl-C is pressed, and meanwhile writes the usage to the store.

@@ -20,8 +20,8 @@ pub(super) struct DraftSource {
 pub(super) fn read(argument: &str) -> anyhow::Result<DraftSource> {
     let path = Path::new(argument);
     if path.is_file() {
-        let bytes = parlor_world_files::read_at_most(path, SOURCE_BYTES_MAX as u64);
-        let bytes = bytes.context("a draft reads about 50,000 characters of a story at most")?;
+        let bytes = parlor_world_files::read_at_most(path, SOURCE_BYTES_MAX as u64)
+            .context("a draft reads about 50,000 characters of a story at most")?;
         let text = encoding::decode(&bytes)
             .with_context(|| unreadable(path))?
             .text;

@@ -4,7 +4,7 @@ use anyhow::Context;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::companions::{CompanionRules, newcomers};
 use parlor_model::people::account::{Account, AccountRole};
-use parlor_model::{AccountId, Activity, Companion, Dice, Mood, Roll, Slug};
+use parlor_model::{AccountId, Activity, Dice, Mood, Roll, Slug};
 use parlor_ports::accounts::PasswordHash;
 use parlor_ports::companions::{Attempt, AttemptOutcome};
 use parlor_ports::store::Store;
@@ -56,8 +56,11 @@ impl<'a> SimulatedPeople<'a> {
             store.create_account(&account, &password).await?;
 
             let dice = Dice::new(seed, id.0);
-            let chosen = dice.roll("choice").pick(&world.cast).cloned();
-            let chosen = chosen.context("the world has a cast")?;
+            let chosen = dice
+                .roll("choice")
+                .pick(&world.cast)
+                .cloned()
+                .context("the world has a cast")?;
             let companions = newcomers::first_companions(&chosen, world, rules, dice);
             store
                 .welcome_companions(&world.name, id, &companions, now)
@@ -138,16 +141,15 @@ impl<'a> SimulatedPeople<'a> {
 
         let household = self.store.household(self.world, owner).await?;
         let companions = household.map_or_else(Vec::new, |household| household.companions);
-        let needs_meditation = |one: &&Companion| {
-            one.mood == Mood::Unhappy
-                && one.unhappy_count > 0
-                && one.activity == Activity::Available
-        };
-        let candidates = companions.iter().filter(needs_meditation);
-        if let Some(one) = candidates.max_by_key(|one| one.unhappy_count) {
+        let candidates = companions.iter().filter(|companion| {
+            companion.mood == Mood::Unhappy
+                && companion.unhappy_count > 0
+                && companion.activity == Activity::Available
+        });
+        if let Some(companion) = candidates.max_by_key(|companion| companion.unhappy_count) {
             let until = now + TimeDelta::hours(i64::from(rule.hours));
             self.store
-                .meditate(self.world, owner, one.id, Some(until), now)
+                .meditate(self.world, owner, companion.id, Some(until), now)
                 .await?;
         }
         Ok(())

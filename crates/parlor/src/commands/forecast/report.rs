@@ -52,8 +52,10 @@ impl YearReport {
         };
         for person in people {
             report.add_conversations(store, world, *person).await?;
-            let first = report.add_notices(store, *person).await?;
-            let first = first.map(|first| (first - begun).num_days());
+            let first = report
+                .add_notices(store, *person)
+                .await?
+                .map(|first| (first - begun).num_days());
             report.first_runaway_days.extend(first);
 
             for payment in store.payments(*person, PAYMENTS_MAX).await? {
@@ -132,28 +134,34 @@ impl YearReport {
     pub(super) fn print(&self) -> anyhow::Result<()> {
         say(&format!("Of {} people, on average:\n", self.people))?;
         say("month    talked  fell out  ran away  came back  coins found  coins spent")?;
-        let per_person = |sum: i64| sum as f64 / self.people.max(1) as f64;
 
         for (name, month) in &self.months {
             let conflicts =
                 100.0 * f64::from(month.conflicts) / f64::from(month.conversations.max(1));
             say(&format!(
                 "{name}  {:6.1}  {conflicts:6.0} %  {:8.2}  {:9.2}  {:11.0}  {:11.0}",
-                per_person(month.conversations.into()),
-                per_person(month.runaways.into()),
-                per_person(month.recovered.into()),
-                per_person(month.coins_found),
-                per_person(month.coins_spent),
+                self.per_person(month.conversations.into()),
+                self.per_person(month.runaways.into()),
+                self.per_person(month.recovered.into()),
+                self.per_person(month.coins_found),
+                self.per_person(month.coins_spent),
             ))?;
         }
 
-        let week = self.first_runaway_days.iter().filter(|days| **days < 7);
-        let week = week.count();
+        let week = self
+            .first_runaway_days
+            .iter()
+            .filter(|days| **days < 7)
+            .count();
         let ever = self.first_runaway_days.len();
         say(&format!(
             "\n{week} had their first runaway within a week, {ever} within the whole time. At the end {} companions are at \
              home and {} away.",
             self.companions_at_home, self.companions_away
         ))
+    }
+
+    fn per_person(&self, sum: i64) -> f64 {
+        sum as f64 / self.people.max(1) as f64
     }
 }

@@ -47,17 +47,14 @@ pub(super) async fn run(
         world.name
     );
 
-    let talks = new_store().await?;
-    let feeds = new_store().await?;
+    let (talk_store, talk_clock) = new_store().await?;
+    let (feed_store, feed_clock) = new_store().await?;
     let end = EarlyEnd::new(args.calls);
-    let models = models::for_play(config, talks.0.clone(), &end)?;
-    let server = |(store, clock): (Arc<dyn Store>, Arc<ManualClock>)| {
-        let runtime = wiring::runtime(world.clone(), seed, pace, models.clone())?;
-        let runner = Arc::new(StepRunner::new(vec![runtime], store, clock.clone(), false));
-        anyhow::Ok(SimulatedServer { runner, clock })
-    };
-    let talks = server(talks)?;
-    let feeds = server(feeds)?;
+    let models = models::for_play(config, talk_store.clone(), &end)?;
+    let talk_runtime = wiring::runtime(world.clone(), seed, pace, models.clone())?;
+    let talks = simulated_server(talk_runtime, talk_store, talk_clock);
+    let feed_runtime = wiring::runtime(world.clone(), seed, pace, models.clone())?;
+    let feeds = simulated_server(feed_runtime, feed_store, feed_clock);
 
     let options = TimeLapseOptions {
         world: world.name.clone(),
@@ -79,6 +76,15 @@ pub(super) async fn run(
         Ok(())
     })
     .await
+}
+
+fn simulated_server(
+    runtime: WorldRuntime,
+    store: Arc<dyn Store>,
+    clock: Arc<ManualClock>,
+) -> SimulatedServer {
+    let runner = Arc::new(StepRunner::new(vec![runtime], store, clock.clone(), false));
+    SimulatedServer { runner, clock }
 }
 
 /// Adds a few bots to the world, if it has any. They do not repost, because a repost would look
@@ -106,12 +112,11 @@ pub(super) async fn first_posts(
     new_runtime: &impl Fn() -> anyhow::Result<WorldRuntime>,
     show: impl FnMut(&Change),
 ) -> anyhow::Result<()> {
-    let server = async || {
-        let (store, clock) = new_store().await?;
-        let runner = StepRunner::new(vec![new_runtime()?], store, clock.clone(), false);
-        let runner = Arc::new(runner);
-        anyhow::Ok(SimulatedServer { runner, clock })
-    };
+    let (talk_store, talk_clock) = new_store().await?;
+    let talks = simulated_server(new_runtime()?, talk_store, talk_clock);
+    let (feed_store, feed_clock) = new_store().await?;
+    let feeds = simulated_server(new_runtime()?, feed_store, feed_clock);
+
     let options = TimeLapseOptions {
         world: world.clone(),
         span: POSTING,
@@ -121,7 +126,7 @@ pub(super) async fn first_posts(
         },
         key,
     };
-    time_lapse(server().await?, server().await?, options, show).await?;
+    time_lapse(talks, feeds, options, show).await?;
     Ok(())
 }
 

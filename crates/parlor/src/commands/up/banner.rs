@@ -117,14 +117,13 @@ pub(super) async fn print(
 fn place_of_data(parts: &ServerParts) -> String {
     let settings = &parts.settings;
     let dir = std::path::absolute(&settings.data_dir).unwrap_or_else(|_| settings.data_dir.clone());
-    let dir = dir.display();
 
     if !parts.store.keeps_lines() {
         "in memory only".to_owned()
     } else if settings.store == USUAL_STORE {
-        dir.to_string()
+        dir.display().to_string()
     } else {
-        format!("in the store, and other files in {dir}")
+        format!("in the store, and other files in {}", dir.display())
     }
 }
 
@@ -191,8 +190,9 @@ async fn describe_retention(parts: &ServerParts) -> Option<String> {
         return None;
     }
 
-    let kept = describe_in_force(store, &state, |name| worlds.contains(name));
-    let mut kept = kept.await.ok()?;
+    let mut kept = describe_in_force(store, &state, |name| worlds.contains(name))
+        .await
+        .ok()?;
     if is_announced {
         kept += "\na shorter retention is announced: `parlor retention` says what it will delete";
     }

@@ -42,8 +42,8 @@ pub(crate) fn usual_port(role: &str) -> u16 {
     if role == "gateway" {
         return GATEWAY_PORT;
     }
-    let mut known = [AUTH, CHARACTERS, CHAT].into_iter();
-    known
+    [AUTH, CHARACTERS, CHAT]
+        .into_iter()
         .find(|(_, name, _)| *name == role)
         .map_or(0, |(port, ..)| port)
 }
@@ -160,7 +160,6 @@ fn environment(
     let tuning = &settings.tuning;
     let mut env = Vec::new();
     let mut set = |variable, value: &dyn Display| env.push((variable, value.to_string()));
-    let lower_case = |variant: &dyn Debug| format!("{variant:?}").to_lowercase();
 
     set("PARLOR_BUS", &settings.bus);
     set(
@@ -174,7 +173,7 @@ fn environment(
     set("PARLOR_LLM_ENDPOINTS", &settings.llm_endpoints.join(","));
     set("PARLOR_DATA_DIR", &settings.data_dir.display());
     set("PARLOR_LOG", &settings.log);
-    set("PARLOR_LOG_FORMAT", &lower_case(&settings.log_format));
+    set("PARLOR_LOG_FORMAT", &variant_name(&settings.log_format));
     set("PARLOR_ALLOWED_HOSTS", &settings.allowed_hosts.join(","));
     set(
         "PARLOR_ALLOWED_ORIGINS",
@@ -186,7 +185,7 @@ fn environment(
     );
     set("PARLOR_ROOMS_BY_MIND", &settings.rooms_by_mind);
     set("PARLOR_WEB", &settings.web);
-    set("PARLOR_OPS", &lower_case(&settings.ops));
+    set("PARLOR_OPS", &variant_name(&settings.ops));
     set("PARLOR_LIMITS__MESSAGE_BYTES", &limits.message_bytes);
     set("PARLOR_LIMITS__BODY_BYTES", &limits.body_bytes);
     set("PARLOR_LIMITS__LINES_PER_MINUTE", &limits.lines_per_minute);
@@ -214,6 +213,11 @@ fn environment(
         set("PARLOR_CONFIG", &file.display());
     }
     env
+}
+
+/// The name of an enum's variant, in lower case.
+fn variant_name(variant: &dyn Debug) -> String {
+    format!("{variant:?}").to_lowercase()
 }
 
 /// The addresses of the roles that receive forwarded requests, which all processes need to know.
@@ -292,8 +296,11 @@ impl RoleSpawner {
     ) -> RoleProcess {
         let mut n = self.started;
         let listen = plan.listen.unwrap_or_else(|| {
-            let place = plan.place.as_ref().filter(|_| self.requested.port() != 0);
-            let own = place.and_then(|place| wiring::bind_place(place, self.requested.ip()));
+            let own = plan
+                .place
+                .as_ref()
+                .filter(|_| self.requested.port() != 0)
+                .and_then(|place| wiring::bind_place(place, self.requested.ip()));
             if let Some(own) = own.and_then(|listener| listener.local_addr().ok())
                 && !self.taken.contains(&own.port())
             {
@@ -382,8 +389,11 @@ impl RoleSpawner {
         self.planned.extend(
             unneeded.extract_if(.., |(plan, _)| plan.args.iter().any(|arg| arg == NEWCOMERS)),
         );
-        let retired = unneeded.into_iter().map(|(_, id)| RoleChange::Retire(id));
-        retired.chain(started).collect()
+        unneeded
+            .into_iter()
+            .map(|(_, id)| RoleChange::Retire(id))
+            .chain(started)
+            .collect()
     }
 }
 
@@ -459,8 +469,8 @@ impl RolePlan {
     /// Processes that share `count` bots; none is started without a bot.
     fn bots(n: usize, file: &str, count: u64, processes: u32) -> impl Iterator<Item = Self> {
         let processes = u64::from(processes);
-        let shares = (0..processes).map(move |i| (count + i) / processes);
-        shares
+        (0..processes)
+            .map(move |i| (count + i) / processes)
             .filter(|share| *share > 0)
             .map(move |share| Self::of_world("bot", n, file, &["--count", &share.to_string()]))
     }
@@ -497,8 +507,10 @@ impl RolePlan {
 
     /// A role for all worlds.
     fn of_all(role: &'static str, args: &UpArgs) -> Self {
-        let worlds = args.worlds.iter();
-        let worlds = worlds.flat_map(|world| ["--world".to_owned(), world.clone()]);
+        let worlds = args
+            .worlds
+            .iter()
+            .flat_map(|world| ["--world".to_owned(), world.clone()]);
         Self {
             name: role.to_owned(),
             role,
@@ -518,8 +530,10 @@ impl RolePlan {
 /// The characters of a world's file who have inboxes.
 fn with_inboxes(world: &World) -> impl Iterator<Item = &Arc<Character>> {
     let has_inbox = world.routing.inbox != InboxKind::Place;
-    let cast = world.cast.iter();
-    cast.filter(move |character| has_inbox && character.origin == Origin::World)
+    world
+        .cast
+        .iter()
+        .filter(move |character| has_inbox && character.origin == Origin::World)
 }
 
 /// How many processes act for the whole cast of a world; `None` where each character has its own.
@@ -553,15 +567,19 @@ fn reserve(address: SocketAddr) -> anyhow::Result<(SocketAddr, Option<TcpSocket>
     if address.port() != 0 {
         return Ok((address, None));
     }
-    let bind = || -> std::io::Result<_> {
-        let socket = match address {
-            SocketAddr::V4(_) => TcpSocket::new_v4(),
-            SocketAddr::V6(_) => TcpSocket::new_v6(),
-        }?;
-        socket.set_reuseaddr(true)?;
-        socket.bind(address)?;
-        let chosen = socket.local_addr()?;
-        Ok((chosen, cfg!(target_os = "linux").then_some(socket)))
-    };
-    bind().with_context(|| format!("no free port at {}", address.ip()))
+
+    let (chosen, socket) =
+        bind_socket(address).with_context(|| format!("no free port at {}", address.ip()))?;
+    Ok((chosen, cfg!(target_os = "linux").then_some(socket)))
+}
+
+/// Binds a socket without listening on it, and also returns the address that it got.
+fn bind_socket(address: SocketAddr) -> std::io::Result<(SocketAddr, TcpSocket)> {
+    let socket = match address {
+        SocketAddr::V4(_) => TcpSocket::new_v4(),
+        SocketAddr::V6(_) => TcpSocket::new_v6(),
+    }?;
+    socket.set_reuseaddr(true)?;
+    socket.bind(address)?;
+    Ok((socket.local_addr()?, socket))
 }

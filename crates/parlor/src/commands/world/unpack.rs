@@ -107,13 +107,12 @@ pub(crate) fn write(
     }
 
     for (path, bytes) in files {
-        let context = || unwritable(&path);
         if let Some(parent) = path.parent() {
-            fs::create_dir_all(parent).with_context(context)?;
+            fs::create_dir_all(parent).with_context(|| unwritable(&path))?;
         }
         create(&path, force)?
             .write_all(bytes)
-            .with_context(context)?;
+            .with_context(|| unwritable(&path))?;
     }
     Ok(world_file)
 }
