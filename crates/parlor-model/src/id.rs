@@ -105,8 +105,11 @@ impl ConversationId {
 /// Same result as `Uuid::new_v5`, but uses the CPU's SHA-1 instructions if available, because each line needs two
 /// ids.
 fn derived(cause: Uuid, part: &str) -> Uuid {
-    let hash = Sha1::new().chain_update(cause).chain_update(part);
-    let hash: [u8; 20] = hash.finalize().into();
+    let hash: [u8; 20] = Sha1::new()
+        .chain_update(cause)
+        .chain_update(part)
+        .finalize()
+        .into();
     let mut first = [0; 16];
     first.copy_from_slice(&hash[..16]);
     uuid::Builder::from_sha1_bytes(first).into_uuid()

@@ -69,8 +69,11 @@ impl Conversation {
 
     /// Everybody but `name`.
     pub fn others(&self, name: &str) -> Vec<Name> {
-        let others = self.participants.iter().filter(|p| *p != name);
-        others.cloned().collect()
+        self.participants
+            .iter()
+            .filter(|p| *p != name)
+            .cloned()
+            .collect()
     }
 }
 

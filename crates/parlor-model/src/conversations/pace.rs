@@ -34,11 +34,11 @@ impl FromStr for Pace {
     type Err = InvalidPace;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let bad = || InvalidPace(text.chars().take(40).collect());
-        let seconds = parse_seconds(text, &["ms", "s", "m", "min"]).ok_or_else(bad)?;
-        match Duration::try_from_secs_f64(seconds) {
-            Ok(duration) if duration <= PACE_MAX => Ok(Self(duration)),
-            _ => Err(bad()),
+        let duration = parse_seconds(text, &["ms", "s", "m", "min"])
+            .and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
+        match duration {
+            Some(duration) if duration <= PACE_MAX => Ok(Self(duration)),
+            _ => Err(InvalidPace(text.chars().take(40).collect())),
         }
     }
 }

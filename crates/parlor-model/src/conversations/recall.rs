@@ -63,10 +63,11 @@ impl Reminder {
     /// them.
     pub fn words_of(said: &str, present: &[&str]) -> Vec<String> {
         let names: HashSet<_> = present.iter().flat_map(|name| words::query(name)).collect();
-        let informative = words::query(said)
+        words::query(said)
             .into_iter()
-            .filter(|word| !is_filler(word) && !names.contains(word));
-        informative.take(CONSIDERED_MAX).collect()
+            .filter(|word| !is_filler(word) && !names.contains(word))
+            .take(CONSIDERED_MAX)
+            .collect()
     }
 
     /// The index marks to search for: every line that qualifies has one of them.
@@ -75,8 +76,8 @@ impl Reminder {
         if self.with.len() > COMPANY_MAX {
             return vec![words::witness_mark(world, &self.viewer)];
         }
-        let company = self.with.iter();
-        company
+        self.with
+            .iter()
             .map(|name| words::bond_mark(world, &self.viewer, name))
             .collect()
     }
@@ -104,11 +105,10 @@ impl Reminder {
     }
 
     fn admits(&self, message: &Message, heard: &[Name]) -> bool {
-        let concerns = |name: &Name| {
-            message.from == *name || (message.from == self.viewer && message.to.contains(name))
-        };
         heard.contains(&self.viewer)
-            && self.with.iter().any(concerns)
+            && self.with.iter().any(|name| {
+                message.from == *name || (message.from == self.viewer && message.to.contains(name))
+            })
             && message.created_at <= self.at
     }
 }
@@ -151,13 +151,19 @@ impl Scale {
     /// A scale for the words `asked` at time `at`.
     pub fn new(asked: &[QueryWord], volume: Volume, at: DateTime<Utc>) -> Self {
         let lines = volume.lines.max(1) as f64;
-        let weighted = |asked: &QueryWord| {
-            let with = (asked.lines as f64).min(lines);
-            let weight = libm::log(1.0 + (lines - with + 0.5) / (with + 0.5));
-            (asked.word.clone(), weight)
-        };
+        let weights = asked
+            .iter()
+            .map(|asked| {
+                // This is the inverse document frequency of BM25.
+                let lines_with_word = (asked.lines as f64).min(lines);
+                let weight =
+                    libm::log(1.0 + (lines - lines_with_word + 0.5) / (lines_with_word + 0.5));
+                (asked.word.clone(), weight)
+            })
+            .collect();
+
         Self {
-            weights: asked.iter().map(weighted).collect(),
+            weights,
             words_mean: (volume.words as f64 / lines).max(1.0),
             at,
         }

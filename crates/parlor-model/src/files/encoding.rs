@@ -71,12 +71,13 @@ pub fn has_bom(bytes: &[u8]) -> bool {
 /// Converts a text with a byte order mark to plain UTF-8, and leaves any other unchanged. This is for secrets and
 /// certificates, whose encoding must never be guessed.
 pub fn without_bom(bytes: Vec<u8>) -> Vec<u8> {
-    let decoded = Encoding::for_bom(&bytes).and_then(|(encoding, length)| {
-        let text =
-            encoding.decode_without_bom_handling_and_without_replacement(&bytes[length..])?;
-        Some(text.into_owned().into_bytes())
-    });
-    decoded.unwrap_or(bytes)
+    let Some((encoding, bom_length)) = Encoding::for_bom(&bytes) else {
+        return bytes;
+    };
+    match encoding.decode_without_bom_handling_and_without_replacement(&bytes[bom_length..]) {
+        Some(text) => text.into_owned().into_bytes(),
+        None => bytes,
+    }
 }
 
 /// Reads a key or a password, which must be UTF-8 or have a byte order mark.
@@ -126,8 +127,8 @@ fn detect(bytes: &[u8], is_whole: bool) -> Result<&'static Encoding, UnreadableT
     }
 
     let guess = guess(bytes, is_whole);
-    let mut likely = [guess, MACINTOSH].into_iter();
-    likely
+    [guess, MACINTOSH]
+        .into_iter()
         .find(|encoding| has_plausible_words(&encoding.decode_without_bom_handling(bytes).0))
         .ok_or(UnreadableText::Unsure(guess.name()))
 }
@@ -207,15 +208,16 @@ fn letters_beyond_ascii(valid: &[u8]) -> usize {
 
 /// The encoding declared by `<?xml encoding=".."?>` or `<meta charset="..">`.
 fn declared(bytes: &[u8]) -> Option<&'static Encoding> {
-    let head = &bytes[..bytes.len().min(DECLARATION_BYTES)];
-    let head = head.trim_ascii_start();
+    let head = bytes[..bytes.len().min(DECLARATION_BYTES)].trim_ascii_start();
     if !head.starts_with(b"<") {
         return None;
     }
     let label = ["encoding=", "charset="].iter().find_map(|key| {
         let at = memchr::memmem::find(head, key.as_bytes())? + key.len();
-        let label = head[at..].split(|byte| b"\"' >?;".contains(byte));
-        label.take(2).find(|label| !label.is_empty())
+        head[at..]
+            .split(|byte| b"\"' >?;".contains(byte))
+            .take(2)
+            .find(|label| !label.is_empty())
     })?;
     Encoding::for_label(label)
 }
@@ -223,14 +225,20 @@ fn declared(bytes: &[u8]) -> Option<&'static Encoding> {
 /// True if the non-ASCII words look plausible: letters of one script, no capital after a lower-case letter, no
 /// symbol in the middle. Text decoded with the wrong encoding is full of those.
 fn has_plausible_words(text: &str) -> bool {
-    let is_part = |c: char| c.is_alphanumeric() || !c.is_ascii() && !c.is_whitespace();
     let mut words = 0usize;
     let mut odd = 0usize;
-    for word in text.split(|c| !is_part(c)).filter(|word| !word.is_ascii()) {
+    for word in text.split(separates_words).filter(|word| !word.is_ascii()) {
         words += 1;
         odd += usize::from(is_odd(word));
     }
+
+    // One word in ten may be odd.
     odd * 10 <= words
+}
+
+/// Symbols outside ASCII don't separate words, because a wrong encoding turns letters into them.
+fn separates_words(c: char) -> bool {
+    !c.is_alphanumeric() && (c.is_ascii() || c.is_whitespace())
 }
 
 fn is_odd(word: &str) -> bool {
@@ -241,21 +249,22 @@ fn is_odd(word: &str) -> bool {
         if matches!(c, '\u{80}'..='\u{9f}' | '\u{e000}'..='\u{f8ff}' | '\u{fffd}') {
             return true;
         }
-        let follows = |kind: fn(char) -> bool| before.is_some_and(kind);
 
         if !c.is_alphabetic() {
-            is_after_sign = !c.is_ascii() && !may_occur_in_word(c) && follows(char::is_alphabetic);
+            is_after_sign =
+                !c.is_ascii() && !may_occur_in_word(c) && before.is_some_and(char::is_alphabetic);
             before = Some(c);
             continue;
         }
 
-        let is_capital_inside = !c.is_ascii() && c.is_uppercase() && follows(char::is_lowercase);
-        let of = script_of(c);
-        let is_mixed = script.is_some() && of.is_some() && script != of;
+        let is_capital_inside =
+            !c.is_ascii() && c.is_uppercase() && before.is_some_and(char::is_lowercase);
+        let letter_script = script_of(c);
+        let is_mixed = script.is_some() && letter_script.is_some() && script != letter_script;
         if is_after_sign || is_capital_inside || is_mixed {
             return true;
         }
-        script = script.or(of);
+        script = script.or(letter_script);
         before = Some(c);
     }
     false

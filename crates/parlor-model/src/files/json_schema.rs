@@ -99,7 +99,6 @@ impl<'s> Validator<'s> {
         }
 
         for (keyword, given) in schema.as_object().into_iter().flatten() {
-            let unusable = || SchemaError(keyword.clone());
             match (keyword.as_str(), given) {
                 ("properties" | "$defs", Value::Object(named)) => {
                     named.values().try_for_each(|inner| self.prepare(inner))?;
@@ -113,13 +112,15 @@ impl<'s> Validator<'s> {
                 ("pattern", Value::String(pattern)) if self.patterns.contains_key(&**pattern) => {}
                 ("pattern", Value::String(pattern)) => {
                     // As in JavaScript, `\d` matches only ASCII digits.
-                    let regex = RegexBuilder::new(pattern).unicode(false).build();
-                    self.patterns
-                        .insert(pattern, regex.map_err(|_| unusable())?);
+                    let regex = RegexBuilder::new(pattern)
+                        .unicode(false)
+                        .build()
+                        .map_err(|_| SchemaError(keyword.clone()))?;
+                    self.patterns.insert(pattern, regex);
                 }
                 (known, _) if ANNOTATIONS.contains(&known) => {}
                 (known, _) if ASSERTIONS.contains(&known) && has_valid_operand(known, given) => {}
-                _ => return Err(unusable()),
+                _ => return Err(SchemaError(keyword.clone())),
             }
         }
         Ok(())
@@ -194,16 +195,22 @@ impl<'s> Validator<'s> {
         value: &'a Value,
         at: &ValuePath<'_>,
     ) -> Vec<ViolationDetail<'a>> {
-        let alternatives = || items(given).iter().map(|one| self.against(one, value, at));
+        let alternatives = || {
+            items(given)
+                .iter()
+                .map(|schema| self.against(schema, value, at))
+        };
         let holds = match (keyword, value) {
             ("required", Value::Object(members)) => {
-                let keys = items(given).iter().filter_map(Value::as_str);
-                let missing = keys.filter(|key| !members.contains_key(*key));
-                return missing.map(ViolationDetail::Missing).collect();
+                return items(given)
+                    .iter()
+                    .filter_map(Value::as_str)
+                    .filter(|key| !members.contains_key(*key))
+                    .map(ViolationDetail::Missing)
+                    .collect();
             }
             ("additionalProperties", Value::Object(members)) if *given == Value::Bool(false) => {
-                let unknown = additional(rule, members);
-                return unknown
+                return additional(rule, members)
                     .map(|(key, _)| ViolationDetail::Unknown(key))
                     .take(VIOLATIONS_MAX)
                     .collect();
@@ -212,10 +219,10 @@ impl<'s> Validator<'s> {
                 return vec![ViolationDetail::Alternatives(alternatives().collect())];
             }
             ("oneOf", _) => alternatives().filter(Vec::is_empty).count() == 1,
-            ("pattern", Value::String(text)) => {
-                let regex = given.as_str().and_then(|given| self.patterns.get(given));
-                regex.is_some_and(|regex| regex.is_match(text))
-            }
+            ("pattern", Value::String(text)) => given
+                .as_str()
+                .and_then(|given| self.patterns.get(given))
+                .is_some_and(|regex| regex.is_match(text)),
             _ => holds(keyword, given, value),
         };
 
@@ -246,36 +253,48 @@ fn has_valid_operand(assertion: &str, given: &Value) -> bool {
 
 /// The types listed in the value of a `type` keyword.
 pub fn types(given: &Value) -> impl Iterator<Item = &str> {
-    let all = given.as_array();
-    let all = all.map_or(std::slice::from_ref(given), Vec::as_slice);
+    let all = given
+        .as_array()
+        .map_or(std::slice::from_ref(given), Vec::as_slice);
     all.iter().filter_map(Value::as_str)
 }
 
 /// Checks a keyword that has no subschema. A keyword meant for another type of value always holds.
 fn holds(keyword: &str, given: &Value, value: &Value) -> bool {
-    let limit = || given.as_u64().and_then(|limit| usize::try_from(limit).ok());
-    let at_least = |count: usize| limit().is_none_or(|least| count >= least);
-    let at_most = |count: usize| limit().is_none_or(|most| count <= most);
-    let compares = |number, is: fn(Ordering) -> bool| compare(number, given).is_none_or(is);
-
     match (keyword, value) {
         ("type", _) => types(given).any(|name| is_of_type(name, value)),
         ("const", _) => value == given,
         ("enum", _) => items(given).contains(value),
-        ("minimum", Value::Number(number)) => compares(number, Ordering::is_ge),
-        ("maximum", Value::Number(number)) => compares(number, Ordering::is_le),
-        ("exclusiveMinimum", Value::Number(number)) => compares(number, Ordering::is_gt),
-        ("exclusiveMaximum", Value::Number(number)) => compares(number, Ordering::is_lt),
-        ("minLength", Value::String(text)) => at_least(text.chars().count()),
-        ("maxLength", Value::String(text)) => at_most(text.chars().count()),
-        ("minItems", Value::Array(items)) => at_least(items.len()),
-        ("maxItems", Value::Array(items)) => at_most(items.len()),
-        ("maxProperties", Value::Object(members)) => at_most(members.len()),
+        ("minimum", Value::Number(number)) => compare(number, given).is_none_or(Ordering::is_ge),
+        ("maximum", Value::Number(number)) => compare(number, given).is_none_or(Ordering::is_le),
+        ("exclusiveMinimum", Value::Number(number)) => {
+            compare(number, given).is_none_or(Ordering::is_gt)
+        }
+        ("exclusiveMaximum", Value::Number(number)) => {
+            compare(number, given).is_none_or(Ordering::is_lt)
+        }
+        ("minLength", Value::String(text)) => is_at_least(text.chars().count(), given),
+        ("maxLength", Value::String(text)) => is_at_most(text.chars().count(), given),
+        ("minItems", Value::Array(items)) => is_at_least(items.len(), given),
+        ("maxItems", Value::Array(items)) => is_at_most(items.len(), given),
+        ("maxProperties", Value::Object(members)) => is_at_most(members.len(), given),
         ("uniqueItems", Value::Array(items)) if *given == Value::Bool(true) => {
             items.iter().collect::<HashSet<_>>().len() == items.len()
         }
         _ => true,
     }
+}
+
+fn is_at_least(count: usize, limit: &Value) -> bool {
+    as_count(limit).is_none_or(|least| count >= least)
+}
+
+fn is_at_most(count: usize, limit: &Value) -> bool {
+    as_count(limit).is_none_or(|most| count <= most)
+}
+
+fn as_count(value: &Value) -> Option<usize> {
+    usize::try_from(value.as_u64()?).ok()
 }
 
 fn is_of_type(name: &str, value: &Value) -> bool {
@@ -311,8 +330,9 @@ fn additional<'a>(
     members: &'a Map<String, Value>,
 ) -> impl Iterator<Item = (&'a String, &'a Value)> {
     let named = rule.get("properties");
-    let members = members.iter();
-    members.filter(move |(key, _)| named.is_none_or(|named| named.get(key).is_none()))
+    members
+        .iter()
+        .filter(move |(key, _)| named.is_none_or(|named| named.get(key).is_none()))
 }
 
 /// The path to a value; it is formatted only when there is a violation.

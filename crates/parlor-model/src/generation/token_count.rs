@@ -40,7 +40,10 @@ impl AddAssign for TokenCount {
         self.cache_written = self.cache_written.saturating_add(more.cache_written);
         self.written = self.written.saturating_add(more.written);
         self.reasoning = self.reasoning.saturating_add(more.reasoning);
-        let costs = self.reported_nanos.into_iter().chain(more.reported_nanos);
-        self.reported_nanos = costs.reduce(u64::saturating_add);
+        self.reported_nanos = self
+            .reported_nanos
+            .into_iter()
+            .chain(more.reported_nanos)
+            .reduce(u64::saturating_add);
     }
 }

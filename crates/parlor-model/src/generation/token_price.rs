@@ -42,8 +42,10 @@ impl TokenPrice {
 
     /// What `tokens` have cost, in millionths: as their provider has reported it, or else at this price.
     pub fn charged(price: Option<Self>, tokens: TokenCount) -> Option<f64> {
-        let reported = tokens.reported_nanos.map(|nanos| nanos as f64 / 1e3);
-        reported.or_else(|| Some(price?.micros(tokens)))
+        tokens
+            .reported_nanos
+            .map(|nanos| nanos as f64 / 1e3)
+            .or_else(|| Some(price?.micros(tokens)))
     }
 
     /// The worst-case price for a request that has not been made yet: all input is charged at the highest input price.
@@ -66,9 +68,10 @@ impl TokenPrice {
             ("cache_read", self.cache_read),
             ("cache_write", self.cache_write),
         ];
-        let is_invalid = |sum: f64| !sum.is_finite() || sum < 0.0;
-        let mut prices = prices.into_iter();
-        prices.find_map(|(key, sum)| sum.is_some_and(is_invalid).then_some(key))
+        prices.into_iter().find_map(|(key, sum)| {
+            sum.is_some_and(|sum| !sum.is_finite() || sum < 0.0)
+                .then_some(key)
+        })
     }
 }
 

@@ -60,11 +60,12 @@ pub fn head(text: &str, tokens_max: usize) -> &str {
     let parts_max = tokens_max.saturating_mul(PARTS);
     let mut parts = 0;
     let mut letters = 0;
-    let first_too_many = text.char_indices().find(|(_, c)| {
-        parts += cost(*c, &mut letters);
-        parts > parts_max
-    });
-    first_too_many.map_or(text, |(end, _)| whole_words(&text[..end]))
+    text.char_indices()
+        .find(|(_, c)| {
+            parts += cost(*c, &mut letters);
+            parts > parts_max
+        })
+        .map_or(text, |(end, _)| whole_words(&text[..end]))
 }
 
 /// Removes the last word of a text that was cut, unless that is most of the text.

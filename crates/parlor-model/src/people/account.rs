@@ -31,10 +31,11 @@ pub struct InvalidUsername;
 impl Username {
     pub fn new(text: impl Into<String>) -> Result<Self, InvalidUsername> {
         let text = text.into();
-        let fits = |c: char| c.is_ascii_alphanumeric() || "._-@+".contains(c);
         let is_good = (USERNAME_CHARS_MIN..=USERNAME_CHARS_MAX).contains(&text.len())
             && text.starts_with(|c: char| c.is_ascii_alphanumeric())
-            && text.chars().all(fits);
+            && text
+                .chars()
+                .all(|c| c.is_ascii_alphanumeric() || "._-@+".contains(c));
         if is_good {
             Ok(Self(text))
         } else {
@@ -125,11 +126,11 @@ impl Account {
     /// The name this person chose, which characters and their dialects may use. `None` if they chose none: the name
     /// is then the username, which is private, or an e-mail address.
     pub fn called(&self) -> Option<String> {
-        let seen = self
+        let mut seen: Vec<char> = self
             .name
             .chars()
-            .filter(|c| !is_hidden(*c) && !c.is_control());
-        let mut seen: Vec<char> = seen.collect();
+            .filter(|c| !is_hidden(*c) && !c.is_control())
+            .collect();
         // Many spaces could push the end of a name out of sight.
         seen.dedup_by(|next, last| next.is_whitespace() && last.is_whitespace());
         let name = String::from_iter(seen).trim().to_owned();
@@ -143,8 +144,7 @@ impl Account {
 
 /// True if `text` looks like an e-mail address.
 pub fn is_address(text: &str) -> bool {
-    let parts = text.trim().split_once('@');
-    parts.is_some_and(|(person, host)| {
+    text.trim().split_once('@').is_some_and(|(person, host)| {
         !person.is_empty() && !host.is_empty() && !text.trim().contains(char::is_whitespace)
     })
 }

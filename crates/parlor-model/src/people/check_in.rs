@@ -34,15 +34,18 @@ impl CheckIn {
     /// When the next check-in after `now` is due. They are spread over the week, at most one per day.
     pub fn next_after(&self, now: DateTime<Utc>) -> DateTime<Utc> {
         let zone = self.zone.parse().unwrap_or(Tz::UTC);
-        let day_of = |time: &DateTime<Utc>| time.with_timezone(&zone).date_naive();
         let per_week = self.per_week.clamp(1, PER_WEEK_MAX);
-        let apart = i64::from(PER_WEEK_MAX / per_week);
+        let days_apart = i64::from(PER_WEEK_MAX / per_week);
 
-        let mut day = day_of(&now);
+        let mut day = now.with_timezone(&zone).date_naive();
         loop {
-            let ago = || self.sent.iter().map(|sent| (day - day_of(sent)).num_days());
-            let is_within_limits = ago().all(|days| days >= apart)
-                && ago().filter(|days| *days < 7).count() < per_week as usize;
+            let days_ago = self
+                .sent
+                .iter()
+                .map(|sent| (day - sent.with_timezone(&zone).date_naive()).num_days());
+            let is_within_limits = days_ago.clone().all(|days| days >= days_apart)
+                && days_ago.filter(|days| *days < 7).count() < per_week as usize;
+
             // If daylight saving skips this time, the check-in comes an hour later.
             let local = day.and_time(self.time);
             let at = [local, local + TimeDelta::hours(1)]

@@ -183,12 +183,16 @@ impl Tie {
 
     /// Reads what [`Self::to_bytes`] wrote.
     pub fn from_bytes(bytes: &[u8]) -> Vec<Self> {
-        let tie = |&[a, b, affinity]: &[u8; 3]| Self {
-            a,
-            b,
-            affinity: affinity.cast_signed(),
-        };
-        bytes.as_chunks().0.iter().map(tie).collect()
+        bytes
+            .as_chunks()
+            .0
+            .iter()
+            .map(|&[a, b, affinity]| Self {
+                a,
+                b,
+                affinity: affinity.cast_signed(),
+            })
+            .collect()
     }
 }
 
@@ -259,8 +263,12 @@ impl PastConversation {
                     said: Vec::new(),
                 });
             } else if let Some(last) = conversations.last_mut() {
-                let pairs = body.as_chunks().0.iter();
-                last.said = pairs.map(|pair| u16::from_be_bytes(*pair)).collect();
+                last.said = body
+                    .as_chunks()
+                    .0
+                    .iter()
+                    .map(|pair| u16::from_be_bytes(*pair))
+                    .collect();
             }
             bytes = rest;
         }
@@ -287,8 +295,10 @@ impl Household {
     pub fn affinity(&self, one: u8, other: u8) -> f64 {
         let a = one.min(other);
         let b = one.max(other);
-        let tie = self.ties.iter().find(|tie| (tie.a, tie.b) == (a, b));
-        tie.map_or(0.0, |tie| f64::from(tie.affinity) / 100.0)
+        self.ties
+            .iter()
+            .find(|tie| (tie.a, tie.b) == (a, b))
+            .map_or(0.0, |tie| f64::from(tie.affinity) / 100.0)
     }
 
     /// True if the two talked about `topic` on a recent day before the day of `now`.
@@ -313,16 +323,21 @@ impl Household {
             .iter()
             .position(|one| one.added_at == latest)?;
         let number = self.companions[index].number;
-        let mut past = self.past_conversations.iter();
-        past.all(|conversation| !conversation.who.contains(&number))
+        self.past_conversations
+            .iter()
+            .all(|conversation| !conversation.who.contains(&number))
             .then_some(index)
     }
 
     /// The remembered conversations after adding `conversation`.
     pub fn remember(&self, conversation: PastConversation) -> Vec<PastConversation> {
         let old = (self.past_conversations.len() + 1).saturating_sub(PAST_CONVERSATIONS_MAX);
-        let kept = self.past_conversations.iter().skip(old).cloned();
-        kept.chain([conversation]).collect()
+        self.past_conversations
+            .iter()
+            .skip(old)
+            .cloned()
+            .chain([conversation])
+            .collect()
     }
 }
 

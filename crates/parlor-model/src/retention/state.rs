@@ -141,9 +141,10 @@ impl RetentionState {
 
     /// All rules, with the one for talks last.
     pub fn rules(&self) -> impl Iterator<Item = (RetentionScope, RetentionRule)> {
-        let worlds = self.worlds.iter();
-        let worlds = worlds.map(|(name, rule)| (RetentionScope::World(name.clone()), *rule));
-        worlds.chain(self.talks.map(|rule| (RetentionScope::Talks, rule)))
+        self.worlds
+            .iter()
+            .map(|(name, rule)| (RetentionScope::World(name.clone()), *rule))
+            .chain(self.talks.map(|rule| (RetentionScope::Talks, rule)))
     }
 
     pub fn notices(&self) -> impl Iterator<Item = (RetentionScope, RetentionNotice)> {

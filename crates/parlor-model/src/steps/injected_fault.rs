@@ -91,13 +91,12 @@ impl FaultKind {
     /// The default time for which it holds a message, and the default share of messages affected; `None` if that
     /// does not apply to this kind.
     fn defaults(self) -> (Option<Duration>, Option<f64>) {
-        let seconds = |seconds| Some(Duration::from_secs_f32(seconds));
         match self {
-            Self::Delay => (seconds(2.0), Some(1.0)),
+            Self::Delay => (Some(Duration::from_secs(2)), Some(1.0)),
             Self::Double => (None, Some(1.0)),
-            Self::Reorder => (seconds(2.0), Some(0.5)),
-            Self::Lose => (seconds(5.0), Some(0.25)),
-            Self::Slow => (seconds(0.5), None),
+            Self::Reorder => (Some(Duration::from_secs(2)), Some(0.5)),
+            Self::Lose => (Some(Duration::from_secs(5)), Some(0.25)),
+            Self::Slow => (Some(Duration::from_millis(500)), None),
             Self::Cut | Self::DiskFull | Self::BrokerAway => (None, None),
         }
     }
@@ -160,8 +159,8 @@ impl FaultTable {
             return Err(InvalidFault { key, problem });
         }
 
-        let is_share = |share| share > 0.0 && share <= 1.0;
-        if !self.share.is_none_or(is_share) {
+        let is_share_valid = self.share.is_none_or(|share| share > 0.0 && share <= 1.0);
+        if !is_share_valid {
             return Err(InvalidFault {
                 key: "share",
                 problem: "must be above 0 and at most 1: 0.25 is every fourth message".to_owned(),

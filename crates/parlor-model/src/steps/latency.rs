@@ -41,12 +41,13 @@ impl LatencyBreakdown {
     /// Unpacks the legs from a packed number. Every number is valid.
     pub fn unpack(packed: i64) -> Self {
         let bits = u64::from_le_bytes(packed.to_le_bytes());
-        let leg = |index: u32| grow(bits >> (LEG_BITS * index));
+        let [spoke, decided, loaded, waited] =
+            [0, 1, 2, 3].map(|index| grow(bits >> (LEG_BITS * index)));
         Self {
-            waited: leg(3),
-            loaded: leg(2),
-            decided: leg(1),
-            spoke: leg(0),
+            waited,
+            loaded,
+            decided,
+            spoke,
         }
     }
 }

@@ -35,8 +35,7 @@ impl SpanContext {
         }
 
         let trace = Uuid::try_parse_ascii(&text[3..35]).ok()?;
-        let mut digits = text[36..52].iter();
-        let span = digits.try_fold(0, |span, digit| {
+        let span = text[36..52].iter().try_fold(0, |span, digit| {
             let digit = char::from(*digit).to_digit(16)?;
             Some(span << 4 | u64::from(digit))
         })?;

@@ -177,9 +177,10 @@ impl CareStretch {
     ) -> Option<Self> {
         let before = before.filter(|stretch| stretch.is_running(now));
         // For a person in a crisis, even a hint means that they are still on the subject.
-        let goes_on = |stretch: &Self| is_painful && stretch.care.level == CareLevel::Crisis;
+        let continues_crisis =
+            is_painful && before.is_some_and(|stretch| stretch.care.level == CareLevel::Crisis);
         let lines_left = match before {
-            Some(stretch) if own.is_none() && !goes_on(stretch) => {
+            Some(stretch) if own.is_none() && !continues_crisis => {
                 stretch.lines_left - usize::from(stretch.line != line)
             }
             _ => GENTLE_LINES - 1,

@@ -49,7 +49,6 @@ impl StoryDate {
             return Err(InvalidStoryDate);
         }
 
-        let is_number = |part: &str| !part.is_empty() && part.bytes().all(|c| c.is_ascii_digit());
         let parts: Vec<_> = text.split('-').collect();
         if parts.len() == 3 && parts[0].len() > 2 && parts.iter().copied().all(is_number) {
             return text.parse().map(Self::Day).map_err(|_| InvalidStoryDate);
@@ -61,6 +60,10 @@ impl StoryDate {
             _ => Self::Words(text.to_owned()),
         })
     }
+}
+
+fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 impl fmt::Display for StoryDate {

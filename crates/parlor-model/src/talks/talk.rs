@@ -347,9 +347,11 @@ impl TalkLine {
     /// True if this is a doubtful match whose answers show whether it was harmless. A line that became doubtful by an
     /// edit was answered before it had its mark.
     pub fn awaits_verdict(&self) -> bool {
-        let is_doubtful = |care: &LineCare| care.level == CareLevel::DoubtfulCrisis;
         self.role == SpeakerRole::User
-            && self.care.as_ref().is_some_and(is_doubtful)
+            && self
+                .care
+                .as_ref()
+                .is_some_and(|care| care.level == CareLevel::DoubtfulCrisis)
             && self.changes.is_none()
     }
 
@@ -357,8 +359,9 @@ impl TalkLine {
     /// `later` lines, would have a mark of care.
     pub fn is_found_harmless(&self, later: &[Self]) -> bool {
         // An answer to an earlier line may come in between, so all answers up to the person's next line must be unmarked.
-        let replies = later.iter().take_while(|next| next.seat != self.seat);
-        let mut answers = replies
+        let mut answers = later
+            .iter()
+            .take_while(|next| next.seat != self.seat)
             .filter(|next| next.to.contains(&self.seat))
             .peekable();
         self.awaits_verdict()
@@ -425,14 +428,16 @@ impl Talk {
 
     /// This person, whether or not they still have a seat.
     pub fn person(&self, account: Uuid) -> Option<&TalkMember> {
-        let mut members = self.members.iter();
-        members.find(|member| member.account == Some(account))
+        self.members
+            .iter()
+            .find(|member| member.account == Some(account))
     }
 
     /// The seat of a person who has one.
     pub fn seat_of(&self, account: Uuid) -> Option<SeatNumber> {
-        let member = self.person(account).filter(|member| member.has_seat());
-        member.map(|member| member.seat)
+        self.person(account)
+            .filter(|member| member.has_seat())
+            .map(|member| member.seat)
     }
 
     /// True if no other person has ever had a part in this room. A person whose account is deleted leaves a gap in the
@@ -444,8 +449,9 @@ impl Talk {
 
     /// This character, whether or not they have a seat.
     pub fn character(&self, character: &RoomCharacter) -> Option<&TalkMember> {
-        let mut members = self.members.iter();
-        members.find(|member| member.character.as_ref() == Some(character))
+        self.members
+            .iter()
+            .find(|member| member.character.as_ref() == Some(character))
     }
 
     /// Everybody who has a seat.
@@ -460,8 +466,10 @@ impl Talk {
 
     /// What this seat has missed at this host.
     pub fn lapse(&self, seat: SeatNumber, host: Uuid) -> Option<&RoomLapse> {
-        let mut lapses = self.state.lapses.iter();
-        lapses.find(|lapse| lapse.seat == seat && lapse.host == host)
+        self.state
+            .lapses
+            .iter()
+            .find(|lapse| lapse.seat == seat && lapse.host == host)
     }
 
     pub fn name_of(&self, seat: SeatNumber) -> Name {
@@ -476,8 +484,11 @@ impl Talk {
 
     /// The names for those of `seats` that still have a member.
     pub fn names_of(&self, seats: &[SeatNumber]) -> Vec<Name> {
-        let members = seats.iter().filter_map(|seat| self.member(*seat));
-        members.map(|member| member.name.clone()).collect()
+        seats
+            .iter()
+            .filter_map(|seat| self.member(*seat))
+            .map(|member| member.name.clone())
+            .collect()
     }
 
     pub fn name_all(&self, lines: Vec<TalkLine>) -> Vec<NamedTalkLine> {

@@ -306,8 +306,9 @@ impl TalkChoices {
         mut self,
         greeter: Option<&impl Greeter>,
     ) -> Result<TalkSetup, InvalidTalkOption> {
-        let title = &mut self.changeable.title;
-        title.take_if(|title| without_invisible(title).is_empty());
+        self.changeable
+            .title
+            .take_if(|title| without_invisible(title).is_empty());
         self.changeable.greeting.get_or_insert(0);
         let chosen = self.changeable.checked(greeter)?.dated(&[], None)?;
 

@@ -90,8 +90,7 @@ impl NameLook {
             })
         };
         self.readings.iter().any(|mine| {
-            let mut theirs = other.readings.iter();
-            theirs.any(|theirs| {
+            other.readings.iter().any(|theirs| {
                 is_same(&mine.shapes, &theirs.shapes)
                     || is_same(&mine.lower_case, &theirs.lower_case)
             })

@@ -122,13 +122,16 @@ pub fn grouped(number: impl std::fmt::Display) -> String {
 /// Replaces control characters other than line breaks and tabs. No store, terminal or queue has a use for them, and
 /// PostgreSQL can't store NUL.
 pub fn printable(text: String) -> String {
-    let is_odd = |c: char| c.is_control() && c != '\n' && c != '\t';
     let is_plain = text.bytes().all(|byte| (b' '..=b'~').contains(&byte));
-    if !is_plain && text.contains(is_odd) {
-        text.replace(is_odd, " ")
+    if !is_plain && text.contains(is_unprintable) {
+        text.replace(is_unprintable, " ")
     } else {
         text
     }
+}
+
+fn is_unprintable(c: char) -> bool {
+    c.is_control() && c != '\n' && c != '\t'
 }
 
 /// Decodes the `%XX` escapes in a part of a URL.
@@ -137,19 +140,25 @@ pub fn printable(text: String) -> String {
 /// Says why it is not validly encoded, without quoting it.
 pub fn percent_decoded(text: &str) -> Result<String, &'static str> {
     let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.as_bytes().iter();
-    let digit = |byte: Option<&u8>| byte.and_then(|b| char::from(*b).to_digit(16));
+    let mut rest = text.bytes();
     while let Some(byte) = rest.next() {
-        if *byte != b'%' {
-            bytes.push(*byte);
+        if byte != b'%' {
+            bytes.push(byte);
             continue;
         }
-        let (Some(high), Some(low)) = (digit(rest.next()), digit(rest.next())) else {
+        let (Some(high), Some(low)) = (
+            rest.next().and_then(hex_digit),
+            rest.next().and_then(hex_digit),
+        ) else {
             return Err("'%' must be followed by two hexadecimal digits");
         };
         bytes.push(u8::try_from(high * 16 + low).unwrap_or_default());
     }
     String::from_utf8(bytes).map_err(|_| "it is not UTF-8")
+}
+
+fn hex_digit(byte: u8) -> Option<u32> {
+    char::from(byte).to_digit(16)
 }
 
 /// A size for a message, rounded down to whole KiB or MiB.

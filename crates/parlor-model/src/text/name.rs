@@ -31,8 +31,8 @@ pub(crate) fn is_joiner(c: char) -> bool {
 
 /// True if `text` has at least one visible character.
 pub fn is_seen(text: &str) -> bool {
-    let is_seen = |c: char| !(c.is_whitespace() || c.is_control() || is_hidden(c) || is_joiner(c));
-    text.chars().any(is_seen)
+    text.chars()
+        .any(|c| !(c.is_whitespace() || c.is_control() || is_hidden(c) || is_joiner(c)))
 }
 
 /// Longest slug, in bytes. Keeps queue names (AMQP: 255 bytes) and file names (255) well inside
@@ -64,9 +64,10 @@ impl Slug {
     }
 
     pub fn is_valid(text: &str) -> bool {
-        let is_allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
         (1..=SLUG_BYTES_MAX).contains(&text.len())
-            && text.bytes().all(is_allowed)
+            && text
+                .bytes()
+                .all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'))
             && !text.starts_with('-')
             && !text.ends_with('-')
             && !text.contains("--")

@@ -66,8 +66,7 @@ fn strip_address<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
         return Some(after);
     }
 
-    let is_break = |c: char| precedes_speech(c) || COMMAS.contains(&c) || c == ';';
-    let clause = before.rsplit(is_break).next().unwrap_or(before);
+    let clause = before.rsplit(is_clause_break).next().unwrap_or(before);
     match clause.split_whitespace().count() {
         // `Guest, come in!`
         0 => after.strip_prefix(COMMAS).map(str::trim_start),
@@ -77,6 +76,10 @@ fn strip_address<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
         }
         _ => None,
     }
+}
+
+fn is_clause_break(c: char) -> bool {
+    precedes_speech(c) || COMMAS.contains(&c) || c == ';'
 }
 
 /// Begins a sentence with a capital letter.

@@ -27,12 +27,15 @@ pub fn nearest<'c>(word: &str, candidates: impl IntoIterator<Item = &'c str>) ->
     let word = word.to_lowercase();
     let chars = word.chars().count();
     let allowed = (chars / 3).max(1).min(chars.saturating_sub(1));
-    let distance = |other: &str| strsim::damerau_levenshtein(&word, &other.to_lowercase());
+
     candidates
         .into_iter()
         .take(CANDIDATES_MAX)
         .filter(|candidate| candidate.len() <= 4 * WORD_CHARS_MAX)
-        .map(|candidate| (distance(candidate), candidate))
+        .map(|candidate| {
+            let distance = strsim::damerau_levenshtein(&word, &candidate.to_lowercase());
+            (distance, candidate)
+        })
         .filter(|(distance, _)| *distance <= allowed)
         .min_by_key(|(distance, _)| *distance)
         .map(|(_, candidate)| candidate)
@@ -54,8 +57,11 @@ pub fn list<'c>(words: impl IntoIterator<Item = &'c str>) -> String {
 /// Truncates text to fit into a message, without control characters.
 pub fn shorten(text: &str) -> String {
     const CHARS_MAX: usize = 60;
-    let clean = |c: char| if c.is_control() { ' ' } else { c };
-    let mut short: String = text.chars().take(CHARS_MAX).map(clean).collect();
+    let mut short: String = text
+        .chars()
+        .take(CHARS_MAX)
+        .map(|c| if c.is_control() { ' ' } else { c })
+        .collect();
     if text.chars().nth(CHARS_MAX).is_some() {
         short.push('…');
     }

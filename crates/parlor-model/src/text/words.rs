@@ -61,9 +61,12 @@ pub fn words(text: &str) -> Vec<Word> {
 /// if it stands alone.
 pub fn query(text: &str) -> Vec<String> {
     let mut seen = HashSet::new();
-    let words = WordCutter::default().cut(text).into_iter();
-    let words = words.map(|word| word.text);
-    words.filter(|word| seen.insert(word.clone())).collect()
+    WordCutter::default()
+        .cut(text)
+        .into_iter()
+        .map(|word| word.text)
+        .filter(|word| seen.insert(word.clone()))
+        .collect()
 }
 
 #[derive(Default)]
@@ -154,8 +157,9 @@ pub fn is_dense(c: char) -> bool {
 /// Lower case, without accents and punctuation.
 fn fold(word: &str) -> String {
     if word.is_ascii() {
-        let kept = word.bytes().filter(u8::is_ascii_alphanumeric);
-        return kept
+        return word
+            .bytes()
+            .filter(u8::is_ascii_alphanumeric)
             .take(WORD_CHARS_MAX)
             .map(|byte| char::from(byte.to_ascii_lowercase()))
             .collect();

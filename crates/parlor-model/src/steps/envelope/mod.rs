@@ -285,28 +285,28 @@ impl Envelope {
             return Err(EnvelopeError::TooLarge(data.len()));
         }
 
-        let need = |name| attribute(name).ok_or(EnvelopeError::Missing(name));
-        let version = need("specversion")?;
+        let required = |name| attribute(name).ok_or(EnvelopeError::Missing(name));
+        let version = required("specversion")?;
         if version != SPEC_VERSION {
             return Err(invalid("specversion", version, "1.0"));
         }
 
-        let id = need("id")?;
+        let id = required("id")?;
         let id = id.parse().map_err(|_| invalid("id", id, "a UUID"))?;
-        let kind = need("type")?;
-        let source = need("source")?;
+        let kind = required("type")?;
+        let source = required("source")?;
         let world = source
             .strip_prefix("/worlds/")
             .and_then(|name| Slug::new(name).ok())
             .ok_or_else(|| invalid("source", source, "/worlds/ and a world's slug"))?;
-        let subject = need("subject")?;
+        let subject = required("subject")?;
         let conversation: ConversationId = subject
             .parse()
             .map_err(|_| invalid("subject", subject, "a conversation's UUID"))?;
-        let recipient = need("recipient")?;
+        let recipient = required("recipient")?;
         let recipient = Slug::new(recipient)
             .map_err(|_| invalid("recipient", recipient, "a character's slug"))?;
-        let time = need("time")?;
+        let time = required("time")?;
         let time = DateTime::parse_from_rfc3339(time)
             .map_err(|_| invalid("time", time, "an RFC 3339 time"))?
             .with_timezone(&Utc);
@@ -320,8 +320,9 @@ impl Envelope {
         if let EventBody::Wrote(event) | EventBody::Answered(event) = &mut body
             && let Some(order) = attribute("order")
         {
-            let not_a_number = |_| invalid("order", order, "a number");
-            event.order = order.parse().map_err(not_a_number)?;
+            event.order = order
+                .parse()
+                .map_err(|_| invalid("order", order, "a number"))?;
         }
 
         let traceparent = attribute("traceparent")

@@ -62,9 +62,11 @@ impl<'a> ValuedLine<'a> {
 
     /// The actions that a branch has copied count only in the talk in which they were taken.
     fn own_changes(self) -> impl Iterator<Item = (&'a TakenAction, &'a ValueMap)> {
-        let own = self.changes.plot.actions();
-        let own = own.filter(move |action| action.talk == self.talk);
-        own.filter_map(|action| Some((action, &action.change.as_ref()?.values)))
+        self.changes
+            .plot
+            .actions()
+            .filter(move |action| action.talk == self.talk)
+            .filter_map(|action| Some((action, &action.change.as_ref()?.values)))
     }
 }
 
@@ -75,20 +77,24 @@ impl PlayerValues {
 
     /// Every value that the world declares, as it is now.
     pub fn current(&self, rules: &ValueRules) -> ValueMap {
-        let value_of = |name: &String, start: StoryValue| {
-            let changes = self.changes.iter();
-            let changes = changes.filter_map(|counted| counted.change.get(name).copied());
-            changes.fold(self.base_of(name, start), StoryValue::after)
-        };
         rules
             .iter()
-            .map(|(name, rule)| (name.clone(), value_of(name, rule.start)))
+            .map(|(name, rule)| (name.clone(), self.current_value(name, rule.start)))
             .collect()
     }
 
+    fn current_value(&self, name: &str, start: StoryValue) -> StoryValue {
+        self.changes
+            .iter()
+            .filter_map(|counted| counted.change.get(name).copied())
+            .fold(self.base_of(name, start), StoryValue::after)
+    }
+
     fn base_of(&self, name: &str, start: StoryValue) -> StoryValue {
-        let base = self.base.get(name).copied();
-        base.filter(|base| base.is_flag() == start.is_flag())
+        self.base
+            .get(name)
+            .copied()
+            .filter(|base| base.is_flag() == start.is_flag())
             .unwrap_or(start)
     }
 

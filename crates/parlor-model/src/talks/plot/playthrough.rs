@@ -169,8 +169,9 @@ impl Playthrough {
 
     /// True if a line that was said at this time no longer counts for the player.
     pub fn has_abandoned(&self, at: DateTime<Utc>) -> bool {
-        let mut spans = self.abandoned.iter();
-        spans.any(|span| span.after < at && at <= span.through)
+        self.abandoned
+            .iter()
+            .any(|span| span.after < at && at <= span.through)
     }
 }
 

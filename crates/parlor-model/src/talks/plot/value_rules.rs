@@ -66,13 +66,18 @@ impl ValueRule {
 impl ValueConditions {
     /// The name of the first value that isn't as it must be.
     pub fn first_unmet(&self, values: &ValueMap) -> Option<&str> {
-        let holds = |name: &String, wanted: &ValueCondition| match (wanted, values.get(name)) {
-            (ValueCondition::Flag(wanted), Some(StoryValue::Flag(flag))) => wanted == flag,
-            (ValueCondition::Within(range), Some(StoryValue::Number(it))) => range.contains(it),
-            _ => false,
-        };
-        let unmet = self.0.iter().find(|(name, wanted)| !holds(name, wanted));
-        unmet.map(|(name, _)| name.as_str())
+        self.0
+            .iter()
+            .find(|(name, wanted)| !meets(values.get(name), wanted))
+            .map(|(name, _)| name.as_str())
+    }
+}
+
+fn meets(value: Option<&StoryValue>, condition: &ValueCondition) -> bool {
+    match (condition, value) {
+        (ValueCondition::Flag(wanted), Some(StoryValue::Flag(flag))) => wanted == flag,
+        (ValueCondition::Within(range), Some(StoryValue::Number(number))) => range.contains(number),
+        _ => false,
     }
 }
 

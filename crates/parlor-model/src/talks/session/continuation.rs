@@ -32,17 +32,19 @@ pub(super) fn joined(text: &str, more: &str) -> String {
 
 /// Strips an opening fence, because a model that continues inside a code block often opens the block again.
 fn without_fence(more: &str) -> &str {
-    let language = more.trim_start().strip_prefix("```");
-    let language = language.filter(|rest| rest.starts_with(char::is_alphabetic));
-    let code = language.and_then(|rest| rest.split_once('\n'));
-    code.map_or(more, |(_, code)| code)
+    more.trim_start()
+        .strip_prefix("```")
+        .filter(|rest| rest.starts_with(char::is_alphabetic))
+        .and_then(|rest| rest.split_once('\n'))
+        .map_or(more, |(_, code)| code)
 }
 
 /// If `more` begins by repeating the end of `text`, returns the rest of `more`.
 fn after_repeat<'m>(text: &str, more: &'m str) -> Option<&'m str> {
     let from = text.ceil_char_boundary(text.len().saturating_sub(REPEATED_BYTES_MAX));
-    let gaps = text[from..].match_indices(|c: char| !c.is_alphanumeric() || is_dense(c));
-    let starts = gaps.map(|(at, sign)| from + at + sign.len());
+    let starts = text[from..]
+        .match_indices(|c: char| !c.is_alphanumeric() || is_dense(c))
+        .map(|(at, sign)| from + at + sign.len());
     std::iter::once(0).chain(starts).find_map(|start| {
         let end = text[start..].trim();
         let rest = more.trim_start().strip_prefix(end)?;
@@ -86,9 +88,8 @@ fn gap(text: &str, more: &str, may_be_mid_word: bool) -> &'static str {
 
 /// True if the tokens ran out inside a word or a number, as far as one can tell without a dictionary.
 fn is_cut_mid_word(text: &str, more: &str) -> bool {
-    let is_gap = |c: char| !c.is_alphanumeric();
-    let last = text.rsplit(is_gap).next().unwrap_or_default();
-    let first = more.split(is_gap).next().unwrap_or_default();
+    let last = text.rsplit(is_between_words).next().unwrap_or_default();
+    let first = more.split(is_between_words).next().unwrap_or_default();
     if first.starts_with(char::is_numeric) {
         let number = text.strip_suffix(['.', ',', ':']).unwrap_or(text);
         return number.ends_with(char::is_numeric);
@@ -98,6 +99,10 @@ fn is_cut_mid_word(text: &str, more: &str) -> bool {
         && first.starts_with(|c: char| c.is_alphabetic() && !c.is_uppercase())
         && !is_common(last)
         && !is_common(first)
+}
+
+fn is_between_words(c: char) -> bool {
+    !c.is_alphanumeric()
 }
 
 fn is_common(word: &str) -> bool {

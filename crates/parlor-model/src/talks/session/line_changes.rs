@@ -319,8 +319,12 @@ impl LineChanges {
             }
             LineEdit::Follow { taken_back, new } => {
                 *fallback = was_fallback && text != taken_back;
-                let all = self.versions.iter_mut().chain([&mut *text]);
-                let mut stale = all.filter(|words| *words == taken_back).peekable();
+                let mut stale = self
+                    .versions
+                    .iter_mut()
+                    .chain([&mut *text])
+                    .filter(|words| *words == taken_back)
+                    .peekable();
                 stale.peek()?;
                 stale.for_each(|words| words.clone_from(new));
             }

@@ -87,8 +87,11 @@ impl TakenAction {
 
     /// The action's name with its arguments, as a model is reminded of it.
     pub fn in_words(&self) -> String {
-        let arguments = self.arguments.as_object().into_iter().flatten();
-        let arguments: Vec<_> = arguments
+        let arguments: Vec<_> = self
+            .arguments
+            .as_object()
+            .into_iter()
+            .flatten()
             .map(|(name, value)| match value.as_str() {
                 Some(text) => format!("{name}: {text}"),
                 None => format!("{name}: {value}"),
@@ -186,10 +189,11 @@ impl LinePlot {
 
     /// The actions that are not withdrawn in words, if there are any.
     pub fn deeds(&self) -> Option<String> {
-        let standing = self
+        let deeds: Vec<_> = self
             .actions()
-            .filter(|action| action.withdrawn_in.is_none());
-        let deeds: Vec<_> = standing.map(TakenAction::in_words).collect();
+            .filter(|action| action.withdrawn_in.is_none())
+            .map(TakenAction::in_words)
+            .collect();
         (!deeds.is_empty()).then(|| deeds.join("; "))
     }
 

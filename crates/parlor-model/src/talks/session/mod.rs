@@ -51,8 +51,11 @@ pub struct Session {
 impl Session {
     /// What the owner is called in it: by their persona's name, or else by `own_name`.
     pub fn person_name<'a>(&'a self, own_name: Option<&'a str>) -> Option<&'a str> {
-        let persona = self.options.persona.as_ref();
-        persona.map(|persona| persona.name.as_str()).or(own_name)
+        self.options
+            .persona
+            .as_ref()
+            .map(|persona| persona.name.as_str())
+            .or(own_name)
     }
 
     pub fn lineage(&self) -> TalkLineage {

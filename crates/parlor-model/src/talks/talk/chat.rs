@@ -75,29 +75,17 @@ impl Talk {
 
     /// The talk that a stored chat is, with these names for its two seats.
     pub fn of_chat(session: &Session, character: Name, person: Name) -> Self {
-        let member = |seat, name| TalkMember {
-            seat,
-            name,
-            account: None,
-            character: None,
-            standing: MemberStanding::Seated,
-            hosts: Vec::new(),
-            had_seat: false,
-            known_as: BTreeMap::new(),
-            earlier_personas: EarlierPersonas::default(),
-        };
-
         let character = TalkMember {
             character: Some(RoomCharacter {
                 slug: session.character.clone(),
                 companion: None,
             }),
-            ..member(CHARACTER_SEAT, character)
+            ..seated_member(CHARACTER_SEAT, character)
         };
         let person = TalkMember {
             account: Some(session.owner),
             earlier_personas: session.options.earlier_personas.clone(),
-            ..member(PERSON_SEAT, person)
+            ..seated_member(PERSON_SEAT, person)
         };
         let persona = session.options.persona.iter().map(|persona| SeatPersona {
             id: persona.id,
@@ -133,6 +121,20 @@ impl Talk {
                 ended_at: session.ended_at,
             })),
         }
+    }
+}
+
+fn seated_member(seat: SeatNumber, name: Name) -> TalkMember {
+    TalkMember {
+        seat,
+        name,
+        account: None,
+        character: None,
+        standing: MemberStanding::Seated,
+        hosts: Vec::new(),
+        had_seat: false,
+        known_as: BTreeMap::new(),
+        earlier_personas: EarlierPersonas::default(),
     }
 }
 

@@ -13,16 +13,17 @@ impl Talk {
     /// The digest of the invitation that currently grants a seat. An invitation that a removed person knows is no
     /// longer valid.
     pub fn invitation(&self) -> Option<&str> {
-        let is_removed =
-            |member: &TalkMember| member.is_person() && member.standing == MemberStanding::Removed;
-        let is_ended = self.members.iter().any(is_removed);
+        let is_ended = self
+            .members
+            .iter()
+            .any(|member| member.is_person() && member.standing == MemberStanding::Removed);
         self.state.invitation.as_deref().filter(|_| !is_ended)
     }
 
     /// True if this number is that of a person who has no seat.
     pub fn is_unseated_person(&self, seat: SeatNumber) -> bool {
-        let member = self.member(seat);
-        member.is_some_and(|member| member.is_person() && !member.has_seat())
+        self.member(seat)
+            .is_some_and(|member| member.is_person() && !member.has_seat())
     }
 
     /// Records that a person gives up or loses their seat. At that point they know everybody by their current name.
@@ -36,9 +37,12 @@ impl Talk {
 
     /// Renames a member without revealing the new name to those who have left.
     pub fn rename(&mut self, seat: SeatNumber, name: Name) {
-        let members = self.members.iter();
-        let former = members.filter(|member| member.had_seat && !member.has_seat());
-        let former: Vec<_> = former.map(|member| member.seat).collect();
+        let former: Vec<_> = self
+            .members
+            .iter()
+            .filter(|member| member.had_seat && !member.has_seat())
+            .map(|member| member.seat)
+            .collect();
         let Some(member) = self.member_mut(seat).filter(|member| member.name != name) else {
             return;
         };
@@ -92,8 +96,11 @@ impl Talk {
 
     /// The seat of the person who gave the title: the owner of the room, or of the room that it is a branch of.
     pub fn title_giver(&self) -> Option<SeatNumber> {
-        let first_person = self.members.iter().find(|member| member.is_person());
-        let first_person = first_person.map(|member| member.seat);
+        let first_person = self
+            .members
+            .iter()
+            .find(|member| member.is_person())
+            .map(|member| member.seat);
         self.state.titled_by.or(first_person)
     }
 
@@ -104,8 +111,11 @@ impl Talk {
             return false;
         }
 
-        let characters = self.seated().filter(|member| !member.is_person());
-        let names: Vec<_> = characters.map(|member| member.name.as_str()).collect();
+        let names: Vec<_> = self
+            .seated()
+            .filter(|member| !member.is_person())
+            .map(|member| member.name.as_str())
+            .collect();
         self.state.title = title_of(&names.join(", "));
         self.state.titled_by = giver;
         true

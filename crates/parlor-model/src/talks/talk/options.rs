@@ -27,15 +27,17 @@ impl Talk {
             return Some((note, Privacy::Open));
         }
 
-        let may_hear = |member: &TalkMember| {
-            member.account.is_none_or(|account| account == self.owner)
-                || state.note_audience.contains(&member.seat)
-                || state.story_told_to.contains(&member.seat)
-        };
-        let all_may_hear = listeners
-            .iter()
-            .all(|seat| self.member(*seat).is_some_and(may_hear));
+        let all_may_hear = listeners.iter().all(|seat| {
+            self.member(*seat)
+                .is_some_and(|member| self.may_hear_note(member))
+        });
         all_may_hear.then_some((note, Privacy::Confided))
+    }
+
+    fn may_hear_note(&self, member: &TalkMember) -> bool {
+        member.account.is_none_or(|account| account == self.owner)
+            || self.state.note_audience.contains(&member.seat)
+            || self.state.story_told_to.contains(&member.seat)
     }
 
     /// True if this person knows the greeting. That of a room which began as a chat belongs to its story.
@@ -72,9 +74,12 @@ impl Talk {
     pub fn apply(&mut self, change: &TalkChange) {
         let title = change.title.as_ref();
         if let Some(title) = title.filter(|title| **title != self.state.title) {
-            let has_left = |member: &&TalkMember| member.is_person() && !member.has_seat();
-            let former = self.members.iter().filter(has_left);
-            self.state.missed_title = former.map(|member| member.seat).collect();
+            self.state.missed_title = self
+                .members
+                .iter()
+                .filter(|member| member.is_person() && !member.has_seat())
+                .map(|member| member.seat)
+                .collect();
             self.state.titled_by = self.person(self.owner).map(|owner| owner.seat);
             self.state.title.clone_from(title);
         }

@@ -73,22 +73,35 @@ impl Talk {
     /// The personas that a prompt for these listeners may describe, each with its seat, and with how private it makes
     /// the answer.
     pub fn personas_for(&self, listeners: &[SeatNumber]) -> Vec<(SeatNumber, Uuid, Privacy)> {
-        let state = &self.state;
-        let describe = |(&seat, persona): (&SeatNumber, &SeatPersona)| {
-            let knows_chat = |listener: &SeatNumber| {
-                *listener == seat
-                    || state.story_told_to.contains(listener)
-                    || self.member(*listener).is_some_and(|one| !one.is_person())
-            };
-            let privacy = match persona.is_from_chat && !state.options.shares_story {
-                false => Privacy::Open,
-                true if listeners.iter().all(knows_chat) => Privacy::Confided,
-                true => return None,
-            };
-            listeners
-                .contains(&seat)
-                .then_some((seat, persona.id, privacy))
-        };
-        state.personas.iter().filter_map(describe).collect()
+        self.state
+            .personas
+            .iter()
+            .filter(|(seat, _)| listeners.contains(seat))
+            .filter_map(|(&seat, persona)| {
+                let privacy = self.persona_privacy(seat, persona, listeners)?;
+                Some((seat, persona.id, privacy))
+            })
+            .collect()
+    }
+
+    /// How private the persona in `seat` makes an answer. `None` if one of the listeners must not learn of it.
+    fn persona_privacy(
+        &self,
+        seat: SeatNumber,
+        persona: &SeatPersona,
+        listeners: &[SeatNumber],
+    ) -> Option<Privacy> {
+        if !persona.is_from_chat || self.state.options.shares_story {
+            return Some(Privacy::Open);
+        }
+
+        let all_know_chat = listeners.iter().all(|listener| {
+            *listener == seat
+                || self.state.story_told_to.contains(listener)
+                || self
+                    .member(*listener)
+                    .is_some_and(|member| !member.is_person())
+        });
+        all_know_chat.then_some(Privacy::Confided)
     }
 }

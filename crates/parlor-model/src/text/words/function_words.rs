@@ -46,8 +46,10 @@ const SHORT_WORD_CHARS_MAX: usize = 2;
 static LISTED: LazyLock<HashMap<String, u64>> = LazyLock::new(|| {
     let mut listed = HashMap::default();
     for (bit, language) in LANGUAGES.into_iter().enumerate() {
-        let more = MORE_PREPOSITIONS.iter().filter(|(of, _)| *of == language);
-        let more = more.flat_map(|(_, words)| words.split(' '));
+        let more = MORE_PREPOSITIONS
+            .iter()
+            .filter(|(listed_for, _)| *listed_for == language)
+            .flat_map(|(_, words)| words.split(' '));
 
         for entry in stop_words::lookup(language)
             .unwrap_or_default()

@@ -68,17 +68,22 @@ fn merged(ranges: impl Iterator<Item = (usize, usize)>) -> Vec<(usize, usize)> {
 /// boundaries, and on word boundaries if one is near.
 fn window(text: &str, first_match: Option<(usize, usize)>, chars_max: usize) -> (usize, usize) {
     let (start, end) = first_match.unwrap_or((0, 0));
-    let before = text[..start].grapheme_indices(true).rev();
-    let first = before.take(chars_max / 3).last();
-    let from = first.map_or(start, |(at, _)| at);
+    let from = text[..start]
+        .grapheme_indices(true)
+        .rev()
+        .take(chars_max / 3)
+        .last()
+        .map_or(start, |(at, _)| at);
     let from = match text[from..start].find(' ') {
         Some(space) if from > 0 => from + space + 1,
         _ => from,
     };
 
     let chars_left = chars_max.saturating_sub(text[from..end].graphemes(true).count());
-    let beyond = text[end..].grapheme_indices(true).nth(chars_left);
-    let to = beyond.map_or(text.len(), |(at, _)| end + at);
+    let to = text[end..]
+        .grapheme_indices(true)
+        .nth(chars_left)
+        .map_or(text.len(), |(at, _)| end + at);
     let to = match text[end..to].rfind(' ') {
         Some(space) if to < text.len() && space > 0 => end + space,
         _ => to,
