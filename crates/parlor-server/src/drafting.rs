@@ -47,8 +47,8 @@ impl DraftFile {
     }
 
     pub fn read(&self) -> anyhow::Result<DraftedWorld> {
-        let draft = DraftedWorld::from_json(&read_text(&self.0)?);
-        draft.map_err(|why| anyhow!("'{}' can't be used: {why}", self.0.display()))
+        DraftedWorld::from_json(&read_text(&self.0)?)
+            .map_err(|why| anyhow!("'{}' can't be used: {why}", self.0.display()))
     }
 
     pub fn save(&self, draft: &DraftedWorld) -> anyhow::Result<()> {

@@ -10,7 +10,7 @@ use parlor_workers::companions::{CurrentAuthors, TopicSource};
 use parlor_world_files::bundled;
 use parlor_world_files::topics::feed::{TOPICS_MAX, tidy, topics_of};
 use parlor_world_files::topics::{MODEL, is_url};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
@@ -59,27 +59,34 @@ impl TopicSource for ModelSource {
     async fn fetch(&self) -> Result<Vec<Topic>, String> {
         let missing = "there is no language model to ask: set --llm, and a dialect of kind \"llm\"";
         let model = (self.authors)().into_values().next().ok_or(missing)?;
-        let reply = model.decide(&self.question()).await;
-        let reply = reply.map_err(|undecided| undecided.reason)?;
+        let reply = model
+            .decide(&self.question())
+            .await
+            .map_err(|undecided| undecided.reason)?;
 
-        let topics = reply["topics"].as_array().into_iter().flatten();
-        let topics = topics.filter_map(|topic| {
-            let category = topic["category"].as_str().and_then(tidy);
-            Some(Topic {
-                text: tidy(topic["text"].as_str()?)?,
-                category: category.map(|name| name.to_lowercase()),
-                sentiment: topic["sentiment"].as_f64().unwrap_or(0.0).clamp(-1.0, 1.0),
-                season: None,
-                until: None,
-            })
-        });
-
-        let topics: Vec<Topic> = topics.take(TOPICS_MAX).collect();
+        let topics: Vec<Topic> = reply["topics"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(parse_topic)
+            .take(TOPICS_MAX)
+            .collect();
         if topics.is_empty() {
             return Err("the language model named no topics".to_owned());
         }
         Ok(topics)
     }
+}
+
+fn parse_topic(topic: &Value) -> Option<Topic> {
+    let category = topic["category"].as_str().and_then(tidy);
+    Some(Topic {
+        text: tidy(topic["text"].as_str()?)?,
+        category: category.map(|name| name.to_lowercase()),
+        sentiment: topic["sentiment"].as_f64().unwrap_or(0.0).clamp(-1.0, 1.0),
+        season: None,
+        until: None,
+    })
 }
 
 impl ModelSource {

@@ -97,7 +97,11 @@ pub fn world(
     let read = |_: &str| bytes.take().ok_or_else(|| "it is read already".to_owned());
     parlor_check::load(&source, file, &parlor_world_files::vocabulary(), &read).map_err(
         |problems| {
-            let messages: Vec<_> = problems.0.into_iter().map(|one| one.message).collect();
+            let messages: Vec<_> = problems
+                .0
+                .into_iter()
+                .map(|problem| problem.message)
+                .collect();
             anyhow::anyhow!("{file}: {}", messages.join("; "))
         },
     )

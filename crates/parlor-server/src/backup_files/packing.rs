@@ -134,10 +134,12 @@ impl BackupZip {
         let entries = unless_gone(fs::read_dir(path), path)?.into_iter().flatten();
         for entry in entries {
             let path = entry.with_context(|| unreadable(path))?.path();
-            let child = path.file_name().and_then(|child| child.to_str());
-            let child = child.ok_or_else(|| {
-                anyhow!("the name of '{}' is not text: rename it", path.display())
-            })?;
+            let child = path
+                .file_name()
+                .and_then(|child| child.to_str())
+                .ok_or_else(|| {
+                    anyhow!("the name of '{}' is not text: rename it", path.display())
+                })?;
             let is_partial = path
                 .extension()
                 .is_some_and(|extension| extension == "part");

@@ -129,13 +129,14 @@ impl StagedFiles {
             };
 
             let file_name = format!("{name}.toml");
-            let found = || whereabouts::file_of(&self.data_dir, name, Some(outline));
-            let own = files.get(name).cloned();
-            let own = own.or_else(|| found().filter(|file| self.is_of_this_server(file)));
-            if own
+            let own = files.get(name).cloned().or_else(|| {
+                whereabouts::file_of(&self.data_dir, name, Some(outline))
+                    .filter(|file| self.is_of_this_server(file))
+            });
+            let is_unchanged = own
                 .as_ref()
-                .is_some_and(|own| have_same_contents(own, &copy.join(&file_name)))
-            {
+                .is_some_and(|own| have_same_contents(own, &copy.join(&file_name)));
+            if is_unchanged {
                 files.extend(own.map(|own| (name.clone(), own)));
                 continue;
             }
@@ -218,8 +219,12 @@ fn kept(path: &Path) -> String {
 }
 
 fn names_in(dir: &Path) -> Vec<OsString> {
-    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
-    let mut names: Vec<_> = entries.map(|entry| entry.file_name()).collect();
+    let mut names: Vec<_> = fs::read_dir(dir)
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|entry| entry.file_name())
+        .collect();
     names.sort();
     names
 }
@@ -227,8 +232,9 @@ fn names_in(dir: &Path) -> Vec<OsString> {
 /// True if two files are equal, or if the second directory has all files of the first.
 fn have_same_contents(one: &Path, other: &Path) -> bool {
     if one.is_dir() {
-        let is_same = |name: &OsString| have_same_contents(&one.join(name), &other.join(name));
-        return names_in(one).iter().all(is_same);
+        return names_in(one)
+            .iter()
+            .all(|name| have_same_contents(&one.join(name), &other.join(name)));
     }
     matches!((fs::read(one), fs::read(other)), (Ok(one), Ok(other)) if one == other)
 }

@@ -106,10 +106,10 @@ pub(super) fn unpack(backup: &Path, dir: &Path) -> anyhow::Result<()> {
         );
 
         let path = dir.join(&name);
-        let created = parlor_os::files::check_name(&path)
+        let mut file = parlor_os::files::check_name(&path)
             .and_then(|()| path.parent().map_or(Ok(()), private::create_dir))
-            .and_then(|()| private::create(&path));
-        let mut file = created.with_context(|| unwritable(&path))?;
+            .and_then(|()| private::create(&path))
+            .with_context(|| unwritable(&path))?;
         io::copy(&mut entry, &mut file)
             .and_then(|_| {
                 times

@@ -31,8 +31,10 @@ impl TryFrom<String> for BusPrefix {
     type Error = String;
 
     fn try_from(text: String) -> Result<Self, String> {
-        let fits = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
-        if text.len() > BYTES_MAX || !text.chars().all(fits) {
+        let has_valid_characters = text
+            .chars()
+            .all(|c| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-'));
+        if text.len() > BYTES_MAX || !has_valid_characters {
             return Err(format!(
                 "expected at most {BYTES_MAX} letters, digits, '.', '_' and '-', as in \"ann.\""
             ));

@@ -45,15 +45,12 @@ impl ConnectedModel {
         if !path.is_file() {
             return Ok(None);
         }
-        let unreadable = || {
-            format!(
-                "the model that was {ORIGIN} can't be read from '{}': delete that file, and connect it again",
-                path.display()
-            )
-        };
-        let text = private::open(&path, File::options().read(true)).and_then(io::read_to_string);
-        let connected = Self::parse(&text.with_context(unreadable)?);
-        connected.map(Some).ok_or_else(|| anyhow!(unreadable()))
+
+        private::open(&path, File::options().read(true))
+            .and_then(io::read_to_string)
+            .with_context(|| unreadable_message(&path))
+            .and_then(|text| Self::parse(&text).ok_or_else(|| anyhow!(unreadable_message(&path))))
+            .map(Some)
     }
 
     fn parse(text: &str) -> Option<Self> {
@@ -97,4 +94,11 @@ impl ConnectedModel {
             removed => removed,
         }
     }
+}
+
+fn unreadable_message(path: &Path) -> String {
+    format!(
+        "the model that was {ORIGIN} can't be read from '{}': delete that file, and connect it again",
+        path.display()
+    )
 }

@@ -14,11 +14,13 @@ pub(super) fn read() -> anyhow::Result<Vec<(String, String)>> {
 
     let unreadable = ".env can't be read";
     let bytes = std::fs::read(FILE).context(unreadable)?;
-    let text = encoding::decode(&bytes).context(unreadable)?.text;
-    let lines = text
+    let text = encoding::decode(&bytes)
+        .context(unreadable)?
+        .text
         .lines()
-        .map(|line| with_quoted_path(line).unwrap_or_else(|| line.to_owned()));
-    let text = lines.collect::<Vec<_>>().join("\n");
+        .map(|line| with_quoted_path(line).unwrap_or_else(|| line.to_owned()))
+        .collect::<Vec<_>>()
+        .join("\n");
 
     let pairs = parse(&text)?;
     warn_of_lost_text(&text, |name| pairs.iter().any(|(other, _)| other == name));
@@ -26,8 +28,7 @@ pub(super) fn read() -> anyhow::Result<Vec<(String, String)>> {
 }
 
 fn parse(text: &str) -> anyhow::Result<Vec<(String, String)>> {
-    let pairs = dotenvy::from_read_iter(text.as_bytes()).collect::<Result<_, _>>();
-    pairs.context(
+    dotenvy::from_read_iter(text.as_bytes()).collect::<Result<_, _>>().context(
         ".env has a line that is not NAME=value (put a value with spaces or backslashes in single quotes)",
     )
 }
@@ -66,9 +67,11 @@ fn with_quoted_path(line: &str) -> Option<String> {
 /// Warns of text that the file loses. There, `$name` stands for a variable, so a password with a `$` is cut unless it
 /// is in single quotes. `is_in_file` says whether the file itself sets a variable.
 fn warn_of_lost_text(text: &str, is_in_file: impl Fn(&str) -> bool) {
-    let is_set = |name: &str| is_in_file(name) || std::env::var_os(name).is_some();
     for (number, line) in (1..).zip(text.lines()) {
-        if loses_text(line, is_set) {
+        let is_text_lost = loses_text(line, |name| {
+            is_in_file(name) || std::env::var_os(name).is_some()
+        });
+        if is_text_lost {
             eprintln!(
                 "warning: .env:{number}: what follows a $ is no variable, and is left out: put the value in single quotes"
             );
@@ -83,8 +86,9 @@ fn loses_text(line: &str, is_set: impl Fn(&str) -> bool) -> bool {
     }
     let value = value.split(" #").next().unwrap_or_default();
     value.replace("\\$", "").split('$').skip(1).any(|rest| {
-        let is_end = |c: char| !c.is_alphanumeric() && c != '_';
-        let mut words = rest.trim_start_matches('{').split(is_end);
+        let mut words = rest
+            .trim_start_matches('{')
+            .split(|c: char| !c.is_alphanumeric() && c != '_');
         !words.next().is_some_and(&is_set)
     })
 }

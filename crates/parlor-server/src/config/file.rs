@@ -27,8 +27,10 @@ impl SettingsFile {
     pub(super) fn read(path: PathBuf) -> anyhow::Result<Self> {
         let unreadable = || format!("the settings file '{}' can't be read", path.display());
         let bytes = std::fs::read(&path).with_context(unreadable)?;
-        let text = encoding::decode(&bytes).with_context(unreadable)?.text;
-        let text = text.into_owned();
+        let text = encoding::decode(&bytes)
+            .with_context(unreadable)?
+            .text
+            .into_owned();
         Ok(Self { path, text })
     }
 
@@ -84,8 +86,11 @@ fn entries(file: &Value) -> Vec<(Vec<String>, Value)> {
 }
 
 fn pointer(path: &[String]) -> String {
-    let segments = path.iter().map(|key| key.replace('~', "~0"));
-    let segments: Vec<_> = segments.map(|key| key.replace('/', "~1")).collect();
+    let segments: Vec<_> = path
+        .iter()
+        .map(|key| key.replace('~', "~0"))
+        .map(|key| key.replace('/', "~1"))
+        .collect();
     format!("/{}", segments.join("/"))
 }
 
@@ -109,13 +114,13 @@ fn mistake(
     }
 
     // The check takes whatever stands at the top of a file for a table, so every setting is checked inside one.
-    let against = |rule: &Value| {
+    let check_against = |rule: &Value| {
         let table = json!({ "properties": { name: rule } });
         let schema = json!({ "properties": { "table": table }, "$defs": schema["$defs"] });
         let mistakes = file.rehearse(json!({ "table": { name: value } }), &schema);
         mistakes.into_iter().next()
     };
-    if let Some(mistake) = rule_of(schema, path).and_then(against) {
+    if let Some(mistake) = rule_of(schema, path).and_then(check_against) {
         return Some(mistake);
     }
 
@@ -126,7 +131,7 @@ fn mistake(
         .map_err(|error| error.kind.clone())
     {
         Ok(settings) => Some((settings.check_sampling().err()?.to_string(), None)),
-        Err(Kind::UnknownVariant(_, choices)) => against(&json!({ "enum": choices })),
+        Err(Kind::UnknownVariant(_, choices)) => check_against(&json!({ "enum": choices })),
         Err(kind) => Some((format!("'{name}': {}", redact(&kind.to_string())), None)),
     }
 }

@@ -53,22 +53,20 @@ impl Config {
         let settings = &self.settings;
         let needs_key =
             |model: &NamedModel| model.provider() == provider && !keys.has_endpoint(model);
-        let named = |text: &str| {
+        let model_without_key = |text: &str| {
             text.parse::<ModelSpec>()
                 .ok()?
                 .named()
                 .cloned()
                 .filter(needs_key)
         };
-        let at =
-            |address: Option<&str>| NamedModel::new(provider.as_str(), ANY_MODEL, address).ok();
 
-        let home = at(None);
-        let embeddings = settings.embeddings.as_deref().and_then(named);
+        let home = any_model_at(provider, None);
+        let embeddings = settings.embeddings.as_deref().and_then(model_without_key);
 
         let main = match settings.llm.as_str() {
             AUTO => home.clone().filter(|_| provider == Provider::Gemini),
-            text => named(text),
+            text => model_without_key(text),
         };
         if let Some(main) = main {
             // A local server rarely needs a key, while a provider's own address always does.
@@ -78,11 +76,13 @@ impl Config {
         }
 
         // Of several other addresses, nothing tells which one has issued the key.
-        let listed = settings
+        let mut others: Vec<_> = settings
             .llm_endpoints
             .iter()
-            .filter_map(|address| at(Some(address)));
-        let mut others: Vec<_> = listed.filter(needs_key).chain(embeddings).collect();
+            .filter_map(|address| any_model_at(provider, Some(address)))
+            .filter(needs_key)
+            .chain(embeddings)
+            .collect();
         others.retain(|model| !model.is_at_home());
         if others.iter().any(|model| model.base() != others[0].base()) {
             others.clear();
@@ -90,6 +90,11 @@ impl Config {
         others.extend(home);
         others
     }
+}
+
+/// Stands for all models at `address`, or at the provider's own address without one.
+fn any_model_at(provider: Provider, address: Option<&str>) -> Option<NamedModel> {
+    NamedModel::new(provider.as_str(), ANY_MODEL, address).ok()
 }
 
 /// Parses an entry of `llm_keys`. The error doesn't quote it, in case somebody has written the key itself there.

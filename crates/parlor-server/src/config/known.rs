@@ -49,15 +49,7 @@ impl KnownSettings {
             _ => format!("unknown setting '{shown}' in [{}]", table.escape_debug()),
         };
 
-        let all = || self.0.iter().map(|known| split(known));
-        let joined = format!("{table}_{name}");
-        let ending = format!("_{name}");
-        let similar = nearest(name, all().map(|(_, name)| name));
-        let meant = all()
-            .find(|(_, known)| *known == name || *known == joined)
-            .or_else(|| all().find(|(_, known)| Some(*known) == similar))
-            .or_else(|| all().find(|(_, known)| known.ends_with(&ending)));
-        let Some((right_table, right_name)) = meant else {
+        let Some((right_table, right_name)) = self.likely_meant(table, name) else {
             // That command fails too while the file has a mistake.
             return (message, format!("remove the line; after that, {LISTED}"));
         };
@@ -76,17 +68,33 @@ impl KnownSettings {
         (message, remedy)
     }
 
+    /// The table and name of the setting that an unknown key was probably meant to be.
+    fn likely_meant(&self, table: &str, name: &str) -> Option<(&str, &str)> {
+        let settings: Vec<_> = self.0.iter().map(|known| split(known)).collect();
+        let joined = format!("{table}_{name}");
+        let ending = format!("_{name}");
+        let similar = nearest(name, settings.iter().map(|(_, name)| *name));
+
+        settings
+            .iter()
+            .find(|(_, known)| *known == name || *known == joined)
+            .or_else(|| settings.iter().find(|(_, known)| Some(*known) == similar))
+            .or_else(|| settings.iter().find(|(_, known)| known.ends_with(&ending)))
+            .copied()
+    }
+
     /// The warning about an unknown variable. It never quotes the value, which may be a secret
     /// under a misspelt name.
     pub(super) fn warning(&self, variable: &str, origin: &str) -> String {
-        let settings = self.0.iter();
-        let settings: Vec<_> = settings
+        let settings: Vec<_> = self
+            .0
+            .iter()
             .map(|key| key.to_uppercase().replace('.', "__"))
             .collect();
         let others = NOT_SETTINGS
             .into_iter()
-            .chain(PASSWORDS.map(|(_, name)| name));
-        let others = others.map(|name| name.trim_start_matches(PREFIX));
+            .chain(PASSWORDS.map(|(_, name)| name))
+            .map(|name| name.trim_start_matches(PREFIX));
         let names = settings.iter().map(String::as_str).chain(others);
 
         // Compare without the prefix, which would make all names look similar.

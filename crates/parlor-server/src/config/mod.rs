@@ -371,22 +371,24 @@ impl Config {
         };
 
         let mut figment = Figment::from(Serialized::defaults(Settings::defaults(&env)));
-        let file = file.is_file().then(|| SettingsFile::read(file));
-        let file = file.transpose()?;
+        let file = file
+            .is_file()
+            .then(|| SettingsFile::read(file))
+            .transpose()?;
         if let Some(file) = &file {
             figment = figment.merge(file);
         }
 
         let aliases = ALIASES.map(|(variable, key)| (variable, key.to_owned()));
         let known = KnownSettings::new()?;
-        let own = env
+        let (own, unknown): (Vec<_>, Vec<_>) = env
             .keys()
-            .filter_map(|name| Some((name.as_str(), setting_of(name)?)));
-        let (own, unknown): (Vec<_>, Vec<_>) = own.partition(|(_, key)| known.has(key));
-        let unknown = unknown
+            .filter_map(|name| Some((name.as_str(), setting_of(name)?)))
+            .partition(|(_, key)| known.has(key));
+        let warnings = unknown
             .iter()
-            .map(|(name, _)| known.warning(name, env[*name].1));
-        let warnings = unknown.collect();
+            .map(|(name, _)| known.warning(name, env[*name].1))
+            .collect();
         for (variable, key) in aliases.into_iter().chain(own) {
             if let Some((value, origin)) = env.get(variable) {
                 let name = format!("{variable} in {origin}");
@@ -406,8 +408,8 @@ impl Config {
 
         // The file's own check knows lines and remedies, which the error of the merged layers doesn't.
         Self::from_layers(figment, env, warnings).map_err(|error| {
-            let problems = file.and_then(|file| file.problems(&known));
-            problems.map_or(error, |problems| anyhow::anyhow!("{problems}"))
+            file.and_then(|file| file.problems(&known))
+                .map_or(error, |problems| anyhow::anyhow!("{problems}"))
         })
     }
 
@@ -470,15 +472,17 @@ impl Config {
         if config.is_set("llm") {
             return Ok(config);
         }
-        let connected = ConnectedModel::load(&config.settings.data_dir)?;
-        // A provider's own address can't be used without a key, and a restored server must still start.
-        let is_usable = |connected: &ConnectedModel| {
-            let provider = connected.model.provider();
-            !(connected.awaits_key && connected.model.is_at_home())
-                || connected.model.is_local()
-                || config.keys().is_ok_and(|keys| keys.get(provider).is_some())
-        };
-        Ok(config.with_connected_model(connected.filter(is_usable)))
+        let connected = ConnectedModel::load(&config.settings.data_dir)?
+            .filter(|connected| config.can_use(connected));
+        Ok(config.with_connected_model(connected))
+    }
+
+    /// A provider's own address can't be used without a key, and a restored server must still start.
+    fn can_use(&self, connected: &ConnectedModel) -> bool {
+        let provider = connected.model.provider();
+        !(connected.awaits_key && connected.model.is_at_home())
+            || connected.model.is_local()
+            || self.keys().is_ok_and(|keys| keys.get(provider).is_some())
     }
 
     /// The model that was connected on the page, if it is the one in force.
@@ -511,34 +515,35 @@ impl Config {
 
     /// The variable or settings file that sets `embeddings`, if one does.
     pub(crate) fn source_of_embeddings(&self) -> Option<String> {
-        let metadata = self.figment.find_metadata("embeddings");
-        metadata
+        self.figment
+            .find_metadata("embeddings")
             .filter(|metadata| !is_default(metadata))
             .map(layer_name)
     }
 
     /// Every setting with its value (secrets redacted) and its origin.
     pub fn origins(&self) -> anyhow::Result<Vec<(String, String, String)>> {
-        let row = |(key, value): (String, String)| {
-            if key == "llm" && self.connected.is_some() {
-                let file = ConnectedModel::path(&self.settings.data_dir);
-                let origin = format!("{} ({})", connected_model::ORIGIN, file.display());
-                return (key, self.settings.llm.clone(), origin);
-            }
-            let origin = match self.figment.find_metadata(&key) {
-                Some(metadata) if !is_default(metadata) => layer_name(metadata),
-                _ => "default".to_owned(),
-            };
-            (key, redact(&value), origin)
-        };
-
         let mut values = self.values()?;
         if self.settings.tuning.chain.is_none() {
             let key = "tuning.chain".to_owned();
             let at = values.partition_point(|(other, _)| *other < key);
             values.insert(at, (key, self.settings.chain().to_string()));
         }
-        let mut rows: Vec<_> = values.into_iter().map(row).collect();
+        let mut rows: Vec<_> = values
+            .into_iter()
+            .map(|(key, value)| {
+                if key == "llm" && self.connected.is_some() {
+                    let file = ConnectedModel::path(&self.settings.data_dir);
+                    let origin = format!("{} ({})", connected_model::ORIGIN, file.display());
+                    return (key, self.settings.llm.clone(), origin);
+                }
+                let origin = match self.figment.find_metadata(&key) {
+                    Some(metadata) if !is_default(metadata) => layer_name(metadata),
+                    _ => "default".to_owned(),
+                };
+                (key, redact(&value), origin)
+            })
+            .collect();
         for limit in self.page_limit_origins()? {
             let at = rows.partition_point(|(other, ..)| *other < limit.0);
             rows.insert(at, limit);
@@ -564,8 +569,9 @@ impl Config {
 
     /// Whether this setting was set explicitly rather than left at its default.
     pub fn is_set(&self, key: &str) -> bool {
-        let metadata = self.figment.find_metadata(key);
-        metadata.is_some_and(|metadata| !is_default(metadata))
+        self.figment
+            .find_metadata(key)
+            .is_some_and(|metadata| !is_default(metadata))
     }
 
     /// Where a variable was set.
@@ -608,8 +614,9 @@ impl Settings {
     }
 
     fn defaults(env: &Environment) -> Self {
-        let var = |name: &str| env.get(name).map(|(value, _)| value.as_str());
-        let data_dir = parlor_os::process::data_dir(var).unwrap_or_else(|| "parlor-data".into());
+        let data_dir =
+            parlor_os::process::data_dir(|name| env.get(name).map(|(value, _)| value.as_str()))
+                .unwrap_or_else(|| "parlor-data".into());
         let load = parlor_workers::worker::character::Concurrency::default();
         let llm = parlor_llm::ClientOptions::default();
         Self {
@@ -730,9 +737,10 @@ fn is_default(metadata: &Metadata) -> bool {
 
 /// `PARLOR_LIMITS__BODY_BYTES` → `limits.body_bytes`.
 fn setting_of(variable: &str) -> Option<String> {
-    let is_password = |(_, name): &(&str, &str)| variable.trim_end_matches("_FILE") == *name;
     let special = NOT_SETTINGS.contains(&variable)
-        || PASSWORDS.iter().any(is_password)
+        || PASSWORDS
+            .iter()
+            .any(|(_, name)| variable.trim_end_matches("_FILE") == *name)
         || NOT_SETTINGS_PREFIX.iter().any(|p| variable.starts_with(p));
     let key = variable.strip_prefix("PARLOR_").filter(|_| !special)?;
     Some(key.to_lowercase().replace("__", "."))
@@ -817,15 +825,19 @@ impl Layer {
                 .map(Value::from),
             "allowed_hosts" | "allowed_origins" | "trusted_proxies" | "llm_endpoints"
             | "llm_keys" | "issuer.audience" => {
-                let items = value.split(',').map(str::trim);
-                let items: Vec<_> = items.filter(|item| !item.is_empty()).collect();
+                let items: Vec<_> = value
+                    .split(',')
+                    .map(str::trim)
+                    .filter(|item| !item.is_empty())
+                    .collect();
                 Some(Value::from(items))
             }
             _ => None,
         };
         let parsed = parsed.unwrap_or_else(|| Value::from(value));
-        let nest = |inner, key: &str| Value::from(Dict::from([(key.to_owned(), inner)]));
-        let nested = key.rsplit('.').fold(parsed, nest);
+        let nested = key.rsplit('.').fold(parsed, |inner, key| {
+            Value::from(Dict::from([(key.to_owned(), inner)]))
+        });
         Self {
             name: name.to_owned(),
             values: nested.into_dict().unwrap_or_default(),
@@ -845,8 +857,10 @@ impl Provider for Layer {
 
 /// A layer's file, or else its name.
 fn layer_name(metadata: &Metadata) -> String {
-    let source = metadata.source.as_ref();
-    source.map_or_else(|| metadata.name.to_string(), Source::to_string)
+    metadata
+        .source
+        .as_ref()
+        .map_or_else(|| metadata.name.to_string(), Source::to_string)
 }
 
 fn explain(error: figment::Error) -> anyhow::Error {

@@ -65,19 +65,20 @@ impl Config {
             return Ok(self);
         }
 
-        let read = || {
-            let file: LimitsFile = serde_json::from_slice(&std::fs::read(&path)?)?;
-            let mut config = self.with_page_limits(file.limits)?;
-            config.page_embeddings = file.embeddings;
-            config.preselected = file.preselected;
-            anyhow::Ok(config)
-        };
-        read().with_context(|| {
+        self.with_limits_from(&path).with_context(|| {
             format!(
                 "the limits that were set on the page can't be read from '{}' (delete that file, and set them again)",
                 path.display()
             )
         })
+    }
+
+    fn with_limits_from(self, path: &Path) -> anyhow::Result<Self> {
+        let file: LimitsFile = serde_json::from_slice(&std::fs::read(path)?)?;
+        let mut config = self.with_page_limits(file.limits)?;
+        config.page_embeddings = file.embeddings;
+        config.preselected = file.preselected;
+        Ok(config)
     }
 
     /// Returns a copy with these limits, apart from those that another source sets.
@@ -128,14 +129,16 @@ impl Config {
 
     /// The limits that a variable or the settings file sets, each with that source.
     pub(crate) fn fixed_limits(&self) -> BTreeMap<&'static str, String> {
-        let sources = NAMES.into_iter().filter_map(|name| {
-            let metadata = self.figment.find_metadata(format!("llm_{name}"));
-            Some((
-                name,
-                layer_name(metadata.filter(|metadata| !is_default(metadata))?),
-            ))
-        });
-        sources.collect()
+        NAMES
+            .into_iter()
+            .filter_map(|name| {
+                let metadata = self.figment.find_metadata(format!("llm_{name}"));
+                Some((
+                    name,
+                    layer_name(metadata.filter(|metadata| !is_default(metadata))?),
+                ))
+            })
+            .collect()
     }
 
     /// The setting, value and origin of each limit that comes from the page.
@@ -145,14 +148,16 @@ impl Config {
             path(&self.settings.data_dir).display()
         );
         let values = serde_json::to_value(self.page_limits)?;
-        let entered = NAMES.into_iter().filter(|name| !values[name].is_null());
-        let rows = entered.map(|name| {
-            (
-                format!("llm_{name}"),
-                values[name].to_string(),
-                origin.clone(),
-            )
-        });
-        Ok(rows.collect())
+        Ok(NAMES
+            .into_iter()
+            .filter(|name| !values[name].is_null())
+            .map(|name| {
+                (
+                    format!("llm_{name}"),
+                    values[name].to_string(),
+                    origin.clone(),
+                )
+            })
+            .collect())
     }
 }

@@ -95,18 +95,19 @@ impl Settings {
     /// The quota for people's own characters.
     pub fn catalogue_quota(&self) -> CatalogueQuota {
         let limits = &self.limits;
-        let bytes = |mib: u32| u64::from(mib) << 20;
         let mut quota = CatalogueQuota::of(CatalogueSize {
             characters: limits.characters_per_person.into(),
-            card_bytes: bytes(limits.card_mib_per_person),
-            picture_bytes: bytes(limits.picture_mib_per_person),
+            card_bytes: mib_to_bytes(limits.card_mib_per_person),
+            picture_bytes: mib_to_bytes(limits.picture_mib_per_person),
         });
 
         let all = &mut quota.all_accounts;
-        all.card_bytes = limits.card_mib_for_everybody.map_or(all.card_bytes, bytes);
+        all.card_bytes = limits
+            .card_mib_for_everybody
+            .map_or(all.card_bytes, mib_to_bytes);
         all.picture_bytes = limits
             .picture_mib_for_everybody
-            .map_or(all.picture_bytes, bytes);
+            .map_or(all.picture_bytes, mib_to_bytes);
         quota
     }
 
@@ -126,7 +127,6 @@ impl Settings {
     pub fn spending_rules(&self) -> anyhow::Result<SpendingRules> {
         let prices = &self.prices;
         let cost_max = self.limits.cost_per_person_day;
-        let is_money = |sum: f64| sum.is_finite() && sum >= 0.0;
         for (model, price) in prices {
             if let Some(key) = price.invalid_key() {
                 bail!(
@@ -134,7 +134,7 @@ impl Settings {
                 );
             }
         }
-        if cost_max.is_some_and(|sum| !is_money(sum)) {
+        if cost_max.is_some_and(|sum| !sum.is_finite() || sum < 0.0) {
             bail!("setting 'limits.cost_per_person_day' is a sum of money: write 0 or more");
         }
 
@@ -147,4 +147,8 @@ impl Settings {
             },
         })
     }
+}
+
+fn mib_to_bytes(mib: u32) -> u64 {
+    u64::from(mib) << 20
 }

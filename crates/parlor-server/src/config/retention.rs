@@ -31,9 +31,8 @@ impl Config {
 fn retention_of(file: &File<'_>) -> Option<(Slug, Retention)> {
     file.path().extension().filter(|ending| *ending == "toml")?;
     let file: toml::Table = file.contents_utf8()?.parse().ok()?;
-    let text = |key: &str| file.get("world")?.get(key)?.as_str();
-    Some((
-        Slug::new(text("name")?).ok()?,
-        text("retention")?.parse().ok()?,
-    ))
+    let world = file.get("world")?;
+    let name = Slug::new(world.get("name")?.as_str()?).ok()?;
+    let retention = world.get("retention")?.as_str()?.parse().ok()?;
+    Some((name, retention))
 }

@@ -5,15 +5,15 @@ use anyhow::Context;
 
 /// A password, from its variable or from the file that the variable with `_FILE` names.
 pub(super) fn password(env: &Environment, variable: &str) -> anyhow::Result<Option<String>> {
-    let value = |name: &str| env.get(name).map(|(value, _)| value.clone());
-    if let Some(password) = value(variable) {
-        return Ok(Some(password));
+    if let Some((password, _)) = env.get(variable) {
+        return Ok(Some(password.clone()));
     }
+
     let named = format!("{variable}_FILE");
-    let Some(file) = value(&named) else {
+    let Some((file, _)) = env.get(&named) else {
         return Ok(None);
     };
-    let text = std::fs::File::open(&file)
+    let text = std::fs::File::open(file)
         .and_then(parlor_model::files::encoding::read_secret)
         .with_context(|| format!("{named}: '{file}' can't be read"))?;
     let password = text.trim_end_matches(['\r', '\n']);
@@ -38,11 +38,12 @@ pub(super) fn with_password(address: &str, password: &str) -> Option<String> {
 
 /// Percent-encodes text for use in a URL.
 fn escaped(text: &str) -> String {
-    let escape = |byte: u8| match byte {
-        _ if byte.is_ascii_alphanumeric() => char::from(byte).to_string(),
-        _ => format!("%{byte:02X}"),
-    };
-    text.bytes().map(escape).collect()
+    text.bytes()
+        .map(|byte| match byte {
+            _ if byte.is_ascii_alphanumeric() => char::from(byte).to_string(),
+            _ => format!("%{byte:02X}"),
+        })
+        .collect()
 }
 
 /// The variables with which other programs configure a server: its host, its port and so on.
@@ -102,8 +103,7 @@ impl ServerVariables {
         let port = port.parse().unwrap_or(self.port.1);
         let user = value(self.user).map_or_else(String::new, |user| format!("{}@", escaped(user)));
         let address = format!("{}://{user}{host}:{port}{name}", self.scheme);
-        let password = value(self.password);
-        password
+        value(self.password)
             .and_then(|password| with_password(&address, password))
             .or(Some(address))
     }

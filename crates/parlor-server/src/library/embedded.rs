@@ -172,14 +172,14 @@ impl Parlor {
     /// # Errors
     /// If the dialect fails, or if there is no such world or character, in which case it holds a [`ParlorError`].
     pub async fn say(&self, world: &str, character: &str, line: &str) -> anyhow::Result<String> {
-        let found = Slug::new(world)
+        let world = Slug::new(world)
             .ok()
-            .and_then(|name| self.worlds.open(&name));
-        let world = found.ok_or_else(|| {
-            ParlorError::UnknownWorld(format!(
-                "no world '{world}' is running: give the name under [world] in its file"
-            ))
-        })?;
+            .and_then(|name| self.worlds.open(&name))
+            .ok_or_else(|| {
+                ParlorError::UnknownWorld(format!(
+                    "no world '{world}' is running: give the name under [world] in its file"
+                ))
+            })?;
         let character = world.find(character).ok_or_else(|| {
             let cast = cast_list(&world);
             ParlorError::UnknownCharacter(format!(
@@ -204,8 +204,9 @@ impl Parlor {
         };
         let answer = self
             .completion
-            .answer(request, CompletionListener::default());
-        Ok(answer.await?.text)
+            .answer(request, CompletionListener::default())
+            .await?;
+        Ok(answer.text)
     }
 
     /// Finishes the work in hand and closes the store.

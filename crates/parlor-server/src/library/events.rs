@@ -151,10 +151,11 @@ async fn forward(
 
 fn events_of(update: &TalkUpdate, reader: &SeatView) -> Vec<TalkEvent> {
     match update {
-        TalkUpdate::Lines(lines) => {
-            let lines = lines.iter().map(|line| reader.show(line));
-            lines.map(TalkEvent::Line).collect()
-        }
+        TalkUpdate::Lines(lines) => lines
+            .iter()
+            .map(|line| reader.show(line))
+            .map(TalkEvent::Line)
+            .collect(),
         TalkUpdate::Changed(line) => vec![TalkEvent::Changed(reader.show(line))],
         TalkUpdate::Typing(_, from) => vec![TalkEvent::Typing {
             from: from.to_string(),
@@ -163,10 +164,12 @@ fn events_of(update: &TalkUpdate, reader: &SeatView) -> Vec<TalkEvent> {
         TalkUpdate::Status {
             state: AnswerState::Writing,
             ..
-        } => {
-            let from = reader.partner_in_chat.iter().map(Name::to_string);
-            from.map(|from| TalkEvent::Typing { from }).collect()
-        }
+        } => reader
+            .partner_in_chat
+            .iter()
+            .map(Name::to_string)
+            .map(|from| TalkEvent::Typing { from })
+            .collect(),
         TalkUpdate::Piece(piece) => vec![TalkEvent::Piece {
             from: piece.from.to_string(),
             text: piece.text.clone(),

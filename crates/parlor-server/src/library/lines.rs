@@ -91,9 +91,11 @@ impl SeatView {
             .filter(|_| line.seat == self.seat && named.from == NAMELESS);
         let help = ShownHelp::with_line(self.crisis.as_deref(), self.seat, line);
 
-        let all = line.changes.plot.actions();
-        let (standing, withdrawn): (Vec<_>, Vec<_>) =
-            all.partition(|action| action.withdrawn_in.is_none());
+        let (standing, withdrawn): (Vec<_>, Vec<_>) = line
+            .changes
+            .plot
+            .actions()
+            .partition(|action| action.withdrawn_in.is_none());
         let actions = standing.into_iter().map(|action| CharacterAction {
             id: action.id.0,
             character: action.character.to_string(),

@@ -76,20 +76,26 @@ impl DialectRequest {
 
     fn of(prompt: &Prompt) -> Self {
         let lines = prompt.memory.iter();
-        let facts = prompt.plot.iter().flat_map(|plot| &plot.facts);
-        let facts = facts.map(|fact| DialectFact {
-            text: fact.text.clone(),
-            is_secret: fact.kind == PromptFactKind::Kept,
-        });
+        let facts = prompt
+            .plot
+            .iter()
+            .flat_map(|plot| &plot.facts)
+            .map(|fact| DialectFact {
+                text: fact.text.clone(),
+                is_secret: fact.kind == PromptFactKind::Kept,
+            });
 
         let mut seen = HashSet::new();
-        let memories = prompt.chat.iter().flat_map(|chat| {
-            let memories = &chat.memories;
-            (memories.relevant.iter())
-                .chain(&memories.standing)
-                .chain(&memories.whole)
-        });
-        let memories = memories.filter(|line| seen.insert(line.key));
+        let memories = prompt
+            .chat
+            .iter()
+            .flat_map(|chat| {
+                let memories = &chat.memories;
+                (memories.relevant.iter())
+                    .chain(&memories.standing)
+                    .chain(&memories.whole)
+            })
+            .filter(|line| seen.insert(line.key));
 
         Self {
             speaker: prompt.speaker.name.to_string(),

@@ -130,16 +130,9 @@ pub(super) fn check_own_inboxes<'a>(
     world: &World,
     others: impl Iterator<Item = &'a Arc<World>>,
 ) -> anyhow::Result<()> {
-    let inboxes = |world: &World| {
-        world
-            .topology()
-            .inboxes
-            .into_iter()
-            .map(|binding| binding.inbox)
-    };
-    let own: HashSet<String> = inboxes(world).collect();
+    let own: HashSet<String> = inbox_names(world).collect();
     for other in others.filter(|other| other.name != world.name) {
-        if let Some(inbox) = inboxes(other).find(|inbox| own.contains(inbox)) {
+        if let Some(inbox) = inbox_names(other).find(|inbox| own.contains(inbox)) {
             bail!(
                 "'{}' and '{}' both use the queue '{inbox}': put {{world}} into the queue under [routing] of one \
                  of them, or close the other world",
@@ -149,6 +142,14 @@ pub(super) fn check_own_inboxes<'a>(
         }
     }
     Ok(())
+}
+
+fn inbox_names(world: &World) -> impl Iterator<Item = String> {
+    world
+        .topology()
+        .inboxes
+        .into_iter()
+        .map(|binding| binding.inbox)
 }
 
 /// Refuses a world whose routing the bus doesn't support.

@@ -36,8 +36,11 @@ impl Server {
         starts: Starts,
     ) -> anyhow::Result<AllRoles> {
         faults::begin(self);
-        let keeps_going = &self.parts.models.switches.keeps_going;
-        keeps_going.store(starts == Starts::Endless, Ordering::Relaxed);
+        self.parts
+            .models
+            .switches
+            .keeps_going
+            .store(starts == Starts::Endless, Ordering::Relaxed);
 
         let store = self.parts.store.clone();
         let ending = self.shutdown().cancelled_owned();

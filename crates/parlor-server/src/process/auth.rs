@@ -19,8 +19,8 @@ impl Server {
             let proxy = HttpProxy::new("auth", address, proxies).map_err(anyhow::Error::msg)?;
             return Ok(AuthMode::There(proxy.on_own_machine(!self.is_public())));
         }
-        let key = SigningKey::load_or_make(&settings.data_dir);
-        let key = key.or_else(|error| ephemeral_key(settings, error))?;
+        let key = SigningKey::load_or_make(&settings.data_dir)
+            .or_else(|error| ephemeral_key(settings, error))?;
         Ok(AuthMode::Here(self.auth_service_with(key)?))
     }
 
@@ -50,12 +50,14 @@ impl Server {
     pub(super) fn upstreams(&self) -> anyhow::Result<Upstreams> {
         let settings = &self.parts.settings;
         let proxies = proxies(settings)?;
-        let characters = settings.characters_addr.as_deref();
-        let characters =
-            characters.map(|address| HttpProxy::new("characters", address, proxies.clone()));
-        let chat = settings.chat_addr.as_deref();
-        let chat =
-            chat.map(|address| WebSocketProxy::new(address, proxies.clone(), self.shutdown()));
+        let characters = settings
+            .characters_addr
+            .as_deref()
+            .map(|address| HttpProxy::new("characters", address, proxies.clone()));
+        let chat = settings
+            .chat_addr
+            .as_deref()
+            .map(|address| WebSocketProxy::new(address, proxies.clone(), self.shutdown()));
         Ok(Upstreams {
             characters: characters.transpose().map_err(anyhow::Error::msg)?,
             chat: chat.transpose().map_err(anyhow::Error::msg)?,

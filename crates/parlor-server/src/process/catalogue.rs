@@ -122,15 +122,19 @@ impl CatalogueState {
     async fn read(&mut self, store: &dyn Store, version: u64) -> PortResult<()> {
         // In a world for chats, people's other characters are only in `World::owned`, so that saving one leaves the cast alone.
         let has_chat = self.world.has_chat();
-        let is_in_cast = |listed: &CatalogueListing| {
-            !(has_chat && (listed.is_apart || listed.is_owner_suspended))
-        };
-
-        for (slug, character) in self
+        let changes = self
             .reader
-            .changes(store, &self.world.name, version, is_in_cast)
-            .await?
-        {
+            .changes(
+                store,
+                &self.world.name,
+                version,
+                |listed: &CatalogueListing| {
+                    !(has_chat && (listed.is_apart || listed.is_owner_suspended))
+                },
+            )
+            .await?;
+
+        for (slug, character) in changes {
             match character {
                 Some(character) => self
                     .cards
@@ -168,16 +172,20 @@ impl CatalogueState {
             for bot in page {
                 let before = self.bots.get(&bot.name).cloned();
                 let foreign = bot.is_foreign();
-                let own = |(dialect, who): &(Option<String>, Arc<Character>)| {
-                    *dialect == bot.dialect
-                        && who.inbox == self.world.foreign_inbox(&bot.name, foreign)
+                let kept = match before {
+                    Some((dialect, who))
+                        if dialect == bot.dialect
+                            && who.inbox == self.world.foreign_inbox(&bot.name, foreign) =>
+                    {
+                        (dialect, who)
+                    }
+                    _ => {
+                        let dialect = bot.dialect.clone();
+                        let name = bot.name.clone();
+                        let character = self.world.bot_of(name, dialect.as_deref(), foreign);
+                        (dialect, Arc::new(character))
+                    }
                 };
-                let kept = before.filter(own).unwrap_or_else(|| {
-                    let dialect = bot.dialect.clone();
-                    let name = bot.name.clone();
-                    let character = self.world.bot_of(name, dialect.as_deref(), foreign);
-                    (dialect, Arc::new(character))
-                });
                 bots.insert(bot.name, kept);
             }
         }

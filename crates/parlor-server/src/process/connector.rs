@@ -80,16 +80,16 @@ impl LiveConnector {
             &access.provider,
             model.trim(),
             non_empty(access.address.as_deref()).map(base_of),
-        );
-        let model = model.map_err(|error| match error {
+        )
+        .map_err(|error| match error {
             SpecError::Url(why) => ConnectError::Invalid(format!("the address {why}")),
             other => ConnectError::Invalid(other.to_string()),
         })?;
 
         let key = non_empty(access.key.as_deref())
             .map(ProviderKey::new)
-            .transpose();
-        let key = key.map_err(|why| ConnectError::Invalid(format!("that is not a key: {why}")))?;
+            .transpose()
+            .map_err(|why| ConnectError::Invalid(format!("that is not a key: {why}")))?;
         let variable = current.keys.origin(model.provider());
         if let (Some(variable), Some(_)) = (variable.filter(|_| model.is_at_home()), &key) {
             return Err(ConnectError::Invalid(format!(
@@ -97,8 +97,10 @@ impl LiveConnector {
             )));
         }
 
-        let kept = current.config.connected_model();
-        let kept = kept.filter(|kept| kept.model.shares_endpoint_with(&model));
+        let kept = current
+            .config
+            .connected_model()
+            .filter(|kept| kept.model.shares_endpoint_with(&model));
         let workspace = match access.workspace.as_deref() {
             Some(text) => workspace_in(text, model.provider())?,
             // Another key may belong to another workspace.
@@ -142,13 +144,16 @@ impl LiveConnector {
         let key = keys.of(&candidate.model).cloned();
         let spec = ModelSpec::Named(candidate.model.clone());
         let options = models::options(&self.slot.current().config);
-        let model = models::for_one_attempt(keys, options, self.clock.clone()).get(&spec);
-        let model = model.map_err(unusable)?;
+        let model = models::for_one_attempt(keys, options, self.clock.clone())
+            .get(&spec)
+            .map_err(unusable)?;
 
         let worlds = self.runner.worlds().all();
-        let world = worlds.iter().find(|world| world.takes_model());
-        let world = world.or(worlds.first());
-        let world = world.ok_or_else(|| ConnectError::Invalid("open a world first".to_owned()))?;
+        let world = worlds
+            .iter()
+            .find(|world| world.takes_model())
+            .or(worlds.first())
+            .ok_or_else(|| ConnectError::Invalid("open a world first".to_owned()))?;
 
         let context = config.settings.configured_context(world);
         let started = Instant::now();
@@ -306,16 +311,16 @@ impl ModelConnector for LiveConnector {
 
     async fn discover(&self) -> Result<Vec<LocalProvider>, ConnectError> {
         self.check_can_connect()?;
-        let current = self.slot.current();
-        let settings = &current.config.settings;
+        let settings = &self.slot.current().config.settings;
         let mut endpoints = local_programs::endpoints(&settings.llm_local)?;
         // Parlor lists its characters as models, and may itself be listening on llama.cpp's port.
         let own = format!("127.0.0.1:{}", settings.listen.port());
         endpoints.retain(|(_, endpoint)| endpoint.host() != own);
 
-        let probes = endpoints.into_iter();
-        let probes = probes.map(|(title, endpoint)| self.probe(title, endpoint));
-        let probes: Vec<_> = probes.collect();
+        let probes: Vec<_> = endpoints
+            .into_iter()
+            .map(|(title, endpoint)| self.probe(title, endpoint))
+            .collect();
         Ok(join_all(probes).await.into_iter().flatten().collect())
     }
 
@@ -323,8 +328,11 @@ impl ModelConnector for LiveConnector {
         let candidate = self.candidate(access, ANY_MODEL)?;
         let endpoint = candidate.model.clone();
         let keys = self.config_with(Some(candidate)).keys().map_err(invalid)?;
-        let listing = self.clients(keys, LIST_TIME_MAX).list(&endpoint);
-        listing.map_err(unusable)?.await.map_err(failure)
+        self.clients(keys, LIST_TIME_MAX)
+            .list(&endpoint)
+            .map_err(unusable)?
+            .await
+            .map_err(failure)
     }
 
     async fn test(&self, access: &ProviderAccess, model: &str) -> Result<ModelTrial, ConnectError> {
@@ -374,8 +382,10 @@ impl ModelConnector for LiveConnector {
             None => current.models.clone(),
         };
         let models = models.ok_or_else(|| unusable(ClientBuildError::NoModel))?;
-        let answer = models.typical_answer(&current.config.settings.prices).await;
-        answer.map_err(unusable)
+        models
+            .typical_answer(&current.config.settings.prices)
+            .await
+            .map_err(unusable)
     }
 
     async fn disconnect(&self) -> Result<(), ConnectError> {
@@ -414,8 +424,8 @@ fn base_of(address: &str) -> &str {
 fn check_worlds(worlds: &[Arc<World>], next: &ConfiguredModels) -> anyhow::Result<()> {
     models::check_prices(worlds, &next.config)?;
     for world in worlds {
-        let built = registry::build(world, next.models.as_deref());
-        built.map_err(|error| anyhow::anyhow!("world '{}': {error}", world.name))?;
+        registry::build(world, next.models.as_deref())
+            .map_err(|error| anyhow::anyhow!("world '{}': {error}", world.name))?;
     }
     Ok(())
 }

@@ -98,8 +98,10 @@ impl Server {
 
     /// The editor for worlds, unless a saved file would have no effect.
     fn world_editor(&self, opener: Option<WorldOpener>) -> Option<Arc<dyn WorldEditor>> {
-        let editor = || Arc::new(LiveEditor::new(&self.parts, opener)) as Arc<dyn WorldEditor>;
-        self.parts.registry.follows_files().then(editor)
+        self.parts
+            .registry
+            .follows_files()
+            .then(|| Arc::new(LiveEditor::new(&self.parts, opener)) as Arc<dyn WorldEditor>)
     }
 
     /// The options of a gateway without chat and rooms.
@@ -189,12 +191,6 @@ impl Server {
 
 /// Validates the origins that may call from a browser: an invalid one would never match what a browser sends.
 fn origins(origins: &[String]) -> anyhow::Result<Vec<String>> {
-    let is_origin = |text: &str| {
-        let host = text
-            .split_once("://")
-            .map(|(_, host)| host.trim_end_matches('/'));
-        text == "*" || host.is_some_and(|host| !host.is_empty() && !host.contains('/'))
-    };
     match origins.iter().find(|origin| !is_origin(origin)) {
         Some(origin) => anyhow::bail!(
             "setting 'allowed_origins': '{origin}' is not a web origin: write https://host, with the port \
@@ -202,4 +198,11 @@ fn origins(origins: &[String]) -> anyhow::Result<Vec<String>> {
         ),
         None => Ok(origins.to_vec()),
     }
+}
+
+fn is_origin(text: &str) -> bool {
+    let host = text
+        .split_once("://")
+        .map(|(_, host)| host.trim_end_matches('/'));
+    text == "*" || host.is_some_and(|host| !host.is_empty() && !host.contains('/'))
 }

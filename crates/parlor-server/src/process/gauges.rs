@@ -52,8 +52,12 @@ async fn poll_webhooks(store: &dyn Store) {
 async fn poll_world(world: &World, bus: &dyn Bus, store: &dyn Store) {
     let name = world.name.to_string();
     let shown = world.cast.get(..SHOWN_MAX).unwrap_or(&world.cast);
-    let inboxes = world.topology_of_those(shown).inboxes.into_iter();
-    let names: Vec<_> = inboxes.map(|bound| bound.inbox).collect();
+    let names: Vec<_> = world
+        .topology_of_those(shown)
+        .inboxes
+        .into_iter()
+        .map(|bound| bound.inbox)
+        .collect();
     for inbox in bus.inboxes(&names).await.unwrap_or_default() {
         let labels = [("world", name.clone()), ("inbox", inbox.name)];
         metrics::gauge!(metric::INBOX_WAITING, &labels).set(inbox.ready as f64);

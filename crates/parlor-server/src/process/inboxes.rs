@@ -80,12 +80,16 @@ pub(super) async fn declare(
 ///
 /// Unchanged characters are recognized by their address in memory, because a cast may have a million bots.
 pub(super) fn missing_from(other: &World, world: &World) -> Vec<Arc<Character>> {
-    let is_missing = |character: &&Arc<Character>| {
-        other.character(&character.slug).is_none_or(|same| {
-            !Arc::ptr_eq(same, character) && other.inbox_of(same) != world.inbox_of(character)
+    world
+        .cast
+        .iter()
+        .filter(|character| {
+            other.character(&character.slug).is_none_or(|same| {
+                !Arc::ptr_eq(same, character) && other.inbox_of(same) != world.inbox_of(character)
+            })
         })
-    };
-    world.cast.iter().filter(is_missing).cloned().collect()
+        .cloned()
+        .collect()
 }
 
 /// The inboxes that a world had `before` and no longer needs `now`.
@@ -97,7 +101,11 @@ pub(super) fn unused_inboxes(before: &World, now: &World) -> Vec<String> {
     }
 
     // A character that stays may share the inbox.
-    let kept = now.topology().inboxes.into_iter();
-    let kept: HashSet<_> = kept.map(|binding| binding.inbox).collect();
+    let kept: HashSet<_> = now
+        .topology()
+        .inboxes
+        .into_iter()
+        .map(|binding| binding.inbox)
+        .collect();
     gone.filter(|inbox| !kept.contains(inbox)).collect()
 }

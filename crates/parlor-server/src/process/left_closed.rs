@@ -33,8 +33,11 @@ pub enum WayToOpen {
 /// The closed worlds that another start command has opened, or in which people have talks.
 pub async fn find(parts: &ServerParts) -> PortResult<Vec<LeftClosed>> {
     let data_dir = &parts.settings.data_dir;
-    let opened = opened_file::read_all(data_dir).into_values().flatten();
-    let mut names: BTreeSet<_> = opened.flat_map(Slug::new).collect();
+    let mut names: BTreeSet<_> = opened_file::read_all(data_dir)
+        .into_values()
+        .flatten()
+        .flat_map(Slug::new)
+        .collect();
     if let Ok(stakes) = timeout(COUNTING_MAX, parts.store.world_stakes()).await {
         names.extend(
             stakes?

@@ -92,9 +92,13 @@ impl Lifecycle {
                 return;
             }
             tracing::error!(task = name, %error, "a vital task failed, stopping the server");
+            // If several tasks fail, the first failure is the one that is reported.
             let _ = lifecycle.failure.set(format!("{name}: {error}"));
-            let whole = lifecycle.whole.map(|(_, shutdown)| shutdown);
-            whole.unwrap_or(lifecycle.shutdown).cancel();
+            lifecycle
+                .whole
+                .map(|(_, shutdown)| shutdown)
+                .unwrap_or(lifecycle.shutdown)
+                .cancel();
         });
     }
 

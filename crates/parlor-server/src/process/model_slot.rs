@@ -5,7 +5,7 @@ use crate::process::models;
 use crate::process::own_life_switches::OwnLifeSwitches;
 use parking_lot::RwLock;
 use parlor_llm::{Models, ProviderKeys, UsageMeter};
-use parlor_model::{Clock, Slug};
+use parlor_model::Clock;
 use parlor_services::model_connector::OwnLifeMode;
 use std::sync::Arc;
 
@@ -33,9 +33,13 @@ impl ConfiguredModels {
         clock: Arc<dyn Clock>,
     ) -> anyhow::Result<Self> {
         let in_force = config.clone();
-        let scripted = move |world: &Slug| switches.mode(world, &in_force) == OwnLifeMode::Scripted;
         Ok(Self {
-            models: models::for_server(&config, Arc::new(scripted), meter, clock)?,
+            models: models::for_server(
+                &config,
+                Arc::new(move |world| switches.mode(world, &in_force) == OwnLifeMode::Scripted),
+                meter,
+                clock,
+            )?,
             keys: config.keys()?,
             config,
         })

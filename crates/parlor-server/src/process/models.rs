@@ -261,8 +261,11 @@ fn lacks_key(model: &NamedModel, keys: &ProviderKeys) -> bool {
 /// The models that a world's characters use, for the API. `None` if all of them are scripted.
 pub fn of_world(world: &World, settings: &Settings, keys: &ProviderKeys) -> Option<String> {
     let models = named(world, settings, keys);
-    let usable = models.iter().filter(|model| !lacks_key(model, keys));
-    let names: Vec<String> = usable.map(NamedModel::name).collect();
+    let names: Vec<String> = models
+        .iter()
+        .filter(|model| !lacks_key(model, keys))
+        .map(NamedModel::name)
+        .collect();
     (!names.is_empty()).then(|| names.join(", "))
 }
 
@@ -275,8 +278,9 @@ pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Re
     }
 
     let keys = config.keys()?;
-    let for_people = worlds.iter().filter(|world| has_talks(world));
-    let mut names = for_people
+    let mut names = worlds
+        .iter()
+        .filter(|world| has_talks(world))
         .flat_map(|world| named(world, settings, &keys))
         .chain(embedding_model(config)?)
         .map(|model| model.name());
@@ -325,8 +329,9 @@ pub fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys)
 
 /// Everything in a valid world that is worth a warning.
 pub fn warnings(world: &World) -> Vec<String> {
-    let remarks = world.remarks().into_iter();
-    remarks
+    world
+        .remarks()
+        .into_iter()
         .chain(parlor_gateway::alias_warnings(world))
         .collect()
 }

@@ -58,8 +58,8 @@ pub enum RoleName {
 impl RoleName {
     /// Its name in logs, metrics and the list of roles.
     pub fn name(self) -> String {
-        let name = self.to_possible_value();
-        name.map_or_else(String::new, |name| name.get_name().to_owned())
+        self.to_possible_value()
+            .map_or_else(String::new, |name| name.get_name().to_owned())
     }
 }
 

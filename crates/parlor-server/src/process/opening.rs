@@ -79,12 +79,7 @@ impl WorldOpener {
 #[outlined]
 impl BundledWorlds for WorldOpener {
     async fn list(&self) -> Vec<OpenableWorld> {
-        let read = async || {
-            let names = parlor_world_files::bundled_names().into_iter();
-            let all = move || names.flat_map(parlor_world_files::load_bundled).collect();
-            spawn_blocking(all).await.unwrap_or_default()
-        };
-        let bundled = self.0.bundled.get_or_init(read).await;
+        let bundled = self.0.bundled.get_or_init(load_bundled_worlds).await;
 
         let state = self.0.clone();
         let own = spawn_blocking(move || state.own_worlds())
@@ -92,9 +87,7 @@ impl BundledWorlds for WorldOpener {
             .unwrap_or_default();
 
         let running = self.0.parts.registry.worlds();
-        let bundled = bundled.iter().map(|world| (world.clone(), false));
-        let all = bundled.chain(own.into_iter().map(|world| (world, true)));
-        all.map(|(world, is_own)| OpenableWorld {
+        let openable = |world: Arc<World>, is_own| OpenableWorld {
             state: match running.open(&world.name) {
                 Some(_) if self.0.is_fixed(world.name.as_str()) => BundledState::Fixed,
                 Some(_) => BundledState::Open,
@@ -102,8 +95,12 @@ impl BundledWorlds for WorldOpener {
             },
             world,
             is_own,
-        })
-        .collect()
+        };
+        bundled
+            .iter()
+            .map(|world| openable(world.clone(), false))
+            .chain(own.into_iter().map(|world| openable(world, true)))
+            .collect()
     }
 
     async fn open(&self, name: &str) -> Result<(), BundledWorldError> {
@@ -115,12 +112,25 @@ impl BundledWorlds for WorldOpener {
     }
 }
 
+async fn load_bundled_worlds() -> Vec<Arc<World>> {
+    let names = parlor_world_files::bundled_names();
+    spawn_blocking(move || {
+        names
+            .into_iter()
+            .flat_map(parlor_world_files::load_bundled)
+            .collect()
+    })
+    .await
+    .unwrap_or_default()
+}
+
 impl OpenerState {
     /// The worlds that were made on the page, except for closed ones whose files have mistakes.
     fn own_worlds(&self) -> Vec<Arc<World>> {
         let running = self.parts.registry.worlds();
-        let names = self.own.names().into_iter();
-        names
+        self.own
+            .names()
+            .into_iter()
             .filter_map(|name| running.open(&name).or_else(|| self.own.load(&name).ok()))
             .collect()
     }
@@ -192,9 +202,10 @@ impl OpenerState {
             return Ok(slug);
         }
 
-        let reading = spawn_blocking(move || watched::read(location)).await;
-        let reading = reading.map_err(|error| refused(error.into()))?;
-        let reading = reading.map_err(|failed| refused(failed.error))?;
+        let reading = spawn_blocking(move || watched::read(location))
+            .await
+            .map_err(|error| refused(error.into()))?
+            .map_err(|failed| refused(failed.error))?;
         own::check_name(&reading.world, &slug).map_err(BundledWorldError::Refused)?;
 
         let worlds = self.parts.runner.worlds();
@@ -237,6 +248,7 @@ fn refused(error: anyhow::Error) -> BundledWorldError {
 async fn run_to_completion(
     change: impl Future<Output = Result<(), BundledWorldError>> + Send + 'static,
 ) -> Result<(), BundledWorldError> {
-    let ended = tokio::spawn(change).await;
-    ended.map_err(|error| refused(error.into()))?
+    tokio::spawn(change)
+        .await
+        .map_err(|error| refused(error.into()))?
 }

@@ -43,8 +43,11 @@ pub(super) fn of(
         mode => mode,
     };
 
-    let groups = engine.travel().map(|travel| travel.groups);
-    let concurrent_speakers = groups.or(engine.bots().map(|bots| bots.count)).unwrap_or(1);
+    let concurrent_speakers = engine
+        .travel()
+        .map(|travel| travel.groups)
+        .or(engine.bots().map(|bots| bots.count))
+        .unwrap_or(1);
     let calls = (HOUR * concurrent_speakers)
         .as_millis()
         .div_ceil(pace.max(QUICK_CALL).as_millis());

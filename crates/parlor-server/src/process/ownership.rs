@@ -2,7 +2,7 @@
 
 use anyhow::bail;
 use parlor_ports::PortResult;
-use parlor_ports::bus::{Bus, Ownership};
+use parlor_ports::bus::{Bus, Ownership, StoreIdentity};
 use parlor_ports::store::Store;
 use parlor_world::World;
 use std::sync::Arc;
@@ -25,18 +25,7 @@ pub async fn claim(bus: &dyn Bus, store: &dyn Store, worlds: &[Arc<World>]) -> a
     let identity = store.identity().await?;
     let until = Instant::now() + GONE_WITHIN;
     for world in worlds {
-        let is_taken = async || match bus.claim(&world.owner_mark(), &identity).await? {
-            Ownership::Ours => Ok(false),
-            Ownership::Theirs => Ok(true),
-            Ownership::Nobodys => has_consumers(bus, world).await,
-            Ownership::Unknown(why) => {
-                tracing::warn!(world.name = %world.name, why,
-                    "can't see whether a server with another store takes this world's messages");
-                Ok(false)
-            }
-        };
-
-        while is_taken().await? {
+        while is_taken(bus, world, &identity).await? {
             // The owner may be this process's predecessor, whose in-memory store ended with it.
             if !identity.passing || Instant::now() >= until {
                 bail!(refusal(world));
@@ -45,6 +34,20 @@ pub async fn claim(bus: &dyn Bus, store: &dyn Store, worlds: &[Arc<World>]) -> a
         }
     }
     Ok(())
+}
+
+/// True if a server with another store takes the world's messages. Otherwise the world is claimed for `identity`.
+async fn is_taken(bus: &dyn Bus, world: &World, identity: &StoreIdentity) -> PortResult<bool> {
+    match bus.claim(&world.owner_mark(), identity).await? {
+        Ownership::Ours => Ok(false),
+        Ownership::Theirs => Ok(true),
+        Ownership::Nobodys => has_consumers(bus, world).await,
+        Ownership::Unknown(why) => {
+            tracing::warn!(world.name = %world.name, why,
+                "can't see whether a server with another store takes this world's messages");
+            Ok(false)
+        }
+    }
 }
 
 fn refusal(world: &World) -> String {
@@ -80,8 +83,12 @@ pub async fn take_over(bus: &dyn Bus, worlds: &[Arc<World>]) -> anyhow::Result<(
 }
 
 async fn has_consumers(bus: &dyn Bus, world: &World) -> PortResult<bool> {
-    let inboxes = world.topology().inboxes.into_iter();
-    let names: Vec<_> = inboxes.map(|binding| binding.inbox).collect();
+    let names: Vec<_> = world
+        .topology()
+        .inboxes
+        .into_iter()
+        .map(|binding| binding.inbox)
+        .collect();
     let inboxes = bus.inboxes(&names).await?;
     Ok(inboxes.iter().any(|inbox| inbox.consumers > 0))
 }

@@ -20,21 +20,27 @@ pub struct RoleScope<'a> {
 
 /// The parts of a role's report that are known before it has a process.
 pub fn report(role: &str, cast: &RoleScope<'_>, now: DateTime<Utc>) -> RoleReport {
-    let slug = |name: &String| -> Option<Slug> {
-        let mut worlds = cast.worlds.iter();
-        if role == PLACE {
-            let found = worlds.find_map(|world| world.find_place(name));
-            return found.map(|place| place.slug.clone());
-        }
-        let found = worlds.find_map(|world| world.find(name));
-        found.map(|character| character.slug.clone())
-    };
     RoleReport {
         role: role.to_owned(),
         worlds: cast.worlds.iter().map(|world| world.name.clone()).collect(),
-        names: cast.names.iter().filter_map(slug).collect(),
+        names: cast
+            .names
+            .iter()
+            .filter_map(|name| find_slug(role, cast, name))
+            .collect(),
         host: host_name(),
         started_at: now,
         ..RoleReport::default()
     }
+}
+
+/// The slug of the place or the character that a role was started for.
+fn find_slug(role: &str, cast: &RoleScope<'_>, name: &str) -> Option<Slug> {
+    cast.worlds.iter().find_map(|world| {
+        if role == PLACE {
+            world.find_place(name).map(|place| place.slug.clone())
+        } else {
+            world.find(name).map(|character| character.slug.clone())
+        }
+    })
 }

@@ -17,13 +17,16 @@ use std::time::Duration;
 
 /// Reads a recording.
 pub fn read(path: &Path) -> anyhow::Result<Recording> {
-    let context = || format!("'{}' can't be replayed", path.display());
-    let mut file = BufReader::new(File::open(path).with_context(context)?);
+    read_file(path).with_context(|| format!("'{}' can't be replayed", path.display()))
+}
+
+fn read_file(path: &Path) -> anyhow::Result<Recording> {
+    let mut file = BufReader::new(File::open(path)?);
     // Without a mark the encoding is not guessed, because a killed process may have left half a character.
-    if has_bom(file.fill_buf().with_context(context)?) {
-        return Recording::read(Utf8Reader::new(file)).with_context(context);
+    if has_bom(file.fill_buf()?) {
+        return Ok(Recording::read(Utf8Reader::new(file))?);
     }
-    Recording::read(file).with_context(context)
+    Ok(Recording::read(file)?)
 }
 
 /// The header of the recording in `path`, if there is one: a continued run keeps its dice and its rules.
@@ -93,13 +96,16 @@ pub fn begin(
 
 /// The world of a recording, from the files in it.
 pub fn world(header: &RecordingHeader) -> anyhow::Result<Arc<World>> {
-    let files = header.files.iter().map(|(name, encoded)| {
-        let bytes = BASE64_STANDARD
-            .decode(encoded)
-            .with_context(|| format!("the file '{name}' in the recording is damaged"))?;
-        Ok((name.clone(), bytes))
-    });
-    let files = files.collect::<anyhow::Result<_>>()?;
+    let files = header
+        .files
+        .iter()
+        .map(|(name, encoded)| {
+            let bytes = BASE64_STANDARD
+                .decode(encoded)
+                .with_context(|| format!("the file '{name}' in the recording is damaged"))?;
+            Ok((name.clone(), bytes))
+        })
+        .collect::<anyhow::Result<_>>()?;
     let (world, _) = parlor_world_files::load_from(&header.file, &header.source, &files)?;
     if world.name.as_str() != header.world {
         bail!(

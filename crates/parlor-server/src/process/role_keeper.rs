@@ -112,18 +112,20 @@ impl RoleKeeper {
 
         for (index, role) in self.roles.iter().enumerate() {
             let needed = role.tasks(&self.server, &world)?;
-            let is_outdated = |tasks: &mut RoleTasks| {
-                tasks.role == index && !needed.contains(&tasks.key) && !role.drains_inboxes()
-            };
-            let outdated: Vec<_> = served.tasks.extract_if(.., is_outdated).collect();
+            let outdated: Vec<_> = served
+                .tasks
+                .extract_if(.., |tasks| {
+                    tasks.role == index && !needed.contains(&tasks.key) && !role.drains_inboxes()
+                })
+                .collect();
             join_all(outdated.iter().map(|tasks| tasks.lifecycle.end_part())).await;
 
             for key in needed {
-                if served
+                let is_running = served
                     .tasks
                     .iter()
-                    .any(|tasks| tasks.role == index && tasks.key == key)
-                {
+                    .any(|tasks| tasks.role == index && tasks.key == key);
+                if is_running {
                     continue;
                 }
                 let server = self.server.with_lifecycle(self.server.lifecycle.part());

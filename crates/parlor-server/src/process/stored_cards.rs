@@ -110,8 +110,12 @@ impl CatalogueReader {
 
         let listed = store.catalogue(world).await?;
         let slugs: HashSet<_> = listed.iter().map(|listed| &listed.slug).collect();
-        let gone = self.known.keys().filter(|slug| !slugs.contains(slug));
-        let gone = gone.cloned().collect();
+        let gone = self
+            .known
+            .keys()
+            .filter(|slug| !slugs.contains(slug))
+            .cloned()
+            .collect();
         Ok((listed, gone))
     }
 }
@@ -174,8 +178,10 @@ impl OwnedCastReader {
                 .catalogues
                 .entry(home.clone())
                 .or_insert_with(|| CatalogueReader::new(&self.cache));
-            let changes = catalogue.changes(store, home, *version, |listed| listed.owner.is_some());
-            for (slug, character) in changes.await? {
+            let changes = catalogue
+                .changes(store, home, *version, |listed| listed.owner.is_some())
+                .await?;
+            for (slug, character) in changes {
                 match character {
                     Some(character) => self.cast.insert(home, Arc::new(character)),
                     None => self.cast.remove(home, &slug),
@@ -188,7 +194,8 @@ impl OwnedCastReader {
 
     /// The worlds in which somebody's character is at home.
     pub(super) fn homes(&self) -> impl Iterator<Item = &Slug> {
-        let catalogues = self.catalogues.iter();
-        catalogues.filter_map(|(home, catalogue)| (!catalogue.known.is_empty()).then_some(home))
+        self.catalogues
+            .iter()
+            .filter_map(|(home, catalogue)| (!catalogue.known.is_empty()).then_some(home))
     }
 }

@@ -17,10 +17,13 @@ pub fn risk(worlds: &[Arc<World>], config: &Config) -> Option<String> {
     }
 
     let keys = config.keys().ok()?;
-    let open = worlds.iter().filter(|world| {
-        world.access == Access::Open && models::serves_own_life(world, settings, &keys)
-    });
-    let names: Vec<_> = open.map(|world| world.name.as_str()).collect();
+    let names: Vec<_> = worlds
+        .iter()
+        .filter(|world| {
+            world.access == Access::Open && models::serves_own_life(world, settings, &keys)
+        })
+        .map(|world| world.name.as_str())
+        .collect();
     (!names.is_empty()).then(|| {
         format!(
             "sign-up is restricted, but anybody who reaches this server can use its language model without signing in, in {}",

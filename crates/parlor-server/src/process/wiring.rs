@@ -80,11 +80,10 @@ impl ServerParts {
 
     /// The seed of the first world.
     pub fn first_seed(&self) -> u64 {
-        let runtime = self
-            .started
+        self.started
             .first()
-            .and_then(|name| self.runner.runtime(name));
-        runtime.map_or(0, |runtime| runtime.engine.seed())
+            .and_then(|name| self.runner.runtime(name))
+            .map_or(0, |runtime| runtime.engine.seed())
     }
 
     /// Clones the shared parts, leaving out those that exist only once per process.
@@ -251,8 +250,10 @@ async fn open_store(
     clock: &Arc<dyn Clock>,
     faults: Option<&Arc<FaultSwitches>>,
 ) -> anyhow::Result<Arc<dyn Store>> {
-    let open = || resolve::store_of_server(settings, clock.clone(), faults.cloned());
-    resolve::waiting(settings.wait.duration(), open).await
+    resolve::waiting(settings.wait.duration(), || {
+        resolve::store_of_server(settings, clock.clone(), faults.cloned())
+    })
+    .await
 }
 
 /// Connects to the bus, and waits for it if it can't be reached yet.
@@ -262,8 +263,10 @@ async fn connect_bus(
     clock: &Arc<dyn Clock>,
     faults: Option<Arc<FaultSwitches>>,
 ) -> anyhow::Result<Arc<dyn Bus>> {
-    let connect = || resolve::bus(settings, store, clock.clone());
-    let mut bus = resolve::waiting(settings.wait.duration(), connect).await?;
+    let mut bus = resolve::waiting(settings.wait.duration(), || {
+        resolve::bus(settings, store, clock.clone())
+    })
+    .await?;
     if let Some(switches) = faults {
         bus = Arc::new(FaultyBus::new(bus, switches));
     }
@@ -424,16 +427,18 @@ pub async fn bind(address: SocketAddr) -> anyhow::Result<TcpListener> {
 /// harmless, because travellers arrive over the bus, so the place works on any port.
 pub fn bind_place(place: &Place, ip: IpAddr) -> Option<TcpListener> {
     let address = SocketAddr::new(ip, place.port?);
-    let bind = || {
-        let listener = std::net::TcpListener::bind(address)?;
-        listener.set_nonblocking(true)?;
-        TcpListener::from_std(listener)
-    };
-    let warn = |error: &std::io::Error| {
-        tracing::warn!(place.name = %place.slug, %address, %error,
-            "the place listens at another port than its own: stop what uses that, or change `port` in the world file");
-    };
-    bind().inspect_err(warn).ok()
+    bind_nonblocking(address)
+        .inspect_err(|error| {
+            tracing::warn!(place.name = %place.slug, %address, %error,
+                "the place listens at another port than its own: stop what uses that, or change `port` in the world file");
+        })
+        .ok()
+}
+
+fn bind_nonblocking(address: SocketAddr) -> std::io::Result<TcpListener> {
+    let listener = std::net::TcpListener::bind(address)?;
+    listener.set_nonblocking(true)?;
+    TcpListener::from_std(listener)
 }
 
 #[derive(Debug, thiserror::Error)]

@@ -25,9 +25,12 @@ use std::time::Duration;
 impl Server {
     /// How many bots a world starts with.
     pub(super) fn usual_bots(&self, world: &World) -> u32 {
-        let runtime = self.parts.runner.runtime(&world.name);
-        let bots = runtime.as_ref().and_then(|runtime| runtime.engine.bots());
-        bots.map_or(0, |bots| bots.count)
+        self.parts
+            .runner
+            .runtime(&world.name)
+            .as_ref()
+            .and_then(|runtime| runtime.engine.bots())
+            .map_or(0, |bots| bots.count)
     }
 
     /// The handles that every role that runs steps needs.
@@ -243,16 +246,20 @@ pub(super) fn named_characters<'w>(
     world: &'w World,
     names: &[String],
 ) -> anyhow::Result<Vec<&'w Arc<Character>>> {
-    let find = |name: &String| {
-        world.find(name).with_context(|| {
-            let cast = first_few(world.cast.iter().map(|c| c.name.as_str()));
-            format!(
-                "there is no character '{name}' in '{}'; its cast: {cast}",
-                world.name
-            )
-        })
-    };
-    names.iter().map(find).collect()
+    names
+        .iter()
+        .map(|name| named_character(world, name))
+        .collect()
+}
+
+fn named_character<'w>(world: &'w World, name: &str) -> anyhow::Result<&'w Arc<Character>> {
+    world.find(name).with_context(|| {
+        let cast = first_few(world.cast.iter().map(|character| character.name.as_str()));
+        format!(
+            "there is no character '{name}' in '{}'; its cast: {cast}",
+            world.name
+        )
+    })
 }
 
 /// The named places of a world, or all of its places if none is named.
@@ -260,19 +267,20 @@ pub(super) fn named_places<'w>(
     world: &'w World,
     names: &[String],
 ) -> anyhow::Result<Vec<&'w Arc<Place>>> {
-    let find = |name: &String| {
-        world.find_place(name).with_context(|| {
-            let places = first_few(world.places.iter().map(|place| place.slug.as_str()));
-            format!(
-                "there is no place '{name}' in '{}'; its places: {places}",
-                world.name
-            )
-        })
-    };
     match names {
         [] => Ok(world.places.iter().collect()),
-        _ => names.iter().map(find).collect(),
+        _ => names.iter().map(|name| named_place(world, name)).collect(),
     }
+}
+
+fn named_place<'w>(world: &'w World, name: &str) -> anyhow::Result<&'w Arc<Place>> {
+    world.find_place(name).with_context(|| {
+        let places = first_few(world.places.iter().map(|place| place.slug.as_str()));
+        format!(
+            "there is no place '{name}' in '{}'; its places: {places}",
+            world.name
+        )
+    })
 }
 
 /// Lists the first names, for an error message.

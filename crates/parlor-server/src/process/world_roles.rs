@@ -75,13 +75,6 @@ impl WorldRole {
         }
 
         let has_chat = world.has_chat();
-        let bots = || {
-            format!(
-                "{:?}",
-                ["bots", "feed"].map(|name| world.mechanics.get(name))
-            )
-        };
-
         let (is_needed, key) = match self {
             Self::LocalAnswers(_) => (
                 has_talks(world) && !has_chat && server.parts.store.keeps_lines(),
@@ -95,15 +88,16 @@ impl WorldRole {
                 (true, format!("{inboxes:?}"))
             }
             Self::Places(names) => {
-                let places = named_places(world, names)?
+                return Ok(named_places(world, names)?
                     .into_iter()
-                    .filter(|_| !has_chat);
-                return Ok(places.map(|place| world.inbox_of_place(place)).collect());
+                    .filter(|_| !has_chat)
+                    .map(|place| world.inbox_of_place(place))
+                    .collect());
             }
             Self::PlaceWatch => (true, TaskKey::new()),
             Self::Directory => (world.has_bots() && !has_chat, TaskKey::new()),
-            Self::UsualBots(_) => (world.has_bots() && !has_chat, bots()),
-            Self::Bots { .. } => (true, bots()),
+            Self::UsualBots(_) => (world.has_bots() && !has_chat, bots_key(world)),
+            Self::Bots { .. } => (true, bots_key(world)),
             Self::Jobs(_) => {
                 let is_mystery = world.plot.mystery.is_some();
                 (
@@ -161,6 +155,12 @@ impl WorldRole {
         }
         Ok(())
     }
+}
+
+/// A key that changes with the settings of the world's bots and their feed.
+fn bots_key(world: &World) -> TaskKey {
+    let settings = ["bots", "feed"].map(|name| world.mechanics.get(name));
+    format!("{settings:?}")
 }
 
 /// The characters and places of a world's file, regardless of their order.

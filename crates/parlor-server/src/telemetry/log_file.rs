@@ -16,16 +16,16 @@ pub struct LogFile {
 
 impl LogFile {
     pub fn new(path: &Path, bytes_max: u64) -> anyhow::Result<Self> {
-        let made = path
-            .parent()
+        path.parent()
             .filter(|dir| !dir.as_os_str().is_empty())
-            .map_or(Ok(()), private::create_dir);
-        made.and_then(|()| open(path)).with_context(|| {
-            format!(
-                "the log '{}' can't be written: set log_file",
-                path.display()
-            )
-        })?;
+            .map_or(Ok(()), private::create_dir)
+            .and_then(|()| open(path))
+            .with_context(|| {
+                format!(
+                    "the log '{}' can't be written: set log_file",
+                    path.display()
+                )
+            })?;
         Ok(Self {
             path: Mutex::new(path.to_owned()),
             bytes_max,

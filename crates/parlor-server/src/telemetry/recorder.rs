@@ -85,18 +85,21 @@ impl metrics::Recorder for MetricsRecorder {
     }
 
     fn register_counter(&self, key: &Key, _: &Metadata<'_>) -> Counter {
-        let values = &self.0.values;
-        values.get_or_create_counter(key, |counter| Counter::from_arc(counter.clone()))
+        self.0
+            .values
+            .get_or_create_counter(key, |counter| Counter::from_arc(counter.clone()))
     }
 
     fn register_gauge(&self, key: &Key, _: &Metadata<'_>) -> Gauge {
-        let values = &self.0.values;
-        values.get_or_create_gauge(key, |gauge| Gauge::from_arc(gauge.clone()))
+        self.0
+            .values
+            .get_or_create_gauge(key, |gauge| Gauge::from_arc(gauge.clone()))
     }
 
     fn register_histogram(&self, key: &Key, _: &Metadata<'_>) -> Histogram {
-        let values = &self.0.values;
-        values.get_or_create_histogram(key, |measured| Histogram::from_arc(measured.clone()))
+        self.0
+            .values
+            .get_or_create_histogram(key, |measured| Histogram::from_arc(measured.clone()))
     }
 }
 
@@ -108,8 +111,8 @@ impl Collector for MetricsRecorder {
                 continue;
             };
             let name = key.name();
-            let description = self.0.descriptions.read().get(name).cloned();
-            let description = description.unwrap_or_else(|| name.to_owned().into());
+            let registered = self.0.descriptions.read().get(name).cloned();
+            let description = registered.unwrap_or_else(|| name.to_owned().into());
             // The encoders add the suffix back where it belongs.
             let name = name.strip_suffix("_total").unwrap_or(name);
 
@@ -197,8 +200,7 @@ impl ExemplarHistogram {
     /// True once a second for each bucket.
     fn wants_exemplar(&self, value: f64, second: i64) -> bool {
         let bucket = self.bounds.partition_point(|bound| *bound < value);
-        let at = self.exemplar_at.get(bucket);
-        at.is_some_and(|at| {
+        self.exemplar_at.get(bucket).is_some_and(|at| {
             at.load(Ordering::Relaxed) != second && at.swap(second, Ordering::Relaxed) != second
         })
     }

@@ -113,10 +113,13 @@ fn sampler() -> anyhow::Result<Sampler> {
         "always_off" => Sampler::AlwaysOff,
         "traceidratio" => {
             let share = variable("OTEL_TRACES_SAMPLER_ARG").unwrap_or_else(|| "1".to_owned());
-            let ratio = share.parse().ok().filter(|r| (0.0..=1.0).contains(r));
-            let ratio = ratio.with_context(|| {
-                format!("OTEL_TRACES_SAMPLER_ARG is '{share}', expected a share from 0 to 1")
-            })?;
+            let ratio = share
+                .parse()
+                .ok()
+                .filter(|r| (0.0..=1.0).contains(r))
+                .with_context(|| {
+                    format!("OTEL_TRACES_SAMPLER_ARG is '{share}', expected a share from 0 to 1")
+                })?;
             Sampler::TraceIdRatioBased(ratio)
         }
         _ => {

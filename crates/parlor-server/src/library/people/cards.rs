@@ -25,16 +25,20 @@ impl ParlorPerson {
     pub async fn add_card(&self, world: &str, file: &[u8]) -> Result<OwnCharacter, ParlorError> {
         let (parts, visitor) = self.visitor().await?;
         let file = file.to_vec();
-        let read = tokio::task::spawn_blocking(move || read_uploaded_card(&file)).await;
-        let card = read.map_err(|_| ParlorError::Stopped)?;
-        let card = card.map_err(|error| ParlorError::Invalid(error.to_string()))?;
+        let card = tokio::task::spawn_blocking(move || read_uploaded_card(&file))
+            .await
+            .map_err(|_| ParlorError::Stopped)?
+            .map_err(|error| ParlorError::Invalid(error.to_string()))?;
 
         let owner = CardOwner {
             account: visitor.account,
             requester: Requester::Owner(parts.quota),
         };
-        let added = parts.characters.add_card(owner, Some(world), card).await;
-        let added = added.map_err(ParlorError::of_character)?;
+        let added = parts
+            .characters
+            .add_card(owner, Some(world), card)
+            .await
+            .map_err(ParlorError::of_character)?;
 
         let character = &added.saved.character;
         Ok(OwnCharacter {

@@ -54,9 +54,10 @@ pub struct ParlorTalks(pub(super) Weak<LibraryParts>);
 
 impl ParlorTalks {
     pub(super) fn parts(&self) -> Result<Arc<LibraryParts>, ParlorError> {
-        let parts = self.0.upgrade();
-        let running = parts.filter(|parts| !parts.shutdown.is_cancelled());
-        running.ok_or(ParlorError::Stopped)
+        self.0
+            .upgrade()
+            .filter(|parts| !parts.shutdown.is_cancelled())
+            .ok_or(ParlorError::Stopped)
     }
 
     /// The person whom your program knows as `user`. Their account is created on first use, and is the one that
@@ -66,8 +67,11 @@ impl ParlorTalks {
             return Err(ParlorError::Invalid(NAME_RULE.to_owned()));
         }
         let parts = self.parts()?;
-        let account = parts.auth.backend_account(user, Some(name)).await;
-        let account = account.map_err(ParlorError::of_account)?;
+        let account = parts
+            .auth
+            .backend_account(user, Some(name))
+            .await
+            .map_err(ParlorError::of_account)?;
 
         Ok(ParlorPerson {
             talks: self.clone(),
@@ -86,19 +90,23 @@ impl ParlorTalks {
         let parts = self.parts()?;
         let world = parts.talks.world(world).map_err(ParlorError::of)?;
         let fact = new_fact(&parts, CastView::default(), &world, text, known_by).await?;
-        let posted = parts.talks.post_fact(&world, &fact).await;
-        posted.map(|()| fact.id.0).map_err(ParlorError::of)
+        parts
+            .talks
+            .post_fact(&world, &fact)
+            .await
+            .map(|()| fact.id.0)
+            .map_err(ParlorError::of)
     }
 
     /// Withdraws a posted fact, so that characters no longer know it. Returns false if it was never posted.
     pub async fn withdraw_fact(&self, world: &str, fact: Uuid) -> Result<bool, ParlorError> {
         let parts = self.parts()?;
         let world = parts.talks.world(world).map_err(ParlorError::of)?;
-        let withdrawn = parts
+        parts
             .talks
             .withdraw_fact(&world, FactId(fact), FactPoster::Game)
-            .await;
-        withdrawn.map_err(ParlorError::of)
+            .await
+            .map_err(ParlorError::of)
     }
 }
 
@@ -212,10 +220,11 @@ impl ParlorPerson {
     ) -> Result<TalkHandle, ParlorError> {
         let (parts, visitor) = self.visitor().await?;
         let cast = RoomCast::Characters(characters.iter().map(|name| (*name).to_owned()).collect());
-        let begun = parts
+        let (room, _) = parts
             .talks
-            .begin_room(&visitor, Some(world), cast, choices.0);
-        let (room, _) = begun.await.map_err(ParlorError::of)?;
+            .begin_room(&visitor, Some(world), cast, choices.0)
+            .await
+            .map_err(ParlorError::of)?;
         Ok(self.handle(room.id))
     }
 
@@ -229,20 +238,23 @@ impl ParlorPerson {
     /// One of their talks, by its [id](TalkHandle::id).
     pub async fn talk(&self, id: Uuid) -> Result<TalkHandle, ParlorError> {
         let id = ConversationId(id);
-        let found = self
-            .talks
+        self.talks
             .parts()?
             .talks
             .find(self.account, id.into())
-            .await;
-        found.map(|_| self.handle(id)).map_err(ParlorError::of)
+            .await
+            .map(|_| self.handle(id))
+            .map_err(ParlorError::of)
     }
 
     /// Their latest 10,000 chats and as many rooms, most recently active first.
     pub async fn talks(&self) -> Result<Vec<TalkHandle>, ParlorError> {
         let parts = self.talks.parts()?;
-        let listed = parts.talks.list(self.account, ROOMS_LISTED_MAX).await;
-        let (talks, _) = listed.map_err(ParlorError::of)?;
+        let (talks, _) = parts
+            .talks
+            .list(self.account, ROOMS_LISTED_MAX)
+            .await
+            .map_err(ParlorError::of)?;
         Ok(talks.iter().map(|talk| self.handle(talk.id)).collect())
     }
 
@@ -267,16 +279,23 @@ impl ParlorPerson {
             "" => NotebookQuery::Overview,
             words => NotebookQuery::Search(words.to_owned()),
         };
-        let entries = parts.talks.notebook(&of, query).await;
-        let entries = entries.map_err(ParlorError::of)?;
+        let entries = parts
+            .talks
+            .notebook(&of, query)
+            .await
+            .map_err(ParlorError::of)?;
         Ok(entries.into_iter().map(|entry| entry.text).collect())
     }
 
     /// Permanently deletes their account with all its data.
     pub async fn delete(self) -> Result<(), ParlorError> {
         let parts = self.talks.parts()?;
-        let deleted = parts.talks.delete_person(self.account).await;
-        deleted.map(drop).map_err(ParlorError::of)
+        parts
+            .talks
+            .delete_person(self.account)
+            .await
+            .map(drop)
+            .map_err(ParlorError::of)
     }
 }
 
@@ -295,8 +314,9 @@ fn find_character(
         )));
     }
 
-    let found = view.find_named(&world, name).cloned();
-    let found =
-        found.ok_or_else(|| ParlorError::of(TalkError::UnknownCharacter(name.to_owned())))?;
+    let found = view
+        .find_named(&world, name)
+        .cloned()
+        .ok_or_else(|| ParlorError::of(TalkError::UnknownCharacter(name.to_owned())))?;
     Ok((world, found))
 }

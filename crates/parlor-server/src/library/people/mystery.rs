@@ -32,8 +32,11 @@ impl ParlorPerson {
     ) -> Result<MysteryVerdict, ParlorError> {
         let (parts, visitor) = self.visitor().await?;
         let world = parts.talks.world(world).map_err(ParlorError::of)?;
-        let mystery = world.plot.mystery.as_ref();
-        let mystery = mystery.ok_or_else(|| ParlorError::of(AccusationRefusal::NoMystery))?;
+        let mystery = world
+            .plot
+            .mystery
+            .as_ref()
+            .ok_or_else(|| ParlorError::of(AccusationRefusal::NoMystery))?;
 
         let player = WorldPlayer {
             owner: visitor.account,
@@ -45,10 +48,11 @@ impl ParlorPerson {
             evidence: &evidence,
             at: parts.clock.now(),
         };
-        let accusing = parts
+        parts
             .talks
-            .accuse(&world, &player, CastView::of(&visitor), accusation);
-        accusing.await.map_err(ParlorError::of)?;
+            .accuse(&world, &player, CastView::of(&visitor), accusation)
+            .await
+            .map_err(ParlorError::of)?;
 
         let (case, _) = parts.talks.case(&player).await.map_err(ParlorError::of)?;
         let culprit = world.character(&mystery.culprit);

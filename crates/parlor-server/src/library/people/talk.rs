@@ -42,8 +42,11 @@ impl TalkHandle {
     }
 
     async fn stored(&self, parts: &LibraryParts) -> Result<Talk, ParlorError> {
-        let found = parts.talks.find(self.person.account, self.id.into()).await;
-        found.map_err(ParlorError::of)
+        parts
+            .talks
+            .find(self.person.account, self.id.into())
+            .await
+            .map_err(ParlorError::of)
     }
 
     /// Its title, which is empty for a chat in which nothing has been said.
@@ -104,17 +107,19 @@ impl TalkHandle {
                 .subscribe(visitor.clone(), id.into(), None, false);
             let (talk, mut subscription) = subscribed.await.map_err(ParlorError::of)?;
 
-            let answered = parts.shutdown.run_until_cancelled(async {
-                let is_whisper = matches!(&request, SeatRequest::Line(line) if line.whisper);
-                if is_whisper && subscription.seat.kind() == TalkKind::Chat {
-                    return Err(ParlorError::Invalid(
-                        "a chat has no whispers: use `say`".to_owned(),
-                    ));
-                }
-                let awaited = subscription.seat.ask(&talk, request).await;
-                wait_for(awaited.map_err(ParlorError::of)?, &mut subscription).await
-            });
-            let answered = answered.await;
+            let answered = parts
+                .shutdown
+                .run_until_cancelled(async {
+                    let is_whisper = matches!(&request, SeatRequest::Line(line) if line.whisper);
+                    if is_whisper && subscription.seat.kind() == TalkKind::Chat {
+                        return Err(ParlorError::Invalid(
+                            "a chat has no whispers: use `say`".to_owned(),
+                        ));
+                    }
+                    let awaited = subscription.seat.ask(&talk, request).await;
+                    wait_for(awaited.map_err(ParlorError::of)?, &mut subscription).await
+                })
+                .await;
             subscription.seat.step_out().await;
 
             let awaited = answered.ok_or(ParlorError::Stopped)??;
@@ -137,8 +142,11 @@ impl TalkHandle {
                 before: None,
                 limit: READ_AT_ONCE,
             };
-            let lines = parts.talks.lines(&talk, visitor.account, page).await;
-            let lines = lines.map_err(ParlorError::of)?;
+            let lines = parts
+                .talks
+                .lines(&talk, visitor.account, page)
+                .await
+                .map_err(ParlorError::of)?;
             if lines.is_empty() {
                 return Ok(all);
             }
@@ -189,8 +197,12 @@ impl TalkHandle {
         id: MessageId,
     ) -> Result<EventBacklog, ParlorError> {
         let talk = self.stored(parts).await?;
-        let line = parts.talks.line(&talk, id).await.map_err(ParlorError::of)?;
-        let line = line.ok_or_else(|| ParlorError::of(TalkError::UnknownLine(id)))?;
+        let line = parts
+            .talks
+            .line(&talk, id)
+            .await
+            .map_err(ParlorError::of)?
+            .ok_or_else(|| ParlorError::of(TalkError::UnknownLine(id)))?;
         Ok(EventBacklog {
             talks: parts.talks.clone(),
             talk,
@@ -208,14 +220,20 @@ impl TalkHandle {
             return Err(ParlorError::of(TalkError::NotOwner));
         }
 
-        let world = parts.talks.world_of_talks(talk.world.as_str());
-        let world = world.map_err(ParlorError::of)?;
+        let world = parts
+            .talks
+            .world_of_talks(talk.world.as_str())
+            .map_err(ParlorError::of)?;
         let fact = new_fact(&parts, CastView::of(&visitor), &world, text, &[]).await?;
         Talks::check_witnesses(&talk, &world, &fact.known_by).map_err(ParlorError::of)?;
 
         let line = TalkLine::narration(MessageId(fact.id.0), fact.text, fact.at);
-        let narrated = parts.talks.narrate(&talk, line, &fact.known_by).await;
-        narrated.map(|()| fact.id.0).map_err(ParlorError::of)
+        parts
+            .talks
+            .narrate(&talk, line, &fact.known_by)
+            .await
+            .map(|()| fact.id.0)
+            .map_err(ParlorError::of)
     }
 
     /// Replaces the text of one of the person's lines, or of an answer to them.
@@ -249,8 +267,12 @@ impl TalkHandle {
 
     async fn command(&self, command: TalkCommand) -> Result<(), ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
-        let done = parts.talks.command(&visitor, self.id.into(), command).await;
-        done.map(drop).map_err(ParlorError::of)
+        parts
+            .talks
+            .command(&visitor, self.id.into(), command)
+            .await
+            .map(drop)
+            .map_err(ParlorError::of)
     }
 
     pub async fn set_title(&self, title: &str) -> Result<(), ParlorError> {
@@ -318,24 +340,34 @@ impl TalkHandle {
 
     async fn change(&self, change: TalkChange) -> Result<(), ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
-        let changed = parts.talks.change(visitor.account, self.id.into(), change);
-        changed.await.map(drop).map_err(ParlorError::of)
+        parts
+            .talks
+            .change(visitor.account, self.id.into(), change)
+            .await
+            .map(drop)
+            .map_err(ParlorError::of)
     }
 
     /// Returns a new code for [`ParlorPerson::accept`], and ends the previous one. A chat becomes a room.
     pub async fn invite(&self) -> Result<String, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
-        let invited = parts.talks.invite(visitor.account, self.id.into()).await;
-        invited.map(|(_, code)| code).map_err(ParlorError::of)
+        parts
+            .talks
+            .invite(visitor.account, self.id.into())
+            .await
+            .map(|(_, code)| code)
+            .map_err(ParlorError::of)
     }
 
     /// Brings in another character, who knows nothing of what was said before. A chat becomes a room.
     pub async fn bring(&self, character: &str) -> Result<(), ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
-        let brought = parts
+        parts
             .talks
-            .bring(visitor.account, self.id.into(), character);
-        brought.await.map(drop).map_err(ParlorError::of)
+            .bring(visitor.account, self.id.into(), character)
+            .await
+            .map(drop)
+            .map_err(ParlorError::of)
     }
 
     /// The names of the people and characters who have a seat in it, whether or not they are present.
@@ -344,12 +376,15 @@ impl TalkHandle {
         let room = self.stored(&parts).await?;
         let own_name = visitor.name.filter(|_| room.is_chat());
 
-        let members = room.members.iter().filter(|member| member.has_seat());
-        let names = members.map(|member| match &own_name {
-            Some(name) if member.is_person() => name.clone(),
-            _ => member.name.to_string(),
-        });
-        Ok(names.collect())
+        Ok(room
+            .members
+            .iter()
+            .filter(|member| member.has_seat())
+            .map(|member| match &own_name {
+                Some(name) if member.is_person() => name.clone(),
+                _ => member.name.to_string(),
+            })
+            .collect())
     }
 
     /// Gives up the person's seat in a room.
@@ -363,18 +398,22 @@ impl TalkHandle {
         };
 
         let command = RoomCommand::Remove(seat);
-        let left = parts
+        parts
             .talks
             .rearrange(visitor.account, self.id, command)
-            .await;
-        left.map(drop).map_err(ParlorError::of)
+            .await
+            .map(drop)
+            .map_err(ParlorError::of)
     }
 
     /// Permanently deletes the talk, which the person must own.
     pub async fn delete(self) -> Result<(), ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
-        let deleted = parts.talks.delete(visitor.account, self.id.into()).await;
-        deleted.map_err(ParlorError::of)
+        parts
+            .talks
+            .delete(visitor.account, self.id.into())
+            .await
+            .map_err(ParlorError::of)
     }
 }
 

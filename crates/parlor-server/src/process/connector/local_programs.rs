@@ -19,8 +19,7 @@ pub(super) fn endpoints(
     let mut endpoints = Vec::new();
     for (title, provider, setting) in programs {
         for address in addresses_in(setting) {
-            let endpoint = NamedModel::new(provider.as_str(), ANY_MODEL, Some(&address));
-            let endpoint = endpoint.map_err(|_| {
+            let endpoint = NamedModel::new(provider.as_str(), ANY_MODEL, Some(&address)).map_err(|_| {
                 ConnectError::Invalid(format!(
                     "setting 'llm_local': the address of {title} is invalid: write http://host:port, or none"
                 ))
@@ -32,12 +31,15 @@ pub(super) fn endpoints(
 }
 
 fn addresses_in(setting: &str) -> impl Iterator<Item = String> {
-    let named = setting.split(',').map(str::trim).filter(|at| *at != "none");
-    named.flat_map(|address| {
-        // Loopback is tried in a container too, because the container may share the host's network.
-        let on_host = container::on_the_host(address).filter(|_| container::is_inside());
-        std::iter::once(address.to_owned()).chain(on_host)
-    })
+    setting
+        .split(',')
+        .map(str::trim)
+        .filter(|at| *at != "none")
+        .flat_map(|address| {
+            // Loopback is tried in a container too, because the container may share the host's network.
+            let on_host = container::on_the_host(address).filter(|_| container::is_inside());
+            std::iter::once(address.to_owned()).chain(on_host)
+        })
 }
 
 #[cfg(test)]

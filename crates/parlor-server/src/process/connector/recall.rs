@@ -57,8 +57,10 @@ impl LiveConnector {
         }
 
         let why = "the provider lists no embedding model: get one there, or name another provider's in the setting embeddings";
-        let offered = self.offered_embeddings().await;
-        let model = offered.ok_or_else(|| ConnectError::Invalid(why.to_owned()))?;
+        let model = self
+            .offered_embeddings()
+            .await
+            .ok_or_else(|| ConnectError::Invalid(why.to_owned()))?;
         self.try_embeddings(&model).await?;
         self.store_embeddings(Some(ModelSpec::Named(model)), Chooser::Operator)
             .await

@@ -49,8 +49,7 @@ pub(super) fn obstacle(bundle: WorldBundle, name: &Slug, packed_bytes: usize) ->
             byte_size(PACKED_WORLD_BYTES_MAX)
         ));
     }
-    let checked = check_size(&bundle.text).and_then(|()| adopted(bundle, name));
-    checked.err().map(|error| {
+    check_size(&bundle.text).and_then(|()| adopted(bundle, name)).err().map(|error| {
         format!("the page of another server would refuse it, but 'parlor world import' takes it there: {error}")
     })
 }

@@ -21,7 +21,6 @@ pub(super) fn store(
     kind: &WorldAttachment,
     bytes: Vec<u8>,
 ) -> EditorResult<AttachedFile> {
-    let unusable = |error: parlor_cards::CardError| EditorError::Unusable(error.to_string());
     let (stem, name) = match kind {
         WorldAttachment::Card => {
             let card = read_uploaded_card(&bytes).map_err(unusable)?;
@@ -37,6 +36,10 @@ pub(super) fn store(
     let path = attachment_path(&file.name, &stem, &bytes);
     write(file, &path, &bytes)?;
     Ok(AttachedFile { path, name })
+}
+
+fn unusable(error: parlor_cards::CardError) -> EditorError {
+    EditorError::Unusable(error.to_string())
 }
 
 /// Stores a picture in the directory that the saved file names, or else among the attachments. The picture that the
@@ -117,14 +120,17 @@ fn write(file: &EditedFile, path: &str, bytes: &[u8]) -> EditorResult<()> {
 
 /// The total size of the files below a directory. Links are not followed.
 fn size_of(dir: &Path) -> u64 {
-    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
-    let sizes = entries.filter_map(|entry| {
-        let metadata = entry.metadata().ok()?;
-        Some(if metadata.is_dir() {
-            size_of(&entry.path())
-        } else {
-            metadata.len()
+    fs::read_dir(dir)
+        .into_iter()
+        .flatten()
+        .flatten()
+        .filter_map(|entry| {
+            let metadata = entry.metadata().ok()?;
+            Some(if metadata.is_dir() {
+                size_of(&entry.path())
+            } else {
+                metadata.len()
+            })
         })
-    });
-    sizes.sum()
+        .sum()
 }

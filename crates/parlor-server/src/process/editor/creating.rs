@@ -94,8 +94,12 @@ impl EditorState {
         mut bundle: WorldBundle,
         replaces: bool,
     ) -> EditorResult<Vec<String>> {
-        let listed = self.parts.store.catalogue(name).await;
-        let listed = listed.map_err(store_failed)?;
+        let listed = self
+            .parts
+            .store
+            .catalogue(name)
+            .await
+            .map_err(store_failed)?;
 
         let own = self.own.clone();
         let slug = name.clone();
@@ -112,8 +116,9 @@ impl EditorState {
         })
         .await?;
 
-        let filled = self.fill_catalogue(&world, cards, replaces).await;
-        let notes = filled
+        let notes = self
+            .fill_catalogue(&world, cards, replaces)
+            .await
             .context("the world was not made, because its characters can't be stored")
             .map_err(refused)?;
         self.own
@@ -131,12 +136,13 @@ impl EditorState {
 
         let state = self.clone();
         blocking(move || {
-            let given_title = new
+            let title = new
                 .title
                 .as_deref()
                 .map(str::trim)
-                .filter(|title| !title.is_empty());
-            let title = given_title.or(new.name.as_deref()).unwrap_or(DEFAULT_TITLE);
+                .filter(|title| !title.is_empty())
+                .or(new.name.as_deref())
+                .unwrap_or(DEFAULT_TITLE);
 
             let name = state.free_name(new.name.as_deref(), title)?;
             let started = match (new.starter, original) {

@@ -180,12 +180,13 @@ impl EditorState {
     }
 
     fn draft_file(&self, name: &str) -> EditorResult<(Slug, DraftFile)> {
-        let found = Slug::new(name)
+        let (file, name) = Slug::new(name)
             .ok()
-            .map(|name| (DraftFile(self.own.draft_of(&name)), name));
-        let (file, name) = found.filter(|(file, _)| file.exists()).ok_or_else(|| {
-            EditorError::Unknown(format!("this server has no draft '{}'", shorten(name)))
-        })?;
+            .map(|name| (DraftFile(self.own.draft_of(&name)), name))
+            .filter(|(file, _)| file.exists())
+            .ok_or_else(|| {
+                EditorError::Unknown(format!("this server has no draft '{}'", shorten(name)))
+            })?;
         Ok((name, file))
     }
 
@@ -206,13 +207,14 @@ impl EditorState {
     fn filler(&self, name: &Slug) -> EditorResult<DraftFiller> {
         let current = self.parts.models.current();
         let running = self.parts.registry.worlds().open(name);
-        let filler = drafting::filler(
+        drafting::filler(
             current.models.as_deref(),
             &current.config.settings,
             name,
             running,
-        );
-        filler.map_err(refused)?.ok_or(EditorError::NoModel)
+        )
+        .map_err(refused)?
+        .ok_or(EditorError::NoModel)
     }
 
     async fn status_of(
@@ -286,11 +288,15 @@ impl EditorState {
         version: Option<String>,
     ) -> EditorResult<()> {
         if let Some(version) = version {
-            let saved = self.clone().save(name.to_string(), text, version).await;
-            return saved.map(drop).map_err(|error| match error {
-                EditorError::ChangedMeanwhile => EditorError::EditedSinceDraft,
-                other => other,
-            });
+            return self
+                .clone()
+                .save(name.to_string(), text, version)
+                .await
+                .map(drop)
+                .map_err(|error| match error {
+                    EditorError::ChangedMeanwhile => EditorError::EditedSinceDraft,
+                    other => other,
+                });
         }
         let _writing = self.writing.lock().await;
         self.install(name.clone(), StartedWorld::of_text(text), false)

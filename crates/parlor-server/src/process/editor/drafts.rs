@@ -54,13 +54,13 @@ impl EditorState {
             // The check goes on if its request is cancelled.
             let _checking = checking;
             let saved = || before.clone().or_else(|| state.own.load(&edited.name).ok());
-            let text = references::apply_with_consequences(
+            let mut text = references::apply_with_consequences(
                 with_plain_line_ends(&text),
                 changes,
                 &saved,
                 &former,
-            );
-            let mut text = text.map_err(EditorError::Unusable)?;
+            )
+            .map_err(EditorError::Unusable)?;
             check_size(&text)?;
 
             let mut document = located::document_of(&text);
@@ -71,8 +71,9 @@ impl EditorState {
             }
 
             let loaded = load_confined(&edited, &text, document.as_ref()).and_then(|world| {
-                let admitted = state.admit(&edited, world, before.as_deref());
-                admitted.map_err(|problem| locate(&edited, &text, problem))
+                state
+                    .admit(&edited, world, before.as_deref())
+                    .map_err(|problem| locate(&edited, &text, problem))
             });
             let review = loaded.as_ref().ok().map(|world| review_of(world, &text));
             Ok((text, document, loaded, review.unwrap_or_default()))

@@ -99,11 +99,13 @@ impl EditedFile {
 
     /// The versions that can be brought back, given the `current` text.
     pub(super) fn earlier_versions(&self, current: &str) -> Vec<EarlierVersion> {
-        let running = self.running_text().filter(|running| running != current);
-        let running = running.map(|_| EarlierVersion {
-            number: RUNNING,
-            replaced_at: None,
-        });
+        let running = self
+            .running_text()
+            .filter(|running| running != current)
+            .map(|_| EarlierVersion {
+                number: RUNNING,
+                replaced_at: None,
+            });
         let stored = self.stored_numbers().into_iter().map(|number| {
             let modified = self
                 .stored_path(number)
@@ -132,8 +134,9 @@ impl EditedFile {
 
     /// The texts of the running version and of all stored ones, each read when it is asked for.
     pub(super) fn earlier_texts(&self) -> impl Iterator<Item = String> {
-        let numbers = std::iter::once(RUNNING).chain(self.stored_numbers());
-        numbers.filter_map(|number| self.earlier_text(number).ok())
+        std::iter::once(RUNNING)
+            .chain(self.stored_numbers())
+            .filter_map(|number| self.earlier_text(number).ok())
     }
 
     fn running_text(&self) -> Option<String> {
@@ -193,19 +196,19 @@ impl EditedFile {
 
     /// The numbers of the stored versions, the latest first.
     fn stored_numbers(&self) -> Vec<u32> {
-        let entries = fs::read_dir(&self.history).into_iter().flatten().flatten();
-        let numbers = entries.filter_map(|entry| {
-            entry
-                .file_name()
-                .to_str()?
-                .strip_suffix(".toml")?
-                .parse()
-                .ok()
-        });
-        let mut numbers: Vec<u32> = numbers.collect();
+        let mut numbers: Vec<u32> = fs::read_dir(&self.history)
+            .into_iter()
+            .flatten()
+            .flatten()
+            .filter_map(|entry| version_number(entry.file_name().to_str()?))
+            .collect();
         numbers.sort_unstable_by(|a, b| b.cmp(a));
         numbers
     }
+}
+
+fn version_number(file_name: &str) -> Option<u32> {
+    file_name.strip_suffix(".toml")?.parse().ok()
 }
 
 pub(super) fn unwritable(path: &Path, error: &io::Error) -> EditorError {

@@ -77,8 +77,9 @@ impl EditorState {
         let mut text = draft.checked.text;
         if !version.pins.is_empty() {
             text = with_changes(text, version.pins).await?;
-            let pinned = self.check_draft(file.clone(), text.clone(), Vec::new());
-            pinned.await?.valid_world()?;
+            self.check_draft(file.clone(), text.clone(), Vec::new())
+                .await?
+                .valid_world()?;
         }
         Ok((text, version.consequences))
     }
@@ -117,8 +118,12 @@ impl EditorState {
 
     /// The outline that the store has, brought up to date with the saved file. A closed world may have been saved since.
     async fn earlier_outline(&self, name: &Slug) -> EditorResult<Option<WorldOutline>> {
-        let stored = self.parts.store.world_outline(name).await;
-        let stored = stored.map_err(store_failed)?;
+        let stored = self
+            .parts
+            .store
+            .world_outline(name)
+            .await
+            .map_err(store_failed)?;
         let running = self.parts.registry.worlds().open(name);
         let (own, name, now) = (self.own.clone(), name.clone(), self.parts.clock.now());
         blocking(move || {
@@ -137,8 +142,15 @@ impl EditorState {
 
     /// The slugs that a world's versions have had. Without the store there are none, and nothing can be saved either.
     pub(super) async fn outlined_slugs(&self, name: &Slug) -> Vec<Slug> {
-        let outline = self.parts.store.world_outline(name).await.ok().flatten();
-        let cast = outline.unwrap_or_default().cast;
+        let cast = self
+            .parts
+            .store
+            .world_outline(name)
+            .await
+            .ok()
+            .flatten()
+            .unwrap_or_default()
+            .cast;
         cast.into_iter().map(|who| who.slug).collect()
     }
 
@@ -148,18 +160,28 @@ impl EditorState {
         world: &World,
         before: &WorldOutline,
     ) -> EditorResult<BTreeSet<Slug>> {
-        let current = before.cast.iter().filter(|who| !who.has_left);
-        let current: BTreeSet<_> = current.map(|who| &who.slug).collect();
+        let current: BTreeSet<_> = before
+            .cast
+            .iter()
+            .filter(|who| !who.has_left)
+            .map(|who| &who.slug)
+            .collect();
         if world.cast.iter().all(|who| current.contains(&who.slug)) {
             return Ok(BTreeSet::new());
         }
 
         let store = &self.parts.store;
         let stakes = store.character_stakes(&world.name).await;
-        let catalogue = store.catalogue(&world.name).await;
-        let listed = catalogue.map_err(store_failed)?.into_iter();
-        let talked_to = stakes.map_err(store_failed)?.into_keys();
-        Ok(talked_to.chain(listed.map(|listed| listed.slug)).collect())
+        let listed = store
+            .catalogue(&world.name)
+            .await
+            .map_err(store_failed)?
+            .into_iter();
+        Ok(stakes
+            .map_err(store_failed)?
+            .into_keys()
+            .chain(listed.map(|listed| listed.slug))
+            .collect())
     }
 }
 

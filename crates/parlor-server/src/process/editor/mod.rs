@@ -200,32 +200,31 @@ impl EditorState {
         let location = self.locate(name).await?;
         let (world, mut bundle) =
             blocking(move || packing::bundle_of(&location).map_err(refused)).await?;
-        let added = packing::add_catalogue(&mut bundle, &*self.parts.store, &world, false);
-        let left_out = added.await.map_err(refused)?.left_out;
+        let left_out = packing::add_catalogue(&mut bundle, &*self.parts.store, &world, false)
+            .await
+            .map_err(refused)?
+            .left_out;
         Ok((world, bundle, left_out))
     }
 
     /// The file of a world that the server was started with, or that was made on the page.
     async fn find(&self, name: &str) -> EditorResult<Arc<EditedFile>> {
-        let unknown = || {
-            EditorError::Unknown(if parlor_world_files::bundled_names().contains(&name) {
-                format!("'{name}' comes with Parlor and has no file to edit: make a copy of it")
-            } else {
-                format!("this server has no file of a world '{}'", shorten(name))
-            })
-        };
-        let name = Slug::new(name).map_err(|_| unknown())?;
+        let slug = Slug::new(name).map_err(|_| no_file_to_edit(name))?;
 
-        let running = self.parts.registry.file_of(&name).await;
-        let own_path = self.own.file_of(&name);
+        let running = self.parts.registry.file_of(&slug).await;
+        let own_path = self.own.file_of(&slug);
         let path = match &running {
-            Some(running) => running.location.path().ok_or_else(unknown)?.to_owned(),
-            None if self.own.has(&name) => own_path.clone(),
-            None => return Err(unknown()),
+            Some(running) => running
+                .location
+                .path()
+                .ok_or_else(|| no_file_to_edit(name))?
+                .to_owned(),
+            None if self.own.has(&slug) => own_path.clone(),
+            None => return Err(no_file_to_edit(name)),
         };
         let is_own = path == own_path;
         Ok(Arc::new(EditedFile::new(
-            name,
+            slug,
             path,
             is_own,
             running,
@@ -330,6 +329,14 @@ impl EditorState {
         tracing::info!(world.name = name, "the operator removed a world");
         Ok(())
     }
+}
+
+fn no_file_to_edit(name: &str) -> EditorError {
+    EditorError::Unknown(if parlor_world_files::bundled_names().contains(&name) {
+        format!("'{name}' comes with Parlor and has no file to edit: make a copy of it")
+    } else {
+        format!("this server has no file of a world '{}'", shorten(name))
+    })
 }
 
 /// The title of a closed world, whether it hides a solution, and why it can't be opened if it can't.

@@ -71,8 +71,11 @@ impl EditorState {
             Ok((started, world, document))
         })
         .await?;
-        let inboxes = self.parts.registry.check_own_inboxes(&world).await;
-        inboxes.map_err(refused)?;
+        self.parts
+            .registry
+            .check_own_inboxes(&world)
+            .await
+            .map_err(refused)?;
 
         let mut version = self.identify(&world, &document).await?;
         if let Some(faces) = faces_dir(&document) {
@@ -99,13 +102,18 @@ impl EditorState {
 
     /// A world that was made on the page can be closed for a change that a running one can't take.
     fn check_can_run(&self, file: &EditedFile, world: &World, text: &str) -> EditorResult<()> {
-        let running = self.parts.registry.worlds().open(&file.name);
-        let fixed = running.filter(|_| self.parts.started.contains(&file.name));
-        let admitted = self.admit(file, world.clone(), fixed.as_deref());
-        admitted.map(drop).map_err(|problem| {
-            let name = format!("{}.toml", file.name);
-            invalid(text, located::locate(text, &name, vec![problem]))
-        })
+        let fixed = self
+            .parts
+            .registry
+            .worlds()
+            .open(&file.name)
+            .filter(|_| self.parts.started.contains(&file.name));
+        self.admit(file, world.clone(), fixed.as_deref())
+            .map(drop)
+            .map_err(|problem| {
+                let name = format!("{}.toml", file.name);
+                invalid(text, located::locate(text, &name, vec![problem]))
+            })
     }
 
     /// Writes a replacement, and runs it. `waiting` says what the store has for it. The caller holds the lock for writing.
@@ -185,8 +193,10 @@ impl EditorState {
         if let (Ok(next), Some(running)) = (admitted, running)
             && admission::check_replaces(&next, &running).is_err()
         {
-            let closed = opener.close(name.as_str()).await;
-            closed.map_err(|error| refused(error.into()))?;
+            opener
+                .close(name.as_str())
+                .await
+                .map_err(|error| refused(error.into()))?;
         }
 
         let filled = self.fill_catalogue(&world, cards, true).await;

@@ -125,7 +125,7 @@ async fn converse(
     }
 
     let enough = CancellationToken::new();
-    let collect = |change: &Change| {
+    let collect_line = |change: &Change| {
         if let Happening::Message(message) = &change.what
             && !enough.is_cancelled()
         {
@@ -145,9 +145,8 @@ async fn converse(
         ..OpeningRequest::default()
     };
     let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
-    let played =
-        enough.run_until_cancelled(play(runner, clock, &world.name, opening, key, collect));
-    played
+    enough
+        .run_until_cancelled(play(runner, clock, &world.name, opening, key, collect_line))
         .await
         .unwrap_or(Ok(()))
         .map_err(|error| refused(error.into()))
@@ -161,10 +160,11 @@ async fn answer(
     lines: Vec<HistoryLine>,
     seed: u64,
 ) -> EditorResult<TrialLine> {
-    let character = character.or_else(|| world.cast.first().cloned());
-    let character = character.ok_or_else(|| {
-        EditorError::Unusable("the world's file has no characters: add one".to_owned())
-    })?;
+    let character = character
+        .or_else(|| world.cast.first().cloned())
+        .ok_or_else(|| {
+            EditorError::Unusable("the world's file has no characters: add one".to_owned())
+        })?;
     let request = CompletionRequest {
         id: random_id(),
         world: world.name.clone(),
@@ -179,8 +179,10 @@ async fn answer(
     };
 
     let service = CompletionService::new(TalkParts::new(runner.process.clone()), 1);
-    let answer = service.answer(request, CompletionListener::default()).await;
-    let answer = answer.map_err(|error| refused(error.into()))?;
+    let answer = service
+        .answer(request, CompletionListener::default())
+        .await
+        .map_err(|error| refused(error.into()))?;
     Ok(TrialLine {
         speaker: character.name.to_string(),
         text: answer.text,

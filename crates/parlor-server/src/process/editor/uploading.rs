@@ -59,8 +59,10 @@ impl EditorState {
         }
 
         let is_same = twin.as_ref() == Some(&wanted);
-        let past = WorldPast::of(&*self.parts.store, &wanted).await;
-        let waiting = past.map_err(store_failed)?.to_string();
+        let waiting = WorldPast::of(&*self.parts.store, &wanted)
+            .await
+            .map_err(store_failed)?
+            .to_string();
         let usual = if is_same && !is_present {
             IfNameTaken::Replace
         } else {
@@ -107,9 +109,14 @@ impl EditorState {
         if uid.is_none() {
             return Ok(None);
         }
-        let outlines = self.parts.store.world_outlines().await;
-        let mut outlines = outlines.map_err(store_failed)?.into_iter();
-        Ok(outlines.find_map(|(name, outline)| (outline.uid == uid).then_some(name)))
+        Ok(self
+            .parts
+            .store
+            .world_outlines()
+            .await
+            .map_err(store_failed)?
+            .into_iter()
+            .find_map(|(name, outline)| (outline.uid == uid).then_some(name)))
     }
 
     /// Makes a new world of an upload. If it `has_twin`, it gives up the uid that it shares with that world.
@@ -167,8 +174,9 @@ fn unpack(bytes: &[u8]) -> EditorResult<WorldBundle> {
     check_length(bytes.len() / 2)?;
     let text = encoding::decode(bytes)
         .ok()
-        .map(|decoded| decoded.text.into_owned());
-    let text = text.filter(|text| !text.contains('\0')).unwrap_or_default();
+        .map(|decoded| decoded.text.into_owned())
+        .filter(|text| !text.contains('\0'))
+        .unwrap_or_default();
     check_size(&text)?;
     // A text with very many mistakes has no readable part, and the check explains them.
     if !text.contains("[world]") && located::readable_part(&text).get("world").is_none() {

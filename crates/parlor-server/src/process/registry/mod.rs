@@ -163,8 +163,10 @@ impl WorldRegistry {
 
     /// Adds the worlds that the process is started with.
     pub(crate) async fn start_with(&self, readings: Vec<WorldReading>) -> anyhow::Result<()> {
-        let files = readings.iter().map(|reading| self.admit(reading));
-        let files = files.collect::<anyhow::Result<Vec<_>>>()?;
+        let files = readings
+            .iter()
+            .map(|reading| self.admit(reading))
+            .collect::<anyhow::Result<Vec<_>>>()?;
         let wait = self.admission().settings.wait.duration();
         resolve::waiting(wait, || self.claim(&files)).await?;
         self.record_retention(&files).await;
@@ -277,13 +279,15 @@ impl WorldRegistry {
             .lock()
             .clone()
             .filter(|(name, _)| *name == world.name);
-        let given = kept.map(|(_, seed)| seed).or(settings.seed).or(world.seed);
-        given.unwrap_or_else(|| {
-            let mut drawn = self.drawn_seeds.lock();
-            *drawn
-                .entry(world.name.clone())
-                .or_insert_with(|| runtime::seed_of(settings, world))
-        })
+        kept.map(|(_, seed)| seed)
+            .or(settings.seed)
+            .or(world.seed)
+            .unwrap_or_else(|| {
+                let mut drawn = self.drawn_seeds.lock();
+                *drawn
+                    .entry(world.name.clone())
+                    .or_insert_with(|| runtime::seed_of(settings, world))
+            })
     }
 
     /// The world as this process would run it, before anybody joins its cast.
@@ -330,8 +334,10 @@ impl WorldRegistry {
         let mut world = file.clone();
         if self.options.follows != FollowedChanges::None {
             let versions = CastVersions::read(self.store(), file.has_bots()).await?;
-            let grown = catalogue.follow(self.store(), &versions, self.runner().clock().now());
-            world = grown.await?.unwrap_or(world);
+            world = catalogue
+                .follow(self.store(), &versions, self.runner().clock().now())
+                .await?
+                .unwrap_or(world);
         }
 
         models::check_prices(
@@ -449,10 +455,10 @@ impl WorldRegistry {
 
         for character in left {
             // Another character may have taken the name by now.
-            let next = world
+            let until = world
                 .named(&character.name)
-                .and_then(|next| next.since.max(next.named_at));
-            let until = next.unwrap_or(DateTime::<Utc>::MAX_UTC);
+                .and_then(|next| next.since.max(next.named_at))
+                .unwrap_or(DateTime::<Utc>::MAX_UTC);
             close_conversations_of(self.store(), (&world.name, &character.name), until, now)
                 .await?;
         }

@@ -151,8 +151,7 @@ impl WorldRegistry {
         seed: u64,
     ) -> anyhow::Result<WorldRuntime> {
         let slot = &self.options.models;
-        let priced = models::check_prices(std::slice::from_ref(&world), &slot.current().config);
-        let built = priced
+        let built = models::check_prices(std::slice::from_ref(&world), &slot.current().config)
             .and_then(|()| runtime::runtime(world.clone(), seed, Duration::ZERO, slot.models()));
 
         built.or_else(|error| {

@@ -138,11 +138,11 @@ async fn current(stamps: &FileStamps) -> FileStamps {
 
 /// Checks that a world takes no inbox of the other worlds, unless its running version does so already.
 fn check_new_inboxes(world: &World, entries: &[RegistryEntry]) -> anyhow::Result<()> {
-    let files = || entries.iter().map(|entry| entry.catalogue.file());
-    let running = files().find(|file| file.name == world.name);
-    let checked = admission::check_own_inboxes(world, files());
+    let files = entries.iter().map(|entry| entry.catalogue.file());
+    let running = files.clone().find(|file| file.name == world.name);
+    let checked = admission::check_own_inboxes(world, files.clone());
     if checked.is_err()
-        && running.is_some_and(|running| admission::check_own_inboxes(running, files()).is_err())
+        && running.is_some_and(|running| admission::check_own_inboxes(running, files).is_err())
     {
         return Ok(());
     }
@@ -152,18 +152,19 @@ fn check_new_inboxes(world: &World, entries: &[RegistryEntry]) -> anyhow::Result
 /// The characters and places of the earlier version whose inboxes may still hold events that the new one refuses.
 fn former_recipients(before: &World, world: &World) -> Vec<Slug> {
     let moved = before.cast.iter().filter(|who| {
-        let now = world
+        world
             .character(&who.slug)
-            .filter(|_| who.origin == Origin::World);
-        now.is_some_and(|now| world.inbox_of(now) != before.inbox_of(who))
+            .filter(|_| who.origin == Origin::World)
+            .is_some_and(|now| world.inbox_of(now) != before.inbox_of(who))
     });
     let characters = departed(before, world)
         .filter(|who| who.origin != Origin::Registered)
         .chain(moved);
 
     let places = before.places.iter().filter(|place| {
-        let now = world.place(&place.slug);
-        now.is_none_or(|now| world.inbox_of_place(now) != before.inbox_of_place(place))
+        world
+            .place(&place.slug)
+            .is_none_or(|now| world.inbox_of_place(now) != before.inbox_of_place(place))
     });
     characters
         .map(|who| who.slug.clone())

@@ -47,8 +47,9 @@ pub(super) async fn postgres(
             connections_max: settings.tuning.store_connections,
             ..PostgresOptions::default()
         };
-        let store = PostgresStore::connect(&settings.store, options, clock).await;
-        let store = store.map_err(|error| with_advice(error, &settings.store))?;
+        let store = PostgresStore::connect(&settings.store, options, clock)
+            .await
+            .map_err(|error| with_advice(error, &settings.store))?;
         Ok(Arc::new(store.with_faults(faults)))
     })
 }
