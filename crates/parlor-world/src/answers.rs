@@ -5,7 +5,7 @@ use parlor_model::text::name::Slug;
 use parlor_model::text::searchable;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::Deserialize;
-use serde_json::{Map, json};
+use serde_json::{Map, Value, json};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
@@ -131,15 +131,12 @@ impl JsonSchema for AnswersTable {
     }
 
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        let list = |description: &str| {
-            let answer = json!({ "type": "string", "minLength": 1, "maxLength": 600 });
-            json!({ "description": description, "type": "array", "items": answer, "minItems": 1, "maxItems": 100 })
-        };
-        let shared = SHARED_QUESTIONS.iter();
-        let shared: Map<_, _> = shared
-            .map(|(name, description)| ((*name).to_owned(), list(description)))
+        let shared: Map<_, _> = SHARED_QUESTIONS
+            .iter()
+            .map(|(name, description)| ((*name).to_owned(), answer_list_schema(description)))
             .collect();
-        let own = list("Answers to one of [questions], or about a character (about-SLUG).");
+        let own =
+            answer_list_schema("Answers to one of [questions], or about a character (about-SLUG).");
         json_schema!({
             "description": "Lists of answers, by question. An answer may use #me#, #you#, #like#, #catchphrase#, #home#, #here# and #friend#.",
             "type": "object",
@@ -147,6 +144,11 @@ impl JsonSchema for AnswersTable {
             "additionalProperties": own,
         })
     }
+}
+
+fn answer_list_schema(description: &str) -> Value {
+    let answer = json!({ "type": "string", "minLength": 1, "maxLength": 600 });
+    json!({ "description": description, "type": "array", "items": answer, "minItems": 1, "maxItems": 100 })
 }
 
 /// All answers of a world.
@@ -186,35 +188,46 @@ impl ScriptedAnswers {
 
     /// A character's own answers to a question. Only those of the world's file have any.
     pub fn own(&self, question: &str, me: &Character) -> &[String] {
-        let own = self.by_character.get(&me.slug);
-        let own = own.filter(|_| me.origin == Origin::World);
-        own.map_or(&[], |table| table.to(question))
+        self.by_character
+            .get(&me.slug)
+            .filter(|_| me.origin == Origin::World)
+            .map_or(&[], |table| table.to(question))
     }
 
     /// What a character's own answers say about their life, the most important first. Each entry is a subject and the
     /// answers on it.
     pub fn life_of(&self, me: &Character) -> Vec<String> {
-        let table = self.by_character.get(&me.slug).into_iter();
-        let keys = table.flat_map(|table| table.0.keys()).map(String::as_str);
-        let others = keys.filter(|key| key.starts_with(ABOUT) && *key != "about-me");
-        let keys = LIFE_QUESTIONS.into_iter().chain(others);
-        keys.filter_map(|key| self.entry(key, &key.replace('-', " "), me))
+        let others = self
+            .by_character
+            .get(&me.slug)
+            .into_iter()
+            .flat_map(|table| table.0.keys())
+            .map(String::as_str)
+            .filter(|key| key.starts_with(ABOUT) && *key != "about-me");
+        LIFE_QUESTIONS
+            .into_iter()
+            .chain(others)
+            .filter_map(|key| self.entry(key, &key.replace('-', " "), me))
             .collect()
     }
 
     /// A character's answers to the world's own questions, each after the first phrase that asks it.
     pub fn replies_of(&self, me: &Character) -> Vec<String> {
-        let questions = self.questions.iter();
-        let entries = questions.filter_map(|(key, phrases)| {
-            self.entry(key, &format!("to \"… {} …\"", phrases.first()?), me)
-        });
-        entries.collect()
+        self.questions
+            .iter()
+            .filter_map(|(key, phrases)| {
+                self.entry(key, &format!("to \"… {} …\"", phrases.first()?), me)
+            })
+            .collect()
     }
 
     /// A character's own answers to a question, after a label. `None` if none of them has fixed words.
     fn entry(&self, question: &str, label: &str, me: &Character) -> Option<String> {
-        let answers = self.own(question, me).iter();
-        let answers: Vec<_> = answers.filter_map(|text| fixed_words(text, me)).collect();
+        let answers: Vec<_> = self
+            .own(question, me)
+            .iter()
+            .filter_map(|text| fixed_words(text, me))
+            .collect();
         (!answers.is_empty()).then(|| format!("{label}: {}", answers.join(" ")))
     }
 
@@ -240,11 +253,11 @@ impl ScriptedAnswers {
             .iter()
             .flat_map(|name| [letters.strip_prefix(name), letters.strip_suffix(name)]);
 
-        let phrases = [letters.as_str()].into_iter().chain(unaddressed.flatten());
-        let mut asked = phrases
+        [letters.as_str()]
+            .into_iter()
+            .chain(unaddressed.flatten())
             .filter_map(|phrase| self.by_phrase.get(phrase))
-            .flatten();
-        asked
+            .flatten()
             .find(|question| self.has(question, me))
             .map(String::as_str)
     }

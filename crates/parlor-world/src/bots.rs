@@ -28,12 +28,16 @@ impl World {
 
     /// Draws one sentence from each of the world's lists. Every process draws the same ones for a name.
     fn persona_of_bot(&self, name: &Slug) -> String {
-        let bots = self.mechanics.get("bots");
-        let lists = bots.and_then(|bots| bots["personas"].as_array());
+        let lists = self
+            .mechanics
+            .get("bots")
+            .and_then(|bots| bots["personas"].as_array());
         let mut roll = Dice::new(self.seed.unwrap_or_default(), Uuid::nil()).roll(name.as_str());
 
-        let lists = lists.into_iter().flatten();
-        let sentences = lists.filter_map(|list| roll.pick(list.as_array()?)?.as_str());
+        let sentences = lists
+            .into_iter()
+            .flatten()
+            .filter_map(|list| roll.pick(list.as_array()?)?.as_str());
         Vec::from_iter(sentences).join(" ")
     }
 
@@ -83,16 +87,17 @@ impl World {
 
     /// The dialect of bots that name none.
     pub fn dialect_of_bots(&self) -> &str {
-        let bots = self.mechanics.get("bots");
-        let named = bots.and_then(|bots| bots["dialect"].as_str());
+        let named = self
+            .mechanics
+            .get("bots")
+            .and_then(|bots| bots["dialect"].as_str());
         let first = self.dialects.keys().next().map(String::as_str);
         named.or(first).unwrap_or(DEFAULT_DIALECT)
     }
 
     /// Members of the cast who register themselves.
     pub fn registered(&self) -> impl Iterator<Item = &Arc<Character>> {
-        let registered = |c: &&Arc<Character>| c.origin == Origin::Registered;
-        self.cast.iter().filter(registered)
+        self.cast.iter().filter(|c| c.origin == Origin::Registered)
     }
 
     /// True if the recipient of an event may have left since it was sent.
@@ -121,27 +126,25 @@ impl World {
     /// The inbox of a conversation between `participants` (display names, the opener first), if conversations have
     /// inboxes.
     pub fn inbox_between(&self, participants: &[Name]) -> String {
-        let slug = |at: usize| {
-            let name = participants.get(at).map_or("", Name::as_str);
+        let [opener, partner] = [0, 1].map(|index| {
+            let name = participants.get(index).map_or("", Name::as_str);
             // A bot that has left can't be looked up, but its name is its slug.
             self.named(name).map_or(name, |known| known.slug.as_str())
-        };
-        let values = [
-            ("a", slug(0)),
-            ("b", slug(1)),
-            ("world", self.name.as_str()),
-        ];
+        });
+        let values = [("a", opener), ("b", partner), ("world", self.name.as_str())];
         self.routing.queue.fill(&values)
     }
 
     /// What must exist on the bus for these conversation inboxes.
     pub fn topology_of_conversations(&self, inboxes: &[String]) -> Topology {
-        let binding = |inbox: &String| Binding {
-            inbox: inbox.clone(),
-            key: inbox.clone(),
-        };
         Topology {
-            inboxes: inboxes.iter().map(binding).collect(),
+            inboxes: inboxes
+                .iter()
+                .map(|inbox| Binding {
+                    inbox: inbox.clone(),
+                    key: inbox.clone(),
+                })
+                .collect(),
             passing: true,
             ..self.routing.topology(&self.name, &[])
         }
@@ -165,7 +168,10 @@ impl World {
                 .map(|name| self.inbox_of(&self.foreign_bot(name)))
                 .collect();
         }
-        let topology = self.topology_of_bots(names).inboxes.into_iter();
-        topology.map(|binding| binding.inbox).collect()
+        self.topology_of_bots(names)
+            .inboxes
+            .into_iter()
+            .map(|binding| binding.inbox)
+            .collect()
     }
 }

@@ -125,9 +125,9 @@ impl Character {
             return Vec::new();
         };
         let macros = moment.macros(self.name_in_macros(), to, card.macro_allowance());
-        let fields = card.fields();
-        let all = fields.greetings(true);
-        all.filter_map(|(number, text)| Some((number, fill_greeting(&macros, text, to)?)))
+        card.fields()
+            .greetings(true)
+            .filter_map(|(number, text)| Some((number, fill_greeting(&macros, text, to)?)))
             .collect()
     }
 
@@ -168,12 +168,16 @@ impl Character {
 
     /// What `{{char}}` stands for.
     pub(super) fn name_in_macros(&self) -> String {
-        let nickname = self.card.as_ref().and_then(|card| card.nickname());
-        nickname.unwrap_or_else(|| self.name.to_string())
+        self.card
+            .as_ref()
+            .and_then(|card| card.nickname())
+            .unwrap_or_else(|| self.name.to_string())
     }
 
     fn macro_allowance(&self) -> MacroAllowance {
-        let of_card = self.card.as_deref().map(Card::macro_allowance);
-        of_card.unwrap_or_else(|| MacroAllowance::of(0))
+        self.card
+            .as_deref()
+            .map(Card::macro_allowance)
+            .unwrap_or_else(|| MacroAllowance::of(0))
     }
 }

@@ -24,15 +24,22 @@ pub struct ListedCharacter<'a> {
 impl ListedCharacter<'_> {
     /// Its tags by their [`search_key`], each once.
     pub fn tags(&self) -> IndexMap<String, String> {
-        let card = self.character.card.iter().filter(|_| self.shows_tags);
-        card.flat_map(|card| card.tags())
+        self.character
+            .card
+            .iter()
+            .filter(|_| self.shows_tags)
+            .flat_map(|card| card.tags())
             .map(|tag| (search_key(&tag), tag))
             .collect()
     }
 
     pub fn creator(&self) -> String {
-        let card = self.character.card.as_ref().filter(|_| self.shows_tags);
-        card.map(|card| card.creator()).unwrap_or_default()
+        self.character
+            .card
+            .as_ref()
+            .filter(|_| self.shows_tags)
+            .map(|card| card.creator())
+            .unwrap_or_default()
     }
 }
 
@@ -132,8 +139,8 @@ impl CastSearch {
         let creator = one.creator();
         let keywords = [&creator, &character.about]
             .into_iter()
-            .chain(&character.likes);
-        let keywords = keywords.flat_map(|text| text.chars().chain([' ']));
+            .chain(&character.likes)
+            .flat_map(|text| text.chars().chain([' ']));
         let keywords = search_key(&String::from_iter(keywords.take(KEYWORD_CHARS_MAX)));
         let mut worst = Relevance::Name;
         for word in self.words.iter().filter(|word| !word.is_in(name)) {

@@ -46,8 +46,8 @@ impl Character {
         };
 
         let wants = Some(&self.wants).filter(|wants| !wants.is_empty());
-        let catchphrases = listed(&self.catchphrases, " / ");
-        let catchphrases = catchphrases.filter(|_| reader != DescribedTo::GentleSpeaker);
+        let catchphrases =
+            listed(&self.catchphrases, " / ").filter(|_| reader != DescribedTo::GentleSpeaker);
         let details = [
             notable_traits(&self.traits).map(|traits| format!("{are} {traits}.")),
             wants.map(|wants| format!("{want}: {wants}")),
@@ -70,8 +70,12 @@ impl World {
         let mut text = shorten(&persona, chars_max.saturating_sub(1));
         let mut chars_left = chars_max.saturating_sub(text.chars().count());
 
-        let life = self.visiting.answers.life_of(character).into_iter();
-        let life = life.map(|entry| format!("In their own words, on {entry}"));
+        let life = self
+            .visiting
+            .answers
+            .life_of(character)
+            .into_iter()
+            .map(|entry| format!("In their own words, on {entry}"));
         for row in character
             .details(DescribedTo::Narrator)
             .into_iter()
@@ -88,8 +92,11 @@ impl World {
 }
 
 fn listed(items: &[String], between: &str) -> Option<String> {
-    let items = items.iter().take(LIST_MAX);
-    let items: Vec<_> = items.map(|item| shorten(item, ITEM_CHARS_MAX)).collect();
+    let items: Vec<_> = items
+        .iter()
+        .take(LIST_MAX)
+        .map(|item| shorten(item, ITEM_CHARS_MAX))
+        .collect();
     (!items.is_empty()).then(|| items.join(between))
 }
 

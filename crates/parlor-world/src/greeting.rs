@@ -24,12 +24,11 @@ pub struct GreetingMoment {
 impl GreetingMoment {
     /// The moment at which a talk began. A branch has the dice of the talk that it comes from.
     fn of(talk: &TalkLineage, options: &TalkOptions, world: Option<&World>) -> Self {
-        let chosen = options
+        let date = options
             .dates
             .first()
             .filter(|first| first.after.is_none())
-            .and_then(|first| first.date.as_ref());
-        let date = chosen
+            .and_then(|first| first.date.as_ref())
             .or(world.map(|world| &world.plot.date))
             .unwrap_or(&StoryDate::Real);
         let zone = options
@@ -69,8 +68,11 @@ pub(super) fn fill_greeting(macros: &MacroValues, text: &str, to: &[Name]) -> Op
 }
 
 fn greeting_text(options: &TalkOptions, me: &Character) -> Option<String> {
-    let kept = options.kept_greeting.text().map(str::to_owned);
-    kept.or_else(|| me.greeting_text(options.greeting))
+    options
+        .kept_greeting
+        .text()
+        .map(str::to_owned)
+        .or_else(|| me.greeting_text(options.greeting))
 }
 
 /// The words with which `me` greets a person in a talk with these options.
@@ -107,8 +109,11 @@ impl World {
     /// The first character in a talk, whose greeting opens it. `None` if the person joined in, because the talk has
     /// begun without them, and if the talk was imported.
     pub fn greeter_in(&self, room: &Talk) -> Option<(SeatNumber, &Character)> {
-        let first = room.members.iter().find(|member| !member.is_person());
-        let first = first.filter(|_| !room.state.joined_in && !room.state.options.is_imported)?;
+        let first = room
+            .members
+            .iter()
+            .find(|member| !member.is_person())
+            .filter(|_| !room.state.joined_in && !room.state.options.is_imported)?;
         let character = self.character(&first.character.as_ref()?.slug)?;
         Some((first.seat, character))
     }

@@ -22,16 +22,29 @@ pub struct CastIndex {
 
 impl CastIndex {
     pub(super) fn of(cast: &[Arc<Character>]) -> Self {
-        let indexed = || cast.iter().enumerate();
-        let known = || indexed().filter(|(_, c)| !c.is_apart());
-        let addressed = known().filter_map(|(i, c)| Some((c.address.clone()?, i)));
-        let renamed = known().filter(|(_, c)| c.name != c.slug.as_str());
-        Self {
-            by_slug: indexed().map(|(i, c)| (c.slug.clone(), i)).collect(),
-            by_address: addressed.collect(),
-            by_name: renamed.map(|(i, c)| (c.name.clone(), i)).collect(),
+        let mut index = Self {
+            by_slug: cast
+                .iter()
+                .enumerate()
+                .map(|(position, character)| (character.slug.clone(), position))
+                .collect(),
+            by_address: HashMap::default(),
+            by_name: HashMap::default(),
             by_id: OnceLock::new(),
+        };
+
+        for (position, character) in cast.iter().enumerate() {
+            if character.is_apart() {
+                continue;
+            }
+            if let Some(address) = &character.address {
+                index.by_address.insert(address.clone(), position);
+            }
+            if character.name != character.slug.as_str() {
+                index.by_name.insert(character.name.clone(), position);
+            }
         }
+        index
     }
 }
 
@@ -66,14 +79,17 @@ impl World {
 
     /// The character with this id ([`character_id`]), if it is at home here.
     pub fn character_of_id(&self, id: Uuid) -> Option<&Arc<Character>> {
-        let ids = || {
-            let cast = self.cast.iter().enumerate();
-            cast.map(|(index, who)| (character_id(&self.name, &who.slug), index))
+        let by_id = self.index.by_id.get_or_init(|| {
+            self.cast
+                .iter()
+                .enumerate()
+                .map(|(index, who)| (character_id(&self.name, &who.slug), index))
                 .collect()
-        };
-        let by_id = self.index.by_id.get_or_init(ids);
-        let member = by_id.get(&id).and_then(|i| self.cast.get(*i));
-        member.or_else(|| self.owned.at_home(&self.name, id))
+        });
+        by_id
+            .get(&id)
+            .and_then(|i| self.cast.get(*i))
+            .or_else(|| self.owned.at_home(&self.name, id))
     }
 
     /// The character that talks here know by this slug. It may be somebody's private character, or a guest.
@@ -94,13 +110,16 @@ impl World {
             return character.name.to_string();
         };
 
-        let public = self.named(&character.name);
-        let public = public.filter(|other| other.is_public() && other.owner != account);
+        let public = self
+            .named(&character.name)
+            .filter(|other| other.is_public() && other.owner != account);
         let id = character_id(&self.name, &character.slug);
-        let own = self.owned.namesakes(owner, &character.name);
-        let own = own.filter(|(home, other)| {
-            (other.since, character_id(home, &other.slug)) < (character.since, id)
-        });
+        let own = self
+            .owned
+            .namesakes(owner, &character.name)
+            .filter(|(home, other)| {
+                (other.since, character_id(home, &other.slug)) < (character.since, id)
+            });
         let older = public.into_iter().chain(own.map(|(_, other)| other));
         match older.count() {
             0 => character.name.to_string(),
@@ -115,41 +134,49 @@ impl World {
             return Some(found);
         }
         let index = self.index.by_slug.get(name)?;
-        let found = self.cast.get(*index);
-        found.filter(|found| found.name == name && !found.is_apart())
+        self.cast
+            .get(*index)
+            .filter(|found| found.name == name && !found.is_apart())
     }
 
     /// The character with this public address.
     pub fn addressed(&self, slug: &Slug) -> Option<&Arc<Character>> {
-        let index = self.index.by_address.get(slug);
-        let found = index.and_then(|index| self.cast.get(*index));
-        found.or_else(|| {
-            self.cast_member(slug)
-                .filter(|found| found.address.is_none())
-        })
+        self.index
+            .by_address
+            .get(slug)
+            .and_then(|index| self.cast.get(*index))
+            .or_else(|| {
+                self.cast_member(slug)
+                    .filter(|found| found.address.is_none())
+            })
     }
 
     /// Finds a character by public slug, or by display name ignoring case.
     pub fn find(&self, text: &str) -> Option<&Arc<Character>> {
-        let by_slug = |slug: Slug| {
-            let own = || self.cast_member(&slug).filter(|found| !found.is_apart());
-            self.addressed(&slug).or_else(own)
-        };
-        let slug = Slug::new(text).ok();
-        slug.and_then(by_slug)
+        Slug::new(text)
+            .ok()
+            .and_then(|slug| self.find_by_slug(&slug))
             .or_else(|| self.named(text))
-            .or_else(|| {
-                let name = text.to_lowercase();
-                let mut known = self.cast.iter().filter(|c| !c.is_apart());
-                known.find(|c| c.name.to_lowercase() == name)
-            })
+            .or_else(|| self.find_ignoring_case(text))
+    }
+
+    fn find_by_slug(&self, slug: &Slug) -> Option<&Arc<Character>> {
+        self.addressed(slug)
+            .or_else(|| self.cast_member(slug).filter(|found| !found.is_apart()))
+    }
+
+    fn find_ignoring_case(&self, name: &str) -> Option<&Arc<Character>> {
+        let name = name.to_lowercase();
+        self.cast
+            .iter()
+            .find(|character| !character.is_apart() && character.name.to_lowercase() == name)
     }
 
     /// The character at this address for `account`: its own character first, then the public one.
     pub fn addressed_for(&self, account: Option<Uuid>, slug: &Slug) -> Option<&Arc<Character>> {
         let own = account.and_then(|owner| self.owned.addressed(owner, &self.name, slug));
         // In the cast, a public character may have a number.
-        let own = own.and_then(|own| self.character(&own.slug));
-        own.or_else(|| self.addressed(slug))
+        own.and_then(|own| self.character(&own.slug))
+            .or_else(|| self.addressed(slug))
     }
 }

@@ -442,13 +442,14 @@ impl World {
     pub fn renamed_inbox(&self, inbox: &str, recipient: &Slug) -> Option<String> {
         let own = self.character(recipient).map(|who| self.inbox_of(who));
         let places = self.places.iter().map(|place| self.inbox_of_place(place));
-        let current = own.into_iter().chain(places);
-        let current = current.chain(self.routing.answers.clone());
-        let is_renamed = |name: &String| {
-            let without = name.strip_prefix(&self.routing.prefix);
-            name != inbox && without.is_some_and(|name| inbox.ends_with(name))
-        };
-        current.filter(is_renamed).max_by_key(String::len)
+        own.into_iter()
+            .chain(places)
+            .chain(self.routing.answers.clone())
+            .filter(|name| {
+                let without = name.strip_prefix(&self.routing.prefix);
+                name != inbox && without.is_some_and(|name| inbox.ends_with(name))
+            })
+            .max_by_key(String::len)
     }
 
     /// The name on the bus that records which store holds this world's conversations.

@@ -136,8 +136,7 @@ impl World {
     /// Everybody who uses a model where there is one: characters, the bots that are still to come, and the mind of the
     /// places. The banner, the page and the API all go by this.
     pub fn model_users(&self) -> impl Iterator<Item = ModelUser<'_>> {
-        let cast = self.cast.iter();
-        let cast = cast.map(|who| {
+        let cast = self.cast.iter().map(|who| {
             (
                 ModelTask::Speech,
                 who.dialect.as_str(),
@@ -153,8 +152,8 @@ impl World {
         let mind = self
             .mechanics
             .get("travel")
-            .and_then(|travel| travel["mind"].as_str());
-        let mind = mind.map(|dialect| (ModelTask::Travel, dialect, None));
+            .and_then(|travel| travel["mind"].as_str())
+            .map(|dialect| (ModelTask::Travel, dialect, None));
 
         cast.chain(owned)
             .chain(bots)

@@ -50,8 +50,10 @@ impl World {
 
     /// The dialect for a character that names none.
     pub fn default_dialect(&self) -> &str {
-        let mut dialects = self.dialects.iter();
-        let model = dialects.find(|(_, spec)| spec.kind == DialectKind::Llm);
+        let model = self
+            .dialects
+            .iter()
+            .find(|(_, spec)| spec.kind == DialectKind::Llm);
         let own_cast = self.cast.iter().find(|c| c.origin == Origin::World);
         (self.dialect.as_ref())
             .or(model.map(|(name, _)| name))
@@ -72,10 +74,10 @@ impl World {
     /// named in the line joined after the line was said: the line then belongs to somebody else of
     /// the same name.
     pub fn may_remember(&self, me: &Character, line: &Message) -> bool {
-        let was_there = |who: &Character| who.since.max(who.named_at) <= Some(line.created_at);
-        let names = std::iter::once(&line.from).chain(&line.to);
-        let mut others = names.filter_map(|name| self.named(name));
-        !me.is_apart() && was_there(me) && others.all(|who| was_there(who))
+        let mut others = std::iter::once(&line.from)
+            .chain(&line.to)
+            .filter_map(|name| self.named(name));
+        !me.is_apart() && was_there_for(me, line) && others.all(|who| was_there_for(who, line))
     }
 
     /// Returns this world with its file's cast plus `newcomers`, and the rejected newcomers with the reason for
@@ -85,8 +87,12 @@ impl World {
         &self,
         newcomers: impl IntoIterator<Item = Arc<Character>>,
     ) -> (Self, Vec<(Slug, Objection)>) {
-        let own = self.cast.iter().filter(|c| c.origin == Origin::World);
-        let mut cast: Vec<_> = own.cloned().collect();
+        let mut cast: Vec<_> = self
+            .cast
+            .iter()
+            .filter(|c| c.origin == Origin::World)
+            .cloned()
+            .collect();
         let mut taken = self.taken_names();
         let mut clashing = Vec::new();
 
@@ -131,17 +137,9 @@ impl World {
             return None;
         }
 
-        let mut candidates = (1..=NAMESAKES_MAX).flat_map(|number| {
-            let name = numbered_name(&newcomer.name, number);
-            let addresses = newcomer.address.clone().into_iter();
-            let addresses = addresses.chain(Slug::candidates(&name).take(2));
-            addresses.map(move |address| Character {
-                address: newcomer.address.is_some().then_some(address),
-                origin: Origin::Catalogue,
-                ..Character::new(newcomer.slug.clone(), name.as_str())
-            })
-        });
-        let free = candidates.find(|candidate| taken.objection(self, candidate).is_none())?;
+        let free = (1..=NAMESAKES_MAX)
+            .flat_map(|number| namesakes(newcomer, number))
+            .find(|candidate| taken.objection(self, candidate).is_none())?;
         Some(Character {
             card: (newcomer.card.as_ref()).map(|card| Arc::new(card.called(&free.name))),
             name: free.name,
@@ -149,4 +147,24 @@ impl World {
             ..newcomer.clone()
         })
     }
+}
+
+/// The newcomer under its name with this number, once for each address that it could take. They hold only names.
+fn namesakes(newcomer: &Character, number: usize) -> impl Iterator<Item = Character> {
+    let name = numbered_name(&newcomer.name, number);
+    newcomer
+        .address
+        .clone()
+        .into_iter()
+        .chain(Slug::candidates(&name).take(2))
+        .map(move |address| Character {
+            address: newcomer.address.is_some().then_some(address),
+            origin: Origin::Catalogue,
+            ..Character::new(newcomer.slug.clone(), name.as_str())
+        })
+}
+
+/// True if the character had joined, and had its present name, when the line was said.
+fn was_there_for(who: &Character, line: &Message) -> bool {
+    who.since.max(who.named_at) <= Some(line.created_at)
 }

@@ -88,8 +88,9 @@ impl OwnedCast {
     ) -> impl Iterator<Item = (&Slug, &Arc<Character>)> + use<'_> {
         let name = Name::new(name);
         let range = (owner, name.clone(), Uuid::nil())..=(owner, name, Uuid::max());
-        let entries = self.by_name.range(range);
-        entries.map(|(_, entry)| (&entry.home, &entry.character))
+        self.by_name
+            .range(range)
+            .map(|(_, entry)| (&entry.home, &entry.character))
     }
 
     /// The character that has this slug in a talk in `world`, at home or as a guest.
@@ -117,26 +118,24 @@ impl OwnedCast {
         home: &Slug,
         address: &Slug,
     ) -> Option<&Arc<Character>> {
-        let key = |id| (owner, home.clone(), Some((address.clone(), id)));
-        let (_, entry) = self
-            .by_address
-            .range(key(Uuid::nil())..=key(Uuid::max()))
-            .next()?;
+        let first = (owner, home.clone(), Some((address.clone(), Uuid::nil())));
+        let last = (owner, home.clone(), Some((address.clone(), Uuid::max())));
+        let (_, entry) = self.by_address.range(first..=last).next()?;
         Some(&entry.character)
     }
 
     /// A person's characters in one home, by address.
     fn of<'a>(&'a self, owner: Uuid, home: &'a Slug) -> impl Iterator<Item = &'a Arc<Character>> {
-        let entries = self.by_address.range((owner, home.clone(), None)..);
-        entries
+        self.by_address
+            .range((owner, home.clone(), None)..)
             .map(|(_, entry)| entry)
             .take_while(move |entry| entry.owner == owner && entry.home == *home)
             .map(|entry| &entry.character)
     }
 
     fn all_of(&self, owner: Uuid) -> impl Iterator<Item = &Arc<OwnedEntry>> {
-        let entries = self.by_name.range((owner, Name::default(), Uuid::nil())..);
-        entries
+        self.by_name
+            .range((owner, Name::default(), Uuid::nil())..)
             .map(|(_, entry)| entry)
             .take_while(move |entry| entry.owner == owner)
     }
@@ -166,8 +165,10 @@ impl World {
 
     /// The characters that are at home here and that `account` may list: the public ones, and then its others.
     pub fn listed_for(&self, account: Option<Uuid>) -> impl Iterator<Item = &Arc<Character>> {
-        let cast = self.cast.iter();
-        let cast = cast.filter(move |one| one.is_public() || one.is_owned_by(account));
+        let cast = self
+            .cast
+            .iter()
+            .filter(move |character| character.is_public() || character.is_owned_by(account));
         let own = account
             .into_iter()
             .flat_map(|owner| self.owned.of(owner, &self.name));
@@ -176,8 +177,9 @@ impl World {
 
     /// A person's characters that are at home in other worlds, as they would sit at a table here.
     pub fn guests_of(&self, owner: Uuid) -> impl Iterator<Item = &Arc<Character>> {
-        let all = self.owned.all_of(owner);
-        all.filter(|entry| entry.home != self.name)
+        self.owned
+            .all_of(owner)
+            .filter(|entry| entry.home != self.name)
             .map(|entry| &entry.guest)
     }
 
@@ -203,13 +205,19 @@ impl World {
         if !self.is_closed() {
             return true;
         }
-        let slugs = || {
-            talk.seated()
-                .filter_map(|member| Some(&member.character.as_ref()?.slug))
-        };
-        let is_from_file =
-            |slug: &Slug| self.character(slug).is_none() && slug.as_str().parse::<Uuid>().is_err();
-        slugs().any(|slug| self.partner(slug, talk.owner).is_some()) && !slugs().any(is_from_file)
+
+        let slugs: Vec<_> = talk
+            .seated()
+            .filter_map(|member| Some(&member.character.as_ref()?.slug))
+            .collect();
+        let has_own_character = slugs
+            .iter()
+            .any(|slug| self.partner(slug, talk.owner).is_some());
+        // The slug of a character that is not from the world's file is an id.
+        has_own_character
+            && slugs
+                .iter()
+                .all(|slug| self.character(slug).is_some() || slug.as_str().parse::<Uuid>().is_ok())
     }
 
     /// This world with these characters of people, if it is a world for chats.

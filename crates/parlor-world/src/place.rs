@@ -1,6 +1,6 @@
 //! Places: where characters of a world can be.
 
-use super::{Character, InboxKind, Template, World};
+use super::{Character, InboxKind, World};
 use parlor_model::conversations::travel::NameAndSlug;
 use parlor_model::text::name::Slug;
 use serde::Serialize;
@@ -83,22 +83,28 @@ impl World {
                 None => break,
             }
         }
-        let out = from.via.as_ref().and_then(|via| self.place(via));
-        out.unwrap_or(gate)
+        from.via
+            .as_ref()
+            .and_then(|via| self.place(via))
+            .unwrap_or(gate)
     }
 
     /// Finds a place by slug, or by display name ignoring case.
     pub fn find_place(&self, text: &str) -> Option<&Arc<Place>> {
         let lower = text.to_lowercase();
-        let mut places = self.places.iter();
-        places.find(|place| place.slug.as_str() == text || place.name.to_lowercase() == lower)
+        self.places
+            .iter()
+            .find(|place| place.slug.as_str() == text || place.name.to_lowercase() == lower)
     }
 
     /// Where a character is at home: their place, else the world's first; `None` in a world without
     /// places.
     pub fn home_of(&self, character: &Character) -> Option<&Arc<Place>> {
-        let own = character.place.as_ref().and_then(|slug| self.place(slug));
-        own.or_else(|| self.places.first())
+        character
+            .place
+            .as_ref()
+            .and_then(|slug| self.place(slug))
+            .or_else(|| self.places.first())
     }
 
     pub fn inbox_of_place(&self, place: &Place) -> String {
@@ -112,11 +118,9 @@ impl World {
 impl super::Routing {
     /// The inbox and key of a place that does not name its own queue.
     pub fn of_place(&self, world: &Slug, place: &Place) -> (String, String) {
-        let fill = |template: &Template| {
-            template.fill(&[("place", place.slug.as_str()), ("world", world.as_str())])
-        };
         if self.inbox == InboxKind::Place {
-            (fill(&self.queue), fill(&self.key))
+            let values = [("place", place.slug.as_str()), ("world", world.as_str())];
+            (self.queue.fill(&values), self.key.fill(&values))
         } else {
             let own = format!("{world}.at.{}", place.slug);
             (format!("{}{own}", self.prefix), own)

@@ -107,10 +107,11 @@ impl Template {
         while let Some((before, after)) = rest.split_once('{') {
             let (name, after) = after.split_once('}').ok_or(TemplateError::Unclosed)?;
             let known = PLACEHOLDERS.into_iter().find(|known| *known == name);
-            let unknown = || TemplateError::Unknown(name.chars().take(40).collect());
             parts.push(TemplatePart {
                 before: before.to_owned(),
-                placeholder: Some(known.ok_or_else(unknown)?),
+                placeholder: Some(
+                    known.ok_or_else(|| TemplateError::Unknown(name.chars().take(40).collect()))?,
+                ),
             });
             rest = after;
         }
@@ -123,8 +124,10 @@ impl Template {
     }
 
     pub fn uses(&self, placeholder: &str) -> bool {
-        let mut used = self.parts.iter().filter_map(|part| part.placeholder);
-        used.any(|used| used == placeholder)
+        self.parts
+            .iter()
+            .filter_map(|part| part.placeholder)
+            .any(|used| used == placeholder)
     }
 
     /// A copy of the template with `prefix` prepended.
@@ -158,8 +161,12 @@ impl Template {
     fn each_part(&self, values: &[(&str, &str)], mut visit: impl FnMut(&str)) {
         for part in &self.parts {
             visit(&part.before);
-            let is_its = |(name, _): &&(&str, &str)| Some(*name) == part.placeholder;
-            visit(values.iter().find(is_its).map_or("", |(_, value)| value));
+            visit(
+                values
+                    .iter()
+                    .find(|(name, _)| Some(*name) == part.placeholder)
+                    .map_or("", |(_, value)| value),
+            );
         }
     }
 }
@@ -174,12 +181,11 @@ impl Routing {
     /// The same names with `prefix` prepended. Routing keys are unchanged: they belong to the exchange.
     #[must_use]
     pub(super) fn under(&self, prefix: &str) -> Self {
-        let named = |name: &String| format!("{prefix}{name}");
         Self {
-            prefix: named(&self.prefix),
-            exchange: named(&self.exchange),
+            prefix: format!("{prefix}{}", self.prefix),
+            exchange: format!("{prefix}{}", self.exchange),
             queue: self.queue.after(prefix),
-            answers: self.answers.as_ref().map(named),
+            answers: self.answers.as_ref().map(|name| format!("{prefix}{name}")),
             ..self.clone()
         }
     }
@@ -231,11 +237,11 @@ impl Routing {
     pub fn topology(&self, world: &Slug, cast: &[Arc<Character>]) -> Topology {
         let mut inboxes: Vec<Binding> = Vec::with_capacity(cast.len());
         let mut seen = std::collections::HashSet::new();
-        // If conversations have the inboxes, only external programs have their own.
-        let has_inbox = |character: &&Arc<Character>| {
-            self.inbox != InboxKind::Conversation || character.inbox.is_some()
-        };
-        for character in cast.iter().filter(has_inbox) {
+        for character in cast {
+            // If conversations have the inboxes, only external programs have their own.
+            if self.inbox == InboxKind::Conversation && character.inbox.is_none() {
+                continue;
+            }
             let inbox = self.inbox_of(world, character);
             if seen.insert(inbox.clone()) {
                 inboxes.push(Binding {
@@ -282,12 +288,18 @@ fn values<'a>(world: &'a Slug, character: &'a Character) -> [(&'static str, &'a 
 fn name_on_bus(character: &Character) -> &str {
     let name = character.name.as_str();
     let slug = character.slug.as_str();
-    let fits = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
-    let is_other_slug = || name != slug && Slug::is_valid(name);
-    if character.origin == Origin::Catalogue && (!name.chars().all(fits) || is_other_slug()) {
-        slug
+    if character.origin != Origin::Catalogue {
+        return name;
+    }
+
+    let suits_every_bus = name
+        .chars()
+        .all(|c| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-'));
+    let may_be_other_slug = name != slug && Slug::is_valid(name);
+    if suits_every_bus && !may_be_other_slug {
+        name
     } else {
-        &character.name
+        slug
     }
 }
 

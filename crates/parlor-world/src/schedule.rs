@@ -41,8 +41,10 @@ impl Schedule {
     /// # Errors
     /// If one of them is invalid.
     pub fn new(times: &[String], zone: &str, batch: u32) -> Result<Self, ScheduleError> {
-        let times = times.iter().enumerate();
-        let times = times.map(|(index, time)| parse(time).ok_or(ScheduleError::Time(index)));
+        let times = times
+            .iter()
+            .enumerate()
+            .map(|(index, time)| parse(time).ok_or(ScheduleError::Time(index)));
         Ok(Self {
             times: times.collect::<Result<_, _>>()?,
             zone: zone.parse().map_err(|_| ScheduleError::Zone)?,
@@ -53,25 +55,26 @@ impl Schedule {
     /// The first time after `now`; `None` if there are no more.
     pub fn next_after(&self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
         let now = now.with_timezone(&self.zone);
-        let next = self
-            .times
+        self.times
             .iter()
-            .filter_map(|time| time.find_next_occurrence(&now, false).ok());
-        next.min().map(|next| next.to_utc())
+            .filter_map(|time| time.find_next_occurrence(&now, false).ok())
+            .min()
+            .map(|next| next.to_utc())
     }
 
     /// When the day of `due_at` began in the schedule's zone, provided that `due_at` is the first of several
     /// scheduled times of that day.
     pub fn day_opened_by(&self, due_at: DateTime<Utc>) -> Option<DateTime<Utc>> {
-        let day_of = |time: DateTime<Utc>| time.with_timezone(&self.zone).date_naive();
-        let day = day_of(due_at);
+        let day = due_at.with_timezone(&self.zone).date_naive();
         // In some zones daylight saving skips midnight.
         let began = (0..24).find_map(|hour| {
             let time = day.and_hms_opt(hour, 0, 0)?;
             Some(time.and_local_timezone(self.zone).earliest()?.to_utc())
         })?;
         let is_first = self.next_after(began - TimeDelta::seconds(1)) == Some(due_at);
-        let has_more = self.next_after(due_at).map(day_of) == Some(day);
+        let has_more = self
+            .next_after(due_at)
+            .is_some_and(|next| next.with_timezone(&self.zone).date_naive() == day);
         (is_first && has_more).then_some(began)
     }
 

@@ -32,8 +32,8 @@ impl World {
 
     /// The characters who have a seat in a talk, as far as the world still has them.
     pub fn cast_in(&self, room: &Talk) -> Vec<Arc<Character>> {
-        let characters = room.seated().filter_map(|member| member.character.as_ref());
-        characters
+        room.seated()
+            .filter_map(|member| member.character.as_ref())
             .filter_map(|one| self.character(&one.slug).cloned())
             .collect()
     }

@@ -59,14 +59,15 @@ impl TakenNames {
 
     /// Reserves a character's names.
     pub fn add(&mut self, world: &World, character: &Character) {
-        let slug = || character.slug.clone();
-        self.slugs.insert(slug());
+        let slug = &character.slug;
+        self.slugs.insert(slug.clone());
         if character.is_apart() {
             return;
         }
         let name = name_key(&character.name);
-        self.names.entry(name).or_insert_with(slug);
-        self.addresses.insert(character.address().clone(), slug());
+        self.names.entry(name).or_insert_with(|| slug.clone());
+        self.addresses
+            .insert(character.address().clone(), slug.clone());
         self.inboxes.insert(world.inbox_of(character));
     }
 

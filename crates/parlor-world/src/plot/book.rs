@@ -102,18 +102,19 @@ impl FactBook {
         let mut positions: Vec<_> = self.positions_for(me).collect();
         positions.sort();
         positions.dedup();
-        let facts = positions
+        positions
             .into_iter()
-            .filter_map(|position| self.at(position));
-        facts.filter(|fact| fact.is_witnessed_by(me)).collect()
+            .filter_map(|position| self.at(position))
+            .filter(|fact| fact.is_witnessed_by(me))
+            .collect()
     }
 
     /// The positions of the facts whose witnesses include the character, in no order and with repetitions.
     fn positions_for(&self, me: &Character) -> impl Iterator<Item = usize> {
-        let lists = me
-            .memberships()
-            .filter_map(|member| self.by_witness.get(&member));
-        lists.flatten().copied()
+        me.memberships()
+            .filter_map(|member| self.by_witness.get(&member))
+            .flatten()
+            .copied()
     }
 
     /// For each position, whether the character has witnessed its fact, or that is among `heard`.

@@ -91,15 +91,20 @@ impl CircleNames {
             return all.iter().collect();
         }
         let (kind, name) = written.split_once(':').unwrap_or_default();
-        let all = self.0.get(name.trim()).into_iter().flatten();
-        all.filter(|member| kind_of(member) == kind).collect()
+        self.0
+            .get(name.trim())
+            .into_iter()
+            .flatten()
+            .filter(|member| kind_of(member) == kind)
+            .collect()
     }
 
     /// Why [`Self::find`] found nothing, with the remedy.
     pub fn objection(&self, written: &str) -> String {
         let short = shorten(written);
-        let meanings = self.meanings(written).into_iter();
-        let choices: Vec<_> = meanings
+        let choices: Vec<_> = self
+            .meanings(written)
+            .into_iter()
             .map(|member| format!("'{}:{short}'", kind_of(member)))
             .collect();
         if !choices.is_empty() {
@@ -108,8 +113,8 @@ impl CircleNames {
                 choices.join(" or ")
             );
         }
-        let help = suggest(written, "the names", self.0.keys().map(String::as_str));
-        let help = help.unwrap_or_else(|| "add it to the world file".to_owned());
+        let help = suggest(written, "the names", self.0.keys().map(String::as_str))
+            .unwrap_or_else(|| "add it to the world file".to_owned());
         format!("'{short}' is no character, place or group: {help}")
     }
 }

@@ -104,8 +104,13 @@ impl Fact {
     /// The tag of the text's language, if it is recognisable. It is detected only once, because detection is slow and
     /// every reply is compared with dozens of facts.
     pub fn language(&self, phrases: &CrisisHelp) -> Option<&str> {
-        let detect = || phrases.language_of(&[&self.text]).map(|it| it.tag.clone());
-        self.language.get_or_init(detect).as_deref()
+        self.language
+            .get_or_init(|| {
+                phrases
+                    .language_of(&[&self.text])
+                    .map(|language| language.tag.clone())
+            })
+            .as_deref()
     }
 
     /// Returns `None` if it has no text of its own. A fact that the world has too keeps its rules and its witnesses.
@@ -129,8 +134,11 @@ impl Fact {
 
     /// False while the fact is switched off for this player.
     pub fn is_on_in(&self, playthrough: &Playthrough) -> bool {
-        let switched = playthrough.switched.get(&self.id);
-        switched.copied().unwrap_or(!self.starts_off)
+        playthrough
+            .switched
+            .get(&self.id)
+            .copied()
+            .unwrap_or(!self.starts_off)
     }
 
     pub fn is_secret(&self) -> bool {

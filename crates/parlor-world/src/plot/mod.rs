@@ -77,8 +77,9 @@ impl WorldPlot {
     /// True if a character knows this value. One that a person has created knows no hidden value, because that person
     /// writes its instructions.
     pub fn knows_value(&self, me: &Character, name: &str) -> bool {
-        let rule = self.values.get(name);
-        rule.is_some_and(|rule| me.is_in(&rule.known_by) && (me.owner.is_none() || !rule.is_hidden))
+        self.values
+            .get(name)
+            .is_some_and(|rule| me.is_in(&rule.known_by) && (me.owner.is_none() || !rule.is_hidden))
     }
 
     /// Those of a player's values that a character knows.
@@ -98,9 +99,11 @@ impl WorldPlot {
     /// # Errors
     /// Returns the remedy if the world has no action of one of these names.
     pub fn allowing(&self, mut actions: Option<Vec<String>>) -> Result<LinePlot, &'static str> {
-        let is_known = |name: &String| self.actions.iter().any(|action| action.name == *name);
         if let Some(names) = &mut actions {
-            if !names.iter().all(is_known) {
+            let are_all_known = names
+                .iter()
+                .all(|name| self.actions.iter().any(|action| action.name == *name));
+            if !are_all_known {
                 return Err(
                     "'actions' has an unknown name: use those under [[actions]] in the world file",
                 );
@@ -114,8 +117,11 @@ impl WorldPlot {
     /// The id of the fact that a program means: by its name in the file, by the UUID that it was posted under, or by a
     /// name of the program's own.
     pub fn fact_id(&self, world: &Slug, name: &str) -> FactId {
-        let is_named = |fact: &&Arc<Fact>| fact.name.as_ref().unwrap_or(&fact.text) == name;
-        if let Some(fact) = self.facts.all().find(is_named) {
+        let from_file = self
+            .facts
+            .all()
+            .find(|fact| fact.name.as_ref().unwrap_or(&fact.text) == name);
+        if let Some(fact) = from_file {
             return fact.id;
         }
 

@@ -17,8 +17,9 @@ pub fn derived_question(text: &str, asked_by: &[String]) -> Option<String> {
     let whole = asked_by.iter().find_map(|phrase| as_question(phrase));
     whole.or_else(|| {
         let text_words = words::words(text);
-        let mut subjects = asked_by.iter();
-        let subject = subjects.find_map(|phrase| as_subject(phrase, text, &text_words))?;
+        let subject = asked_by
+            .iter()
+            .find_map(|phrase| as_subject(phrase, text, &text_words))?;
         Some(format!("What about {subject}?"))
     })
 }
@@ -50,22 +51,27 @@ fn as_subject(phrase: &str, text: &str, text_words: &[Word]) -> Option<String> {
         return None;
     }
 
-    let is_same = |run: &[Word]| run.iter().zip(&wanted).all(|(a, b)| a.text == b.text);
-    let Some(start) = text_words.windows(wanted.len()).position(is_same) else {
+    let Some(start) = text_words
+        .windows(wanted.len())
+        .position(|run| run.iter().zip(&wanted).all(|(a, b)| a.text == b.text))
+    else {
         return has_article.then(|| phrase.trim().to_owned());
     };
-    let written = text.get(text_words[start].start..text_words[start + wanted.len() - 1].end)?;
-    let written = written.trim_end_matches("'s").trim_end_matches("’s");
-    let before = text_words[..start].last();
-    let follows = |list: &[&str]| before.is_some_and(|word| list.contains(&&*word.text));
+    let written = text
+        .get(text_words[start].start..text_words[start + wanted.len() - 1].end)?
+        .trim_end_matches("'s")
+        .trim_end_matches("’s");
+    let word_before = text_words[..start].last().map(|word| &*word.text);
+    let follows_determiner = word_before.is_some_and(|word| DETERMINERS.contains(&word));
+    let follows_preposition = word_before.is_some_and(|word| PREPOSITIONS.contains(&word));
     let leading = text[..text_words[start].start].trim_end();
     let is_owned = leading.ends_with("'s") || leading.ends_with("’s");
 
-    if has_article || follows(&DETERMINERS) || is_owned {
+    if has_article || follows_determiner || is_owned {
         return Some(format!("the {written}"));
     }
     let is_name = phrase.starts_with(char::is_uppercase);
-    (is_name || follows(&PREPOSITIONS)).then(|| written.to_owned())
+    (is_name || follows_preposition).then(|| written.to_owned())
 }
 
 #[cfg(test)]

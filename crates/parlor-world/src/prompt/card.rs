@@ -26,8 +26,12 @@ impl Prompt {
         };
         let persona = self.player_persona();
 
-        let company = self.chat.iter().flat_map(|chat| &chat.company);
-        let mut group: Vec<_> = company.map(|other| other.name.as_str()).collect();
+        let mut group: Vec<_> = self
+            .chat
+            .iter()
+            .flat_map(|chat| &chat.company)
+            .map(|other| other.name.as_str())
+            .collect();
         if !group.is_empty() {
             group.insert(0, &self.speaker.name);
         }

@@ -349,14 +349,19 @@ impl Prompt {
             .memory
             .iter()
             .filter(|line| line.from != self.speaker.name);
-        let is_short = |line: &PromptLine| line.text.chars().count() <= HELLO_CHARS_MAX;
-        heard.next().is_some_and(is_short) && heard.next().is_none()
+        heard
+            .next()
+            .is_some_and(|line| line.text.chars().count() <= HELLO_CHARS_MAX)
+            && heard.next().is_none()
     }
 
     /// The persona of [`Self::player`], if they have one here and are listening.
     fn player_persona(&self) -> Option<&PromptPersona> {
-        let mut personas = self.chat.as_ref()?.personas.iter();
-        personas.find(|persona| self.player.as_ref() == Some(&persona.name))
+        self.chat
+            .as_ref()?
+            .personas
+            .iter()
+            .find(|persona| self.player.as_ref() == Some(&persona.name))
     }
 
     /// What a program has sent along with the lines, if the request comes from one.
@@ -404,11 +409,10 @@ impl Prompt {
 
     /// False for an earlier line of a talk with a person that must not be brought up again.
     pub fn may_bring_up(&self, line: &PromptLine) -> bool {
-        let phrases = self
-            .chat
+        self.chat
             .as_ref()
-            .and_then(|chat| chat.crisis_phrases.as_ref());
-        phrases.is_none_or(|phrases| is_recallable(phrases, &line.text))
+            .and_then(|chat| chat.crisis_phrases.as_ref())
+            .is_none_or(|phrases| is_recallable(phrases, &line.text))
     }
 
     /// The event that the speaker is to react to.
